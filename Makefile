@@ -140,9 +140,10 @@ $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 	@cp agent/ui/index.html agent/ui/icon.svg $(UI)
 	@for file in index.html app.js app.css icon.svg; do gzip -9nc $(UI)/$$file >$(UI)/$$file.gz || exit; done
 	$(Q)gcc -c agent/ui/files.S -Wa,-I$(UI) -o $@
-$(OUT)/llhttp/%.o: $(LLHTTP)/%.c | $(DEPS)
+# Their sources are no prerequisites: on a new machine they exist only once the packages are installed.
+$(LLHTTP_OBJECTS): $(OUT)/llhttp/%.o: | $(DEPS)
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CFLAGS) -c $< -o $@
+	$(Q)$(CC) $(CFLAGS) -c $(LLHTTP)/$*.c -o $@
 # Catch2's own main: built once, plainly, because sanitized it would take many times as long.
 build/catch/%.o: tests/%.cpp | $(DEPS)
 	@mkdir -p $(@D)
