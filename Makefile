@@ -30,12 +30,16 @@ PRECOMPILED := $(if $(SAN),,$(OUT)/core/base/precompiled.h.gch)
 # What waits for people, files or other processes is compiled for size: half as large as for speed.
 FOR_SIZE := $(if $(SAN),,cli core/jobspec agent/client)
 PRECOMPILED_SMALL := $(if $(FOR_SIZE),$(OUT)/small/precompiled.h.gch)
+# These use libraries that throw. The rest of the product is compiled without exceptions, in a fifth less time.
+CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log_sink.cpp
 # Tests are compiled fast. These run for long, so they are compiled as the product is.
 LONG_TESTS := tests/sim tests/support tests/bench
 # Catch2's header is a quarter of what a test takes to compile.
 PRECOMPILED_TESTS := $(if $(SAN),,$(OUT)/tests/precompiled.h.gch)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 export CCACHE_PCH_EXTSUM := true
+# Checkouts share their results. All paths are relative; only the folder named in debug information may be another's.
+export CCACHE_NOHASHDIR := true
 
 # gcc 12 at -O2 sees overlaps in std::string and unset std::optional members that are not there (GCC bugs
 # 105329, 105593); in precompiled headers it no longer knows that they are the system's, and warns of more.
@@ -55,7 +59,7 @@ LIBS := -luv -lssl -lcrypto -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 -lspdlog
 PARTS := core store net agent cli
 sources = $(shell find $(1) -name '*.cpp' 2>/dev/null | LC_ALL=C sort)
 # object:file:file:... for every object that is linked whole.
-OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | awk -v most=$(TOGETHER) -v out=$(OUT) -f tests/together.awk)
+OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | awk -v most=$(TOGETHER) -v apart='$(CATCHING)' -v out=$(OUT) -f tests/together.awk)
 objects = $(addprefix $(OUT)/,$(foreach object,$(filter $(addsuffix /%,$(1)),$(OBJECTS)),$(firstword $(subst :, ,$(object)))))
 LLHTTP_OBJECTS := $(patsubst %,$(OUT)/llhttp/%.o,api http llhttp)
 NOMAD_MAIN := $(OUT)/cli/main.o
@@ -93,11 +97,12 @@ $(foreach part,$(PARTS),$(eval $(call archive,$(part))))
 # $(call compile,source,object below $(OUT)): with what its folder is compiled with.
 small = $(filter $(addsuffix /%,$(FOR_SIZE)),$(1))
 quick = $(if $(SAN),,$(if $(filter $(addsuffix /%,$(LONG_TESTS)),$(1)),,$(filter tests/%,$(1))))
-precompiled = $(if $(call small,$(1)),$(PRECOMPILED_SMALL),$(if $(call quick,$(1)),$(PRECOMPILED_TESTS),$(PRECOMPILED)))
+catches = $(filter tests/% $(CATCHING:.cpp=.o),$(1))
+precompiled = $(if $(call catches,$(1)),$(if $(call quick,$(1)),$(PRECOMPILED_TESTS)),$(if $(call small,$(1)),$(PRECOMPILED_SMALL),$(PRECOMPILED)))
 # Sanitized code is compiled fast, but for what tests run millions of times.
 busy = $(and $(SAN),$(filter core/% store/% tests/support/% tests/unit/core/gossip/% tests/unit/core/raft/%,$(1)))
 fuzzed = $(filter core/% store/% net/% agent/%,$(1))
-compile = $(CXX) $(CXXFLAGS) $(if $(call small,$(2)),-Os) $(if $(call quick,$(2)),-O1) $(if $(call busy,$(2)),-O1) $(if $(call fuzzed,$(2)),$(COVERAGE)) $(patsubst %.gch,-include %,$(call precompiled,$(2))) -MMD -MP -c $(1) -o $(OUT)/$(2)
+compile = $(CXX) $(CXXFLAGS) $(if $(call catches,$(2)),,-fno-exceptions) $(if $(call small,$(2)),-Os) $(if $(call quick,$(2)),-O1) $(if $(call busy,$(2)),-O1) $(if $(call fuzzed,$(2)),$(COVERAGE)) $(patsubst %.gch,-include %,$(call precompiled,$(2))) -MMD -MP -c $(1) -o $(OUT)/$(2)
 
 # $(call together,object,files)
 define together
@@ -112,7 +117,7 @@ define apart
 $(OUT)/$(1)%.o: $(1)%.cpp $(call precompiled,$(1)x) | $(DEPS)
 	@mkdir -p $$(@D)
 	@echo "  $$(step)$(VARIANT) $$<"
-	$(Q)$(call compile,$$<,$(1)$$*.o)
+	$(Q)$$(call compile,$$<,$(1)$$*.o)
 endef
 $(eval $(call apart,))
 $(foreach folder,tests $(LONG_TESTS) $(FOR_SIZE),$(eval $(call apart,$(folder)/)))
@@ -124,7 +129,8 @@ $(OUT)/cli/commit.cpp: FORCE
 $(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp
 	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
 # The digest beside it lets ccache compare 16 bytes instead of 60 MB, and the same ones in every checkout.
-$(PRECOMPILED_SMALL): FLAGS := -Os
+$(PRECOMPILED): FLAGS := -fno-exceptions
+$(PRECOMPILED_SMALL): FLAGS := -Os -fno-exceptions
 $(PRECOMPILED_TESTS): FLAGS := -O1 -include catch2/catch.hpp
 $(PRECOMPILED) $(PRECOMPILED_SMALL) $(PRECOMPILED_TESTS): core/base/precompiled.h | $(DEPS)
 	@mkdir -p $(@D)

@@ -15,11 +15,11 @@ using core::raft::EntryKind;
 // Clears what nodes and holders of locks prove themselves with.
 void hide_secrets(core::model::Event& event) {
   namespace model = core::model;
-  if (auto* const node = std::get_if<model::NodeRegistered>(&event)) node->node.secret_id.clear();
-  if (auto* const set = std::get_if<model::VariableSet>(&event)) set->lock_id.clear();
-  if (auto* const deleted = std::get_if<model::VariableDeleted>(&event)) deleted->lock_id.clear();
-  if (auto* const locked = std::get_if<model::VariableLocked>(&event)) locked->lock.id.clear();
-  if (auto* const unlocked = std::get_if<model::VariableUnlocked>(&event)) unlocked->lock_id.clear();
+  if (auto* const node = event.get_if<model::NodeRegistered>()) node->node.secret_id.clear();
+  if (auto* const set = event.get_if<model::VariableSet>()) set->lock_id.clear();
+  if (auto* const deleted = event.get_if<model::VariableDeleted>()) deleted->lock_id.clear();
+  if (auto* const locked = event.get_if<model::VariableLocked>()) locked->lock.id.clear();
+  if (auto* const unlocked = event.get_if<model::VariableUnlocked>()) unlocked->lock_id.clear();
 }
 
 // The event in an entry, as the API names it, without secrets.

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 # Reads the names of sources and says which objects they make: "object:file:file:...". Up to `most` files of a folder
-# are compiled as one; what tests share is not, as it opens namespaces that would clash. Beside each such object stands
+# are compiled as one; what tests share is not, as it opens namespaces that would clash, nor are the files
+# named in `apart`. Beside each such object stands
 # a list of its files, written when it changes, so that one that went away is compiled out.
 {
   folder = $0; sub("/[^/]*$", "", folder)
   object = $0; sub("[.]cpp$", "", object)
-  if (most > 1 && ($0 !~ "^tests/" || $0 ~ "_test[.]cpp$"))
+  if (most > 1 && !index(" " apart " ", " " $0 " ") && ($0 !~ "^tests/" || $0 ~ "_test[.]cpp$"))
     object = folder "/together-" int(1 + (grouped[folder]++) / most)
   if (!(object in files)) order[++last] = object
   files[object] = files[object] ":" $0

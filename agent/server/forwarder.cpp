@@ -24,8 +24,7 @@ core::Result<Answer> decoded(const core::Result<core::Bytes>& body) {
 }
 
 bool has_secrets(const Command& command) {
-  return std::holds_alternative<core::server::SetVariable>(command) ||
-         std::holds_alternative<core::server::AddRootKey>(command);
+  return command.is<core::server::SetVariable>() || command.is<core::server::AddRootKey>();
 }
 
 }  // namespace

@@ -54,16 +54,12 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
 // Reports of a node contain its secret, which is checked where they are carried out. A drain is checked here.
 // Everything else is refused.
 core::Status RpcService::check_speaker(const cs::Command& command) const {
-  if (!guarded_ || std::holds_alternative<cs::RegisterNode>(command) ||
-      std::holds_alternative<cs::UpdateNodeStatus>(command) ||
-      std::holds_alternative<cs::UpdateAllocs>(command) ||
-      std::holds_alternative<cs::UpdateServices>(command) ||
-      std::holds_alternative<cs::UnpublishCsiVolume>(command) ||
-      std::holds_alternative<cs::ReportCsiWork>(command) ||
-      std::holds_alternative<cs::ReportHostVolume>(command) || std::holds_alternative<cs::TakeTurn>(command))
+  if (!guarded_ || command.is<cs::RegisterNode>() || command.is<cs::UpdateNodeStatus>() ||
+      command.is<cs::UpdateAllocs>() || command.is<cs::UpdateServices>() ||
+      command.is<cs::UnpublishCsiVolume>() || command.is<cs::ReportCsiWork>() ||
+      command.is<cs::ReportHostVolume>() || command.is<cs::TakeTurn>())
     return core::ok_status();
-  if (const auto* drain = std::get_if<cs::DrainNode>(&command))
-    return authenticate(drain->node, drain->secret_id);
+  if (const auto* drain = command.get_if<cs::DrainNode>()) return authenticate(drain->node, drain->secret_id);
   return Error{Errc::denied, "Permission denied"};
 }
 

@@ -51,23 +51,23 @@ bool CsiClaims::on_change(const model::Change& change, Instant now) {
     if (const auto found = index.find(key); found != index.end())
       for (const auto& record : found->second) look_at_.set(record, now);
   };
-  if (const auto* record = std::get_if<model::RecordChanged>(&change.fact)) {
+  if (const auto* record = change.fact.get_if<model::RecordChanged>()) {
     if (record->record->kind != model::RecordKind::csi_volume) return false;
     const auto before = holders_[record->record->name];
     note(model::csi_volume(*record->record), record->record->name, now);
     const auto& after = holders_[record->record->name];
     freer = after.empty() || !std::includes(after.begin(), after.end(), before.begin(), before.end());
-  } else if (const auto* gone = std::get_if<model::RecordRemoved>(&change.fact)) {
+  } else if (const auto* gone = change.fact.get_if<model::RecordRemoved>()) {
     if (gone->record->kind != model::RecordKind::csi_volume) return false;
     forget(gone->record->name);
     holders_.erase(gone->record->name);
-  } else if (const auto* alloc = std::get_if<model::AllocChanged>(&change.fact)) {
+  } else if (const auto* alloc = change.fact.get_if<model::AllocChanged>()) {
     if (alloc->alloc->client_terminal()) look(by_alloc_, alloc->alloc->id);
-  } else if (const auto* lost = std::get_if<model::AllocRemoved>(&change.fact)) {
+  } else if (const auto* lost = change.fact.get_if<model::AllocRemoved>()) {
     look(by_alloc_, lost->alloc);
-  } else if (const auto* node = std::get_if<model::NodeChanged>(&change.fact)) {
+  } else if (const auto* node = change.fact.get_if<model::NodeChanged>()) {
     if (node->node->status == model::NodeStatus::down) look(by_node_, node->node->id);
-  } else if (const auto* away = std::get_if<model::NodeRemoved>(&change.fact)) {
+  } else if (const auto* away = change.fact.get_if<model::NodeRemoved>()) {
     look(by_node_, away->node);
   }
   return freer;

@@ -49,11 +49,11 @@ void Deployments::rebuild(const model::StateView& view) {
 }
 
 void Deployments::on_change(const model::Change& change) {
-  if (const auto* alloc = std::get_if<model::AllocChanged>(&change.fact)) {
+  if (const auto* alloc = change.fact.get_if<model::AllocChanged>()) {
     const auto& changed = *alloc->alloc;
     if (!changed.deployment_id->empty() && changed.health.modify_index == change.index)
       dirty_.insert(*changed.deployment_id);
-  } else if (const auto* deployment = std::get_if<model::DeploymentChanged>(&change.fact)) {
+  } else if (const auto* deployment = change.fact.get_if<model::DeploymentChanged>()) {
     dirty_.insert(deployment->deployment->id);
   }
 }

@@ -78,7 +78,7 @@ void Drainer::on_change(const model::Change& change) {
       if (self.nodes_of_.contains(key)) self.dirty_jobs_.insert(key);
     }
   };
-  std::visit(Note{*this}, change.fact);
+  change.fact.visit(Note{*this});
 }
 
 Drainer::Step Drainer::advance(const StateView& view, Instant now, WallTime wall) {

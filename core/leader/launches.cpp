@@ -64,9 +64,9 @@ void Launches::rebuild(const model::StateView& view, WallTime wall) {
 }
 
 void Launches::on_change(const model::Change& change, WallTime wall) {
-  if (const auto* changed = std::get_if<model::JobChanged>(&change.fact))
+  if (const auto* changed = change.fact.get_if<model::JobChanged>())
     plan(*changed->job, wall);
-  else if (const auto* removed = std::get_if<model::JobRemoved>(&change.fact))
+  else if (const auto* removed = change.fact.get_if<model::JobRemoved>())
     forget(removed->job);
 }
 

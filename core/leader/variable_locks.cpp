@@ -17,7 +17,7 @@ void VariableLocks::rebuild(const model::StateView& view, Instant now) {
 }
 
 void VariableLocks::on_change(const model::Change& change, Instant now) {
-  const auto* changed = std::get_if<model::VariableChanged>(&change.fact);
+  const auto* changed = change.fact.get_if<model::VariableChanged>();
   if (changed == nullptr) return;
   if (changed->removed)
     forget(changed->variable->key);

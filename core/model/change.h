@@ -5,9 +5,9 @@
 #pragma once
 
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/one_of.h"
 #include "core/model/alloc.h"
 #include "core/model/deployment.h"
 #include "core/model/eval.h"
@@ -88,13 +88,16 @@ struct RequestForgotten {
   RequestId request;
 };
 
-using Fact =
-    std::variant<JobChanged, JobRemoved, NodeChanged, NodeRemoved, EvalChanged, EvalRemoved, AllocChanged,
-                 AllocRemoved, ServiceChanged, ServiceRemoved, RecordChanged, RecordRemoved, RequestSettled,
-                 RequestForgotten, DeploymentChanged, DeploymentRemoved, VariableChanged, RootKeyChanged>;
+struct FactKinds
+    : Kinds<JobChanged, JobRemoved, NodeChanged, NodeRemoved, EvalChanged, EvalRemoved, AllocChanged,
+            AllocRemoved, ServiceChanged, ServiceRemoved, RecordChanged, RecordRemoved, RequestSettled,
+            RequestForgotten, DeploymentChanged, DeploymentRemoved, VariableChanged, RootKeyChanged> {};
+using Fact = OneOf<FactKinds>;
 struct Change {
   Index index;  // of the log entry that caused it
   Fact fact;
 };
 
 }  // namespace core::model
+
+extern template class core::OneOf<core::model::FactKinds>;

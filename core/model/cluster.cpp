@@ -360,9 +360,8 @@ Cluster& Cluster::operator=(Cluster&&) noexcept = default;
 void Cluster::apply(const std::vector<Change>& changes) {
   for (const auto& change : changes) {
     tables_->newest.reset();
-    std::visit(*tables_, change.fact);
-    const bool of_record = std::holds_alternative<RecordChanged>(change.fact) ||
-                           std::holds_alternative<RecordRemoved>(change.fact);
+    change.fact.visit(*tables_);
+    const bool of_record = change.fact.is<RecordChanged>() || change.fact.is<RecordRemoved>();
     if (of_record) tables_->records_index = std::max(tables_->records_index, change.index);
     advance(change.index);
   }

@@ -10,11 +10,11 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.h"
 #include "core/base/fields.h"
+#include "core/base/one_of.h"
 #include "core/model/alloc.h"
 #include "core/model/children.h"
 #include "core/model/csi.h"
@@ -398,14 +398,15 @@ struct CsiVolumesChanged {
   }
 };
 
-using Event =
-    std::variant<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
-                 NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
-                 AllocsUpdatedByClient, AllocTransitionsSet, ClusterCreated, SnapshotPieceSent,
-                 SnapshotRestored, PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged,
-                 RecordsChanged, DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet,
-                 VariableDeleted, RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged,
-                 JobScalingNoted, VariableLocked, VariableUnlocked, HostVolumesChanged>;
+struct EventKinds
+    : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
+            NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
+            AllocsUpdatedByClient, AllocTransitionsSet, ClusterCreated, SnapshotPieceSent, SnapshotRestored,
+            PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged, RecordsChanged,
+            DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet, VariableDeleted,
+            RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
+            VariableLocked, VariableUnlocked, HostVolumesChanged> {};
+using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);
 const char* name_of(const Event& event);
@@ -415,3 +416,5 @@ Bytes encode_payload(const Event& event);
 Result<Event> decode_event(std::uint16_t type, ByteView payload);
 
 }  // namespace core::model
+
+extern template class core::OneOf<core::model::EventKinds>;

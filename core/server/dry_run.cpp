@@ -96,7 +96,7 @@ Result<Registering> prepared(const model::StateView& view, model::Job job, const
                                          .job_modify_index = {},
                                          .preserve_counts = false},
                              setting));
-  auto& event = std::get<model::JobRegistered>(std::get<Write>(prepared).event);
+  auto& event = std::get<Write>(prepared).event.as<model::JobRegistered>();
   Registering out;
   out.stored = view.job(model::key(event.job));
   out.job = next_version(out.stored, std::move(event.job), view.index().next());

@@ -201,7 +201,7 @@ class Teller {
 
 std::vector<StreamEvent> events_of(std::uint16_t type, const model::Change& change) {
   Teller teller(type, change.index);
-  std::visit(teller, change.fact);
+  change.fact.visit(teller);
   return std::move(teller).take();
 }
 
@@ -212,15 +212,13 @@ StreamEvent plugin_event(std::uint16_t type, Index index, const std::string& id,
 }
 
 bool is_told(const model::Fact& fact) {
-  if (const auto* changed = std::get_if<model::RecordChanged>(&fact))
+  if (const auto* changed = fact.get_if<model::RecordChanged>())
     return !topic_of(changed->record->kind).topic.empty();
-  if (const auto* removed = std::get_if<model::RecordRemoved>(&fact))
+  if (const auto* removed = fact.get_if<model::RecordRemoved>())
     return !topic_of(removed->record->kind).topic.empty();
-  return !std::holds_alternative<model::EvalRemoved>(fact) &&
-         !std::holds_alternative<model::AllocRemoved>(fact) &&
-         !std::holds_alternative<model::DeploymentRemoved>(fact) &&
-         !std::holds_alternative<model::RequestSettled>(fact) &&
-         !std::holds_alternative<model::RequestForgotten>(fact);
+  return !fact.is<model::EvalRemoved>() && !fact.is<model::AllocRemoved>() &&
+         !fact.is<model::DeploymentRemoved>() && !fact.is<model::RequestSettled>() &&
+         !fact.is<model::RequestForgotten>();
 }
 
 }  // namespace core::server

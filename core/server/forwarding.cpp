@@ -12,8 +12,7 @@ constexpr Duration kTryAgain = std::chrono::milliseconds(50);
 // Reports of a client about its own node. The client repeats them with newer content; a retry of an older
 // report could overwrite a newer one.
 bool is_report(const Command& command) {
-  return std::holds_alternative<RegisterNode>(command) || std::holds_alternative<UpdateNodeStatus>(command) ||
-         std::holds_alternative<UpdateAllocs>(command);
+  return command.is<RegisterNode>() || command.is<UpdateNodeStatus>() || command.is<UpdateAllocs>();
 }
 
 }  // namespace

@@ -17,9 +17,9 @@ bool has_plugins(const model::NodePtr& node) {
 
 std::vector<ChangedPlugin> PluginChanges::after(const Applied& applied) {
   const auto concerns = [this](const model::Change& change) {
-    if (const auto* changed = std::get_if<model::NodeChanged>(&change.fact))
+    if (const auto* changed = change.fact.get_if<model::NodeChanged>())
       return !known_.empty() || has_plugins(changed->node);
-    return !known_.empty() && std::holds_alternative<model::NodeRemoved>(change.fact);
+    return !known_.empty() && change.fact.is<model::NodeRemoved>();
   };
   const auto first = std::find_if(applied.changes.begin(), applied.changes.end(), concerns);
   if (first == applied.changes.end() || !applied.view) return {};

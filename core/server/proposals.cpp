@@ -52,7 +52,7 @@ Status Proposals::add(model::Event event, WallTime now, Pending pending) {
   if (in_flight() >= limits::kProposalsInFlightMax)
     return Error{Errc::busy, "too many writes are waiting to be committed"};
   const auto type = model::type_of(event);
-  if (const auto* registered = std::get_if<model::JobRegistered>(&event))
+  if (const auto* registered = event.get_if<model::JobRegistered>())
     if (registered->job.everywhere() || !model::awaited_by(registered->job).empty())
       pending.job = std::make_shared<const model::Job>(registered->job);
   auto payload = model::to_payload(std::move(event));

@@ -77,10 +77,10 @@ struct React {
 
 // The job of which others may wait for what the change brings.
 std::optional<model::JobKey> furthered(const model::Fact& fact) {
-  if (const auto* c = std::get_if<model::AllocChanged>(&fact)) return c->alloc->job_key();
-  if (const auto* c = std::get_if<model::JobChanged>(&fact)) return model::key(*c->job);
-  if (const auto* c = std::get_if<model::EvalChanged>(&fact)) return c->eval->job_key();
-  if (const auto* c = std::get_if<model::DeploymentChanged>(&fact)) return c->deployment->job_key();
+  if (const auto* c = fact.get_if<model::AllocChanged>()) return c->alloc->job_key();
+  if (const auto* c = fact.get_if<model::JobChanged>()) return model::key(*c->job);
+  if (const auto* c = fact.get_if<model::EvalChanged>()) return c->eval->job_key();
+  if (const auto* c = fact.get_if<model::DeploymentChanged>()) return c->deployment->job_key();
   return std::nullopt;
 }
 
@@ -139,8 +139,8 @@ void on_applied(State& s, Applied input, Output& out) {
   } else if (s.duties) {
     std::set<NodeId> spoke;
     for (const auto& change : input.changes) {
-      std::visit(React{s, change.index}, change.fact);
-      if (const auto* changed = std::get_if<model::AllocChanged>(&change.fact))
+      change.fact.visit(React{s, change.index});
+      if (const auto* changed = change.fact.get_if<model::AllocChanged>())
         spoke.insert(changed->alloc->node_id);
       s.duties->drainer.on_change(change);
       s.duties->deployments.on_change(change);

@@ -85,7 +85,7 @@ struct Touch {
 
 }  // namespace
 
-std::vector<WatchKey> touched(const model::Change& change) { return std::visit(Touch{}, change.fact); }
+std::vector<WatchKey> touched(const model::Change& change) { return change.fact.visit(Touch{}); }
 
 void Reads::wait_applied(Ticket ticket, Index index) { barriers_.emplace(index, ticket); }
 

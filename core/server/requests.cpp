@@ -95,7 +95,7 @@ struct Take {
     }
     auto& write = std::get<Write>(*prepared);
     note_life(*s.duties, heartbeat, write.answer, s.now);
-    if (const auto* event = std::get_if<model::NodeRegistered>(&write.event))
+    if (const auto* event = write.event.get_if<model::NodeRegistered>())
       note_life(*s.duties, event->node.id, event->node.status, write.answer, s.now);
     write.answer.nodes = s.view->node_count();
     if (s.restoring) {
@@ -136,7 +136,7 @@ void on_requested(State& s, Requested input, Output& out) {
       out.replies.push_back({request.ticket, Error{Errc::no_leader, "No cluster leader"}});
       continue;
     }
-    std::visit(Take{s, request, out}, request.command);
+    request.command.visit(Take{s, request, out});
   }
 }
 
@@ -156,7 +156,7 @@ void on_disk_full(State& s, const DiskFull& input, Output& out) {
 
 void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
   const char* const name = model::name_of(event);
-  const bool urgent = !std::holds_alternative<model::EvalsUpdated>(event);
+  const bool urgent = !event.is<model::EvalsUpdated>();
   // If there are too many proposals already, the duty proposes the event again later.
   auto added = s.restoring
                    ? Status(Error{Errc::busy, "a snapshot is being restored"})

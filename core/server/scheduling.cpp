@@ -89,7 +89,7 @@ void move_allocs(State& s, std::vector<AllocId> allocs) {
   if (!prepared.ok()) return;
   auto* const write = std::get_if<Write>(&*prepared);
   if (write == nullptr) return;
-  const auto count = std::get<model::AllocTransitionsSet>(write->event).allocs.size();
+  const auto count = write->event.as<model::AllocTransitionsSet>().allocs.size();
   LOG(s.log, info, "allocations move to rebalance the cluster", {"count", count});
   propose(s, std::move(write->event));
 }

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/one_of.h"
 #include "core/model/change.h"
 #include "core/model/event.h"
 #include "core/model/view.h"
@@ -238,14 +239,15 @@ struct RestoreSnapshot {
     visit("Snapshot", &RestoreSnapshot::snapshot);
   }
 };
-using Command =
-    std::variant<RegisterJob, DeregisterJob, EvaluateJob, RegisterNode, UpdateNodeStatus, DrainNode,
-                 SetEligibility, EvaluateNode, PurgeNode, UpdateAllocs, StopAlloc, CollectGarbage,
-                 SendSnapshotPiece, RestoreSnapshot, ForcePeriodic, DispatchJob, SetJobStability,
-                 UpdateServices, DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable,
-                 DeleteVariable, AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume,
-                 UnpublishCsiVolume, ReportCsiWork, TagJobVersion, NoteScaling, DeleteEvals, RenewLock,
-                 ReleaseLock, ChangeHostVolume, ReportHostVolume, MoveAllocs, TakeTurn>;
+struct CommandKinds
+    : Kinds<RegisterJob, DeregisterJob, EvaluateJob, RegisterNode, UpdateNodeStatus, DrainNode,
+            SetEligibility, EvaluateNode, PurgeNode, UpdateAllocs, StopAlloc, CollectGarbage,
+            SendSnapshotPiece, RestoreSnapshot, ForcePeriodic, DispatchJob, SetJobStability, UpdateServices,
+            DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable, DeleteVariable,
+            AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume, UnpublishCsiVolume, ReportCsiWork,
+            TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
+            ReportHostVolume, MoveAllocs, TakeTurn> {};
+using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.
 struct Answer {
@@ -423,3 +425,5 @@ struct Output {
 };
 
 }  // namespace core::server
+
+extern template class core::OneOf<core::server::CommandKinds>;

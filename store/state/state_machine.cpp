@@ -77,8 +77,7 @@ Status apply_command(const raft::Entry& entry, Draft& draft, Applied& applied) {
     return core::ok_status();
   }
   TRY(auto event, model::take_event(entry.type, entry.payload));
-  applied.outcome =
-      std::visit([&](auto&& e) { return apply(std::move(e), draft, applied); }, std::move(event));
+  applied.outcome = std::move(event).visit([&](auto&& e) { return apply(std::move(e), draft, applied); });
   // The result of a restore is known only after its pieces were checked; restore() records it.
   if (named && !(restores(entry) && applied.outcome.ok())) draft.settle(settled(entry, applied));
   return core::ok_status();

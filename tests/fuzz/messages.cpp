@@ -88,18 +88,15 @@ void command(ByteView in) {
   ASSERT(again.ok());
   ASSERT(to_wire(*again).body == wire.body);
 }
-template <std::size_t... Kind>
-std::vector<Bytes> commands_of(std::index_sequence<Kind...>) {
-  const auto bytes = [](const auto& command) {
-    core::Writer out;
-    out.u16(core::server::kMethodOf<std::remove_cvref_t<decltype(command)>>);
-    out.raw(core::to_json(command));
-    return out.take();
-  };
-  return {bytes(std::variant_alternative_t<Kind, core::server::Command>{})...};
-}
 std::vector<Bytes> commands() {
-  return commands_of(std::make_index_sequence<std::variant_size_v<core::server::Command>>{});
+  std::vector<Bytes> all;
+  core::server::CommandKinds::each([&]<class T>(std::type_identity<T>) {
+    core::Writer out;
+    out.u16(core::server::kMethodOf<T>);
+    out.raw(core::to_json(T{}));
+    all.push_back(out.take());
+  });
+  return all;
 }
 
 void raft(ByteView in) { check_decoded(in, core::raft::decode_message); }

@@ -45,7 +45,7 @@ void Node::take(Write write) {
 }
 
 void Node::tell(const Write& write, core::Result<Answer> answer) {
-  const bool writes = !std::holds_alternative<core::server::RenewLock>(write.command);
+  const bool writes = !write.command.is<core::server::RenewLock>();
   if (!write.passed_on && writes && answer.ok() && answer->index.value != 0)
     ledger_.on_acknowledged(write.id, answer->index);
   write.done(std::move(answer));

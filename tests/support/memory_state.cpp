@@ -87,7 +87,7 @@ MemoryState& MemoryState::apply(const std::vector<Change>& changes) {
     void operator()(const RequestForgotten& c) { state.requests_.erase(c.request); }
   };
   for (const auto& change : changes) {
-    std::visit(Visitor{*this}, change.fact);
+    change.fact.visit(Visitor{*this});
     at(change.index);
   }
   return *this;

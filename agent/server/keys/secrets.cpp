@@ -212,9 +212,9 @@ void Secrets::with_active(net::uv::Done<Active> done) {
 }
 
 void Secrets::complete(core::server::Command command, net::uv::Done<core::server::Command> done) {
-  if (auto* set = std::get_if<core::server::SetVariable>(&command))
+  if (auto* set = command.get_if<core::server::SetVariable>())
     return seal_items(std::move(*set), std::move(done));
-  make_key(std::get<core::server::AddRootKey>(std::move(command)), std::move(done));
+  make_key(std::move(command).as<core::server::AddRootKey>(), std::move(done));
 }
 
 void Secrets::seal_items(core::server::SetVariable command, net::uv::Done<core::server::Command> done) {

@@ -31,14 +31,6 @@ constexpr const char* name_of() {
   return nullptr;  // Nomad does not time it
 }
 
-template <std::size_t... i>
-void open_commands(core::metrics::Registry& registry, Meters& meters, std::index_sequence<i...>) {
-  const auto open = [&](std::size_t number, const char* name) {
-    if (name != nullptr) meters.commands[number] = registry.sample(name);
-  };
-  (open(i, name_of<std::variant_alternative_t<i, cs::Command>>()), ...);
-}
-
 }  // namespace
 
 Meters::Meters(core::metrics::Registry& registry)
@@ -61,7 +53,9 @@ Meters::Meters(core::metrics::Registry& registry)
       batch(registry.sample("nomad.nomad.worker.invoke_scheduler.batch")),
       system(registry.sample("nomad.nomad.worker.invoke_scheduler.system")),
       plan_submit(registry.sample("nomad.nomad.plan.submit")) {
-  open_commands(registry, *this, std::make_index_sequence<std::variant_size_v<cs::Command>>());
+  cs::CommandKinds::each([&]<class T>(std::type_identity<T>) {
+    if (const char* name = name_of<T>()) commands[cs::CommandKinds::kIndexOf<T>] = registry.sample(name);
+  });
   for (std::size_t i = 0; i < queries.size(); ++i) queries[i] = registry.sample(cs::kQuestions[i].metric);
 }
 

@@ -33,7 +33,7 @@ struct Meters {
   core::metrics::Sample raft_commit, raft_dispatch, raft_contact;
   core::metrics::Counter members_joined, members_failed, members_left, members_updated;
 
-  std::array<core::metrics::Sample, std::variant_size_v<core::server::Command>> commands;
+  std::array<core::metrics::Sample, core::server::CommandKinds::kCount> commands;
   std::array<core::metrics::Sample, words(core::server::Ask{}).size()> queries;
   core::metrics::Sample service, batch, system;
   core::metrics::Sample plan_submit;

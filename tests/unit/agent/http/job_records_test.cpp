@@ -11,7 +11,7 @@ namespace {
 template <class T>
 const T& last(const HttpRig& rig) {
   REQUIRE_FALSE(rig.gateway.commands.empty());
-  const auto* command = std::get_if<T>(&rig.gateway.commands.back());
+  const auto* command = rig.gateway.commands.back().get_if<T>();
   REQUIRE(command != nullptr);
   return *command;
 }

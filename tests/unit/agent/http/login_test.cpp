@@ -21,12 +21,12 @@ class Registry : public FakeGateway {
   explicit Registry(net::uv::Loop& loop) : loop_(loop) {}
 
   void command(cs::Command command, net::uv::Done<cs::Answer> done) override {
-    if (auto* set = std::get_if<cs::SetVariable>(&command)) {
+    if (auto* set = command.get_if<cs::SetVariable>()) {
       variables[set->variable.path] = set->items;
-    } else if (const auto* gone = std::get_if<cs::DeleteVariable>(&command)) {
+    } else if (const auto* gone = command.get_if<cs::DeleteVariable>()) {
       variables.erase(gone->variable.variable.path);
     } else {
-      const auto changed = change(std::get<cs::ChangeRecords>(std::move(command)));
+      const auto changed = change(std::move(command).as<cs::ChangeRecords>());
       if (!changed.ok()) return done(changed.error());
     }
     cs::Answer answer;
@@ -67,7 +67,7 @@ class Registry : public FakeGateway {
     cs::Setting setting{
         .view = state, .rng = rng_, .eval_ids = ids_, .now = loop_.wall(), .region = "global"};
     TRY(auto prepared, cs::prepare(std::move(wish), setting));
-    auto event = std::get<model::RecordsChanged>(std::get<cs::Write>(std::move(prepared)).event);
+    auto event = std::get<cs::Write>(std::move(prepared)).event.as<model::RecordsChanged>();
     const core::Index index{state.index().value + 1};
     for (auto& record : event.records)
       state.apply({{.index = index,

@@ -92,7 +92,7 @@ TEST_CASE("the scheduler's settings are read and set as Nomad's clients do", "[h
   CHECK(answer.status == 200);
   CHECK(answer.body.text() == R"({"Updated":true,"Index":0})");
   REQUIRE(rig.gateway.commands.size() == 1);
-  const auto& change = std::get<cs::ChangeRecords>(rig.gateway.commands[0]).change;
+  const auto& change = rig.gateway.commands[0].as<cs::ChangeRecords>().change;
   REQUIRE(change.only_if.size() == 1);
   CHECK(change.only_if[0].modify_index == core::Index{7});
   const auto config = core::model::from_record<core::model::SchedulerConfig>(change.records.at(0));

@@ -110,7 +110,7 @@ TEST_CASE("a job goes where the body says, else the query, else the job; and glo
       CHECK(answer.body.text() == "us");
     } else {
       CHECK(answer.status == 200);
-      CHECK(std::get<cs::RegisterJob>(rig.gateway.commands.back()).job.region == "eu");
+      CHECK(rig.gateway.commands.back().as<cs::RegisterJob>().job.region == "eu");
     }
   }
   CHECK(rig.put("/v1/jobs", job("null", "7")).status == 400);

@@ -144,7 +144,7 @@ TEST_CASE("the beginning of an id is enough, and a node's name, unless it is mea
   rig.gateway.answers[Ask::nodes] = R"([{"ID":"n1-whole"}])";
   rig.gateway.answers[Ask::allocs] = R"([{"ID":"a1-whole"},{"ID":"a1-other"}])";
   CHECK(rig.put("/v1/node/big%22box/purge").status == 200);
-  CHECK(std::get<cs::PurgeNode>(rig.gateway.commands.back()).node.text == "n1-whole");
+  CHECK(rig.gateway.commands.back().as<cs::PurgeNode>().node.text == "n1-whole");
   CHECK(rig.gateway.queries.back().filter == R"(Name == "big\x22box")");
   const auto several = rig.put("/v1/allocation/a1/stop");
   CHECK(several.status == 400);

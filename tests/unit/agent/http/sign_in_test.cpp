@@ -58,9 +58,9 @@ TEST_CASE("the client secret is stored as a variable, which only managers read",
   CHECK(written.status == 200);
   CHECK(written.body.text().find("s3cret") == std::string::npos);
   REQUIRE(api.gateway.commands.size() == 2);
-  const auto& record = std::get<cs::ChangeRecords>(api.gateway.commands[0]).change.records.front();
+  const auto& record = api.gateway.commands[0].as<cs::ChangeRecords>().change.records.front();
   CHECK(record.doc.text.find("s3cret") == std::string::npos);
-  const auto& variable = std::get<cs::SetVariable>(api.gateway.commands[1]);
+  const auto& variable = api.gateway.commands[1].as<cs::SetVariable>();
   CHECK(variable.variable.path == "nomad/auth-methods/work");
   CHECK(variable.items == core::model::Items{{"OIDCClientSecret", "s3cret"}});
   // What was shown as redacted stays.

@@ -70,13 +70,13 @@ struct Found {
 Found found(const StateView& view, const char* kind) {
   Found out;
   for (const auto& event : collect(kind, view, kNow, {})) {
-    if (const auto* reaped = std::get_if<Reaped>(&event)) {
+    if (const auto* reaped = event.get_if<Reaped>()) {
       CHECK(reaped->collected_by == kind);
       for (const auto& id : reaped->evals) out.evals.push_back(id.text);
       for (const auto& id : reaped->allocs) out.allocs.push_back(id.text);
       for (const auto& id : reaped->jobs) out.jobs.push_back(id.id.text);
     } else {
-      for (const auto& id : std::get<NodesDeregistered>(event).nodes) out.nodes.push_back(id.text);
+      for (const auto& id : event.as<NodesDeregistered>().nodes) out.nodes.push_back(id.text);
     }
   }
   return out;
@@ -291,11 +291,11 @@ TEST_CASE("much to collect is split, allocations before their evaluations", "[le
   for (std::uint64_t n = 1; n <= count; ++n) w.alloc(100'000 + n, w.eval(n), ClientStatus::complete);
   const auto events = collect("eval-gc", w.state, kNow, {});
   REQUIRE(events.size() == 3);
-  CHECK(std::get<Reaped>(events[0]).allocs.size() == limits::kReapIdsMax);
-  CHECK(std::get<Reaped>(events[0]).evals.empty());
-  CHECK(std::get<Reaped>(events[1]).allocs.size() == 10);
-  CHECK(std::get<Reaped>(events[1]).evals.size() == limits::kReapIdsMax - 10);
-  CHECK(std::get<Reaped>(events[2]).evals.size() == 20);
+  CHECK(events[0].as<Reaped>().allocs.size() == limits::kReapIdsMax);
+  CHECK(events[0].as<Reaped>().evals.empty());
+  CHECK(events[1].as<Reaped>().allocs.size() == 10);
+  CHECK(events[1].as<Reaped>().evals.size() == limits::kReapIdsMax - 10);
+  CHECK(events[2].as<Reaped>().evals.size() == 20);
 }
 
 TEST_CASE("each kind is due an interval after the last time", "[leader][gc]") {

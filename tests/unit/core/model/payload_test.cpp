@@ -18,7 +18,7 @@ JobRegistered registration() {
   return event;
 }
 const std::string* task_name_of(const Event& event) {
-  return &std::get<JobRegistered>(event).job.groups.front().tasks.front().name;
+  return &event.as<JobRegistered>().job.groups.front().tasks.front().name;
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ TEST_CASE("an event that is taken from its payload is the one it was made of, an
   const auto second = take_event(JobRegistered::kType, payload);
   REQUIRE(second.ok());
   CHECK(task_name_of(*second) != name);
-  CHECK(core::same_fields(std::get<JobRegistered>(*first), std::get<JobRegistered>(*second)));
+  CHECK(core::same_fields(first->as<JobRegistered>(), second->as<JobRegistered>()));
 }
 
 TEST_CASE("bytes that came from elsewhere are decoded", "[core][model]") {
@@ -42,7 +42,7 @@ TEST_CASE("bytes that came from elsewhere are decoded", "[core][model]") {
   const auto bytes = std::make_shared<const core::Bytes>(encode_payload(event));
   const auto taken = take_event(JobRegistered::kType, bytes);
   REQUIRE(taken.ok());
-  CHECK(core::same_fields(std::get<JobRegistered>(*taken), std::get<JobRegistered>(event)));
+  CHECK(core::same_fields(taken->as<JobRegistered>(), event.as<JobRegistered>()));
   CHECK(take_event(JobRegistered::kType, std::make_shared<const core::Bytes>("{")).error().code ==
         Errc::corrupt);
 }
@@ -50,7 +50,7 @@ TEST_CASE("bytes that came from elsewhere are decoded", "[core][model]") {
 TEST_CASE("an event is not given out as one of another type", "[core][model]") {
   const auto payload = to_payload(registration());
   const auto taken = take_event(NodeRegistered::kType, payload);
-  CHECK((!taken.ok() || std::holds_alternative<NodeRegistered>(*taken)));
+  CHECK((!taken.ok() || taken->is<NodeRegistered>()));
 }
 
 TEST_CASE("an event whose texts are not UTF-8 is taken as all servers read it", "[core][model]") {
@@ -59,5 +59,5 @@ TEST_CASE("an event whose texts are not UTF-8 is taken as all servers read it", 
   const auto payload = to_payload(event);
   const auto taken = take_event(JobRegistered::kType, payload);
   REQUIRE(taken.ok());
-  CHECK(std::get<JobRegistered>(*taken).job.groups.front().tasks.front().env.at("KEY") == "a\uFFFD z");
+  CHECK(taken->as<JobRegistered>().job.groups.front().tasks.front().env.at("KEY") == "a\uFFFD z");
 }

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <functional>
 #include <set>
 
 #include "core/base/fields.h"
@@ -13,12 +14,8 @@ using namespace core::server;
 
 namespace {
 
-template <std::size_t I = 0, class Fn>
-void for_each_kind(Fn&& fn) {
-  if constexpr (I < std::variant_size_v<Command>) {
-    fn(Command(std::variant_alternative_t<I, Command>{}));
-    for_each_kind<I + 1>(fn);
-  }
+void for_each_kind(const std::function<void(const Command&)>& fn) {
+  CommandKinds::each([&]<class T>(std::type_identity<T>) { fn(Command(std::in_place_type<T>)); });
 }
 
 }  // namespace
@@ -40,7 +37,7 @@ TEST_CASE("a command's fields travel", "[server][wire]") {
   const auto wire = to_wire(sent);
   const auto back = command_from_wire(wire.method, wire.body);
   REQUIRE(back.ok());
-  const auto& got = std::get<UpdateNodeStatus>(*back);
+  const auto& got = back->as<UpdateNodeStatus>();
   CHECK(got.node == sent.node);
   CHECK(got.secret_id == "s");
   CHECK(got.status == model::NodeStatus::down);

@@ -33,7 +33,7 @@ struct Chancery {
     auto prepared = ask({.only_if = {}, .records = {std::move(record)}, .removed = {}});
     INFO((prepared.ok() ? std::string() : prepared.error().detail));
     REQUIRE(prepared.ok());
-    auto change = std::get<RecordsChanged>(std::get<server::Write>(*prepared).event);
+    auto change = std::get<server::Write>(*prepared).event.as<RecordsChanged>();
     for (const auto& stored : change.records)
       state.apply({{.index = Index{state.index().value + 1},
                     .fact = RecordChanged{std::make_shared<const Record>(stored)}}});
@@ -123,7 +123,7 @@ TEST_CASE("a secret goes with its token, and with what expired long ago", "[serv
     const auto prepared =
         c.ask({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_token, kAccessor}}});
     REQUIRE(prepared.ok());
-    CHECK(std::get<RecordsChanged>(std::get<server::Write>(*prepared).event).removed == both);
+    CHECK(std::get<server::Write>(*prepared).event.as<RecordsChanged>().removed == both);
   }
   SECTION("expired") {
     c.setting.now = c.setting.now + 3h;
@@ -200,7 +200,7 @@ TEST_CASE("a binding rule belongs to an auth method, and goes with it", "[server
   const auto prepared =
       c.ask({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_auth_method, "ci"}}});
   REQUIRE(prepared.ok());
-  CHECK(std::get<RecordsChanged>(std::get<server::Write>(*prepared).event).removed ==
+  CHECK(std::get<server::Write>(*prepared).event.as<RecordsChanged>().removed ==
         std::vector<RecordKey>{{RecordKind::acl_auth_method, "ci"}, {RecordKind::acl_binding_rule, "r1"}});
   const auto absent = c.ask({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_auth_method, "x"}}});
   REQUIRE_FALSE(absent.ok());

@@ -31,7 +31,7 @@ struct Office {
     auto prepared = server::prepare(std::move(command), setting);
     INFO((prepared.ok() ? std::string() : prepared.error().detail));
     REQUIRE(prepared.ok());
-    return std::get<Event>(std::get<server::Write>(*prepared).event);
+    return std::get<server::Write>(*prepared).event.as<Event>();
   }
   template <class Command>
   std::string refused(Command command) {
@@ -173,7 +173,7 @@ TEST_CASE("a job is registered without its text if that is too long", "[server]"
   CHECK(kept.versions_kept == 9);
   const auto prepared = server::prepare(with("longer"), office.setting);
   const auto& write = std::get<server::Write>(*prepared);
-  CHECK_FALSE(std::get<JobRegistered>(write.event).submission);
+  CHECK_FALSE(write.event.as<JobRegistered>().submission);
   CHECK(write.answer.warnings ==
         std::vector<std::string>{
             "job source size of 6 bytes exceeds maximum of 5 bytes and will be discarded"});

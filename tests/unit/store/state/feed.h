@@ -108,7 +108,7 @@ template <class T>
 std::vector<T> facts(const std::vector<core::model::Change>& changes) {
   std::vector<T> out;
   for (const auto& change : changes)
-    if (const auto* const fact = std::get_if<T>(&change.fact)) out.push_back(*fact);
+    if (const auto* const fact = change.fact.get_if<T>()) out.push_back(*fact);
   return out;
 }
 

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MPL-2.0
+// A value of one of many kinds, used like a std::variant. For events, commands and changes, which have dozens
+// of kinds: every file that copies or destroys such a std::variant compiles thousands of functions for it
+// (docs/decisions/0011-build-time.md). Here these operations are compiled once:
+//
+//   struct ShapeKinds : Kinds<Circle, Square> {};
+//   using Shape = OneOf<ShapeKinds>;
+//   extern template class OneOf<ShapeKinds>;  // in the header
+//   template class OneOf<ShapeKinds>;         // in one .cpp
+#pragma once
+
+#include <algorithm>
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <new>
+#include <optional>
+#include <type_traits>
+#include <utility>
+
+#include "core/base/assert.h"
+
+namespace core {
+
+template <class... T>
+struct Kinds {
+  static constexpr std::size_t kCount = sizeof...(T);
+  static constexpr std::size_t kBytes = std::max({sizeof(T)...});
+  static constexpr std::size_t kAlignment = std::max({alignof(T)...});
+
+  // kCount if U is none of the kinds.
+  template <class U>
+  static constexpr std::size_t kIndexOf = [] {
+    std::size_t index = 0;
+    static_cast<void>(((std::is_same_v<U, T> || (++index, false)) || ...));
+    return index;
+  }();
+
+  // Calls `fn` with a std::type_identity of each kind, in order.
+  template <class Fn>
+  static constexpr void each(Fn&& fn) {
+    (fn(std::type_identity<T>{}), ...);
+  }
+};
+
+template <class T, class List>
+concept KindOf = (List::template kIndexOf<T> < List::kCount);
+
+namespace detail {
+template <class First, class... Rest>
+First first_kind(const Kinds<First, Rest...>*);
+
+template <class T, class Out, class Fn, class Value>
+Out call_as(Fn& fn, Value&& value) {
+  return fn(std::forward<Value>(value).template as<T>());
+}
+template <class Fn, class Value, class First, class... Rest>
+decltype(auto) call_by_kind(Fn& fn, Value&& value, const Kinds<First, Rest...>*) {
+  using Out = decltype(fn(std::forward<Value>(value).template as<First>()));
+  static constexpr Out (*kCalls[])(Fn&, Value &&) = {call_as<First, Out, Fn, Value>,
+                                                     call_as<Rest, Out, Fn, Value>...};
+  return kCalls[value.index()](fn, std::forward<Value>(value));
+}
+}  // namespace detail
+
+template <class List>
+class OneOf {
+ public:
+  OneOf();  // of the first kind
+  template <class T>
+  requires KindOf<std::remove_cvref_t<T>, List> OneOf(T&& value)
+      : index_(List::template kIndexOf<std::remove_cvref_t<T>>) {
+    new (bytes_) std::remove_cvref_t<T>(std::forward<T>(value));
+  }
+  template <KindOf<List> T>
+  explicit OneOf(std::in_place_type_t<T>) : index_(List::template kIndexOf<T>) {
+    new (bytes_) T{};
+  }
+  OneOf(const OneOf& other);
+  OneOf(OneOf&& other) noexcept;
+  OneOf& operator=(const OneOf& other);
+  OneOf& operator=(OneOf&& other) noexcept;
+  ~OneOf();
+
+  // A default value of the first kind that `wanted` accepts, which is given a std::type_identity.
+  template <class Fn>
+  static std::optional<OneOf> first_where(Fn&& wanted) {
+    std::optional<OneOf> found;
+    List::each([&]<class T>(std::type_identity<T> kind) {
+      if (!found && wanted(kind)) found.emplace(std::in_place_type<T>);
+    });
+    return found;
+  }
+
+  // The position of the value's kind in the list.
+  std::size_t index() const { return index_; }
+  template <KindOf<List> T>
+  bool is() const {
+    return index_ == List::template kIndexOf<T>;
+  }
+  // REQUIRES: is<T>().
+  template <KindOf<List> T>
+  T& as() & {
+    ASSERT(is<T>());
+    return *std::launder(reinterpret_cast<T*>(bytes_));
+  }
+  template <KindOf<List> T>
+  const T& as() const& {
+    return const_cast<OneOf&>(*this).as<T>();
+  }
+  template <KindOf<List> T>
+  T&& as() && {
+    return std::move(as<T>());
+  }
+  // Null if the value is of another kind.
+  template <KindOf<List> T>
+  T* get_if() {
+    return is<T>() ? &as<T>() : nullptr;
+  }
+  template <KindOf<List> T>
+  const T* get_if() const {
+    return is<T>() ? &as<T>() : nullptr;
+  }
+  // Calls `fn` with the value as its own kind. `fn` must accept every kind.
+  template <class Fn>
+  decltype(auto) visit(Fn&& fn) & {
+    return detail::call_by_kind(fn, *this, kList);
+  }
+  template <class Fn>
+  decltype(auto) visit(Fn&& fn) const& {
+    return detail::call_by_kind(fn, *this, kList);
+  }
+  template <class Fn>
+  decltype(auto) visit(Fn&& fn) && {
+    return detail::call_by_kind(fn, std::move(*this), kList);
+  }
+
+ private:
+  static constexpr const List* kList = nullptr;  // only its type counts
+  static_assert(List::kCount <= UINT8_MAX);
+  template <class Other>
+  void take(Other&& other);
+  void clear();
+
+  alignas(List::kAlignment) std::byte bytes_[List::kBytes];
+  std::uint8_t index_ = 0;
+};
+
+// Defined outside the class, so that `extern template` holds for them.
+
+template <class List>
+OneOf<List>::OneOf() {
+  new (bytes_) decltype(detail::first_kind(kList))();
+}
+template <class List>
+OneOf<List>::OneOf(const OneOf& other) {
+  take(other);
+}
+template <class List>
+OneOf<List>::OneOf(OneOf&& other) noexcept {
+  take(std::move(other));
+}
+template <class List>
+OneOf<List>& OneOf<List>::operator=(const OneOf& other) {
+  return *this = OneOf(other);
+}
+template <class List>
+OneOf<List>& OneOf<List>::operator=(OneOf&& other) noexcept {
+  if (this == &other) return *this;
+  clear();
+  take(std::move(other));
+  return *this;
+}
+template <class List>
+OneOf<List>::~OneOf() {
+  clear();
+}
+template <class List>
+template <class Other>
+void OneOf<List>::take(Other&& other) {
+  index_ = other.index_;
+  std::forward<Other>(other).visit(
+      [this]<class T>(T&& value) { new (bytes_) std::remove_cvref_t<T>(std::forward<T>(value)); });
+}
+template <class List>
+void OneOf<List>::clear() {
+  visit([]<class T>(T& value) { value.~T(); });
+}
+
+}  // namespace core
