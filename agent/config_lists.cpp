@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/ascii.h"
 #include "core/base/integer.h"
 
 namespace agent::config {
@@ -10,19 +11,13 @@ namespace {
 
 constexpr std::int64_t kPortMax = 65535;
 
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
-}
-
 }  // namespace
 
 Texts split_list(std::string_view text) {
   Texts out;
   while (!text.empty()) {
     const auto comma = std::min(text.find(','), text.size());
-    if (const auto item = trimmed(text.substr(0, comma)); !item.empty()) out.emplace_back(item);
+    if (const auto item = core::ascii::trim(text.substr(0, comma)); !item.empty()) out.emplace_back(item);
     text.remove_prefix(std::min(comma + 1, text.size()));
   }
   return out;
@@ -32,11 +27,12 @@ core::Result<std::vector<PortSpan>> parse_ports(std::string_view text) {
   std::vector<PortSpan> spans;
   for (const auto& item : split_list(text)) {
     const auto dash = item.find('-');
-    const auto first = core::parse_integer<std::int64_t>(trimmed(std::string_view(item).substr(0, dash)));
+    const auto first =
+        core::parse_integer<std::int64_t>(core::ascii::trim(std::string_view(item).substr(0, dash)));
     const auto last =
         dash == item.npos
             ? first
-            : core::parse_integer<std::int64_t>(trimmed(std::string_view(item).substr(dash + 1)));
+            : core::parse_integer<std::int64_t>(core::ascii::trim(std::string_view(item).substr(dash + 1)));
     if (!first || !last || *first < 1 || *last > kPortMax || *first > *last)
       return core::Error{core::Errc::invalid,
                          "\"" + item + "\" is neither a port nor a range of ports, as in \"22,8500-8600\""};

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/addresses/special.h"
+#include "core/base/ascii.h"
 #include "core/base/integer.h"
 #include "core/sched/regex.h"
 
@@ -16,13 +17,6 @@ using core::Errc;
 using core::Error;
 using core::Result;
 using Holds = std::function<bool(const HostAddress&)>;
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (auto& c : out)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + 32);
-  return out;
-}
 
 std::vector<std::string> parts(std::string_view text, char separator) {
   std::vector<std::string> out;
@@ -45,7 +39,7 @@ Result<Holds> matches(std::string_view pattern, std::string (*text)(const HostAd
 Result<Holds> has_flags(std::string_view wanted) {
   std::vector<bool Flags::*> set;
   bool down = false, unicast = false, link_local = false, can_forward = false;
-  for (const auto& name : parts(lower(wanted), '|')) {
+  for (const auto& name : parts(core::ascii::lower(wanted), '|')) {
     if (name == "up")
       set.push_back(&Flags::up);
     else if (name == "broadcast")
@@ -110,7 +104,7 @@ Result<Holds> of_rfcs(std::string_view wanted) {
 
 Result<Holds> of_types(std::string_view wanted) {
   bool v4 = false, v6 = false;
-  for (const auto& type : parts(lower(wanted), '|')) {
+  for (const auto& type : parts(core::ascii::lower(wanted), '|')) {
     if (type != "ip" && type != "ipv4" && type != "ipv6" && type != "unix")
       return core::invalid("unsupported type " + core::quoted(type));
     v4 = v4 || type == "ip" || type == "ipv4";
@@ -120,7 +114,7 @@ Result<Holds> of_types(std::string_view wanted) {
 }
 
 Result<Holds> condition(std::string_view selector, std::string_view wanted, std::string_view verb) {
-  const auto name = lower(selector);
+  const auto name = core::ascii::lower(selector);
   if (name == "name") return matches(wanted, [](const HostAddress& address) { return address.interface; });
   if (name == "address")
     return matches(wanted, [](const HostAddress& address) { return format_network(address.network); });
@@ -214,7 +208,7 @@ Result<List> exclude(std::string_view selector, std::string_view wanted, const L
 
 Result<List> sort(std::string_view keys, List list, std::string_view default_interface) {
   std::vector<std::pair<Compare, int>> comparisons;
-  for (const auto& part : parts(lower(keys), ',')) {
+  for (const auto& part : parts(core::ascii::lower(keys), ',')) {
     std::string_view key(part);
     while (key.starts_with(' ')) key.remove_prefix(1);
     const int sign = key.starts_with('-') ? -1 : 1;
@@ -227,7 +221,7 @@ Result<List> sort(std::string_view keys, List list, std::string_view default_int
 }
 
 Result<List> unique(std::string_view name, const List& list) {
-  const auto key = lower(name);
+  const auto key = core::ascii::lower(name);
   if (key != "address" && key != "name")
     return core::invalid("unsupported unique constraint " + core::quoted(name));
   const auto same = [&](const HostAddress& a, const HostAddress& b) {

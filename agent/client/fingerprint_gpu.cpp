@@ -11,6 +11,7 @@
 #include "agent/client/executor/posix.h"
 #include "agent/client/fingerprint.h"
 #include "agent/client/networks/program.h"
+#include "core/base/ascii.h"
 
 namespace agent::client {
 namespace {
@@ -28,15 +29,9 @@ struct Gpu {
   std::map<std::string, std::string> attributes = {};
 };
 
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\n") + 1 - first);
-}
-
 std::string line_of(const std::string& file) {
   const auto text = posix::read_file(file);
-  return text.ok() ? std::string(trimmed(*text)) : std::string();
+  return text.ok() ? std::string(core::ascii::trim(*text)) : std::string();
 }
 
 // Finds a value in lines like "Model: \t\t Tesla T4".
@@ -45,8 +40,8 @@ std::string told_by_driver(const std::string& text, std::string_view key) {
     const auto line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     const auto colon = line.find(':');
-    if (colon != std::string_view::npos && trimmed(line.substr(0, colon)) == key)
-      return std::string(trimmed(line.substr(colon + 1)));
+    if (colon != std::string_view::npos && core::ascii::trim(line.substr(0, colon)) == key)
+      return std::string(core::ascii::trim(line.substr(colon + 1)));
   }
   return {};
 }
@@ -98,7 +93,7 @@ void add_attributes(const std::string& program, std::vector<Gpu>& gpus) {
     const auto next = [&line] {
       const auto cell = line.substr(0, line.find(','));
       line.remove_prefix(std::min(line.size(), cell.size() + 1));
-      return std::string(trimmed(cell));
+      return std::string(core::ascii::trim(cell));
     };
     const auto id = next();
     const auto gpu = std::find_if(gpus.begin(), gpus.end(), [&](const Gpu& g) { return g.device.id == id; });

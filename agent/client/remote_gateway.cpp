@@ -3,7 +3,7 @@
 
 #include <chrono>
 #include <utility>
-#include "agent/client/answer.h"
+#include "net/rpc/answer.h"
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
@@ -31,14 +31,15 @@ void RemoteGateway::call(std::uint16_t method, core::Bytes body, bool repeatable
 
 void RemoteGateway::command(cs::Command command, net::uv::Done<cs::Answer> done) {
   auto [method, body] = cs::to_wire(command);
-  call(method, std::move(body), false,
-       [done = std::move(done)](core::Result<core::Bytes> answer) { done(decoded<cs::Answer>(answer)); });
+  call(method, std::move(body), false, [done = std::move(done)](core::Result<core::Bytes> answer) {
+    done(net::rpc::decoded<cs::Answer>(answer));
+  });
 }
 
 void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) {
   call(cs::kMethodOf<cs::Query>, core::to_compact_json(query), true,
        [done = std::move(done), chooses = cs::chooses(query)](core::Result<core::Bytes> body) {
-         auto reply = decoded<cs::QueryReply>(body);
+         auto reply = net::rpc::decoded<cs::QueryReply>(body);
          if (!reply.ok()) return done(reply.error());
          if (chooses && !reply->chooses)
            return done(core::Error{
@@ -57,7 +58,7 @@ void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) 
 void RemoteGateway::leader(bool stale, net::uv::Done<std::string> done) {
   call(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{stale}), true,
        [done = std::move(done)](core::Result<core::Bytes> body) {
-         auto status = decoded<cs::ClusterStatus>(body);
+         auto status = net::rpc::decoded<cs::ClusterStatus>(body);
          if (!status.ok()) return done(status.error());
          done(std::move(status->leader));
        });
@@ -101,7 +102,7 @@ void RemoteGateway::identify(std::string_view secret, net::uv::Done<core::acl::I
 void RemoteGateway::peers(net::uv::Done<std::vector<std::string>> done) {
   call(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{true}), true,
        [done = std::move(done)](core::Result<core::Bytes> body) {
-         auto status = decoded<cs::ClusterStatus>(body);
+         auto status = net::rpc::decoded<cs::ClusterStatus>(body);
          if (!status.ok()) return done(status.error());
          done(std::move(status->peers));
        });

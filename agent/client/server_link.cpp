@@ -5,12 +5,12 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/client/answer.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/version.h"
 #include "core/server/methods.h"
 #include "core/server/retries.h"
+#include "net/rpc/answer.h"
 
 namespace agent::client {
 namespace {
@@ -79,7 +79,7 @@ void ServerLink::vet(net::rpc::Connection& server, const net::uv::Done<core::Uni
   server.request(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{true}), kRequestTimeout,
                  [this, done, address = server.peer().address](const core::Result<core::Bytes>& body) {
                    if (!body.ok() && cs::unanswered(body.error().code)) return done(body.error());
-                   const auto said = decoded<cs::ClusterStatus>(body);
+                   const auto said = net::rpc::decoded<cs::ClusterStatus>(body);
                    const auto fit = home_.judge(address, said.ok() ? said->cluster_id : "", loop_.now());
                    look_home();
                    done(fit);
@@ -192,7 +192,7 @@ void ServerLink::sign(std::vector<cs::IdentityWanted> identities, net::uv::Done<
   call(
       cs::SignIdentities{.node = node_.id, .secret_id = node_.secret_id, .identities = std::move(identities)},
       [done = std::move(done)](const core::Result<core::Bytes>& body) {
-        done(decoded<cs::SignedIdentities>(body));
+        done(net::rpc::decoded<cs::SignedIdentities>(body));
       });
 }
 
@@ -201,7 +201,7 @@ void ServerLink::derive(const cc::TaskId& task, net::uv::Done<cs::VaultGrant> do
       cs::DeriveVaultToken{
           .node = node_.id, .secret_id = node_.secret_id, .alloc = task.alloc, .task = task.task},
       [done = std::move(done)](const core::Result<core::Bytes>& body) {
-        done(decoded<cs::VaultGrant>(body));
+        done(net::rpc::decoded<cs::VaultGrant>(body));
       });
 }
 
@@ -211,7 +211,7 @@ void ServerLink::send(const cc::Request& request) {
 
 void ServerLink::on(const cc::Register&) {
   call(cs::RegisterNode{node_}, [this](core::Result<core::Bytes> body) {
-    auto answer = decoded<cs::Answer>(body);
+    auto answer = net::rpc::decoded<cs::Answer>(body);
     if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
     joined(answer->cluster_id);
     tell_(cc::Registered{.ttl = answer->heartbeat_ttl, .cluster_id = std::move(answer->cluster_id)});
@@ -223,7 +223,7 @@ void ServerLink::on(const cc::Heartbeat&) {
       cs::UpdateNodeStatus{
           .node = node_.id, .secret_id = node_.secret_id, .status = core::model::NodeStatus::ready},
       [this](core::Result<core::Bytes> body) {
-        auto answer = decoded<cs::Answer>(body);
+        auto answer = net::rpc::decoded<cs::Answer>(body);
         if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
         joined(answer->cluster_id);
         settle();
@@ -254,7 +254,7 @@ void ServerLink::on(const cc::Watch&) {
 void ServerLink::on(const cc::Fetch& request) {
   call(cs::FetchAllocs{.node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs},
        [this](core::Result<core::Bytes> body) {
-         auto fetched = decoded<cs::FetchedAllocs>(body);
+         auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
          if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
          auto allocs = cs::unpack(std::move(*fetched));
          if (allocs.ok())

@@ -3,20 +3,15 @@
 
 #include <algorithm>
 
+#include "core/base/ascii.h"
+
 namespace agent::http {
 namespace {
 
 using net::http::Request;
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return out;
-}
-
 std::string header(const Request& request, std::string_view name) {
-  return lower(request.headers.find(name).value_or(""));
+  return core::ascii::lower(request.headers.find(name).value_or(""));
 }
 
 // The host of an origin, as browsers write it in the Host header: "https://a:443" gives "a".
@@ -46,7 +41,7 @@ bool is_loopback(std::string_view ip) {
 
 bool anybodys_name(std::string_view host) {
   if (host.starts_with('[')) return false;
-  auto name = lower(host.substr(0, host.find(':')));
+  auto name = core::ascii::lower(host.substr(0, host.find(':')));
   if (name.ends_with('.')) name.pop_back();
   const auto last = name.rfind('.');
   if (last == std::string::npos) return false;
@@ -62,7 +57,7 @@ bool anybodys_name(std::string_view host) {
 std::optional<std::string> foreign_page(const Request& request, std::string_view trusted) {
   const auto origin = header(request, "Origin"), site = header(request, "Sec-Fetch-Site"),
              host = header(request, "Host");
-  if (!origin.empty() && origin == lower(trusted)) return std::nullopt;
+  if (!origin.empty() && origin == core::ascii::lower(trusted)) return std::nullopt;
   const auto from = host_of(origin);
   const bool own =
       site == "same-origin" || site == "none" ||

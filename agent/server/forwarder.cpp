@@ -8,6 +8,7 @@
 #include "core/base/limits.h"
 #include "core/server/command_wire.h"
 #include "core/server/methods.h"
+#include "net/rpc/answer.h"
 
 namespace agent::server {
 namespace {
@@ -17,11 +18,6 @@ using core::Error;
 using core::server::Answer;
 using core::server::Command;
 using core::server::Forwarded;
-
-core::Result<Answer> decoded(const core::Result<core::Bytes>& body) {
-  if (!body.ok()) return body.error();
-  return core::from_json<Answer>(*body, {.bytes = core::limits::kFrameBytesMax});
-}
 
 bool has_secrets(const Command& command) {
   return command.is<core::server::SetVariable>() || command.is<core::server::AddRootKey>();
@@ -82,7 +78,7 @@ void Forwarder::send(Ticket ticket, Asked& asked, const Forwarding::Send& how) {
                              {.timeout = how.timeout},
                              lifetime_.guard([this, ticket](const core::Result<core::Bytes>& reply) {
                                open_.at(ticket).call = 0;
-                               settle(ticket, decoded(reply));
+                               settle(ticket, net::rpc::decoded<Answer>(reply));
                              }));
 }
 

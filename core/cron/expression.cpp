@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/ascii.h"
 #include "core/cron/parse.h"
 
 namespace core::cron {
@@ -16,18 +17,6 @@ struct Alias {
 };
 constexpr Alias kAliases[] = {{"@yearly", "0 0 1 1 *"}, {"@annually", "0 0 1 1 *"}, {"@monthly", "0 0 1 * *"},
                               {"@weekly", "0 0 * * 0"}, {"@daily", "0 0 * * *"},    {"@hourly", "0 * * * *"}};
-
-std::vector<std::string_view> split(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  std::vector<std::string_view> out;
-  for (auto at = text.find_first_not_of(kSpace); at != std::string_view::npos;
-       at = text.find_first_not_of(kSpace, at)) {
-    const auto end = std::min(text.find_first_of(kSpace, at), text.size());
-    out.push_back(text.substr(at, end - at));
-    at = end;
-  }
-  return out;
-}
 
 // The workday closest to a day, in the same month.
 year_month_day nearest_workday(year_month_day day) {
@@ -51,7 +40,7 @@ Result<Expression> Expression::parse(std::string_view text) {
     if (text == alias.name) text = alias.means;
   if (text.starts_with("@every"))
     return invalid("there is no @every: */5 in the first field is every five minutes");
-  auto fields = split(text);
+  auto fields = ascii::fields(text);
   if (fields.size() < 5) return invalid("missing field(s)");
   if (fields.size() < 7) fields.insert(fields.begin(), "0");
   if (fields.size() < 7) fields.emplace_back("*");

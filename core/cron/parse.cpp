@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/ascii.h"
 #include "core/base/integer.h"
 
 namespace core::cron {
@@ -12,19 +13,12 @@ namespace {
 using Field = Expression::Field;
 using Days = Expression::Days;
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return out;
-}
-
 Error syntax(std::string_view entry, const FieldRules& rules) {
   return invalid("syntax error in " + std::string(rules.name) + " field: '" + std::string(entry) + "'");
 }
 
 std::optional<int> value_of(std::string_view text, const FieldRules& rules) {
-  const auto word = lower(text);
+  const auto word = ascii::lower(text);
   for (std::size_t i = 0; i < rules.words.size(); ++i)
     if (word == rules.words[i] || word == rules.words[i].substr(0, 3))
       return rules.least + static_cast<int>(i);
@@ -72,7 +66,7 @@ Status add_values(std::string_view entry, const FieldRules& rules, Field& out) {
 }
 
 Status add_day_of_month(std::string_view entry, Days& out) {
-  const auto word = lower(entry);
+  const auto word = ascii::lower(entry);
   if (word == "l") return out.last = true, Unit{};
   if (word == "lw") return out.last_workday = true, Unit{};
   if (!word.ends_with('w')) return add_values(entry, kDayOfMonth, out.of_month);

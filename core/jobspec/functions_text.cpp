@@ -2,6 +2,7 @@
 // Functions for strings: case, trimming, substrings. Characters are Unicode code points.
 #include <algorithm>
 
+#include "core/base/ascii.h"
 #include "core/jobspec/functions.h"
 #include "core/jobspec/letters.h"
 
@@ -25,9 +26,7 @@ Result<Value> cased(Args args, std::string (*change)(std::string_view)) {
 }
 
 std::string trimmed(std::string_view text, std::string_view set) {
-  const auto from = text.find_first_not_of(set);
-  if (from == std::string_view::npos) return {};
-  return std::string(text.substr(from, text.find_last_not_of(set) - from + 1));
+  return std::string(ascii::trim(text, set));
 }
 
 Result<Value> indent(Args args, const Outside&) {

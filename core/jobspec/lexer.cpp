@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/ascii.h"
 #include "core/base/limits.h"
 
 namespace core::jobspec {
@@ -13,12 +14,6 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' ||
          static_cast<unsigned char>(c) >= 0x80;
-}
-
-std::string_view trim(std::string_view line) {
-  const auto from = line.find_first_not_of(" \t\r");
-  if (from == std::string_view::npos) return {};
-  return line.substr(from, line.find_last_not_of(" \t\r") - from + 1);
 }
 
 struct QuotedEnd {
@@ -187,7 +182,7 @@ Token Lexer::heredoc() {
   const std::uint32_t marker_at = at_ + (dedent ? 3 : 2);
   const auto first_line_end = text_.substr(0, end_).find('\n', marker_at);
   if (first_line_end == std::string_view::npos) return bad(end_, "The heredoc has no lines.");
-  const auto marker = trim(text_.substr(marker_at, first_line_end - marker_at));
+  const auto marker = ascii::trim(text_.substr(marker_at, first_line_end - marker_at));
   const auto body = static_cast<std::uint32_t>(first_line_end) + 1;
   for (const char c : marker)
     if (!is_letter(c) && !is_digit(c) && c != '-' && c != '.')
@@ -199,7 +194,7 @@ Token Lexer::heredoc() {
     // In HCL1 any line that starts with the marker ends the heredoc, and the rest of the line is read as
     // code.
     const bool hcl1_close = !grammar_.expressions && words.starts_with(marker);
-    if (hcl1_close || trim(words) == marker) {
+    if (hcl1_close || ascii::trim(words) == marker) {
       const auto close = static_cast<std::uint32_t>(words.data() - text_.data()) +
                          static_cast<std::uint32_t>(words.find(marker) + marker.size());
       auto t = token(TokenKind::heredoc, close);

@@ -4,15 +4,10 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/ascii.h"
+
 namespace core::jobspec {
 namespace {
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
-bool same_word(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return lower(x) == lower(y); });
-}
 
 const std::string* constant_key(const ObjectItem& item) {
   const auto* literal = item.key->as<Literal>();
@@ -53,7 +48,7 @@ BodyReader::BodyReader(Evaluator& evaluator, const Expr& object, const Scope& sc
 }
 
 bool BodyReader::matches(const Entry& entry, std::string_view name) const {
-  return same_word(entry.name, name);
+  return ascii::same_word(entry.name, name);
 }
 
 std::vector<BodyReader::Entry*> BodyReader::take(std::string_view name) {

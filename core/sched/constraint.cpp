@@ -3,14 +3,15 @@
 
 #include <algorithm>
 
+#include "core/base/ascii.h"
 #include "core/sched/text.h"
 
 namespace core::sched {
 namespace {
 
 std::vector<std::string_view> items(std::string_view list) {
-  auto out = split(list, ',');
-  for (auto& item : out) item = trim(item);
+  auto out = ascii::split(list, ',');
+  for (auto& item : out) item = ascii::trim(item);
   return out;
 }
 

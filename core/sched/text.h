@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Parses the texts in constraints: lists, numbers, booleans, patterns.
+// Parses the texts in constraints: numbers, booleans, patterns.
 #pragma once
 
 #include <optional>
 #include <string_view>
-#include <vector>
 
 namespace core::sched {
 
-// Without blanks at both ends.
-std::string_view trim(std::string_view text);
-// The pieces between separators; one empty piece for empty text.
-std::vector<std::string_view> split(std::string_view text, char separator);
 // A decimal number that is all of `text`.
 std::optional<double> parse_number(std::string_view text);
 // "1", "t", "true" and the like, as Go reads a boolean; nothing for other text.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/ascii.h"
 #include "core/base/integer.h"
 #include "core/sched/text.h"
 
@@ -36,7 +37,7 @@ std::strong_ordering compare_label(std::string_view a, std::string_view b) {
 std::strong_ordering compare_pre_release(std::string_view a, std::string_view b) {
   if (a == b) return std::strong_ordering::equal;
   if (a.empty() || b.empty()) return a.empty() ? std::strong_ordering::greater : std::strong_ordering::less;
-  const auto x = split(a, '.'), y = split(b, '.');
+  const auto x = ascii::split(a, '.'), y = ascii::split(b, '.');
   for (std::size_t i = 0; i < x.size() && i < y.size(); ++i)
     if (const auto order = compare_label(x[i], y[i]); order != 0) return order;
   return x.size() <=> y.size();
@@ -54,7 +55,7 @@ std::strong_ordering Version::compare(const Version& other) const {
 }
 
 std::optional<Version> parse_version(std::string_view text, VersionRule rule) {
-  text = trim(text);
+  text = ascii::trim(text);
   if (!text.empty() && text.front() == 'v') text.remove_prefix(1);
   if (const auto plus = text.find('+'); plus != std::string_view::npos) {
     if (!is_labels(text.substr(plus + 1))) return std::nullopt;
@@ -65,7 +66,7 @@ std::optional<Version> parse_version(std::string_view text, VersionRule rule) {
   const auto core_size = static_cast<std::size_t>(core_end - text.begin());
   auto rest = text.substr(core_size);
   Version out;
-  for (const auto piece : split(text.substr(0, core_size), '.')) {
+  for (const auto piece : ascii::split(text.substr(0, core_size), '.')) {
     const auto value = number(piece);
     if (!value) return std::nullopt;
     out.segments.push_back(*value);
@@ -88,8 +89,8 @@ std::optional<VersionConstraint> VersionConstraint::parse(std::string_view text,
       {"=", Op::equal},          {">", Op::greater},     {"<", Op::less}};
   VersionConstraint out;
   out.rule_ = rule;
-  for (auto piece : split(text, ',')) {
-    piece = trim(piece);
+  for (auto piece : ascii::split(text, ',')) {
+    piece = ascii::trim(piece);
     auto op = Op::equal;
     for (const auto& [word, meaning] : kOps)
       if (piece.starts_with(word)) {

@@ -3,18 +3,11 @@
 
 #include <algorithm>
 
+#include "core/base/ascii.h"
 #include "core/base/assert.h"
 
 namespace net::http {
 namespace {
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-std::string_view trim(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
 
 struct Field {
   std::size_t start = 0;
@@ -30,7 +23,7 @@ Field field_at(std::string_view wire, std::size_t at) {
   const auto line = wire.substr(at, end - at);
   const auto colon = line.find(": ");
   ASSERT(colon != std::string_view::npos);
-  return {at, end + 2, line.substr(0, colon), trim(line.substr(colon + 2))};
+  return {at, end + 2, line.substr(0, colon), core::ascii::trim(line.substr(colon + 2), " \t")};
 }
 
 bool is_control(char c) { return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f; }
@@ -46,7 +39,7 @@ void append_clean(core::Bytes& out, std::string_view value) {
 bool same_name(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
   for (std::size_t i = 0; i < a.size(); ++i)
-    if (lower(a[i]) != lower(b[i])) return false;
+    if (core::ascii::lower(a[i]) != core::ascii::lower(b[i])) return false;
   return true;
 }
 
@@ -90,7 +83,7 @@ bool Headers::has_token(std::string_view name, std::string_view token) const {
     if (found || !same_name(field, name)) return;
     while (true) {
       const auto comma = value.find(',');
-      found = found || same_name(trim(value.substr(0, comma)), token);
+      found = found || same_name(core::ascii::trim(value.substr(0, comma), " \t"), token);
       if (comma == std::string_view::npos) return;
       value.remove_prefix(comma + 1);
     }

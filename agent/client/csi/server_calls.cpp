@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/client/answer.h"
+#include "net/rpc/answer.h"
 
 namespace agent::client::csi {
 namespace {
@@ -29,7 +29,7 @@ void ServerCalls::claim(const core::AllocId& alloc, const std::string& volume,
                         net::uv::Done<api::ClaimedCsiVolume> done) {
   link_.ask(api::ClaimCsiVolume{.node = {}, .secret_id = {}, .alloc = alloc, .volume = volume}, kClaimTime,
             [done = std::move(done)](const core::Result<core::Bytes>& body) {
-              done(decoded<api::ClaimedCsiVolume>(body));
+              done(net::rpc::decoded<api::ClaimedCsiVolume>(body));
             });
 }
 
@@ -44,7 +44,7 @@ void ServerCalls::fetch_work(core::Index seen, net::uv::Done<api::FetchedCsiWork
   const api::FetchCsiWork request{.node = {}, .secret_id = {}, .min_index = seen};
   link_.ask(request, request.wait + kFetchGrace,
             [done = std::move(done)](const core::Result<core::Bytes>& body) {
-              done(decoded<api::FetchedCsiWork>(body));
+              done(net::rpc::decoded<api::FetchedCsiWork>(body));
             });
 }
 

@@ -10,6 +10,7 @@
 #include <charconv>
 
 #include "agent/client/executor/posix.h"
+#include "core/base/ascii.h"
 
 namespace agent::client {
 namespace {
@@ -22,16 +23,6 @@ constexpr const char* kControllers[] = {"cpu", "cpuacct", "cpuset", "freezer", "
 constexpr const char* kCores = "/cpuset.cpus";
 constexpr const char* kMemoryNodes = "/cpuset.mems";
 constexpr std::uint64_t kTickNs = 10'000'000;  // v1 reports user and system time in hundredths of a second
-
-std::vector<std::string_view> split(std::string_view text, char by) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    const auto part = text.substr(0, text.find(by));
-    text.remove_prefix(std::min(text.size(), part.size() + 1));
-    if (!part.empty()) parts.push_back(part);
-  }
-  return parts;
-}
 
 std::uint64_t to_number(std::string_view text) {
   std::uint64_t value = 0;
@@ -48,7 +39,7 @@ std::uint64_t read_number(const std::string& path) {
 std::uint64_t read_key(const std::string& path, std::string_view key) {
   const auto text = posix::read_file(path);
   if (!text.ok()) return 0;
-  for (const auto line : split(*text, '\n'))
+  for (const auto line : core::ascii::fields(*text, "\n"))
     if (line.size() > key.size() && line.starts_with(key) && line[key.size()] == ' ')
       return to_number(line.substr(key.size() + 1));
   return 0;
@@ -78,7 +69,7 @@ bool clear(const std::string& root) {
   const auto aside = root + "/nomad-host";
   if (!posix::exists(root + "/cgroup.events") || !processes.ok() || processes->empty() || !make(aside).ok())
     return false;
-  for (const auto pid : split(*processes, '\n'))
+  for (const auto pid : core::ascii::fields(*processes, "\n"))
     (void)posix::write_file(aside + "/cgroup.procs", pid);  // fails if the process has ended
   return true;
 }
@@ -101,7 +92,7 @@ void fill_cpuset(const std::string& group) {
 // v2: enables the controllers for the groups below `group`.
 Status hand_down(const std::string& group) {
   TRY(const auto there, posix::read_file(group + "/cgroup.controllers"));
-  const auto controllers = split(std::string_view(there).substr(0, there.find('\n')), ' ');
+  const auto controllers = core::ascii::fields(std::string_view(there).substr(0, there.find('\n')), " ");
   for (const std::string controller : {"cpu", "memory"}) {
     if (std::find(controllers.begin(), controllers.end(), controller) == controllers.end())
       return core::Error{core::Errc::unsupported, "there is no " + controller + " controller in " + group};
@@ -127,17 +118,17 @@ std::string CgroupTree::mount_point() const {
 CgroupTree parse_cgroup_tree(std::string_view mountinfo) {
   CgroupTree tree;
   std::string unified;
-  for (const auto line : split(mountinfo, '\n')) {
+  for (const auto line : core::ascii::fields(mountinfo, "\n")) {
     // Format: 36 35 98:0 /root /mount/point rw,noatime shared:1 - type source options
     const auto separator = line.find(" - ");
     if (separator == std::string_view::npos) continue;
-    const auto before = split(line.substr(0, separator), ' ');
-    const auto after = split(line.substr(separator + 3), ' ');
+    const auto before = core::ascii::fields(line.substr(0, separator), " ");
+    const auto after = core::ascii::fields(line.substr(separator + 3), " ");
     if (before.size() < 5 || after.size() < 3) continue;
     if (after[0] == "cgroup2" && unified.empty())
       unified = before[4];  // further mounts, as in containers, show the same tree
     if (after[0] != "cgroup") continue;
-    for (const auto option : split(after[2], ','))
+    for (const auto option : core::ascii::fields(after[2], ","))
       if (std::find(std::begin(kControllers), std::end(kControllers), option) != std::end(kControllers))
         tree.legacy.emplace(option, before[4]);
   }
@@ -256,7 +247,8 @@ std::vector<std::int32_t> Cgroup::processes() const {
   std::vector<std::int32_t> pids;
   const auto text = posix::read_file(directory("freezer") + "/cgroup.procs");
   if (!text.ok()) return pids;
-  for (const auto line : split(*text, '\n')) pids.push_back(static_cast<std::int32_t>(to_number(line)));
+  for (const auto line : core::ascii::fields(*text, "\n"))
+    pids.push_back(static_cast<std::int32_t>(to_number(line)));
   return pids;
 }
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "agent/client/answer.h"
+#include "net/rpc/answer.h"
 
 namespace agent::client {
 namespace {
@@ -80,7 +80,7 @@ void HostVolumeRole::fetch() {
   again_.disarm();
   link_.ask(core::server::FetchHostVolumes{}, kAnswerTime,
             lifetime_.guard([this](const core::Result<core::Bytes>& body) {
-              fetched(decoded<core::server::FetchedHostVolumes>(body));
+              fetched(net::rpc::decoded<core::server::FetchedHostVolumes>(body));
             }));
 }
 

@@ -3,15 +3,12 @@
 
 #include <algorithm>
 
+#include "core/base/ascii.h"
+
 namespace agent::client {
 namespace {
 
 constexpr std::string_view kBlank = " \t\r";
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(kBlank), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlank) + 1);
-}
 
 bool is_name(std::string_view text) {
   return !text.empty() && std::isdigit(static_cast<unsigned char>(text[0])) == 0 &&
@@ -51,15 +48,15 @@ core::Result<std::map<std::string, std::string>> parse_env_file(std::string_view
   for (std::size_t number = 1; !text.empty(); ++number) {
     auto line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
-    line = trimmed(line);
+    line = core::ascii::trim(line);
     if (line.empty() || line.starts_with('#')) continue;
     const auto where = "line " + std::to_string(number);
-    if (line.starts_with("export ") || line.starts_with("export\t")) line = trimmed(line.substr(6));
+    if (line.starts_with("export ") || line.starts_with("export\t")) line = core::ascii::trim(line.substr(6));
     const auto sign = line.find('=');
     if (sign == line.npos) return core::invalid(where + " is no KEY=value");
-    const auto name = trimmed(line.substr(0, sign));
+    const auto name = core::ascii::trim(line.substr(0, sign));
     if (!is_name(name)) return core::invalid(where + ": " + core::quoted(name) + " is no name of a variable");
-    auto value = value_of(trimmed(line.substr(sign + 1)));
+    auto value = value_of(core::ascii::trim(line.substr(sign + 1)));
     if (!value.ok()) return core::within(where, value.error());
     out.insert_or_assign(std::string(name), std::move(*value));
   }

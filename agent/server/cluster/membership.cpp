@@ -7,6 +7,7 @@
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
+#include "net/rpc/answer.h"
 
 namespace agent::server {
 namespace {
@@ -38,15 +39,6 @@ net::uv::Done<Answer> answer_to(const net::rpc::Reply& reply) {
   };
 }
 
-template <class Answer>
-core::Result<Answer> read_answer(const core::Result<core::Bytes>& body) {
-  if (!body.ok()) return body.error();
-  if constexpr (std::is_same_v<Answer, core::Unit>)
-    return core::Unit{};
-  else
-    return core::from_json<Answer>(*body);
-}
-
 }  // namespace
 
 core::Result<core::raft::Peer> Membership::find(const ServerName& name) const {
@@ -63,7 +55,7 @@ template <class Answer, class Ask>
 void Membership::pass_on(Ask ask, net::uv::Done<Answer> done) {
   pass_to_leader(driver_, wire_, pool_, std::move(ask), {.timeout = kTimeout},
                  lifetime_.guard([done = std::move(done)](const core::Result<core::Bytes>& body) {
-                   done(read_answer<Answer>(body));
+                   done(net::rpc::decoded<Answer>(body));
                  }));
 }
 
