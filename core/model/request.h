@@ -15,13 +15,17 @@
 
 namespace core::model {
 
-struct SettledRequest {
+// The indexes of the objects that a write changed; 0 if it changed no such object.
+struct ResultIndexes {
+  Index eval_create_index = {}, job_modify_index = {}, node_modify_index = {};
+  void set_indexes(const ResultIndexes& from) { *this = from; }
+};
+
+struct SettledRequest : ResultIndexes {
   RequestId id;
   Index index;                           // of the log entry that settled the request
   std::shared_ptr<const Error> refused;  // null: the write was applied
   std::vector<EvalId> evals;             // evaluations that the write created
-  // Indexes of the objects written; 0 if it wrote no such object.
-  Index eval_create_index, job_modify_index, node_modify_index;
 };
 using RequestPtr = std::shared_ptr<const SettledRequest>;
 

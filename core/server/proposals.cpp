@@ -26,9 +26,7 @@ Reply answered(const Proposals::Pending& pending, const AppliedEntry& entry) {
     answer.eval_id = {};
   }
   if (!entry.answer.eval_ids.empty()) answer.eval_ids = entry.answer.eval_ids;
-  answer.eval_create_index = entry.answer.eval_create_index;
-  answer.job_modify_index = entry.answer.job_modify_index;
-  answer.node_modify_index = entry.answer.node_modify_index;
+  answer.set_indexes(entry.answer);
   answer.reverted_to = entry.answer.reverted_to;
   return {pending.ticket, std::move(answer)};
 }
@@ -42,9 +40,7 @@ Result<Answer> settled_answer(const model::SettledRequest& request) {
   answer.index = request.index;
   if (!request.evals.empty()) answer.eval_id = request.evals.front();
   answer.eval_ids = request.evals;
-  answer.eval_create_index = request.eval_create_index;
-  answer.job_modify_index = request.job_modify_index;
-  answer.node_modify_index = request.node_modify_index;
+  answer.set_indexes(request);
   return answer;
 }
 

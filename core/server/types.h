@@ -15,6 +15,7 @@
 #include "core/base/one_of.h"
 #include "core/model/change.h"
 #include "core/model/event.h"
+#include "core/model/request.h"
 #include "core/model/view.h"
 #include "core/raft/io.h"
 #include "core/server/csi_api.h"
@@ -250,11 +251,10 @@ struct CommandKinds
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.
-struct Answer {
+struct Answer : model::ResultIndexes {
   Index index;  // of the write; 0 when nothing was written; for RenewLock of the state
   EvalId eval_id;
   std::vector<EvalId> eval_ids;
-  Index eval_create_index, job_modify_index, node_modify_index;
   Duration heartbeat_ttl{};
   std::uint64_t nodes = 0;
   std::string cluster_id;                    // to a node's registration or heartbeat: the node's cluster

@@ -19,9 +19,7 @@ inline core::Result<core::server::Applied> advance(StateMachine& machine,
   out.entries.reserve(batch.applied.size());
   for (auto& applied : batch.applied) {
     core::server::Answer answer;
-    answer.eval_create_index = applied.eval_create_index;
-    answer.job_modify_index = applied.job_modify_index;
-    answer.node_modify_index = applied.node_modify_index;
+    answer.set_indexes(applied);
     answer.job_id = std::move(applied.found);
     answer.reverted_to = applied.reverted_to;
     out.entries.push_back({.id = applied.id,

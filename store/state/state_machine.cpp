@@ -46,21 +46,17 @@ Error at(const raft::Entry& entry, Error error) {
 
 void repeat(const model::RequestPtr& settled, Applied& applied) {
   if (settled->refused) applied.outcome = *settled->refused;
-  applied.eval_create_index = settled->eval_create_index;
-  applied.job_modify_index = settled->job_modify_index;
-  applied.node_modify_index = settled->node_modify_index;
+  applied.set_indexes(*settled);
   applied.evals = settled->evals;
   applied.repeats = settled;
 }
 
 model::SettledRequest settled(const raft::Entry& entry, const Applied& applied) {
-  model::SettledRequest out{.id = entry.request,
-                            .index = applied.index,
-                            .refused = nullptr,
-                            .evals = applied.evals,
-                            .eval_create_index = applied.eval_create_index,
-                            .job_modify_index = applied.job_modify_index,
-                            .node_modify_index = applied.node_modify_index};
+  model::SettledRequest out;
+  out.set_indexes(applied);
+  out.id = entry.request;
+  out.index = applied.index;
+  out.evals = applied.evals;
   if (!applied.outcome.ok()) out.refused = std::make_shared<const Error>(applied.outcome.error());
   return out;
 }

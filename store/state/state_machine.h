@@ -29,14 +29,12 @@ namespace model = core::model;
 namespace raft = core::raft;
 
 // The result of applying one entry.
-struct Applied {
+struct Applied : model::ResultIndexes {
   raft::EntryId id;
   core::Index
       index;  // index of the written objects; higher than the log's index once a snapshot was restored
   core::Status outcome = core::ok_status();  // an Error: the event was refused and changed nothing
   std::uint16_t type = 0;                    // of the event; 0: the entry has none
-  // Indexes of what the event wrote; 0 if it did not write that kind of object.
-  core::Index eval_create_index, job_modify_index, node_modify_index;
   std::vector<core::EvalId> evals;  // evaluations that came with the event; only set if the request has an id
   std::optional<std::uint64_t> reverted_to;  // the job version that a job was reverted to
   core::JobId found;  // if a dispatch with the same token was made before: its child job

@@ -93,13 +93,11 @@ TEST_CASE("a request that was settled before is answered with what became of it 
   Proposals proposals;
   std::vector<Reply> replies;
   proposals.on_appended({propose(proposals, 42).ticket, {Term{2}, Index{9}}});
-  core::model::SettledRequest first{.id = {1, 2},
-                                    .index = Index{5},
-                                    .refused = nullptr,
-                                    .evals = {core::EvalId{"e"}},
-                                    .eval_create_index = Index{5},
-                                    .job_modify_index = Index{4},
-                                    .node_modify_index = {}};
+  core::model::SettledRequest first;
+  first.id = {1, 2};
+  first.index = first.eval_create_index = Index{5};
+  first.job_modify_index = Index{4};
+  first.evals = {core::EvalId{"e"}};
   auto again = applied(Term{2}, Index{9});
   SECTION("carried out") {
     again.repeats = std::make_shared<const core::model::SettledRequest>(first);
