@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// Events as payloads of log entries. A server that proposes an event attaches the decoded event to the bytes,
-// so that its own state machine need not decode them again; decoding took a third of the time to apply a
-// job's registration.
+// Events as payloads of log entries. A server that proposes an event keeps it beside the bytes, so that its
+// own state machine need not decode them again; decoding takes a third of the time to apply a job's
+// registration.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <memory>
 
@@ -11,12 +12,16 @@
 
 namespace core::model {
 
-// Encodes the event. The decoded event is kept with the bytes until it is taken or the bytes are freed.
-std::shared_ptr<const Bytes> to_payload(Event event);
+struct Payload {
+  std::shared_ptr<const Bytes> bytes;
+  // Holds the Event until it is taken; null if only the bytes count. Untyped because Raft carries it.
+  std::shared_ptr<std::any> decoded;
+};
 
-// The event attached to the payload, if there is one; it is moved out, so a second call decodes the bytes.
-// Errors are those of decode_event(). Only one thread at a time may call this for a payload; others may read
-// the bytes meanwhile.
-Result<Event> take_event(std::uint16_t type, const std::shared_ptr<const Bytes>& payload);
+Payload to_payload(Event event);
+
+// The event in `decoded`, if there is one; it is moved out, so a second call decodes the bytes. Errors are
+// those of decode_event(). Only one thread at a time may call this for a payload.
+Result<Event> take_event(std::uint16_t type, ByteView bytes, std::any* decoded);
 
 }  // namespace core::model

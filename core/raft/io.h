@@ -32,6 +32,7 @@ struct Proposal {
   RequestId request;
   std::shared_ptr<const Bytes> payload;  // never null
   std::uint64_t ticket = 0;
+  std::shared_ptr<std::any> decoded = nullptr;  // see Entry
 };
 struct Proposed {
   std::vector<Proposal> proposals;

@@ -132,6 +132,7 @@ void LogTail::shed(Index upto, std::size_t bytes_max) {
     base_ = entry.id;
     base_digest_ = entry.digest;
     entry.payload.reset();
+    entry.decoded.reset();
   }
   if (dead_ > 0 && dead_ >= live()) {
     entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(dead_));

@@ -117,6 +117,7 @@ EntryId append(State& s, EntryKind kind, Proposal proposal, Output& out) {
   entry.type = proposal.type;
   entry.time = proposal.time;
   entry.request = proposal.request;
+  entry.decoded = std::move(proposal.decoded);
   entry.payload = std::move(proposal.payload);
   entry.digest = chain_digest(s.log.last_digest(), entry);
   s.lead->uncommitted_bytes += entry.payload->size();

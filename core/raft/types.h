@@ -3,6 +3,7 @@
 // The inputs and outputs of a step are in io.h, the messages between servers in messages.h.
 #pragma once
 
+#include <any>
 #include <compare>
 #include <cstdint>
 #include <memory>
@@ -46,6 +47,8 @@ struct Entry {
   RequestId request;
   std::shared_ptr<const Bytes> payload;  // never null; shared between log tail, disk and network
   Digest digest;                         // chain(previous entry's digest, header fields and payload)
+  // What the proposer made the payload of, for its own state machine. Neither stored nor sent.
+  std::shared_ptr<std::any> decoded = nullptr;
 };
 
 // The digest that `entry` must carry after an entry with digest `previous`. Everything but

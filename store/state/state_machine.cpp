@@ -72,7 +72,7 @@ Status apply_command(const raft::Entry& entry, Draft& draft, Applied& applied) {
     repeat(before, applied);
     return core::ok_status();
   }
-  TRY(auto event, model::take_event(entry.type, entry.payload));
+  TRY(auto event, model::take_event(entry.type, *entry.payload, entry.decoded.get()));
   applied.outcome = std::move(event).visit([&](auto&& e) { return apply(std::move(e), draft, applied); });
   // The result of a restore is known only after its pieces were checked; restore() records it.
   if (named && !(restores(entry) && applied.outcome.ok())) draft.settle(settled(entry, applied));

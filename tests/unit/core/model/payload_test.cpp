@@ -28,10 +28,10 @@ TEST_CASE("an event that is taken from its payload is the one it was made of, an
   Event event = registration();
   const auto* const name = task_name_of(event);
   const auto payload = to_payload(std::move(event));
-  const auto first = take_event(JobRegistered::kType, payload);
+  const auto first = take_event(JobRegistered::kType, *payload.bytes, payload.decoded.get());
   REQUIRE(first.ok());
   CHECK(task_name_of(*first) == name);
-  const auto second = take_event(JobRegistered::kType, payload);
+  const auto second = take_event(JobRegistered::kType, *payload.bytes, payload.decoded.get());
   REQUIRE(second.ok());
   CHECK(task_name_of(*second) != name);
   CHECK(core::same_fields(first->as<JobRegistered>(), second->as<JobRegistered>()));
@@ -39,17 +39,16 @@ TEST_CASE("an event that is taken from its payload is the one it was made of, an
 
 TEST_CASE("bytes that came from elsewhere are decoded", "[core][model]") {
   const Event event = registration();
-  const auto bytes = std::make_shared<const core::Bytes>(encode_payload(event));
-  const auto taken = take_event(JobRegistered::kType, bytes);
+  const auto bytes = encode_payload(event);
+  const auto taken = take_event(JobRegistered::kType, bytes, nullptr);
   REQUIRE(taken.ok());
   CHECK(core::same_fields(taken->as<JobRegistered>(), event.as<JobRegistered>()));
-  CHECK(take_event(JobRegistered::kType, std::make_shared<const core::Bytes>("{")).error().code ==
-        Errc::corrupt);
+  CHECK(take_event(JobRegistered::kType, "{", nullptr).error().code == Errc::corrupt);
 }
 
 TEST_CASE("an event is not given out as one of another type", "[core][model]") {
   const auto payload = to_payload(registration());
-  const auto taken = take_event(NodeRegistered::kType, payload);
+  const auto taken = take_event(NodeRegistered::kType, *payload.bytes, payload.decoded.get());
   CHECK((!taken.ok() || taken->is<NodeRegistered>()));
 }
 
@@ -57,7 +56,7 @@ TEST_CASE("an event whose texts are not UTF-8 is taken as all servers read it", 
   auto event = registration();
   event.job.groups.front().tasks.front().env["KEY"] = "a\xff z";
   const auto payload = to_payload(event);
-  const auto taken = take_event(JobRegistered::kType, payload);
+  const auto taken = take_event(JobRegistered::kType, *payload.bytes, payload.decoded.get());
   REQUIRE(taken.ok());
   CHECK(taken->as<JobRegistered>().job.groups.front().tasks.front().env.at("KEY") == "a\uFFFD z");
 }
