@@ -1,55 +1,54 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/base64.h"
 
-#include <array>
-#include <cstdint>
+#include <sodium.h>
+
+#include <algorithm>
 
 namespace core {
 namespace {
 
-constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-constexpr unsigned char kNone = 0xFF;
+constexpr int kVariant = sodium_base64_VARIANT_ORIGINAL;
 
-constexpr std::array<unsigned char, 256> kValues = [] {
-  std::array<unsigned char, 256> values{};
-  values.fill(kNone);
-  for (std::size_t i = 0; i < kDigits.size(); ++i)
-    values[static_cast<unsigned char>(kDigits[i])] = static_cast<unsigned char>(i);
-  return values;
-}();
+// The last digit before padding has bits that belong to no byte. libsodium refuses them unless they are zero;
+// Go ignores them, so its programs may send them.
+std::string without_spare_bits(std::string_view text) {
+  constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+  std::string out(text);
+  const std::size_t padding = text.ends_with("==") ? 2 : 1;
+  auto& last = out[out.size() - 1 - padding];
+  if (const auto value = kDigits.find(last); value != kDigits.npos)
+    last = kDigits[value >> (2 * padding) << (2 * padding)];
+  return out;
+}
+
+std::optional<std::string> strictly_decoded(std::string_view text) {
+  std::string out(text.size() / 4 * 3, '\0');
+  std::size_t size = 0;
+  if (sodium_base642bin(reinterpret_cast<unsigned char*>(out.data()), out.size(), text.data(), text.size(),
+                        nullptr, &size, nullptr, kVariant) != 0)
+    return std::nullopt;
+  out.resize(size);
+  return out;
+}
 
 }  // namespace
 
 std::string to_base64(std::string_view bytes) {
-  std::string out;
-  out.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t bits = 0;
-    for (std::size_t k = 0; k < 3; ++k)
-      bits = bits << 8 | (i + k < bytes.size() ? static_cast<unsigned char>(bytes[i + k]) : 0U);
-    for (std::size_t k = 0; k < 4; ++k)
-      out += i + k <= bytes.size() ? kDigits[(bits >> (18 - 6 * k)) & 63] : '=';
-  }
+  std::string out(sodium_base64_encoded_len(bytes.size(), kVariant), '\0');
+  sodium_bin2base64(out.data(), out.size(), reinterpret_cast<const unsigned char*>(bytes.data()),
+                    bytes.size(), kVariant);
+  out.pop_back();  // the terminating zero
   return out;
 }
 
 std::optional<std::string> from_base64(std::string_view text) {
-  if (text.size() % 4 != 0) return std::nullopt;
-  for (int i = 0; i < 2 && text.ends_with('='); ++i) text.remove_suffix(1);
-  std::string out;
-  out.reserve(text.size() / 4 * 3 + 2);
-  std::uint32_t bits = 0;
-  int held = 0;
-  for (const char c : text) {
-    const auto value = kValues[static_cast<unsigned char>(c)];
-    if (value == kNone) return std::nullopt;
-    bits = (bits << 6 | value) & 0xFFFFFF;
-    held += 6;
-    if (held < 8) continue;
-    held -= 8;
-    out += static_cast<char>(bits >> held & 0xFF);
-  }
-  return out;
+  if (text.empty()) return std::string();
+  // libsodium 1.0.18 takes bytes above 127 for the digit "/".
+  const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+  if (text.size() % 4 != 0 || !std::all_of(text.begin(), text.end(), is_ascii)) return std::nullopt;
+  auto bytes = strictly_decoded(text);
+  return bytes || !text.ends_with('=') ? std::move(bytes) : strictly_decoded(without_spare_bits(text));
 }
 
 }  // namespace core

@@ -10,7 +10,6 @@
 #endif
 #include <rapidjson/document.h>
 #include <rapidjson/error/en.h>
-#include <rapidjson/internal/dtoa.h>
 // Only the reader may use SSE2: with it, the writer of version 1.1.0 does not escape 0x1a to 0x1f in longer
 // strings.
 #undef RAPIDJSON_SSE2
@@ -240,7 +239,7 @@ Result<Document> parse(std::string_view text, ParseLimits limits) {
 }
 
 // The caller follows the grammar, so the only state is whether a comma is due. RapidJSON's writer keeps a
-// stack of levels and takes twice as long. Its code still formats fractions.
+// stack of levels and takes twice as long.
 struct Writer::State {
   explicit State(bool is_compact) : compact(is_compact) {}
 
@@ -306,6 +305,11 @@ Writer::Writer(Writer&&) noexcept = default;
 Writer& Writer::operator=(Writer&&) noexcept = default;
 
 void Writer::begin_object() { state_->open('{'); }
+void Writer::continue_object(std::string_view object) {
+  ASSERT(object.size() >= 2 && object.back() == '}');
+  raw(object.substr(0, object.size() - 1));
+  state_->follows = object.size() > 2;
+}
 void Writer::end_object() { state_->close('}'); }
 void Writer::begin_array() { state_->open('['); }
 void Writer::end_array() { state_->close(']'); }
@@ -325,10 +329,21 @@ void Writer::uint64(std::uint64_t v) {
   state_->before_value();
   state_->digits(v);
 }
+// The shortest digits that read back as the same number. As in JavaScript and Go, only very small and very
+// large numbers have an exponent.
 void Writer::number(double v) {
-  char text[32];
-  const auto* const end = rapidjson::internal::dtoa(std::isfinite(v) ? v : 0.0, text);
-  raw({text, static_cast<std::size_t>(end - text)});
+  if (!std::isfinite(v)) v = 0;
+  const bool plain = v == 0 || (std::abs(v) >= 1e-6 && std::abs(v) < 1e21);
+  char digits[40];
+  const auto format = plain ? std::chars_format::fixed : std::chars_format::scientific;
+  std::string text(digits, std::to_chars(digits, digits + sizeof digits, v, format).ptr);
+  if (plain && text.find('.') == text.npos) text += ".0";
+  if (!plain) {  // "1e+21" becomes "1e21", and "1e-07" "1e-7"
+    const auto sign = text.find('e') + 1;
+    if (text[sign + 1] == '0') text.erase(sign + 1, 1);
+    if (text[sign] == '+') text.erase(sign, 1);
+  }
+  raw(text);
 }
 void Writer::string(std::string_view v) {
   state_->before_value();

@@ -89,6 +89,8 @@ class Writer {
   Writer& operator=(Writer&&) noexcept;
 
   void begin_object();
+  // Begins an object with the members of `object`, which this writer wrote earlier.
+  void continue_object(std::string_view object);
   void end_object();
   void begin_array();
   void end_array();

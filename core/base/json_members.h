@@ -9,6 +9,8 @@ namespace core {
 class JsonMembers {
  public:
   explicit JsonMembers(json::Writer& w) : w_(w) { w_.begin_object(); }
+  // The members of `object`, a text from a json::Writer, come first.
+  JsonMembers(json::Writer& w, std::string_view object) : w_(w) { w_.continue_object(object); }
   ~JsonMembers() { w_.end_object(); }
   JsonMembers(const JsonMembers&) = delete;
 
@@ -16,6 +18,15 @@ class JsonMembers {
   JsonMembers& add(const char* name, const T& value) {
     w_.key(name);
     encode(w_, value);
+    return *this;
+  }
+  JsonMembers& text(const char* name, std::string_view value) {
+    under(name).string(value);
+    return *this;
+  }
+  // `value` is JSON text; if it is empty, null is written.
+  JsonMembers& raw(const char* name, std::string_view value) {
+    under(name).raw(value.empty() ? "null" : value);
     return *this;
   }
   JsonMembers& null(const char* name) {

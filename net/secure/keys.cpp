@@ -5,19 +5,14 @@
 
 #include <algorithm>
 
+#include "core/base/base64.h"
+
 namespace net::secure {
 namespace {
 
 void ready() {
   static const bool initialised = sodium_init() >= 0;
   ASSERT(initialised);
-}
-
-std::string to_base64(const unsigned char* bytes, std::size_t size) {
-  std::string out(sodium_base64_encoded_len(size, sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(out.data(), out.size(), bytes, size, sodium_base64_VARIANT_ORIGINAL);
-  out.pop_back();  // the terminating zero
-  return out;
 }
 
 }  // namespace
@@ -78,7 +73,7 @@ std::string random_uuid() {
 
 std::string generate_key() {
   const auto bytes = random_bytes(kKeyBytes);
-  return to_base64(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  return core::to_base64(bytes);
 }
 
 core::Result<Key> parse_key(std::string_view base64) {
@@ -115,7 +110,9 @@ Key public_key_of(std::string_view cluster) {
   return Key(raw);
 }
 
-std::string format_key(const Key& key) { return to_base64(key.given_.data(), key.given_bytes_); }
+std::string format_key(const Key& key) {
+  return core::to_base64({reinterpret_cast<const char*>(key.given_.data()), key.given_bytes_});
+}
 
 std::string secret_digest(std::string_view secret) {
   ready();

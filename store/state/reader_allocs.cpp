@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // Allocations. Lists are built from columns. A full object is decoded and encoded again: its resources appear
 // in three forms, which would take more space to store than time to compute.
+#include "core/base/json_members.h"
 #include "core/model/alloc.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
-#include "store/state/splice.h"
 
 namespace store::state {
 namespace {
@@ -15,7 +15,8 @@ constexpr std::string_view kNoTransition =
     R"({"Migrate":null,"Reschedule":null,"ForceReschedule":null,"NoShutdownDelay":null,"Elsewhere":null})";
 
 void append_stub(std::string& out, const AllocRow& row, bool task_states) {
-  ObjectText(out)
+  core::json::Writer w;
+  core::JsonMembers(w)
       .text("ID", row.id)
       .text("EvalID", row.eval_id)
       .text("Name", row.name)
@@ -24,25 +25,25 @@ void append_stub(std::string& out, const AllocRow& row, bool task_states) {
       .text("NodeName", row.node_name)
       .text("JobID", row.job_id)
       .text("JobType", row.job_type)
-      .number("JobVersion", static_cast<std::int64_t>(row.job_version))
+      .add("JobVersion", row.job_version)
       .text("TaskGroup", row.task_group)
       .text("DesiredStatus", row.desired_status)
       .text("DesiredDescription", row.desired_description)
-      .json("DesiredTransition", row.desired_transition.value_or(kNoTransition))
+      .raw("DesiredTransition", row.desired_transition.value_or(kNoTransition))
       .text("ClientStatus", row.client_status)
       .text("ClientDescription", row.client_description)
-      .json("TaskStates", task_states ? row.task_states.value_or("") : Text())
-      .json("DeploymentStatus", row.health.value_or(""))
+      .raw("TaskStates", task_states ? row.task_states.value_or("") : Text())
+      .raw("DeploymentStatus", row.health.value_or(""))
       .text("FollowupEvalID", row.followup_eval)
       .text("NextAllocation", row.next_allocation)
-      .json("RescheduleTracker", row.reschedule.value_or(""))
-      .json("PreemptedAllocations", row.preempted.value_or(""))
+      .raw("RescheduleTracker", row.reschedule.value_or(""))
+      .raw("PreemptedAllocations", row.preempted.value_or(""))
       .text("PreemptedByAllocation", row.preempted_by)
-      .number("CreateIndex", static_cast<std::int64_t>(row.create_index))
-      .number("ModifyIndex", static_cast<std::int64_t>(row.modify_index))
-      .number("CreateTime", row.create_time)
-      .number("ModifyTime", row.modify_time)
-      .close();
+      .add("CreateIndex", row.create_index)
+      .add("ModifyIndex", row.modify_index)
+      .add("CreateTime", row.create_time)
+      .add("ModifyTime", row.modify_time);
+  out += w.view();
 }
 
 // The functions below take `open`, a function from the text "SELECT ... FROM alloc a" to a Result<Query>. It

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "core/base/integer.h"
+#include "core/base/json_members.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
-#include "store/state/splice.h"
 
 namespace store::state {
 namespace {
@@ -63,6 +63,20 @@ std::string select_jobs(const ListOptions& options) {
          order + ", id" + order;
 }
 
+// `meta` is JSON text; empty: the list was asked for without it.
+void append_job_stub(std::string& out, const JobRow& row, std::string_view meta) {
+  core::json::Writer w;
+  {
+    core::JsonMembers stub(w, row.stub);
+    if (!meta.empty()) stub.raw("Meta", meta);
+    stub.text("Status", row.status)
+        .text("StatusDescription", row.status_description)
+        .add("ModifyIndex", row.modify_index)
+        .raw("JobSummary", row.summary);
+  }
+  out += w.view();
+}
+
 }  // namespace
 
 Result<Answer> list_jobs(Connection& db, const ListOptions& options) {
@@ -82,17 +96,13 @@ Result<Answer> list_jobs(Connection& db, const ListOptions& options) {
     TRY(const bool wanted, is_chosen(db, row, chosen));
     if (!wanted) continue;
     if (!page.begin_item(token(row.ns, row.id))) break;
-    ObjectText stub(page.out(), row.stub);
+    std::string meta;
     if (options.resources) {
       TRY(const auto version,
           load_version(db, {std::string(row.ns), {std::string(row.id)}}, {row.job_modify_index}));
-      stub.json("Meta", core::to_json(version->meta));
+      meta = core::to_json(version->meta);
     }
-    stub.text("Status", row.status)
-        .text("StatusDescription", row.status_description)
-        .number("ModifyIndex", static_cast<std::int64_t>(row.modify_index))
-        .json("JobSummary", row.summary)
-        .close();
+    append_job_stub(page.out(), row, meta);
   }
   return std::move(page).finish(std::max(jobs, summaries));
 }
@@ -145,10 +155,13 @@ Result<Answer> get_job_submission(Connection& db, const model::JobKey& job, std:
       TRY(read_json(row.submission.value_or(""), submission));
       Answer answer{.json = {}, .index = {row.job_modify_index}};
       answer.found = row.submission.has_value();
-      ObjectText object(answer.json, core::to_json(submission));
-      object.text("Namespace", job.ns).text("JobID", job.id.text);
-      object.number("Version", static_cast<std::int64_t>(row.version));
-      object.number("JobModifyIndex", static_cast<std::int64_t>(row.job_modify_index)).close();
+      core::json::Writer w;
+      core::JsonMembers(w, core::to_json(submission))
+          .add("Namespace", job.ns)
+          .add("JobID", job.id)
+          .add("Version", row.version)
+          .add("JobModifyIndex", row.job_modify_index);
+      answer.json = w.take();
       return answer;
     }
   }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "core/base/json_members.h"
 #include "core/model/last_drain.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
@@ -75,17 +76,18 @@ Result<Answer> get_node(Connection& db, const core::NodeId& id, Shape shape) {
       TRY(const auto row, read_row(kNodeTable, rows));
       TRY(const auto document, read_row(kNodeDocTable, rows, width(kNodeTable)));
       TRY(const auto last_drain, last_drain_json(row.events.value_or("")));
-      ObjectText(answer.json, without(document.doc, {"LastDrain"}))
+      core::json::Writer w;
+      core::JsonMembers(w, without(document.doc, {"LastDrain"}))
           .text("Status", row.status)
           .text("StatusDescription", row.status_description)
-          .number("StatusUpdatedAt", row.status_updated_at / 1'000'000'000)
+          .add("StatusUpdatedAt", row.status_updated_at / 1'000'000'000)
           .text("SchedulingEligibility", row.eligibility)
-          .boolean("Drain", row.drain.has_value())
-          .json("DrainStrategy", row.drain.value_or(""))
-          .json("Events", row.events.value_or(""))
-          .json("LastDrain", last_drain)
-          .number("ModifyIndex", static_cast<std::int64_t>(row.modify_index))
-          .close();
+          .add("Drain", row.drain.has_value())
+          .raw("DrainStrategy", row.drain.value_or(""))
+          .raw("Events", row.events.value_or(""))
+          .raw("LastDrain", last_drain)
+          .add("ModifyIndex", row.modify_index);
+      answer.json = w.take();
       answer.index = {row.modify_index};
       return shaped(std::move(answer), shape);
     }

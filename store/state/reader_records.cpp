@@ -2,13 +2,13 @@
 // Records: objects that operators set by name. Answers are the stored document plus the indexes.
 #include <algorithm>
 
+#include "core/base/json_members.h"
 #include "core/model/acl.h"
 #include "core/model/auth_method.h"
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
-#include "store/state/splice.h"
 
 namespace store::state {
 namespace {
@@ -54,10 +54,11 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
 
 // Appends the indexes to the document.
 void append_with_indexes(std::string& out, const model::Record& record) {
-  ObjectText object(out, record.doc.text);
-  object.number("CreateIndex", static_cast<std::int64_t>(record.create_index.value));
-  object.number("ModifyIndex", static_cast<std::int64_t>(record.modify_index.value));
-  object.close();
+  core::json::Writer w;
+  core::JsonMembers(w, record.doc.text)
+      .add("CreateIndex", record.create_index)
+      .add("ModifyIndex", record.modify_index);
+  out += w.view();
 }
 
 }  // namespace

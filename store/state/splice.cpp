@@ -2,10 +2,8 @@
 #include "store/state/splice.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "core/base/assert.h"
-#include "core/base/json_text.h"
 
 namespace store::state {
 namespace {
@@ -58,45 +56,6 @@ std::string without(std::string_view object, std::initializer_list<std::string_v
   }
   out += '}';
   return out;
-}
-
-void append_quoted(std::string& out, std::string_view text) { out += core::json::quoted(text); }
-
-ObjectText::ObjectText(std::string& out, std::string_view stored) : out_(out) {
-  ASSERT(stored.size() >= 2 && stored.back() == '}');
-  out_.append(stored.substr(0, stored.size() - 1));
-}
-
-void ObjectText::name(std::string_view text) {
-  if (out_.back() != '{') out_ += ',';
-  out_ += '"';
-  out_.append(text).append("\":");
-}
-
-ObjectText& ObjectText::text(std::string_view member, std::string_view value) {
-  name(member);
-  append_quoted(out_, value);
-  return *this;
-}
-
-ObjectText& ObjectText::number(std::string_view member, std::int64_t value) {
-  name(member);
-  char digits[24];
-  const auto end = std::to_chars(digits, digits + sizeof digits, value).ptr;
-  out_.append(digits, end);
-  return *this;
-}
-
-ObjectText& ObjectText::boolean(std::string_view member, bool value) {
-  name(member);
-  out_.append(value ? "true" : "false");
-  return *this;
-}
-
-ObjectText& ObjectText::json(std::string_view member, std::string_view value) {
-  name(member);
-  out_.append(value.empty() ? std::string_view("null") : value);
-  return *this;
 }
 
 }  // namespace store::state
