@@ -5,6 +5,7 @@
 
 #include "core/base/assert.h"
 #include "core/base/integer.h"
+#include "store/client_state/tables.h"
 #include "store/sqlite.h"
 
 namespace store::client_state {
@@ -136,8 +137,7 @@ Result<std::optional<std::string>> ClientDb::value(std::string_view key) {
 }
 
 Status ClientDb::put_value(std::string_view key, std::string_view text) {
-  return state_->change("INSERT INTO kept (key, value) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = ?2",
-                        key, text);
+  return upsert(state_->db, kKeptTable, {.key = key, .value = text}, {"value"});
 }
 
 Status ClientDb::remove_value(std::string_view key) {
@@ -176,27 +176,19 @@ Status ClientDb::put_last_index(std::uint64_t index) {
 Status ClientDb::forget_last_index() { return remove_value(kLastIndex); }
 
 Result<std::vector<StoredAlloc>> ClientDb::allocs() {
-  TRY(auto query, state_->db.query("SELECT id, job, doc FROM allocs ORDER BY id"));
-  std::vector<StoredAlloc> out;
-  for (;;) {
-    TRY(const bool row, query.step());
-    if (!row) return out;
-    out.push_back({std::string(query.text(0)), std::string(query.text(1)), std::string(query.text(2))});
-  }
+  return read_all<StoredAlloc>(state_->db, kAllocTable, [](const AllocRow& row) {
+    return StoredAlloc{std::string(row.id), std::string(row.job), std::string(row.doc)};
+  });
 }
 
 Status ClientDb::put_job(std::string_view key, std::string_view doc) {
-  return state_->change("INSERT INTO jobs (key, doc) VALUES (?1, ?2) ON CONFLICT DO NOTHING", key, doc);
+  return upsert(state_->db, kJobTable, {.key = key, .doc = doc}, {});
 }
 
 Result<std::vector<StoredJob>> ClientDb::jobs() {
-  TRY(auto query, state_->db.query("SELECT key, doc FROM jobs ORDER BY key"));
-  std::vector<StoredJob> out;
-  for (;;) {
-    TRY(const bool row, query.step());
-    if (!row) return out;
-    out.push_back({std::string(query.text(0)), std::string(query.text(1))});
-  }
+  return read_all<StoredJob>(state_->db, kJobTable, [](const JobRow& row) {
+    return StoredJob{std::string(row.key), std::string(row.doc)};
+  });
 }
 
 Status ClientDb::State::drop_job_of(std::string_view alloc, std::string_view next) {
@@ -209,9 +201,7 @@ Status ClientDb::State::drop_job_of(std::string_view alloc, std::string_view nex
 Status ClientDb::put_alloc(std::string_view id, std::string_view job, std::string_view doc) {
   return together([&]() -> Status {
     TRY(state_->drop_job_of(id, job));
-    return state_->change(
-        "INSERT INTO allocs (id, job, doc) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET job = ?2, doc = ?3",
-        id, job, doc);
+    return upsert(state_->db, kAllocTable, {.id = id, .job = job, .doc = doc}, {"job", "doc"});
   });
 }
 
@@ -224,27 +214,18 @@ Status ClientDb::remove_alloc(std::string_view id) {
 }
 
 Result<std::vector<StoredTask>> ClientDb::tasks() {
-  TRY(auto query,
-      state_->db.query("SELECT alloc_id, task, state, handle FROM tasks ORDER BY alloc_id, task"));
-  std::vector<StoredTask> out;
-  for (;;) {
-    TRY(const bool row, query.step());
-    if (!row) return out;
-    out.push_back({std::string(query.text(0)), std::string(query.text(1)), std::string(query.text(2)),
-                   std::string(query.text(3))});
-  }
+  return read_all<StoredTask>(state_->db, kTaskTable, [](const TaskRow& row) {
+    return StoredTask{std::string(row.alloc_id), std::string(row.task), std::string(row.state),
+                      std::string(row.handle)};
+  });
 }
 
 Status ClientDb::put_task_state(std::string_view alloc_id, std::string_view task, std::string_view state) {
-  return state_->change(
-      "INSERT INTO tasks (alloc_id, task, state) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET state = ?3",
-      alloc_id, task, state);
+  return upsert(state_->db, kTaskTable, {.alloc_id = alloc_id, .task = task, .state = state}, {"state"});
 }
 
 Status ClientDb::put_task_handle(std::string_view alloc_id, std::string_view task, std::string_view handle) {
-  return state_->change(
-      "INSERT INTO tasks (alloc_id, task, handle) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET handle = ?3",
-      alloc_id, task, handle);
+  return upsert(state_->db, kTaskTable, {.alloc_id = alloc_id, .task = task, .handle = handle}, {"handle"});
 }
 
 Status ClientDb::together(const std::function<Status()>& puts) {

@@ -58,7 +58,7 @@ Status check_image(const std::string& path) {
   return version < kSchemaVersion ? core::ok_status() : check_rows(db);
 }
 
-Status restore_image(Env& env, const std::string& image, const std::string& live) {
+Status recover_from_image(Env& env, const std::string& image, const std::string& live) {
   const auto incoming = live + ".incoming";
   TRY(copy(env, image, incoming));
   // Removes the old database before its write-ahead log. SQLite ignores a log without a database, but a

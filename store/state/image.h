@@ -25,7 +25,7 @@ core::Status check_image(const std::string& path);
 
 // Replaces the state database by a copy of the image and makes it durable. A crash leaves the old database,
 // the new one, or none; in the last case call this again. REQUIRES: no connection to `live` is open.
-core::Status restore_image(Env& env, const std::string& image, const std::string& live);
+core::Status recover_from_image(Env& env, const std::string& image, const std::string& live);
 
 // Creates an empty state database with one sync; creating it in place takes a dozen. A crash leaves a
 // complete database or none. REQUIRES: no file at `live`.

@@ -72,17 +72,13 @@ core::Digest digest_of(ByteView database) {
 }
 
 Status move_position(Connection& image, const Position& at, std::uint64_t offset) {
-  TRY(image.run(
-      "UPDATE meta SET applied_index = ?1, applied_term = ?2, applied_digest = ?3, applied_time = ?4,"
-      " configuration_index = ?5, cluster_id = ?6, region = ?7, index_offset = ?8",
-      at.applied.index.value, at.applied.term.value, Bound::blob(at.digest.view()), at.time.ns,
-      at.configuration_index.value, at.cluster_id, at.region, offset));
-  TRY(image.run("DELETE FROM restore_piece"));
-  TRY(image.run("DELETE FROM peer"));
-  for (const auto& peer : at.configuration.peers)
-    TRY(image.run("INSERT INTO peer (id, address, voter) VALUES (?1, ?2, ?3)", peer.id.text, peer.address,
-                  peer.voter));
-  return core::ok_status();
+  auto position = at;
+  position.index_offset = offset;
+  RowWriter rows(image);
+  TRY(write_position(rows, position));
+  TRY(write_peers(rows, position.configuration));
+  TRY(rows.remove(kPieceTable));
+  return rows.finish();
 }
 
 // Sets all indexes that say when an object last changed. job_modify_index stays, since it identifies a job

@@ -63,6 +63,8 @@ class Loaded {
 };
 
 // rows_meta.cpp
+Status write_position(RowWriter& rows, const Position& position);
+Status write_peers(RowWriter& rows, const raft::Configuration& configuration);
 Status write_meta(Connection& db, const Writes& writes);
 Status load_meta(Connection& db, Books& books);
 Result<Position> load_position(Connection& db);

@@ -8,26 +8,6 @@ namespace {
 using core::Errc;
 using core::Error;
 
-Status write_position(RowWriter& rows, const Position& p) {
-  TRY(rows.remove(kMetaTable));
-  TRY(rows.insert(kMetaTable, {.applied_index = p.applied.index.value,
-                               .applied_term = p.applied.term.value,
-                               .applied_digest = {p.digest.view()},
-                               .applied_time = p.time.ns,
-                               .configuration_index = p.configuration_index.value,
-                               .cluster_id = p.cluster_id,
-                               .region = p.region,
-                               .index_offset = p.index_offset}));
-  return core::ok_status();
-}
-
-Status write_peers(RowWriter& rows, const raft::Configuration& configuration) {
-  TRY(rows.remove(kPeerTable));
-  for (const auto& peer : configuration.peers)
-    TRY(rows.insert(kPeerTable, {peer.id.text, peer.address, peer.voter}));
-  return core::ok_status();
-}
-
 Status write_table_indexes(RowWriter& rows, const Writes& writes) {
   for (std::size_t i = 0; i < kTableCount; ++i) {
     if (!writes.dirty.tables.test(i)) continue;
@@ -106,6 +86,26 @@ Status load_collections(Connection& db, Books& books) {
 }
 
 }  // namespace
+
+Status write_position(RowWriter& rows, const Position& p) {
+  TRY(rows.remove(kMetaTable));
+  TRY(rows.insert(kMetaTable, {.applied_index = p.applied.index.value,
+                               .applied_term = p.applied.term.value,
+                               .applied_digest = {p.digest.view()},
+                               .applied_time = p.time.ns,
+                               .configuration_index = p.configuration_index.value,
+                               .cluster_id = p.cluster_id,
+                               .region = p.region,
+                               .index_offset = p.index_offset}));
+  return core::ok_status();
+}
+
+Status write_peers(RowWriter& rows, const raft::Configuration& configuration) {
+  TRY(rows.remove(kPeerTable));
+  for (const auto& peer : configuration.peers)
+    TRY(rows.insert(kPeerTable, {peer.id.text, peer.address, peer.voter}));
+  return core::ok_status();
+}
 
 Status write_meta(Connection& db, const Writes& writes) {
   RowWriter rows(db);

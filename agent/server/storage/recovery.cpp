@@ -145,7 +145,7 @@ Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, st
   LOG(logger, warn, "state database is rebuilt", {"path", path}, {"reason", why});
   machine = Error{};  // closes the file
   if (past.snapshot)
-    TRY(store::state::restore_image(env, past.snapshot->path, path));
+    TRY(store::state::recover_from_image(env, past.snapshot->path, path));
   else
     TRY(store::state::discard(env, path));
   auto rebuilt = open_state(path, logger);

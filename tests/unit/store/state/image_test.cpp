@@ -35,7 +35,7 @@ TEST_CASE("an image is the state as the reader saw it, and knows its place", "[s
       test::Scene old(other);
       for (int i = 0; i < 20; ++i) old.done(old.placing(100, 3));
     }
-    REQUIRE(restore_image(env, path, other).ok());
+    REQUIRE(recover_from_image(env, path, other).ok());
     auto restored = StateMachine::open(other);
     REQUIRE(restored.ok());
     CHECK(restored->meta() == expected);
@@ -45,7 +45,7 @@ TEST_CASE("an image is the state as the reader saw it, and knows its place", "[s
     CHECK(*restored->digest() == s.digest());
   }
   SECTION("restored where nothing is") {
-    REQUIRE(restore_image(env, path, r.directory / "fresh.db").ok());
+    REQUIRE(recover_from_image(env, path, r.directory / "fresh.db").ok());
     CHECK(StateMachine::open(r.directory / "fresh.db").value().meta() == expected);
   }
 }
@@ -72,7 +72,7 @@ TEST_CASE("a write-ahead log without its database is not taken for another's", "
     const auto path = r.directory / "image.db";
     const auto meta = write_image(r.reader, path);
     REQUIRE(meta.ok());
-    REQUIRE(restore_image(env, path, orphan).ok());
+    REQUIRE(recover_from_image(env, path, orphan).ok());
     CHECK(StateMachine::open(orphan).value().meta() == *meta);
   }
 }
