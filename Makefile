@@ -28,7 +28,8 @@ CC := $(if $(shell command -v ccache),ccache )$(if $(SAN),clang,gcc)
 LLHTTP := /usr/share/llhttp
 PRECOMPILED := $(if $(SAN),,$(OUT)/core/base/precompiled.h.gch)
 # What waits for people, files or other processes is compiled for size: half as large as for speed.
-FOR_SIZE := $(if $(SAN),,cli core/jobspec agent/client)
+FOR_SIZE := $(if $(SAN),,cli agent core/jobspec core/client core/cron net/grpc net/relay)
+FOR_SPEED := agent/server agent/dns
 PRECOMPILED_SMALL := $(if $(FOR_SIZE),$(OUT)/small/precompiled.h.gch)
 # These use libraries that throw. The rest of the product is compiled without exceptions, in a fifth less time.
 CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log_sink.cpp
@@ -36,6 +37,7 @@ CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log_sink.cpp
 LONG_TESTS := tests/sim tests/support tests/bench
 # Catch2's header is a quarter of what a test takes to compile.
 PRECOMPILED_TESTS := $(if $(SAN),,$(OUT)/tests/precompiled.h.gch)
+PRECOMPILED_CATCHING := $(if $(SAN),,$(OUT)/catching/precompiled.h.gch)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 export CCACHE_PCH_EXTSUM := true
 # Checkouts share their results. All paths are relative; only the folder named in debug information may be another's.
@@ -95,10 +97,10 @@ endef
 $(foreach part,$(PARTS),$(eval $(call archive,$(part))))
 
 # $(call compile,source,object below $(OUT)): with what its folder is compiled with.
-small = $(filter $(addsuffix /%,$(FOR_SIZE)),$(1))
+small = $(filter-out $(addsuffix /%,$(FOR_SPEED)) $(CATCHING:.cpp=.o),$(filter $(addsuffix /%,$(FOR_SIZE)),$(1)))
 quick = $(if $(SAN),,$(if $(filter $(addsuffix /%,$(LONG_TESTS)),$(1)),,$(filter tests/%,$(1))))
 catches = $(filter tests/% $(CATCHING:.cpp=.o),$(1))
-precompiled = $(if $(call catches,$(1)),$(if $(call quick,$(1)),$(PRECOMPILED_TESTS)),$(if $(call small,$(1)),$(PRECOMPILED_SMALL),$(PRECOMPILED)))
+precompiled = $(if $(call catches,$(1)),$(if $(call quick,$(1)),$(PRECOMPILED_TESTS),$(PRECOMPILED_CATCHING)),$(if $(call small,$(1)),$(PRECOMPILED_SMALL),$(PRECOMPILED)))
 # Sanitized code is compiled fast, but for what tests run millions of times.
 busy = $(and $(SAN),$(filter core/% store/% tests/support/% tests/unit/core/gossip/% tests/unit/core/raft/%,$(1)))
 fuzzed = $(filter core/% store/% net/% agent/%,$(1))
@@ -120,7 +122,8 @@ $(OUT)/$(1)%.o: $(1)%.cpp $(call precompiled,$(1)x) | $(DEPS)
 	$(Q)$$(call compile,$$<,$(1)$$*.o)
 endef
 $(eval $(call apart,))
-$(foreach folder,tests $(LONG_TESTS) $(FOR_SIZE),$(eval $(call apart,$(folder)/)))
+$(foreach folder,tests $(LONG_TESTS) $(FOR_SIZE) $(FOR_SPEED),$(eval $(call apart,$(folder)/)))
+$(patsubst %.cpp,$(OUT)/%.o,$(CATCHING)): $(PRECOMPILED_CATCHING)
 # What `nomad version` says of the source. Written anew only when it has changed.
 $(OUT)/cli/commit.cpp: FORCE
 	@mkdir -p $(@D)
@@ -132,7 +135,7 @@ $(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp
 $(PRECOMPILED): FLAGS := -fno-exceptions
 $(PRECOMPILED_SMALL): FLAGS := -Os -fno-exceptions
 $(PRECOMPILED_TESTS): FLAGS := -O1 -include catch2/catch.hpp
-$(PRECOMPILED) $(PRECOMPILED_SMALL) $(PRECOMPILED_TESTS): core/base/precompiled.h | $(DEPS)
+$(PRECOMPILED) $(PRECOMPILED_SMALL) $(PRECOMPILED_TESTS) $(PRECOMPILED_CATCHING): core/base/precompiled.h | $(DEPS)
 	@mkdir -p $(@D)
 	@cp $< $(@:%.gch=%)
 	@(cat $<; echo $(CXXFLAGS) $(FLAGS)) | sha256sum >$@.sum
@@ -218,7 +221,7 @@ sim-gossip: $(OUT)/sim
 SIM_OBJECTS := $(SIM_AGENT) $(call objects,tests/sim) $(SUPPORT) $(call libs,net store core)
 ifeq ($(TOGETHER),1)
 mutants: $(OUT)/sim
-	@CXX='$(CXX)' CXXFLAGS='$(CXXFLAGS) $(PRECOMPILED:%.gch=-include %)' LDFLAGS='$(LDFLAGS)' LIBS='$(LIBS)' OBJECTS='$(SIM_OBJECTS)' OUT='$(OUT)' \
+	@CXX='$(CXX)' CXXFLAGS='$(CXXFLAGS) $(PRECOMPILED_CATCHING:%.gch=-include %)' LDFLAGS='$(LDFLAGS)' LIBS='$(LIBS)' OBJECTS='$(SIM_OBJECTS)' OUT='$(OUT)' \
 	  MUTANT='$(MUTANT)' tests/mutants/run.sh
 else
 mutants:

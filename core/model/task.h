@@ -309,8 +309,8 @@ struct Task {
     visit("ScalingPolicies", &Task::scaling_policies);
     visit("Kind", &Task::kind, kReplacesTask);
     visit("CSIPluginConfig", &Task::csi_plugin_config, kReplacesTask);
-    visit("Identity", &Task::identity);
-    visit("Identities", &Task::identities);
+    visit("Identity", &Task::identity, kReplacesTask);
+    visit("Identities", &Task::identities, kReplacesTask);
     visit("Actions", &Task::actions);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }

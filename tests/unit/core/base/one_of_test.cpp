@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/base/one_of.h"
+
+#include <catch2/catch.hpp>
+#include <memory>
+#include <string>
+
+using namespace core;
+
+namespace {
+
+using Counted = std::shared_ptr<int>;
+struct SampleKinds : Kinds<int, std::string, Counted> {};
+using Sample = OneOf<SampleKinds>;
+
+}  // namespace
+
+TEST_CASE("a value is of the kind that it was made of, by default the first", "[core][base]") {
+  CHECK(Sample().as<int>() == 0);
+  const Sample text = std::string("text");
+  CHECK(text.index() == 1);
+  CHECK(text.as<std::string>() == "text");
+  CHECK(text.get_if<int>() == nullptr);
+  CHECK(text.visit([](const auto& value) { return sizeof value; }) == sizeof(std::string));
+}
+
+TEST_CASE("copies, moves and assignments between kinds keep each value exactly once", "[core][base]") {
+  const auto counted = std::make_shared<int>();
+  {
+    Sample first = counted;
+    Sample copy = first;
+    CHECK(counted.use_count() == 3);
+    Sample moved = std::move(copy);
+    CHECK(counted.use_count() == 3);
+    first = std::string("another kind");
+    CHECK(counted.use_count() == 2);
+    first = moved;
+    first = std::as_const(first);
+    CHECK(first.as<Counted>() == counted);
+    CHECK(counted.use_count() == 3);
+  }
+  CHECK(counted.use_count() == 1);
+}
+
+TEST_CASE("a kind can be chosen by what is known of its type", "[core][base]") {
+  const auto found = Sample::first_where([]<class T>(std::type_identity<T>) { return std::is_class_v<T>; });
+  REQUIRE(found);
+  CHECK(found->is<std::string>());
+  CHECK_FALSE(Sample::first_where([](auto) { return false; }));
+}
