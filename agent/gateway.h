@@ -56,7 +56,7 @@ class Gateway {
   // or has expired.
   virtual void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {
     static_cast<void>(secret);
-    done(core::Error{core::Errc::unsupported, "nobody here knows tokens"});
+    done(core::Error{core::Errc::unsupported, "this agent cannot look up tokens"});
   }
   // The namespace of an allocation or evaluation; empty if it does not exist.
   virtual void namespace_of(core::server::Ask object, const std::string& id, net::uv::Done<std::string> done);

@@ -60,7 +60,7 @@ config::Addresses bound(const config::Config& c) {
 std::string atlas(const config::Atlas& atlas) {
   const std::string row =
       "(Infrastructure: '" + atlas.infrastructure + "' Join: " + (atlas.join ? "true" : "false") + ")";
-  return atlas.endpoint.empty() ? row + ", no endpoint: nobody is looked for" : row;
+  return atlas.endpoint.empty() ? row + ", no endpoint: no servers are discovered" : row;
 }
 
 void print_banner(const Console& console, const config::Config& c) {

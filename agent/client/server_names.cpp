@@ -27,8 +27,7 @@ core::Result<std::vector<ServerNames::Name>> ServerNames::read(const std::vector
     Name name;
     TRY(name.host, net::uv::parse_host_port(text, config::kRpcPort));
     if (name.host.port == 0)
-      return core::Error{core::Errc::invalid,
-                         "\"" + text + "\" is no server's address: nobody listens on port 0"};
+      return core::Error{core::Errc::invalid, "\"" + text + "\" is no server's address: port 0 is not valid"};
     name.numeric = name.tried = net::uv::is_ip(name.host.host);
     if (name.numeric) name.addresses = {{name.host.host, name.host.port}};
     names.push_back(std::move(name));

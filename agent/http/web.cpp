@@ -39,7 +39,7 @@ WebFiles web_files() {
           web_file("icon.svg", "image/svg+xml", ui_icon_svg, ui_icon_svg_end)};
 }
 
-// The pages load nothing from elsewhere, run no script but app.js, and are in nobody's frame: what users
+// The pages load nothing from elsewhere, run no script but app.js, and cannot be framed: what users
 // wrote into jobs and logs cannot become code.
 constexpr std::string_view kPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "

@@ -14,7 +14,7 @@ namespace agent::sign_in {
 struct OidcRequest {
   std::string method;        // the name of the auth method
   std::string redirect_uri;  // where the browser comes back to
-  std::string nonce;         // made by the one who signs in, and known to nobody else
+  std::string nonce;         // a secret of the client that signs in
 };
 
 // A new state; it is valid for ten minutes.

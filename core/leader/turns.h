@@ -16,7 +16,7 @@ class Turns {
   static constexpr Duration kLast = 15s;
 
   Turns() = default;
-  // For a new leader: nobody gets a turn before those who have one have asked again.
+  // For a new leader: gives no new turns until the present holders have asked again.
   explicit Turns(Instant now) : open_at_(now + kLast) {}
 
   // `has_one`: an earlier answer gave the allocation its turn, which is not over yet. Errc::conflict: not

@@ -148,7 +148,7 @@ class Look {
       if (ours == known.end()) {
         if (!read_otherwise(owner(sample), name))
           unknown(owner(sample), name, v.member(i), inside + std::string(name));
-      } else if (*ours == name) {  // which of two would count is for nobody to guess
+      } else if (*ours == name) {  // given twice: it is unclear which one counts
         const auto which = static_cast<std::size_t>(ours - known.begin());
         if (given[which]) out_.refused.push_back(inside + std::string(name) + " is given twice");
         given[which] = true;

@@ -24,7 +24,7 @@ void check_group_network(const NetworkResource& network, Faults& faults) {
       is_host(network) || mode == "bridge" || mode == "none" || (mode.starts_with("cni/") && mode.size() > 4);
   if (!known) faults.add("network mode " + quoted(mode) + " is none of host, bridge, none and cni/<name>");
   if (mode == "none" && !(network.reserved_ports.empty() && network.dynamic_ports.empty()))
-    faults.add("a network of mode \"none\" has no ports: nobody reaches it");
+    faults.add("a network of mode \"none\" has no ports: it cannot be reached");
   check_cni_args(network, faults);
   if (const auto dns = dns_of(network); !dns.ok()) faults.add("network dns: " + dns.error().detail);
 }

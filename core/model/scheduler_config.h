@@ -45,7 +45,7 @@ struct SchedulerConfig {
 
 inline const RecordKey kSchedulerRecord{RecordKind::scheduler_config, "scheduler"};
 
-// The settings if nobody chooses others.
+// The default settings.
 SchedulerConfig default_scheduler_config();
 // Errc::invalid, with Nomad's text where it has one. An empty algorithm becomes "binpack".
 Result<SchedulerConfig> checked(SchedulerConfig config);

@@ -65,7 +65,7 @@ class Forming {
   void move(std::string address, const Known& known, Instant now);
   // The leader has changed or was lost.
   void look(const Known& known, Instant now);
-  // This server leaves the cluster: it greets nobody any more, and does not ask to be added again.
+  // This server leaves the cluster: it stops greeting others, and does not ask to be added again.
   void leave() { leaving_ = true; }
 
   std::optional<Round> take_due(const Known& known, Instant now);

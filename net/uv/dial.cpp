@@ -76,7 +76,7 @@ Dial::Dial(Loop& loop, const HostPort& host, core::Duration timeout, Done<Stream
 }
 
 Dial::Dial(Loop& loop, std::vector<Address> addresses, core::Duration timeout, Done<Stream> done)
-    : state_(new State(loop, addresses.empty() ? "nobody" : to_string(addresses.front()), timeout,
+    : state_(new State(loop, addresses.empty() ? "no address" : to_string(addresses.front()), timeout,
                        std::move(done))) {
   state_->addresses = std::move(addresses);
   state_->try_next();

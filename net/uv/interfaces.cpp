@@ -80,7 +80,7 @@ std::string read_all(const std::string& path) {
 Reach reach_of(const Interface& interface, const Interface::Subnet& address, const Routes& routes) {
   const auto& route = is_v6(address.ip) ? routes.v6 : routes.v4;
   if (route && route->interface == interface.name) return Reach::all;
-  if (is_loopback(address.ip)) return Reach::nobody;
+  if (is_loopback(address.ip)) return Reach::host;
   return is_for_guests(interface.name) || interface.point_to_point || !interface.running ? Reach::some
                                                                                          : Reach::link;
 }
@@ -143,8 +143,8 @@ std::optional<OwnAddress> best_address(const std::vector<Interface>& interfaces,
 OwnAddress reachable(const std::string& bound) {
   if (!is_wildcard(bound)) return {bound, "", Reach::all};
   auto best = best_address(interfaces(), routes(), bound == "::");
-  if (best && best->reach != Reach::nobody) return *best;
-  return {"127.0.0.1", "lo", Reach::nobody};
+  if (best && best->reach != Reach::host) return *best;
+  return {"127.0.0.1", "lo", Reach::host};
 }
 
 bool is_own_address(const std::string& ip) {
@@ -156,7 +156,7 @@ bool is_own_address(const std::string& ip) {
 }
 
 bool replaces(const OwnAddress& found, const OwnAddress& known) {
-  if (found.reach == Reach::nobody || found == known) return false;
+  if (found.reach == Reach::host || found == known) return false;
   return found.reach > known.reach || !is_own_address(known.ip);
 }
 

@@ -26,15 +26,15 @@ std::vector<Interface> interfaces();
 
 // Which hosts can probably reach an address.
 enum class Reach {
-  nobody,  // this host alone: a loopback address
-  some,    // containers on this host, or the other end of a tunnel
-  link,    // hosts on the same local network
-  all,     // every host: the interface has the default route
+  host,  // this host alone: a loopback address
+  some,  // containers on this host, or the other end of a tunnel
+  link,  // hosts on the same local network
+  all,   // every host: the interface has the default route
 };
 struct OwnAddress {
   std::string ip;
   std::string interface;
-  Reach reach = Reach::nobody;
+  Reach reach = Reach::host;
   friend bool operator==(const OwnAddress&, const OwnAddress&) = default;
 };
 

@@ -101,7 +101,7 @@ TEST_CASE("one of the servers may be the rendezvous of all", "[integration][atla
 TEST_CASE("an infrastructure without an endpoint is told of in the banner", "[integration][atlas]") {
   Machine lonely(server(0, 1, "atlas {\n  infrastructure = \"acme/prod\"\n  join = true\n}\n"));
   CHECK(lonely.agent.says(
-      "Atlas: (Infrastructure: 'acme/prod' Join: true), no endpoint: nobody is looked for"));
+      "Atlas: (Infrastructure: 'acme/prod' Join: true), no endpoint: no servers are discovered"));
   CHECK(lonely.agent.said("==> Connecting to Atlas") == 0);
 }
 

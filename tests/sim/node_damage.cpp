@@ -166,7 +166,7 @@ bool Node::repair(const std::vector<std::unique_ptr<Node>>& others) {
     }
     if (dying_) return false;
   }
-  repair_->nobody_had_it();
+  repair_->no_peer_had_it();
   return false;
 }
 

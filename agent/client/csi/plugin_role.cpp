@@ -116,7 +116,7 @@ MakeStep PluginRole::step() {
     const auto socket = sockets + "/" + kSocket;
     if (config.has_node_half() && (spec.task->driver == "exec" || spec.task->driver == "java"))
       refusal = core::invalid("what tasks of driver " + core::quoted(spec.task->driver) +
-                              " mount is seen by nobody else; docker, podman and raw_exec can run it");
+                              " mount is hidden from other tasks; docker, podman and raw_exec can run it");
     spec.env.set("CSI_ENDPOINT", "unix://" + (spec.own_root ? config.mount_dir + "/" + kSocket : socket));
     if (spec.own_root) {
       spec.volumes.push_back({.from = sockets, .to = config.mount_dir});

@@ -104,7 +104,8 @@ void Joins::retry() {
     if (!joined_ && options_.retry_max > 0 && tries_ > options_.retry_max)
       return on_failed_({Errc::unavailable, "max join retry exhausted, exiting"});
     if (!reached.ok())
-      LOG(log_, warn, "nobody to join yet", {"error", reached.error()}, {"retry", options_.retry_interval});
+      LOG(log_, warn, "no server could be joined yet", {"error", reached.error()},
+          {"retry", options_.retry_interval});
     retry_timer_.arm(loop_.now() + options_.retry_interval);
   }));
 }

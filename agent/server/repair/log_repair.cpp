@@ -55,7 +55,7 @@ void LogRepair::look() {
 }
 
 void LogRepair::ask(std::size_t nth) {
-  if (nth == others_.size()) return nobody();
+  if (nth == others_.size()) return on_all_asked();
   const auto address = wire_.find(others_[nth]);
   if (!address) return ask(nth + 1);
   pool_.request({*address}, core::server::kMethodOf<FetchEntries>, core::to_compact_json(hole_->question()),
@@ -95,7 +95,7 @@ void LogRepair::fill(std::size_t nth, const net::uv::Address& by) {
       }));
 }
 
-void LogRepair::nobody() {
+void LogRepair::on_all_asked() {
   const auto& hole = hole_->hole();
   if (driver_.status().snapshot.index >= hole.last) {
     LOG(log_, warn, "no other server has what is lost; a snapshot stands for it", {"damage", hole.describe()},

@@ -32,7 +32,7 @@ class LogRepair {
   void ask(std::size_t nth);
   void answered(std::size_t nth, const net::uv::Address& by, const core::Result<core::Bytes>& body);
   void fill(std::size_t nth, const net::uv::Address& by);
-  void nobody();
+  void on_all_asked();
   void rest(core::Duration pause);
 
   net::uv::Loop& loop_;

@@ -92,7 +92,7 @@ Result<std::optional<LossQuestion>> Repair::look_for_base(Index have) {
   return question_;
 }
 
-void Repair::nobody_had_it() { entries_are_gone_ = hole_.has_value(); }
+void Repair::no_peer_had_it() { entries_are_gone_ = hole_.has_value(); }
 
 // A hole may be filled with entries from several servers. The pieces of a snapshot must come from one server:
 // two servers' snapshots of the same entry may differ in their bytes.

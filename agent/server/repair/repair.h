@@ -70,7 +70,7 @@ class Repair {
   void turn_to_next();
   // Call when no server had it: look() then asks for a snapshot instead of entries, and the next time for
   // entries again.
-  void nobody_had_it();
+  void no_peer_had_it();
 
   // Addresses of the other servers, from the configurations in the log and the snapshots.
   core::Result<std::vector<std::string>> peers();

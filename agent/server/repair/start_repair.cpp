@@ -157,7 +157,7 @@ void StartRepair::resolve(const std::string& peer) {
 
 // Each round begins with another server, since the first one's data may belong to another history.
 void StartRepair::ask(std::size_t nth) {
-  if (nth == peers_.size()) return nobody();
+  if (nth == peers_.size()) return on_all_asked();
   const auto known = addresses_.find(peers_[(round_ / 2 + nth) % peers_.size()]);
   if (known == addresses_.end()) return ask(nth + 1);
   pool_.request(known->second, method_of(*question_), body_of(*question_),
@@ -200,7 +200,7 @@ void StartRepair::took(std::size_t nth, const net::uv::Address& by, core::Result
   look();
 }
 
-void StartRepair::nobody() {
+void StartRepair::on_all_asked() {
   const auto now = loop_.now();
   if (!addresses_.empty() && (told_at_ == core::Instant{} || now - told_at_ >= kRepeatNotice)) {
     told_at_ = now;
@@ -209,7 +209,7 @@ void StartRepair::nobody() {
   }
   ++round_;
   const auto submitted = worker_.submit(
-      [repair = repair_]() -> core::Status { return repair->nobody_had_it(), core::ok_status(); },
+      [repair = repair_]() -> core::Status { return repair->no_peer_had_it(), core::ok_status(); },
       lifetime_.guard([this](const core::Status&) {
         timer_.arm(loop_.now() + pause_);
         pause_ = std::min(pause_ * 2, kLongestWait);

@@ -58,7 +58,7 @@ class StartRepair {
     std::optional<LossQuestion> next;
   };
   void took(std::size_t nth, const net::uv::Address& by, core::Result<Step> step);
-  void nobody();
+  void on_all_asked();
   void end(core::Status status);
 
   net::uv::Loop& loop_;

@@ -91,7 +91,7 @@ TEST_CASE("the address for others is that of the default route, not that of a br
   CHECK(best_address({kLoopback, kWire}, routed, false)->reach == Reach::all);
   CHECK(best_address({kLoopback, kWire}, {}, false)->reach == Reach::link);
   CHECK(best_address({kLoopback, kDocker}, {}, false)->reach == Reach::some);
-  CHECK(best_address({kLoopback}, {}, false)->reach == Reach::nobody);
+  CHECK(best_address({kLoopback}, {}, false)->reach == Reach::host);
 }
 
 TEST_CASE("of several addresses of an interface the one counts that its gateway talks to",

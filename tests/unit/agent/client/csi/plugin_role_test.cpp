@@ -67,7 +67,8 @@ TEST_CASE("A plugin whose mounts nobody would see does not start") {
   const auto started = start(rig, "exec", R"({"ID":"disks","Type":"node"})");
   REQUIRE(started.failure);
   CHECK(started.failure->error.detail ==
-        "csi_plugin: what tasks of driver \"exec\" mount is seen by nobody else; docker, podman and raw_exec "
+        "csi_plugin: what tasks of driver \"exec\" mount is hidden from other tasks; docker, podman and "
+        "raw_exec "
         "can "
         "run it");
   CHECK_FALSE(start(rig, "exec", R"({"ID":"disks","Type":"controller"})").failure);

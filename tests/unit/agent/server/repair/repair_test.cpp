@@ -121,7 +121,7 @@ bool repair(Server& server, const std::vector<Server*>& others) {
       }
       if (!whole) repair.turn_to_next();
     }
-    if (!whole) repair.nobody_had_it();
+    if (!whole) repair.no_peer_had_it();
   }
   return false;
 }
