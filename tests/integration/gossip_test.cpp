@@ -240,7 +240,7 @@ TEST_CASE("nonsense on the gossip port is refused, counted, and told once", "[in
   CHECK(writes(server, "two"));
 }
 
-TEST_CASE("a server that is to join at its start and finds nobody ends", "[integration][gossip]") {
+TEST_CASE("a server that is to join at its start and finds no other server exits", "[integration][gossip]") {
   Directory directory;
   Agent server({.arguments = {"-join", "127.0.0.1:9"},
                 .config = alone("s0", ""),

@@ -183,7 +183,7 @@ TEST_CASE("wrong parameters are 400, wrong methods 405, unknown paths 404", "[in
   CHECK(answer.body.find(text) != std::string::npos);
 }
 
-TEST_CASE("clients that send a request byte by byte are dropped in time and harm nobody",
+TEST_CASE("clients that send a request byte by byte are dropped in time and do not disturb others",
           "[integration][input][http]") {
   Target target("limits {\n  http_request_timeout = \"1s\"\n  http_max_conns_per_client = 60\n}\n");
   std::vector<Socket> slow;

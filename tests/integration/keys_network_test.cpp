@@ -108,7 +108,7 @@ std::string clients_key(const std::string& cluster) {
 
 }  // namespace
 
-TEST_CASE("three servers change their key under load: no write is refused and nobody is lost",
+TEST_CASE("three servers change their key under load: no write is refused and no member is lost",
           "[integration][gossip][keyring][network]") {
   Network network(5);
   if (skipped(network.missing())) return;

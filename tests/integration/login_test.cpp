@@ -62,7 +62,7 @@ std::string secret_in(const std::string& json) {
   return std::string(found.value.string());
 }
 
-// An agent with ACLs; nobody but the test asks it anything.
+// An agent with ACLs; only the test sends it requests.
 std::string guarded_config(const std::string& more = "") {
   return "acl {\n  enabled = true\n}\nconsul {\n  address = \"127.0.0.1:" +
          std::to_string(free_ports().http) +
@@ -168,7 +168,7 @@ TEST_CASE("a person signs in with a browser", "[integration][login]") {
   run_well(agent, {"acl", "binding-rule", "create", "-auth-method=work", "-bind-type=role",
                    "-bind-name=${value.role}"});
 
-  // A browser that follows redirects, and has nobody in front of it.
+  // A browser that follows redirects, without a user.
   const Directory programs;
   const auto browser = programs.file("xdg-open", "#!/bin/sh\nexec /usr/bin/curl -sL \"$1\"\n");
   REQUIRE(run({"chmod", "755", browser}).code == 0);

@@ -153,7 +153,7 @@ TEST_CASE("requests for another region are answered there as if it had been aske
   CHECK(two.us[0].get("/v1/job/to-us").status == 404);
 }
 
-TEST_CASE("a region that nobody knows has no path to it", "[integration][regions]") {
+TEST_CASE("there is no path to an unknown region", "[integration][regions]") {
   Two two(1);
   for (const auto* target :
        {"/v1/jobs?region=moon", "/v1/status/leader?region=moon", "/v1/client/fs/ls/a?region=moon"}) {

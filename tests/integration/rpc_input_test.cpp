@@ -146,7 +146,7 @@ TEST_CASE("requests that make no sense are answered, and the connection goes on"
     socket.send(request(1, std::string(1'000'000, '[')));
     CHECK(socket.read_until("invalid").find("deep") != std::string::npos);
   }
-  SECTION("a report with the secret of nobody") {
+  SECTION("a report with an unknown secret") {
     socket.send(
         request(10, R"({"NodeID":"11111111-2222-3333-4444-555555555555","SecretID":"guess","Allocs":[]})"));
     CHECK(socket.read_until("node not found").find("node not found") != std::string::npos);
@@ -186,7 +186,7 @@ TEST_CASE("envelopes that break the protocol end the connection", "[integration]
   CHECK(target.agent.says("[WARN]  rpc: connection"));
 }
 
-TEST_CASE("a thousand idle connections are bounded by address and by time, and harm nobody",
+TEST_CASE("a thousand idle connections are bounded by address and by time, and do not disturb others",
           "[integration][input][rpc]") {
   Target target("limits {\n  rpc_handshake_timeout = \"1s\"\n}\n");
   const auto before = target.resident_kib();

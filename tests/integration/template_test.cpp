@@ -106,7 +106,7 @@ TEST_CASE("a task waits for a key, and starts again when the key changes", "[int
     CHECK(client_status(rig.agent, "keyed") == "running");
     CHECK(rig.logs("keyed") == "80\n81\n");
   }
-  SECTION("nobody asks any more when the task is over") {
+  SECTION("watching ends with the task") {
     REQUIRE(rig.agent.cli({"job", "stop", "-detach", "keyed"}).code == 0);
     CHECK(await([&] { return keys.waiting("/v1/kv/shop/port") == 0; }));
   }

@@ -150,7 +150,7 @@ TEST_CASE("a command ends when the lock cannot be renewed", "[integration][varia
   CHECK(dev.agent.cli({"var", "lock", "app/leader", "echo next"}).out == "next\n");
 }
 
-TEST_CASE("a lock outlives the leader, and lapses when nobody renews it",
+TEST_CASE("a lock outlives the leader, and lapses when it is not renewed",
           "[integration][variables][locks][servers]") {
   Servers servers;
   const int leader = servers.leader();

@@ -62,7 +62,7 @@ TEST_CASE("a service manager hears of each step, over a path or an abstract name
   CHECK(listener.heard() == "nothing");
 }
 
-TEST_CASE("without a service manager nobody is told, and a wrong name is harmless", "[agent][service]") {
+TEST_CASE("without a service manager nothing is sent, and a wrong name is harmless", "[agent][service]") {
   const auto name =
       GENERATE(as<std::string>(), "", "relative", "/no/such/socket", "vsock:2:1234", std::string(200, '/'));
   manager({{"NOTIFY_SOCKET", name}}).ready();

@@ -44,7 +44,7 @@ TEST_CASE("what is no frame ends the stream", "[cli]") {
   CHECK(!frames.feed(bytes, [](const auto&) {}));
 }
 
-TEST_CASE("the stream ends when nobody reads its text any more", "[cli]") {
+TEST_CASE("the stream ends when its reader is gone", "[cli]") {
   Recorder ui;
   cli::FramePrinter printer(ui, {});
   CHECK(printer.take(kOne));

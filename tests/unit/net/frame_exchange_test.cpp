@@ -82,7 +82,7 @@ TEST_CASE("a question over the limit is refused", "[net][exchange]") {
   CHECK(*place.ask("still there") == "still there!");
 }
 
-TEST_CASE("who is dropped, or reaches nobody, is told", "[net][exchange]") {
+TEST_CASE("an exchange that is dropped or cannot connect ends with an error", "[net][exchange]") {
   Place place;
   place.reply = [](ByteView) { return Bytes(); };
   CHECK_FALSE(place.ask("q").ok());

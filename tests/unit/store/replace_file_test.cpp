@@ -56,6 +56,6 @@ TEST_CASE("a file that could not be replaced is as it was", "[store]") {
   CHECK(store::replace_file(disk, kPath, "new").error().code == core::Errc::io);
   disk.set_hook(nullptr);
   CHECK(found(disk) == "old");
-  put(disk, "new");  // what the failure left behind is in nobody's way
+  put(disk, "new");  // what the failure left behind does no harm
   CHECK(found(disk) == "new");
 }

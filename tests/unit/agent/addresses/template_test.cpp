@@ -184,7 +184,7 @@ TEST_CASE("a template that cannot be meant is refused with what is wrong", "[age
 TEST_CASE("the address of an interface, a private and a public one are found by name", "[agent][addresses]") {
   CHECK(rendered(R"({{ GetInterfaceIP "eth0" }})", server()) == "10.0.0.5");
   CHECK(rendered(R"({{GetInterfaceIP "eth9"}})", server()).empty());
-  CHECK(rendered(R"({{ GetInterfaceIP "lo" }})", server()).empty());  // nobody else could reach it
+  CHECK(rendered(R"({{ GetInterfaceIP "lo" }})", server()).empty());  // other hosts could not reach it
   CHECK(rendered("{{ GetPrivateIP }}", server()) == "10.0.0.5");
   CHECK(rendered("{{ GetPublicIP }}:4647", server()) == "45.60.10.20:4647");
   CHECK(rendered("{{ GetPrivateIP }}", lonely()).empty());

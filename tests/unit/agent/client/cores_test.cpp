@@ -25,7 +25,7 @@ core::model::Node machine() {
 
 }  // namespace
 
-TEST_CASE("cores that a task has for itself are nobody else's", "[client][cores]") {
+TEST_CASE("reserved cores are not given to other tasks", "[client][cores]") {
   CoreShares shares(*CoreSet::parse("0-3"));
   const auto plain = with_cores("a", ""), pinned = with_cores("b", "1-2"), greedy = with_cores("c", "0,3");
   CHECK_FALSE(shares.look_at(plain.id, &plain));

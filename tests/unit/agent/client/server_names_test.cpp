@@ -81,7 +81,7 @@ TEST_CASE("a change counts once every name has an address, and not at all if one
     t.run();
     return changed.ok();
   };
-  const std::string unknown(300, 'x');  // longer than any name: nobody is asked for it
+  const std::string unknown(300, 'x');  // too long for a name, so no name server is asked
   CHECK_FALSE(change({"127.0.0.1:6000", unknown}));
   CHECK(changed.error().code == core::Errc::invalid);
   CHECK_THAT(changed.error().detail, Catch::Contains(unknown));

@@ -33,7 +33,7 @@ TEST_CASE("a task whose control directory was deleted is ended", "[client][orpha
   const auto task = rig.start();
   REQUIRE(remove_tree(rig.dir / "client").ok());
 
-  SECTION("also when its allocation is known: nobody can reach it any more") {
+  SECTION("also when its allocation is known: it cannot be reached any more") {
     end_strays(rig.control, rig.dir / "allocs", {{rig.alloc_id}}, rig.log);
   }
   SECTION("when it is not") { end_strays(rig.control, rig.dir / "allocs", {}, rig.log); }

@@ -90,10 +90,10 @@ TEST_CASE("names are escaped in the question", "[discovery][consul]") {
   CHECK(*search.next() == "/v1/catalog/service/no%20mad%2Fx?dc=d%3Fc&tag=a%26b&near=_agent&stale=&wait=2s");
 }
 
-TEST_CASE("a search that finds nobody says why, if there was a reason", "[discovery][consul]") {
+TEST_CASE("a search that finds no server says why, if there was a reason", "[discovery][consul]") {
   core::Rng rng(7);
   ConsulSearch search(rules(false), rng);
-  SECTION("nobody is there") {
+  SECTION("there is no server") {
     run(search, R"(["near"])", {{"near", "[]"}});
     CHECK(search.outcome()->empty());
   }

@@ -98,7 +98,7 @@ TEST_CASE("that a configured Consul fails is warned of once, not at every questi
   CHECK(rig.log.count(Level::warn, "Consul does not do as it is asked") == 1);
 }
 
-TEST_CASE("that nobody has a Consul is worth one line for who debugs", "[discovery][consul]") {
+TEST_CASE("a missing Consul is logged once, at debug level", "[discovery][consul]") {
   Rig rig([](const Request&, const Responder& responder) { responder.send(Response::empty(404)); });
   rig.config.configured = false;
   for (int i = 0; i < 5; ++i) CHECK_FALSE(rig.get("/v1/agent/self").ok());

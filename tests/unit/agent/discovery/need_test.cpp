@@ -44,7 +44,7 @@ TEST_CASE("failures in a row double the pause up to a limit, until one is answer
   CHECK(need.next_look() == now + 1s);
 }
 
-TEST_CASE("nobody is asked twice at a time", "[discovery]") {
+TEST_CASE("a source is not asked again while it is being asked", "[discovery]") {
   Need need(kRules, kStart);
   REQUIRE(need.look(true, kStart));
   CHECK_FALSE(need.look(true, kStart + 1h));

@@ -72,7 +72,7 @@ TEST_CASE("who leaves is not found any more", "[discovery][rendezvous]") {
   CHECK(*registry.visit(visit("i", 2), kStart + 31s) == std::vector{peer(1)});
 }
 
-TEST_CASE("a full rendezvous takes nobody new, and keeps those it has", "[discovery][rendezvous]") {
+TEST_CASE("a full rendezvous takes no new servers, and keeps those it has", "[discovery][rendezvous]") {
   RendezvousRegistry registry(RendezvousRegistry::Limits{.entries = 3, .of_one = 2, .ttl = 30s});
   REQUIRE(registry.visit(visit("i", 1), kStart).ok());
   REQUIRE(registry.visit(visit("i", 2), kStart).ok());

@@ -79,7 +79,7 @@ TEST_CASE("who shows no token is refused by every route that takes a right", "[h
   CHECK(api.gateway.commands.empty());
 }
 
-TEST_CASE("a token that is not there is refused everywhere but where nobody is asked", "[http][acl]") {
+TEST_CASE("an unknown token is refused on all routes that need a right", "[http][acl]") {
   GuardedApi api;
   CHECK(api.status("stranger", Method::get, "/v1/jobs") == 403);
   CHECK(api.status("stranger", Method::get, "/v1/status/leader") == 200);

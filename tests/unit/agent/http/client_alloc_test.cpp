@@ -49,7 +49,7 @@ TEST_CASE("processor use is a mean at first, then what was used since the last l
   CHECK(rates.of(task, {100'000'000, 0}, 1s, start + 4s).user == Approx(0.1));  // started anew
 }
 
-TEST_CASE("rates of tasks that nobody asks for are forgotten", "[http][stats]") {
+TEST_CASE("rates of tasks are forgotten when they are no longer requested", "[http][stats]") {
   UseRates rates;
   rates.of({{"a"}, "t"}, {}, 1s, core::Instant{});
   rates.of({{"b"}, "t"}, {}, 1s, core::Instant{} + 10min);

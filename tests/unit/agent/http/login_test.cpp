@@ -209,7 +209,7 @@ TEST_CASE("a login by token gives what the binding rules say, for a while", "[ht
             .starts_with("403 the token is not accepted: it expired at "));
 }
 
-TEST_CASE("a login by browser ends with a token, and nobody sees the client secret", "[http][sign-in]") {
+TEST_CASE("a login by browser ends with a token, and never shows the client secret", "[http][sign-in]") {
   Cluster c;
   c.provider.claims = R"("sub":"ada",)" + c.until(60);
   c.made(

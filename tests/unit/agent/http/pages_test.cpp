@@ -88,7 +88,7 @@ TEST_CASE("an origin that the configuration lets read may also write", "[http][p
   CHECK(refused(page, "*"));
 }
 
-TEST_CASE("an address, or a name nobody can buy, is nobody else's", "[http][pages]") {
+TEST_CASE("addresses and names that cannot be registered are trusted as hosts", "[http][pages]") {
   for (const auto* own : {"10.0.0.1", "10.0.0.1:4646", "[fe80::1]:4646", "localhost", "box", "a.localhost",
                           "box.lan", "nomad.service.consul.", ""})
     CHECK_FALSE(anybodys_name(own));

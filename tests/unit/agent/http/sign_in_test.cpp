@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Auth methods over the API: what is secret of them is shown to nobody.
+// Auth methods over the API: their secrets are never shown.
 #include <catch2/catch.hpp>
 
 #include "core/model/acl.h"
@@ -80,7 +80,7 @@ TEST_CASE("the client secret is stored as a variable, which only managers read",
   CHECK(api.ask("boss", Method::get, "/v1/var/nomad/auth-methods/work").status == 200);
 }
 
-TEST_CASE("keys that nobody could use are refused when they are set", "[http][sign-in]") {
+TEST_CASE("unusable keys are refused when they are set", "[http][sign-in]") {
   SignInApi api;
   const auto refused = api.ask("boss", Method::put, "/v1/acl/auth-method",
                                R"({"Name":"ci","Type":"JWT","Config":{"JWTValidationPubKeys":["key"]}})");

@@ -34,7 +34,7 @@ struct Receiver {
   std::optional<net::uv::TcpListener> listener;
 };
 
-// Sends them again and again, for nobody knows when the connection is there.
+// Sends them again and again, because the test cannot see when the connection is made.
 struct Sending {
   Sending(TestLoop& t, Statsite& to, std::vector<std::string> lines)
       : timer(t.loop,

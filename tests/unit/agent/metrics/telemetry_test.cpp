@@ -18,8 +18,7 @@ bool has(const std::string& text, const std::string& part) { return text.find(pa
 
 }  // namespace
 
-TEST_CASE("gauges are set each collection interval, and no more when nobody is left to set them",
-          "[metrics]") {
+TEST_CASE("gauges are set each collection interval, until their source is gone", "[metrics]") {
   TestLoop t;
   Telemetry config;
   config.collection_interval = 100ms;

@@ -75,7 +75,7 @@ TEST_CASE("who shows no token may what the policy anonymous allows", "[acl]") {
   CHECK(all.who("")->accessor.empty());
 }
 
-TEST_CASE("a token that is not there is nobody's", "[acl]") {
+TEST_CASE("an unknown token has no identity", "[acl]") {
   Register all;
   all.policy("anonymous", R"(namespace "default" { policy = "read" })");
   const auto unknown = acl::look_up(all.state, "d1");

@@ -59,7 +59,7 @@ TEST_CASE("an allocation that inherits data waits until the one before it is ove
   }
 }
 
-TEST_CASE("data that is wanted is not collected, and a group without it waits for nobody", "[client]") {
+TEST_CASE("data that is wanted is not collected, and a group without it does not wait", "[client]") {
   auto spec = sticky();
   Config config;
   config.collection.allocs_max = 1;

@@ -50,7 +50,7 @@ TEST_CASE("an expression that makes no sense is refused with its field", "[cron]
   }
 }
 
-TEST_CASE("a time zone that nobody knows is refused", "[cron]") {
+TEST_CASE("an unknown time zone is refused", "[cron]") {
   CHECK(Zone::find("Europe/Pariss").error().detail == "unknown time zone \"Europe/Pariss\"");
   CHECK_FALSE(Zone::find("../../etc/passwd").ok());
   CHECK_FALSE(Zone::find("Local").ok());

@@ -49,7 +49,8 @@ TEST_CASE("three hundred members know of one that joins within 10 s", "[gossip]"
   CHECK(world.run_until([&] { return world.converged(); }, 10s));
 }
 
-TEST_CASE("nobody is taken for failed in ten minutes of 5 % loss with a slow member among them", "[gossip]") {
+TEST_CASE("no member is marked as failed in ten minutes of 5 % loss with a slow member among them",
+          "[gossip]") {
   GossipWorld world(11, {.loss_per_mille = 50});
   world.start_cluster(100);
   world.slow_down(42, 1s);
@@ -82,7 +83,7 @@ TEST_CASE("two halves of a cluster that were cut apart grow together again", "[g
   CHECK(world.run_until([&] { return world.converged(); }, 2min));
 }
 
-TEST_CASE("a cut that is over before the suspects' time is up fails nobody", "[gossip]") {
+TEST_CASE("a partition shorter than the suspicion timeout marks no member as failed", "[gossip]") {
   GossipWorld world(9);
   world.start_cluster(20);
   world.cut(19);
@@ -133,7 +134,7 @@ TEST_CASE("a server that lost its data and comes back by its old name is taken f
   CHECK(world.run_until([&] { return world.converged() && known(); }, 40s));
 }
 
-TEST_CASE("a failed member that returns is found again though nobody joins anybody", "[gossip]") {
+TEST_CASE("a failed member that returns is found again without a new join", "[gossip]") {
   GossipWorld world(13);
   world.start_cluster(10);
   world.crash(6);
@@ -168,7 +169,7 @@ TEST_CASE("two clusters become one when a member of one joins the other", "[goss
   CHECK(world.run_until([&] { return world.converged(); }, 15s));
 }
 
-TEST_CASE("joining nobody is an error, joining some is a count", "[gossip]") {
+TEST_CASE("a join that reaches no member is an error, and others return the count", "[gossip]") {
   GossipWorld world(16);
   for (int i = 0; i < 3; ++i) world.start();
   world.crash(2);

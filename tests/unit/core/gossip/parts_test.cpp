@@ -132,7 +132,7 @@ TEST_CASE("a suspect has less time the more others accuse it", "[gossip][suspici
   CHECK(suspicion.deadline() == last);
 }
 
-TEST_CASE("with nobody to confirm it a suspicion is short, and in a large cluster longer",
+TEST_CASE("without members to confirm it a suspicion is short, and in a large cluster longer",
           "[gossip][suspicion]") {
   const auto timing = lan();
   CHECK(Suspicion(timing, 2, test::gossip::kStart, "b").deadline() ==

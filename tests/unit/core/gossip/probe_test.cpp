@@ -22,7 +22,7 @@ TEST_CASE("each member is probed once a round, in random order", "[gossip][swim-
   }
 }
 
-TEST_CASE("a ping is answered by the server that is meant, and by nobody else", "[gossip]") {
+TEST_CASE("a ping is answered only by the server that it names", "[gossip]") {
   Rig rig({"b"});
   const auto out = rig.hear(Ping{77, "a", identity("a")});
   const auto acks = sent<Ack>(out);
@@ -104,7 +104,7 @@ TEST_CASE("a helper pings for others, passes the ack on, and says so when there 
 TEST_CASE("a member whose helpers are silent, too, doubts itself and probes more slowly",
           "[gossip][lifeguard]") {
   Rig rig({"b", "c", "d", "e", "f"});
-  rig.run_for(10s);  // nobody answers anything
+  rig.run_for(10s);  // no member answers
   CHECK(rig.gossip().counts().health_score > 3);
   const auto before = rig.gossip().counts().health_score;
   rig.run_answering(60s);
@@ -126,7 +126,7 @@ TEST_CASE("a suspect is told with every ping", "[gossip][lifeguard]") {
   }
 }
 
-TEST_CASE("acks that nobody waits for change nothing", "[gossip]") {
+TEST_CASE("unexpected acks change nothing", "[gossip]") {
   Rig rig({"b"});
   const auto before = rig.gossip().counts();
   const auto out = rig.hear(Ack{123456});

@@ -3,7 +3,7 @@
 
 using namespace test::jobspec;
 
-TEST_CASE("names nobody defines stay text for run time", "[jobspec][evaluate]") {
+TEST_CASE("undefined names stay text for run time", "[jobspec][evaluate]") {
   const auto text =
       GENERATE(R"(${attr.kernel.name})", R"(${node.unique.id})", R"(${meta.rack})", R"(${NOMAD_PORT_http})",
                R"(${env["a.b"]})", R"(${attr.unique.network.ip-address})", R"(${device.attr.memory})",

@@ -151,7 +151,7 @@ TEST_CASE("an evaluation that asks to wait is left alone until then", "[leader][
   f.add(EvalBuilder(2));
   CHECK(f.broker.waiting() == 1);
   CHECK(f.broker.next_deadline() == kStart + 30s);
-  REQUIRE(f.next() == 2);  // of the same job: who waits holds nobody back
+  REQUIRE(f.next() == 2);  // of the same job: a waiting evaluation does not block others
   CHECK(f.broker.ack(id(2), f.token));
   f.broker.advance(kStart + 30s);
   CHECK(f.next(kStart + 30s) == 1);

@@ -231,7 +231,7 @@ TEST_CASE("a job goes when it is over and nothing of it is left to keep", "[lead
     w.alloc(2, w.eval(1), ClientStatus::complete);
     CHECK(found(w.state, "job-gc").jobs == Ids{"example"});
   }
-  SECTION("a dead service that nobody stopped stays") {
+  SECTION("a dead service that was not stopped stays") {
     w.change_job(JobStatus::dead, false);
     CHECK(found(w.state, "job-gc").jobs.empty());
   }

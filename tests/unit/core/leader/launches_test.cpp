@@ -72,7 +72,7 @@ TEST_CASE("a launch that the state does not show is asked for again", "[leader][
   CHECK(c.run() == Times{"12:10:00"});
 }
 
-TEST_CASE("a new leader makes up for what nobody launched", "[leader][periodic]") {
+TEST_CASE("a new leader makes up for launches that were missed", "[leader][periodic]") {
   Clockwork c("*/10 * * * *");
   SECTION("one by one") {
     c.pass(35min);

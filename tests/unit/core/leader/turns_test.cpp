@@ -48,7 +48,7 @@ TEST_CASE("as many instances restart at a time as the update block says", "[lead
   for (std::size_t i = 0; i < 3; ++i) CHECK(all.take(i));
 }
 
-TEST_CASE("a turn lapses when nobody asks for it any more", "[leader][turns]") {
+TEST_CASE("a turn lapses when it is not requested again", "[leader][turns]") {
   Group group(1);
   CHECK(group.take(0));
   group.now += leader::Turns::kLast - 1s;

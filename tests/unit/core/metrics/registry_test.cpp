@@ -21,7 +21,7 @@ Unsent unsent(Registry& registry) {
 
 }  // namespace
 
-TEST_CASE("a handle that nobody gave out records nothing", "[metrics]") {
+TEST_CASE("a default handle records nothing", "[metrics]") {
   Counter().add();
   Gauge().set(1);
   Sample().add(1.0);
@@ -119,7 +119,7 @@ TEST_CASE("sinks are told each thing once: sums, last values, every sample", "[m
   CHECK(unsent(registry) == Unsent{{"c", 1}});
 }
 
-TEST_CASE("samples that nobody takes do not gather without end", "[metrics]") {
+TEST_CASE("samples that are not collected stay bounded", "[metrics]") {
   const bool sinks = GENERATE(true, false);
   Registry registry({.for_sinks = sinks}, kStart);
   const auto sample = registry.sample("s");

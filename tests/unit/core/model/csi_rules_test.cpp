@@ -43,7 +43,7 @@ TEST_CASE("a volume's access mode says who may have it at once", "[model][csi]")
   CHECK(shares("multi-node-multi-writer", true, true, "b"));
 }
 
-TEST_CASE("nobody has a volume in a way that it cannot be had", "[model][csi]") {
+TEST_CASE("a volume cannot be claimed in a mode that it does not support", "[model][csi]") {
   const auto none = [](const auto&) { return false; };
   auto volume = test::csi_volume("v", "multi-node-reader-only");
   CHECK(csi_refusal(volume, wish_on("a", false, "multi-node-multi-writer"), none) ==

@@ -222,7 +222,7 @@ TEST_CASE("members that change nothing are taken without a word", "[model][job][
   CHECK(found.warnings.empty());
 }
 
-TEST_CASE("other members nobody knows are named with their place", "[model][job][effects]") {
+TEST_CASE("other unknown members are named with their place", "[model][job][effects]") {
   CHECK(judged(R"({"Datacentres":["a"]})").warnings ==
         std::vector<std::string>{"Datacentres is unknown and has no effect"});
   CHECK(judged(R"({"TaskGroups":[{},{"Tasks":[{"Consul":{"Cluster":"a"}}]}]})").warnings ==

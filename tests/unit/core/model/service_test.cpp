@@ -87,7 +87,7 @@ TEST_CASE("a check that could not be made is refused with the reason", "[model][
     shop.check.type = "script";
     CHECK(shop.faulty("script type must have a valid script path"));
   }
-  SECTION("script of nobody") {
+  SECTION("script without a task") {
     shop.check.type = "script";
     shop.check.command = "/bin/true";
     CHECK(validate(shop.job).empty());

@@ -75,7 +75,7 @@ TEST_CASE("a template says what becomes of the task when it changes", "[model][t
       "wait min 10s is greater than max 5s"));
 }
 
-TEST_CASE("functions that nobody could answer are refused by name", "[model][template]") {
+TEST_CASE("functions that no source could answer are refused by name", "[model][template]") {
   CHECK(complains_of([](Template& t) { t.data = "{{ with secret \"a/b\" }}{{ .Data.x }}{{ end }}"; },
                      "the function secret asks Vault, and the task has no vault block"));
   CHECK(complains_of(

@@ -110,7 +110,7 @@ TEST_CASE("a leader that removes itself hands over once that is committed", "[ra
   const auto asked = cluster.now();
   REQUIRE(succeeds(cluster, cluster.change(old, RemovePeer{old})));
   REQUIRE(cluster.run_until([&]() { return cluster.leader() && *cluster.leader() != old; }));
-  CHECK(cluster.now() - asked < 500ms);  // nobody waited for a timeout
+  CHECK(cluster.now() - asked < 500ms);  // no timeout was needed
   CHECK(cluster.status(*cluster.leader()).configuration.peers.size() == 2);
   CHECK(cluster.status(old).role == Role::follower);
   cluster.run_for(10s);
@@ -118,7 +118,7 @@ TEST_CASE("a leader that removes itself hands over once that is committed", "[ra
   CHECK(cluster.broken() == "");
 }
 
-TEST_CASE("a removed server that keeps running disturbs nobody", "[raft][raft-4.2.3]") {
+TEST_CASE("a removed server that keeps running does not disturb the others", "[raft][raft-4.2.3]") {
   RaftCluster cluster({});
   cluster.start(3);
   const auto leader = cluster.elect();

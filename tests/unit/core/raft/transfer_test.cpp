@@ -90,7 +90,7 @@ TEST_CASE("leadership goes to voters only", "[raft][raft-3.10]") {
   CHECK(test::outcome<TransferDone>(out)->status.error().code == Errc::not_found);
 }
 
-TEST_CASE("a cluster of one has nobody to hand over to", "[raft][raft-3.10]") {
+TEST_CASE("a cluster of one cannot transfer leadership", "[raft][raft-3.10]") {
   RaftCluster cluster({});
   cluster.start(1);
   const auto leader = cluster.elect();

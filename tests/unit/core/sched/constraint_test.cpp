@@ -124,7 +124,7 @@ TEST_CASE("presence can be asked for", "[sched][constraint]") {
   CHECK_FALSE(holds("${attr.kernel.name}", "is_not_set", ""));
 }
 
-TEST_CASE("an operand that nobody knows holds nowhere", "[sched][constraint]") {
+TEST_CASE("an unknown operand matches no node", "[sched][constraint]") {
   CHECK_FALSE(holds("${attr.kernel.name}", "contains", "linux"));
   CHECK_FALSE(holds("x", "resembles", "x"));
 }

@@ -95,7 +95,7 @@ TEST_CASE("without an update block one is replaced after the other, each when th
   CHECK(r.running(*job) == "2o 1s 0n");
   CHECK(r.counts(*job) == "1/0/3");
   r.settle();
-  CHECK(r.decide(*job, kWatcher).plan.empty());  // it runs, and nobody knows how it does
+  CHECK(r.decide(*job, kWatcher).plan.empty());  // it runs, and its health is unknown
   for (const auto* expected : {"1o 1s 1n", "0o 1s 2n", "0o 0s 3n"}) {
     r.one_is_healthy(*job);
     r.run(*job, kWatcher);

@@ -174,7 +174,7 @@ TEST_CASE("what had not started is lost with its node", "[sched][disconnect]") {
   CHECK(world.state().alloc(first->id)->client_status == ClientStatus::lost);
 }
 
-TEST_CASE("a job that is stopped waits for nobody", "[sched][disconnect]") {
+TEST_CASE("a stopped job does not wait for disconnected nodes", "[sched][disconnect]") {
   Gone gone(keeping(""));
   const auto stopped = gone.world.add(service(keeping("")).stopped());
   gone.world.run(*stopped, trigger::kJobDeregister);

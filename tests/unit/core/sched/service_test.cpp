@@ -191,7 +191,7 @@ TEST_CASE("a group that the job no longer has is stopped", "[sched][service]") {
   CHECK(names(world.live(*job)) == Names{"api[0]", "api[1]"});
 }
 
-TEST_CASE("an evaluation for a reason nobody knows fails", "[sched][service]") {
+TEST_CASE("an evaluation with an unknown trigger fails", "[sched][service]") {
   SmallCluster world;
   world.add_nodes(1);
   const auto job = world.add(JobBuilder("web").group("api", 1).task("server"));

@@ -147,7 +147,7 @@ TEST_CASE("as many voters are left as the configuration asks for", "[autopilot]"
   CHECK(cluster.look(60s).take_out.empty() != goes);
 }
 
-TEST_CASE("nobody is taken out when clean-up is switched off", "[autopilot]") {
+TEST_CASE("no server is removed when clean-up is switched off", "[autopilot]") {
   Cluster cluster("bc", {.cleanup_dead_servers = false});
   cluster.fail("c");
   CHECK(cluster.look(60s).take_out.empty());

@@ -99,7 +99,7 @@ TEST_CASE("so many writes are kept, and their numbers go on", "[server][events]"
   CHECK(ring.from(Index{99}) == 3);
 }
 
-TEST_CASE("what nobody is told of is no news", "[server][events]") {
+TEST_CASE("changes without an event wake no subscriber", "[server][events]") {
   EventRing ring(2);
   Applied quiet;
   quiet.changes.push_back({.index = Index{3}, .fact = EvalRemoved{}});

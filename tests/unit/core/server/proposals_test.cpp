@@ -119,7 +119,7 @@ TEST_CASE("a request that was settled before is answered with what became of it 
   }
 }
 
-TEST_CASE("a request is under way until its event was applied, or nobody knows",
+TEST_CASE("a request is under way until its event was applied, or its fate is unknown",
           "[server][proposals][requests]") {
   Proposals proposals;
   std::vector<Reply> replies;

@@ -132,7 +132,7 @@ TEST_CASE("a call cancelled by its own callback tells nothing more", "[http][cli
   CHECK_FALSE(done);
 }
 
-TEST_CASE("nobody listening is unavailable, for a name too", "[http][client]") {
+TEST_CASE("a closed port is unavailable, for a name too", "[http][client]") {
   net::uv::HostPort nobody{"localhost", 0};
   {
     HttpLoopback web([](Request, Responder) {});

@@ -82,7 +82,7 @@ TEST_CASE("requests parse the same however the bytes are cut", "[http][parser]")
                     {{"GET / keep Connection=keep-alive []"}});
 }
 
-TEST_CASE("an upgrade nobody asked us to take is an ordinary request", "[http][parser]") {
+TEST_CASE("an upgrade that no handler accepts is an ordinary request", "[http][parser]") {
   check_every_split(
       "GET /a HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\nGET /b HTTP/1.1\r\nHost: "
       "a\r\n\r\n",

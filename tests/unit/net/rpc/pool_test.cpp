@@ -10,7 +10,7 @@ using support::RpcLoopback;
 
 namespace {
 
-// An address nobody listens on.
+// An address with a closed port.
 Address nobody(support::TestLoop& t) {
   auto listener = net::uv::TcpListener::listen(t.loop, support::kLoopback, [](net::uv::Stream) {});
   REQUIRE(listener.ok());

@@ -98,7 +98,7 @@ TEST_CASE("a request that takes too long times out, and its handler is told", "[
   CHECK(rpc.call(RpcLoopback::kEcho, "still fine").ok());
 }
 
-TEST_CASE("a cancelled call tells nobody here and the handler there", "[rpc]") {
+TEST_CASE("a cancelled call skips its callback, and its handler is told", "[rpc]") {
   RpcLoopback rpc;
   bool answered = false;
   net::rpc::CallId call = 0;

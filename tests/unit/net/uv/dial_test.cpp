@@ -25,10 +25,10 @@ TcpListener listen(TestLoop& t, const Address& at = support::kLoopback) {
   return std::move(*listener);
 }
 
-// An address nobody listens on.
+// An address with a closed port.
 Address nobody(TestLoop& t) { return listen(t).local(); }
 
-// A port of this host that keeps silent: nobody accepts, and the queue of those who wait is full.
+// A port of this host that keeps silent: nothing accepts, and its backlog is full.
 class FullQueue {
  public:
   FullQueue() {
@@ -74,7 +74,7 @@ TEST_CASE("whichever address answers is connected to, whatever stands before it"
   const auto there = listener.local();
   CHECK(*dial(t, {there}) == there);
   CHECK(*dial(t, {nobody(t), nobody(t), there}) == there);
-  // The port of one family, and nobody at that of the other.
+  // The port is open for one address family only.
   CHECK(*dial(t, {{"::1", there.port}, there}) == there);
 }
 
@@ -100,7 +100,7 @@ TEST_CASE("when no address answers the last one's error is told, once", "[uv][di
 TEST_CASE("a name without addresses is not dialed", "[uv][dial]") {
   TestLoop t;
   std::optional<core::Error> error;
-  const std::string name(300, 'x');  // longer than any: nobody is asked for it
+  const std::string name(300, 'x');  // too long for a name, so no name server is asked
   const Dial dial(t.loop, net::uv::HostPort{name, 1}, std::chrono::seconds(10),
                   [&](const core::Result<Stream>& stream) {
                     error = stream.error();

@@ -188,7 +188,7 @@ TEST_CASE("listening on a taken port says in_use, on a foreign address invalid",
   CHECK(named.error().code == Errc::invalid);
 }
 
-TEST_CASE("connecting where nobody listens is unavailable, and told once", "[uv][tcp]") {
+TEST_CASE("connecting to a closed port is unavailable, and told once", "[uv][tcp]") {
   TestLoop t;
   net::uv::Address nobody;
   {
@@ -212,7 +212,7 @@ TEST_CASE("connecting where nobody listens is unavailable, and told once", "[uv]
   CHECK(code == Errc::unavailable);
 }
 
-TEST_CASE("an attempt to connect that is given up tells nobody", "[uv][tcp]") {
+TEST_CASE("an attempt to connect that is given up skips its callback", "[uv][tcp]") {
   TestLoop t;
   bool told = false;
   auto listener = TcpListener::listen(t.loop, support::kLoopback, [](Stream) {});

@@ -72,7 +72,7 @@ TEST_CASE("a numeric host is its own answer, on a later turn", "[uv][resolver]")
   CHECK(found == std::vector<Address>{{"::1", 5}});
 }
 
-TEST_CASE("a dropped lookup tells nobody, and the loop still ends cleanly", "[uv][resolver]") {
+TEST_CASE("a dropped lookup skips its callback, and the loop still ends cleanly", "[uv][resolver]") {
   bool told = false;
   {
     net::uv::Loop loop;
@@ -134,7 +134,7 @@ TEST_CASE("a socket for all addresses hears and answers IPv4 under its own name"
   CHECK(answer == "hello");
 }
 
-TEST_CASE("a socket for one destination is told when nobody listens there", "[uv][udp]") {
+TEST_CASE("a socket for one destination is told when the port is closed", "[uv][udp]") {
   TestLoop t;
   auto gone = UdpSocket::bind(t.loop, support::kLoopback, [](ByteView, const Address&) {});
   REQUIRE(gone.ok());

@@ -98,7 +98,7 @@ TEST_CASE("a batch costs one sync, whatever it is made of", "[store][log]") {
   for (int i = 0; i < 10; ++i) saves.push_back(append_save(history.commands(Term{1}, 3)));
   REQUIRE(opened.log->save(saves).ok());
   CHECK(syncs == 1);
-  CHECK(writes == 2);  // the batch, and the seal nobody waits for
+  CHECK(writes == 2);  // the batch, and the seal, which is not synced
   CHECK(opened.log->last().index == Index{30});
   REQUIRE(opened.log->save({}).ok());
   CHECK(syncs == 1);

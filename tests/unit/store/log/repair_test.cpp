@@ -98,8 +98,9 @@ TEST_CASE("a stretch of many entries is fetched as one", "[store][log][repair]")
   CHECK(test::read_all(*opened.log).size() == filled.all.size());
 }
 
-TEST_CASE("an entry whose record is gone is proven by the record behind it, which nobody else need have",
-          "[store][log][repair]") {
+TEST_CASE(
+    "an entry whose record is gone is proven by the record behind it, which other servers need not have",
+    "[store][log][repair]") {
   FaultyDisk disk;
   const auto filled = fill(disk);
   const auto path = test::segment_files(disk)[0];

@@ -149,7 +149,7 @@ TEST_CASE("a file that cannot be trusted is refused", "[state]") {
     run(path, "UPDATE node_doc SET doc = substr(doc, 1, 100)");
     CHECK(refusal(path).code == Errc::corrupt);
   }
-  SECTION("a word nobody knows") {
+  SECTION("an unknown word") {
     run(path, "UPDATE alloc SET client_status = 'resting'");
     CHECK(refusal(path).code == Errc::corrupt);
   }

@@ -143,7 +143,7 @@ TEST_CASE("a volume of the configuration keeps its name", "[server][volumes]") {
   CHECK(s.node(1)->host_volumes.at("data").path == "/srv");
 }
 
-TEST_CASE("nobody but its node says where a volume is that a plugin makes", "[server][volumes]") {
+TEST_CASE("only its node sets the path of a volume that a plugin makes", "[server][volumes]") {
   Volumes s;
   auto volume = test::made_volume(1);
   volume.host_path = "/srv/of/others";

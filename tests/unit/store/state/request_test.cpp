@@ -58,7 +58,7 @@ TEST_CASE("a request is known by its id alone, within one batch too", "[state][r
   entries.push_back(s.feed.entry(counting(s, 5, 10), {1, 2}));
   entries.push_back(s.feed.entry(counting(s, 6, 11), {2, 1}));  // another id: another request
   entries.push_back(s.feed.entry(counting(s, 7, 12), {1, 2}));  // other words, but the same request
-  entries.push_back(s.feed.entry(counting(s, 8, 13), {}));      // nobody will ask for these again
+  entries.push_back(s.feed.entry(counting(s, 8, 13), {}));      // these are never repeated
   entries.push_back(s.feed.entry(counting(s, 9, 14), {}));
   const auto batch = s.state.apply(entries);
   REQUIRE(batch.ok());

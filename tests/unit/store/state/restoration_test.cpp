@@ -174,9 +174,7 @@ TEST_CASE("what is no snapshot of this region changes nothing", "[state][restore
   SECTION("with a trigger") {
     saved = changed(saved, r.directory, "CREATE TRIGGER t AFTER INSERT ON node BEGIN DELETE FROM job; END");
   }
-  SECTION("with a word that nobody knows") {
-    saved = changed(saved, r.directory, "UPDATE node SET status = 'odd'");
-  }
+  SECTION("with an unknown word") { saved = changed(saved, r.directory, "UPDATE node SET status = 'odd'"); }
   SECTION("of a later release") { saved = changed(saved, r.directory, "PRAGMA user_version = 99"); }
   send(s, saved);
   s.refused(use(saved));

@@ -170,7 +170,7 @@ TEST_CASE("only who holds the lock of a variable changes it", "[state][variables
   v.scene.done(lock("b", "yours"));
 }
 
-TEST_CASE("after a lock has lapsed nobody can acquire it until its delay is over", "[state][variables]") {
+TEST_CASE("a lapsed lock cannot be acquired until its delay is over", "[state][variables]") {
   Variables v;
   const auto locked = v.scene.done(lock("a", "mine"));
   const auto lapsed = v.scene.done(lapse("a", locked));

@@ -336,7 +336,7 @@ TEST_CASE("files of the node are copied, but for the agent's own", "[artifacts]"
   }
 }
 
-TEST_CASE("a fetch that is given up leaves nobody behind", "[artifacts]") {
+TEST_CASE("a fetch that is given up leaves no process behind", "[artifacts]") {
   FetchRig rig;
   rig.want(rig.url + "/tool");
   auto what = rig.spec();

@@ -62,7 +62,7 @@ TEST_CASE("A plugin without a root of its own is told the node's paths") {
   CHECK(started.spec.env.variables().at("CSI_ENDPOINT").starts_with("unix://" + rig.dir.path() + "/csi/"));
 }
 
-TEST_CASE("A plugin whose mounts nobody would see does not start") {
+TEST_CASE("A plugin whose mounts would be hidden from other tasks does not start") {
   test::Rig rig;
   const auto started = start(rig, "exec", R"({"ID":"disks","Type":"node"})");
   REQUIRE(started.failure);

@@ -51,8 +51,7 @@ TEST_CASE("a class runs with its options and arguments, isolated as exec's tasks
         std::string::npos);
 }
 
-TEST_CASE("a java task without anything to run, or with options that nobody knows, is refused",
-          "[driver][java]") {
+TEST_CASE("a java task without anything to run, or with unknown options, is refused", "[driver][java]") {
   JavaRig rig;
   if (!rig.works()) return;
   SECTION("nothing to run") {

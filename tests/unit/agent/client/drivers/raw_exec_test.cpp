@@ -293,8 +293,7 @@ TEST_CASE("the exit of an earlier run is not taken for this one's", "[driver][ra
   rig.await<cc::TaskLost>();
 }
 
-TEST_CASE("a task that nobody remembers is ended before another of its name is started",
-          "[driver][raw_exec]") {
+TEST_CASE("a task without a record is ended before another of its name is started", "[driver][raw_exec]") {
   RawRig rig;
   rig.shell("exec sleep 1000");
   auto task = rig.driver.start(rig.spec(1), rig.tell());

@@ -112,7 +112,7 @@ TEST_CASE("tags that others may change are left alone, until the job changes", "
   CHECK(consul.services[wanted.id].tags == Asked{"new"});
 }
 
-TEST_CASE("only services of this node that nobody wants are taken out", "[services][consul]") {
+TEST_CASE("only this node's services that no task wants are deregistered", "[services][consul]") {
   Consul consul;
   const auto there = [&](const std::string& id, const std::string& node) {
     consul.services[id].meta[kNodeKey] = node;

@@ -80,7 +80,7 @@ TEST_CASE("a number for a port is one of the node, whose address Consul knows", 
   CHECK(found->port == 8080);
 }
 
-TEST_CASE("a port that nobody has is told by its name", "[services]") {
+TEST_CASE("an unknown port is named in the error", "[services]") {
   const auto found = Asked{}(service("nowhere"));
   REQUIRE_FALSE(found.ok());
   CHECK(found.error().detail == "there is no port \"nowhere\"");

@@ -128,7 +128,7 @@ TEST_CASE("a proxy without a configuration does not start, and says why", "[serv
     CHECK_FALSE(proxy.failure->recoverable);
     CHECK(proxy.failure->error.detail.ends_with("is not on this node"));
   }
-  SECTION("nobody says which Envoy") {
+  SECTION("no version of Envoy is given") {
     proxy.node.attributes = {};
     proxy.consul("echo '{}'\n");
     proxy.set_up();

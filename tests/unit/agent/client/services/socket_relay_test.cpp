@@ -58,7 +58,7 @@ TEST_CASE("what goes into a relay's socket comes out at its address, and back", 
   CHECK((back == much));
 }
 
-TEST_CASE("a relay to where nobody listens ends its connections", "[services][relay]") {
+TEST_CASE("a relay to a closed port ends its connections", "[services][relay]") {
   support::TestLoop t;
   TempDir dir;
   std::uint16_t nobody = 0;

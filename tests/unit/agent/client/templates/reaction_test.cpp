@@ -73,7 +73,7 @@ TEST_CASE("tasks react after a while of their own, to all that changed by then",
   CHECK(reactions.take(*due)->signals.size() == 2);
 }
 
-TEST_CASE("news are waited out, but not for ever", "[client][template]") {
+TEST_CASE("rendering waits until changes pause, but no longer than the maximum", "[client][template]") {
   Quiet quiet(5s, 12s);
   CHECK_FALSE(quiet.next_deadline());
   quiet.news(kStart);

@@ -49,7 +49,7 @@ TEST_CASE("a server without a key and without a keyring has none, and no file is
   CHECK_FALSE(*rig.env.exists(keyring_path(rig.dir.path())));
 }
 
-TEST_CASE("the configured key begins the keyring, which nobody else may read", "[agent][keyring]") {
+TEST_CASE("the configured key begins the keyring, which only its owner may read", "[agent][keyring]") {
   Rig rig;
   const auto begun = rig.open(kOther);
   REQUIRE((begun.ok() && begun->has_value()));

@@ -46,7 +46,7 @@ TEST_CASE("each kind of query and scheduler has a name of its own", "[metrics][s
         "nomad.nomad.worker.invoke_scheduler.batch nomad.nomad.worker.invoke_scheduler.system ");
 }
 
-TEST_CASE("meters that nobody opened record nothing", "[metrics][server]") {
+TEST_CASE("meters without a registry record nothing", "[metrics][server]") {
   const Meters meters;
   meters.of(cs::Command{cs::RegisterJob{}}).add(1.0);
   meters.raft_applies.add();

@@ -59,7 +59,7 @@ TEST_CASE("an option that is unknown or makes no sense is refused by name", "[dr
   CHECK(read.error().detail == example.message);
 }
 
-TEST_CASE("what a job file leaves to the node passes until the node has said it", "[driver][docker]") {
+TEST_CASE("values with variables of the node are checked only once they are filled in", "[driver][docker]") {
   const std::string config =
       R"({"image":"a:${meta.tag}","tty":"${meta.tty}","pids_limit":"${meta.pids}","port_map":{"http":"${meta.port}"}})";
   CHECK(read_options(config, true).ok());
