@@ -9,6 +9,7 @@
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
+#include "core/server/passing_on.h"
 #include "net/rpc/client_pool.h"
 
 namespace agent::server {
@@ -24,9 +25,9 @@ template <class Ask>
 void pass_to_leader(const ServerDriver& driver, RaftWire& wire, net::rpc::ClientPool& pool, Ask ask,
                     net::rpc::CallOptions options, net::uv::Done<core::Bytes> done) {
   const auto address = address_of_leader(driver, wire);
-  if (ask.passed_on || !address) return done(core::Error{core::Errc::no_leader, "No cluster leader"});
-  ask.passed_on = true;
-  pool.request({*address}, core::server::kMethodOf<Ask>, core::to_compact_json(ask), options,
+  const auto passed = core::server::for_leader(std::move(ask), address.has_value());
+  if (!passed.ok()) return done(passed.error());
+  pool.request({*address}, core::server::kMethodOf<Ask>, core::to_compact_json(*passed), options,
                std::move(done));
 }
 

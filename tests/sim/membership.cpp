@@ -7,6 +7,7 @@
 
 #include "agent/server/cluster/departed.h"
 #include "agent/server/cluster/server_tags.h"
+#include "core/server/passing_on.h"
 
 namespace sim {
 namespace {
@@ -248,11 +249,12 @@ void Membership::take_in(Member number, JoinCluster who, const Reply<Status>& re
   if (!node.server().leads()) {
     const auto id = node.server().status().leader;
     const auto leader = id ? find(*id) : std::nullopt;
-    if (!leader || std::exchange(who.passed_on, true))
-      return reply(Error{core::Errc::no_leader, "No cluster leader"});
+    const auto passed = core::server::for_leader(std::move(who), leader.has_value());
+    if (!passed.ok()) return reply(passed.error());
     return ask<Status>(
         number, *leader,
-        [this, leader = *leader, who](const Reply<Status>& back) { take_in(leader, who, back); }, reply);
+        [this, leader = *leader, who = *passed](const Reply<Status>& back) { take_in(leader, who, back); },
+        reply);
   }
   if (auto change = Forming::taking_in(who, known(number)))
     node.change_peers(std::move(*change), reply);
