@@ -77,3 +77,47 @@ TEST_CASE("what decides where a group runs best needs a replacement", "[sched][u
   CHECK(replaced([](Job& j) { j.groups[0].spreads.push_back({"${meta.a}", 50, {}}); }));
   CHECK(replaced([](Job& j) { task(j).affinities.push_back({"${meta.a}", "b", "=", 50}); }));
 }
+
+namespace {
+
+// The fields of T without the mark kReplacesTask. `list` is its field list.
+template <class List>
+std::string unmarked(List list) {
+  std::string names;
+  list([&](const char* name, auto, auto... marks) {
+    if (!(std::is_same_v<decltype(marks), ReplacesTask> || ...))
+      names += (names.empty() ? "" : " ") + std::string(name);
+  });
+  return names;
+}
+
+}  // namespace
+
+// A new field fails this test until it is decided: mark it, or add it here if running tasks can take it on.
+// Tasks, groups, resources, networks, ports and Meta are compared by needs_replacement() itself.
+TEST_CASE("every field of a job either replaces its tasks or is known not to", "[sched][update]") {
+  CHECK(unmarked([](auto visit) { Task::fields(visit); }) ==
+        "Name Constraints Resources Meta Services RestartPolicy DispatchPayload Lifecycle KillTimeout "
+        "KillSignal "
+        "LogConfig Leader ShutdownDelay ScalingPolicies Actions");
+  CHECK(unmarked([](auto visit) { TaskGroup::fields(visit); }) ==
+        "Name Count Constraints Tasks Meta Update Migrate RestartPolicy ReschedulePolicy Networks Services "
+        "Consul "
+        "Scaling ShutdownDelay Disconnect StopAfterClientDisconnect MaxClientDisconnect "
+        "PreventRescheduleOnLost "
+        "MaxRunDuration After");
+  CHECK(
+      unmarked([](auto visit) { Job::spec_fields(visit); }) ==
+      "ID Name Region Namespace ParentID Type Priority AllAtOnce Datacenters NodePool Constraints TaskGroups "
+      "Update After Multiregion Periodic ParameterizedJob Dispatched Payload DispatchIdempotencyToken Meta "
+      "UI "
+      "ConsulToken VaultToken NomadTokenID");
+  CHECK(unmarked([](auto visit) { Resources::fields(visit); }) == "Networks");
+  CHECK(unmarked([](auto visit) { NetworkResource::fields(visit); }) ==
+        "Device CIDR IP ReservedPorts DynamicPorts");
+}
+
+TEST_CASE("a task is replaced when its identities change", "[sched][update]") {
+  CHECK(replaced([](Job& j) { task(j).identity.emplace().env = true; }));
+  CHECK(replaced([](Job& j) { task(j).identities.emplace_back().name = "other"; }));
+}
