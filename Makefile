@@ -16,7 +16,7 @@ V ?=
 Q := $(if $(V),,@)
 comma := ,
 # So many files of a folder are compiled as one: most of a file's time goes into headers that its neighbours need too.
-# Names in their unnamed namespaces must differ, but for those of tests. 1: each by itself, as `make mutants` wants it.
+# Names in their unnamed namespaces must differ, but for those of tests. 1: each by itself.
 TOGETHER ?= 12
 VARIANT := $(if $(SAN),$(subst $(comma),-,$(SAN)),release)$(if $(filter 1,$(TOGETHER)),-apart)
 OUT := build/$(VARIANT)
@@ -219,14 +219,9 @@ sim-gossip: $(OUT)/sim
 	$(OUT)/sim --gossip --servers $(SERVERS) $(if $(SEED),--seed $(SEED),--seeds $(SIM_SEEDS) --from $(SIM_FROM))
 # Bugs put in on purpose; each must be found. MUTANT=name picks some, SEEDS=n is how long to look.
 SIM_OBJECTS := $(SIM_AGENT) $(call objects,tests/sim) $(SUPPORT) $(call libs,net store core)
-ifeq ($(TOGETHER),1)
 mutants: $(OUT)/sim
-	@CXX='$(CXX)' CXXFLAGS='$(CXXFLAGS) $(PRECOMPILED_CATCHING:%.gch=-include %)' LDFLAGS='$(LDFLAGS)' LIBS='$(LIBS)' OBJECTS='$(SIM_OBJECTS)' OUT='$(OUT)' \
-	  MUTANT='$(MUTANT)' tests/mutants/run.sh
-else
-mutants:
-	@$(MAKE) --no-print-directory SAN= TOGETHER=1 mutants
-endif
+	@CXX='$(CXX)' CXXFLAGS='$(CXXFLAGS) -fno-exceptions $(PRECOMPILED:%.gch=-include %)' LDFLAGS='$(LDFLAGS)' LIBS='$(LIBS)' \
+	  OBJECTS='$(SIM_OBJECTS)' OUT='$(OUT)' MUTANT='$(MUTANT)' tests/mutants/run.sh
 # FUZZ="job-file raft": only these parsers; FUZZ_SECONDS: for each.
 FUZZ ?=
 FUZZ_SECONDS ?= 600

@@ -30,6 +30,7 @@ Result<Event> decode_event(std::uint16_t type, ByteView payload) {
   if (!event) return Error{Errc::corrupt, "unknown event type " + std::to_string(type)};
   const auto document = json::parse(payload, {.bytes = limits::kEventBytesMax});
   if (!document.ok()) return Error{Errc::corrupt, document.error().detail};
+  using core::decode;
   const auto decoded = event->visit([&](auto& e) { return decode(document->root(), e); });
   if (!decoded.ok()) return Error{Errc::corrupt, decoded.error().detail};
   return std::move(*event);

@@ -95,7 +95,7 @@ struct Take {
     }
     auto& write = std::get<Write>(*prepared);
     note_life(*s.duties, heartbeat, write.answer, s.now);
-    if (const auto* event = write.event.get_if<model::NodeRegistered>())
+    if (const auto* event = write.event.template get_if<model::NodeRegistered>())
       note_life(*s.duties, event->node.id, event->node.status, write.answer, s.now);
     write.answer.nodes = s.view->node_count();
     if (s.restoring) {

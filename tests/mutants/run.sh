@@ -9,19 +9,25 @@ jobs=${JOBS:-$(nproc)}
 passed=0
 failed=0
 
-# The bug's object stands before the archives, which then need not give theirs.
+# A file is compiled with the group that it is in (see the Makefile), and -iquote has the group include the patched
+# copy. The new objects stand before the archives, which then need not give theirs.
 build() {
   objects=$OBJECTS
-  new=
+  units=
   for file in $(sed -n 's,^+++ b/,,p' "$patch"); do
     mkdir -p "$dir/$(dirname "$file")"
     cp "$file" "$dir/$file" || return 1
-    new="$new $dir/${file%.cpp}.o"
+    group=$(grep -ls ":$file\(:\|$\)" "$OUT/$(dirname "$file")"/together-*.files)
+    case $objects in *"$OUT/${file%.cpp}.o"*) group= ;; esac
     objects=$(echo " $objects " | sed "s, $OUT/${file%.cpp}.o , ,")
+    if [ -n "$group" ]; then units="$units ${group%.files}.cpp"; else units="$units $dir/$file"; fi
   done
   patch -s -F0 -p1 -d "$dir" <"$patch" || return 1
-  for object in $new; do
-    $CXX $CXXFLAGS -Wno-error -c "${object%.o}.cpp" -o "$object" || return 1
+  new=
+  for unit in $(printf '%s\n' $units | sort -u); do
+    object=$dir/$(echo "${unit%.cpp}" | tr / -).o
+    new="$new $object"
+    $CXX -iquote "$dir" $CXXFLAGS -Wno-error -c "$unit" -o "$object" || return 1
   done
   $CXX $LDFLAGS $new $objects $LIBS -o "$dir/sim"
 }
