@@ -31,7 +31,7 @@ struct Office {
     auto prepared = server::prepare(std::move(command), setting);
     INFO((prepared.ok() ? std::string() : prepared.error().detail));
     REQUIRE(prepared.ok());
-    return std::get<server::Write>(*prepared).event.as<Event>();
+    return std::get<server::Write>(*prepared).event.template as<Event>();
   }
   template <class Command>
   std::string refused(Command command) {
