@@ -1,11 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: MPL-2.0
 # run.sh NOMAD: packs the program and tries the package on a machine of its own, see README.md. Ends with
-# "N passed, N failed"; where that cannot be done, "skipped: reason" comes before it.
-cd "$(dirname "$0")/../.." || exit 1
+# "N passed, N failed"; without root or on another processor than x86-64, "skipped: reason" comes before it.
 binary=$(realpath "$1")
+previous=${PREVIOUS:+$(realpath -m "$PREVIOUS")}
+cd "$(dirname "$0")/../.." || exit 1
 folder=build/guest
 skip() { echo "skipped: $*"; echo "0 passed, 0 failed"; exit 0; }
+fail() { echo "FAILED $*"; echo "0 passed, 1 failed"; exit 1; }
 
 [ "$(uname -m)" = x86_64 ] || skip "the machine for package tests is an x86_64 one"
 tools="qemu-system-x86 mmdebstrap busybox-static e2fsprogs"
@@ -15,14 +17,16 @@ if [ -n "$missing" ]; then
   echo "installing:" $missing
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null 2>&1 ||
     { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; } >/dev/null 2>&1 ||
-    skip "cannot install" $missing
+    fail "cannot install" $missing
 fi
 
-# The same program as two releases, or a package of an earlier one.
+# The same program as two releases, or a package of an earlier one. A version must be higher to be an upgrade.
 packages=$folder/packages
 rm -rf "$packages"
-old=${PREVIOUS:-$(VERSION=0.1 agent/package/deb.sh "$binary" "$packages")} || exit 1
-new=$(VERSION=0.2 agent/package/deb.sh "$binary" "$packages") || exit 1
+mkdir -p "$packages"
+old=${previous:-$(VERSION=0.1 agent/package/deb.sh "$binary" "$packages")} || fail "cannot pack $binary"
+version=$(dpkg-deb -f "$old" Version) || fail "$old is not a package"
+new=$(VERSION=$version.1 agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
 cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
@@ -30,7 +34,7 @@ needed=$(dpkg-deb -f "$new" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
 made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
 if [ "$(cat "$folder/machine/made-of" 2>/dev/null)" != "$made_of" ]; then
   tests/guest/machine.sh make "$folder/machine" $needed >"$folder/make.log" 2>&1 ||
-    { tail -n 5 "$folder/make.log"; skip "no machine could be made of Debian's packages"; }
+    { tail -n 5 "$folder/make.log"; fail "no machine could be made of Debian's packages"; }
   echo "$made_of" >"$folder/machine/made-of"
 fi
 
