@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MPL-2.0
+# Each flag of a command is read: its name is a string in the command's function, or in code of cli/ that the
+# function names, directly or not. Flags are taken from docs/commands.md, which the program prints. A flag whose
+# help says that it changes nothing needs no reader. -verbose counts as read by all that print through Call.
+import glob
+import re
+import sys
+
+TOKEN = re.compile(r'''//[^\n]*|\#[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\])*"|\d[\w']*|'(?:\\.|[^'\\])*'|\w+|\S''', re.S)
+HARMLESS = re.compile(r'Changes nothing|[aA]s without this flag|without this flag, too')
+BY_TABLE = {'agent'}  # config_unused_test.cpp walks its flags
+
+
+def tokens(path):
+    text = re.sub(r'^(namespace [\w:]* ?\{|\}  // namespace.*|class Call \{)$', '', open(path).read(), flags=re.M)
+    return [m[0] for m in TOKEN.finditer(text) if not m[0].startswith(('//', '#'))]
+
+
+def definitions(words):
+    """Yields the name and the tokens of each function, class and constant."""
+    depth = begin = 0
+    for at, word in enumerate(words):
+        depth = max(depth + (word in '({') - (word in ')}'), 0)
+        if depth > 0 or word not in ';}':
+            continue
+        body, begin = words[begin:at + 1], at + 1
+        name = next((a for a, b in zip(body, body[1:]) if b in '({=' and a.isidentifier()), None)
+        if name and 'Commands' != body[0] and body[0] != 'Flag' and 'Flag' not in body[:body.index(name)]:
+            yield name, body
+
+
+def function_of(command, words):
+    """The tokens after the command's Spec: the name of its function, or a lambda."""
+    for at in range(2, len(words)):
+        if words[at - 2:at + 1] != ['{', '{', '"%s"' % command] or not words[at + 2].startswith('"'):
+            continue
+        depth, begin = 2, None
+        for end in range(at, len(words)):
+            depth += (words[end] == '{') - (words[end] == '}')
+            if depth == 1 and begin is None:
+                begin = end
+            if depth == 0:
+                return words[begin:end]
+    return None
+
+
+files = {path: tokens(path) for path in glob.glob('cli/*.cpp') + glob.glob('cli/*.h')}
+defined = {}
+for path, words in files.items():
+    for name, body in definitions(words):
+        defined.setdefault(name, []).append((path, body))
+
+
+def reached(path, words):
+    found, seen, todo = set(), set(), [(path, words)]
+    while todo:
+        path, words = todo.pop()
+        found.update(words)
+        for name in set(words) & defined.keys():
+            if (path, name) not in seen:
+                seen.add((path, name))
+                todo += [one for one in defined[name] if one[0] == path or not one[0].startswith('cli/cmd_')]
+    return found
+
+
+bad = checked = 0
+for section in open('docs/commands.md').read().split('\n## ')[1:]:
+    command = section[:section.index('\n')]
+    flags = re.findall(r'^    -([\w-]+)(.*(?:\n {5,}.*)*)', section, re.M)
+    if not flags or command in BY_TABLE:
+        continue
+    places = [(path, function_of(command, words)) for path, words in files.items() if '"%s"' % command in words]
+    read = set().union(*(reached(path, words) for path, words in places if words))
+    for name, about in flags:
+        checked += 1
+        if '"%s"' % name not in read and not HARMLESS.search(' '.join(about.split())):
+            print('nomad %s: -%s is declared, but not read' % (command, name))
+            bad = 1
+sys.exit(bad or checked < 100)
