@@ -6,6 +6,7 @@
 
 #include "cli/job_file.h"
 #include "core/base/limits.h"
+#include "net/tls/rsa_decrypt.h"
 
 namespace cli {
 namespace {
@@ -65,6 +66,7 @@ core::jobspec::Outside lend(const std::string& job_file, core::Rng& rng) {
   out.home = home();
   out.now = core::WallTime{std::chrono::duration_cast<std::chrono::nanoseconds>(now).count()};
   out.rng = &rng;
+  out.rsa_decrypt = net::tls::rsa_decrypt;
   return out;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Gives the functions in a job file access to this machine: files next to the job file, the time, and random
-// numbers.
+// Gives the functions in a job file access to this machine: files next to the job file, the time, random
+// numbers, and RSA.
 #pragma once
 
 #include <string>

@@ -30,6 +30,8 @@ struct Outside {
   std::optional<WallTime> now;   // for timestamp()
   Rng* rng = nullptr;            // for uuidv4() and bcrypt()
   bool inside_template = false;  // set while templatefile() runs, which may not be nested
+  // For rsadecrypt(): decrypts bytes with a private key in PEM.
+  Result<std::string> (*rsa_decrypt)(std::string_view bytes, std::string_view key) = nullptr;
 };
 
 struct Scope {

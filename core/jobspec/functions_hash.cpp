@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Functions for digests and UUIDs.
+// Functions for digests, decryption and UUIDs.
 #include <crypt.h>
 
+#include "core/base/base64.h"
 #include "core/base/digest.h"
 #include "core/base/id.h"
 #include "core/base/old_digests.h"
+#include "core/base/utf8.h"
 #include "core/jobspec/functions.h"
 
 namespace core::jobspec {
@@ -67,9 +69,22 @@ Result<Value> bcrypt(Args args, const Outside& outside) {
   return Value(std::string(hash));
 }
 
+Result<Value> rsa_decrypted(Args args, const Outside& outside) {
+  TRY(auto encoded, text_at(args, 0));
+  TRY(const auto key, text_at(args, 1));
+  if (outside.rsa_decrypt == nullptr) return bad_argument("it is available only on the command line");
+  std::erase_if(encoded, [](char c) { return c == '\n' || c == '\r'; });  // base64(1) wraps its lines
+  const auto bytes = from_base64(encoded);
+  if (!bytes) return bad_argument("argument 1 must be base64");
+  TRY(auto text, outside.rsa_decrypt(*bytes, key));
+  if (utf8::find_invalid(text) != std::string::npos) return bad_argument("the decrypted text is not UTF-8");
+  return Value(std::move(text));
+}
+
 constexpr Function kHashFunctions[] = {
     {"bcrypt", 1, 2, bcrypt},
     {"md5", 1, 1, [](Args args, const Outside&) { return hexed(args, md5); }},
+    {"rsadecrypt", 2, 2, rsa_decrypted},
     {"sha1", 1, 1, [](Args args, const Outside&) { return hexed(args, sha1); }},
     {"sha256", 1, 1, [](Args args, const Outside&) { return hexed(args, sha256); }},
     {"sha512", 1, 1, [](Args args, const Outside&) { return hexed(args, sha512); }},
