@@ -105,7 +105,8 @@ constexpr Flag kFlags[] = {
          "As -join, tried again until it succeeds."),
     FLAG("retry-max", number, layer.server.old_join.retry_max, "How often to try; 0 is for ever."),
     FLAG("retry-interval", text, layer.server.old_join.retry_interval, "The time between two tries."),
-    FLAG("rejoin", boolean, layer.server.rejoin_after_leave, "Join again after having left."),
+    FLAG("rejoin", boolean, layer.server.rejoin_after_leave,
+         "As without this flag: a server always joins the servers that it knew."),
     FLAG("raft-protocol", number, layer.server.raft_protocol, "Accepted for older command lines."),
     // Client
     FLAG("client", boolean, layer.client.enabled, "Run as a client."),

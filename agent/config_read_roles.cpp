@@ -147,6 +147,10 @@ void read_server(BodyReader& in, Server& out, Texts& notes) {
   in.attribute("num_schedulers", out.num_schedulers);
   in.attribute("enabled_schedulers", out.enabled_schedulers);
   in.attribute("rejoin_after_leave", out.rejoin_after_leave);
+  // Not in config_unused.cpp, which cannot tell `false` from a setting that is not given.
+  if (in.has("rejoin_after_leave") && !out.rejoin_after_leave)
+    notes.push_back(
+        "server.rejoin_after_leave = false has no effect: a server always joins the servers that it knew");
   in.attribute("encrypt", out.encrypt);
   in.attribute("non_voting_server", out.non_voting_server);
   in.attribute("redundancy_zone", out.redundancy_zone);

@@ -29,6 +29,8 @@ core::Result<int> agent(Call& call) {
     }
     for (const auto& value : call.all(spec.name)) TRY(config::set_flag(given, spec.name, value));
   }
+  if (call.given("rejoin") && !call.has("rejoin"))
+    call.err("Warning: -rejoin=false changes nothing: a server always joins those that it knew");
   return ::agent::run(given, {.out = [&](std::string_view line) { call.out(line); },
                               .err = [&](std::string_view line) { call.err(line); }});
 }

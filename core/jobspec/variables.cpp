@@ -108,7 +108,11 @@ class Reading {
         set(variable, std::move(*value), evaluator_.source(), initial->range);
     std::string description;
     in.attribute("description", description);
-    in.ignore("sensitive");
+    bool sensitive = false;
+    in.attribute("sensitive", sensitive);
+    if (sensitive)
+      in.warn("sensitive", "sensitive has no effect: the value of variable \"" + label.text +
+                               "\" is shown to all who may read the job; keep secrets with 'nomad var put'");
     in.blocks("validation", [&](BodyReader& rule) {
       const auto* condition = rule.expression("condition");
       std::string message;

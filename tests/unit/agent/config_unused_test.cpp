@@ -77,7 +77,6 @@ const std::set<std::string> kActs{
     "server.encrypt",
     "server.node_gc_threshold",
     "server.job_gc_interval",
-    "server.rejoin_after_leave",  // servers always do
     "server.job_gc_threshold",
     "server.eval_gc_threshold",
     "server.deployment_gc_threshold",
@@ -215,7 +214,6 @@ const std::set<std::string> kActs{
     "limits.http_request_timeout",
     "limits.rpc_max_conns_per_client",
     "tls.http",
-    "tls.rpc",  // RPC has keys of its own, whatever this says
     "tls.ca_file",
     "tls.cert_file",
     "tls.key_file",
@@ -357,6 +355,10 @@ TEST_CASE("what has no effect is named with the reason, once for each reason", "
         Texts{"server.enabled_schedulers has no effect: the leader schedules service jobs too"});
   CHECK(notes("server { enabled_schedulers = [\"service\", \"batch\", \"_core\"] }").empty());
   CHECK(notes("ui { enabled = false }").empty());
+  CHECK(notes("server { rejoin_after_leave = true }").empty());
+  CHECK(notes("server { rejoin_after_leave = false }").size() == 1);
+  CHECK(notes("tls { rpc = false }").empty());
+  CHECK(notes("tls { rpc = true }").size() == 1);
   CHECK(notes("reporting { license { enabled = true } }") ==
         Texts{"reporting has no effect: it came with Nomad 1.7, and this release does not have it yet"});
 }

@@ -82,3 +82,16 @@ TEST_CASE("what is no type is refused", "[jobspec][variables]") {
   CHECK(refusal("variable \"v\" {\n type = " + std::string(type) + "\n default = 1\n}\njob \"j\" {}")
             .find("test.nomad:2,9-") == 0);
 }
+
+TEST_CASE("a sensitive variable causes a warning, because its value is not hidden", "[jobspec][variables]") {
+  const auto warnings = [](const std::string& value) {
+    const auto file = core::jobspec::parse_job_file(
+        "variable \"v\" {\n default = 1\n sensitive = " + value + "\n}\njob \"j\" {}", "test.nomad");
+    REQUIRE(file.ok());
+    return file->warnings;
+  };
+  CHECK(warnings("false").empty());
+  REQUIRE(warnings("true").size() == 1);
+  CHECK(
+      warnings("true")[0].starts_with("test.nomad:3: sensitive has no effect: the value of variable \"v\""));
+}
