@@ -33,7 +33,7 @@ void show_token_block(const Call& call, const ShownToken& token) {
   std::vector<Row> roles{{"ID", "Name"}};
   for (const auto& role : token.roles) roles.push_back({role.id, role.name});
   if (token.type != core::model::kManagementToken)
-    call.out("\nRoles\n" + (token.roles.empty() ? "<none>" : table(std::move(roles))));
+    call.out("\nRoles\n" + (token.roles.empty() ? "<none>" : call.table(std::move(roles))));
 }
 
 }  // namespace

@@ -88,6 +88,7 @@ const std::vector<Flag>& Api::flags() {
 }
 
 core::Status Api::connect(const Context& context, Target target) {
+  columns_ = context.columns;
   const auto or_env = [&](std::string& value, const char* name) {
     return value.empty() ? context.env(name) : std::move(value);
   };

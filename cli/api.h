@@ -83,6 +83,8 @@ class Api {
   // user has named will do, since agents are reached by address.
   Api at(std::string address) const;
   const std::string& address() const { return address_; }
+  // The width of the terminal, for tables in error messages; 0: unlimited.
+  std::size_t columns() const { return columns_; }
   // Where jobs are looked for that name no namespace.
   std::string name_space() const { return namespace_.empty() ? "default" : namespace_; }
 
@@ -94,6 +96,7 @@ class Api {
   core::Status use_tls();
 
   std::string address_, region_, namespace_, token_;
+  std::size_t columns_ = 0;
   net::tls::ClientOptions tls_options_;
   net::tls::ContextPtr tls_;  // null: the address is not https
 };

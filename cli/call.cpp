@@ -62,7 +62,8 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
   TRY(check_words());
   for (const auto& flag : flags_)
     if (!flag.unused.empty() && has(flag.name))
-      err("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused));
+      err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
+                 context.columns));
   if (spec.asks == Asks::nobody) return core::ok_status();
   return api.connect(context, {.address = text("address"),
                                .region = text("region"),
@@ -166,8 +167,7 @@ std::string Call::time(core::WallTime at) const {
 
 std::string Call::table(std::vector<Row> rows, std::vector<std::string_view> may_go,
                         std::string_view empty) const {
-  if (whole_ids()) return cli::table(std::move(rows), empty);
-  return cli::table(std::move(rows), empty, {.columns = context.columns, .may_go = std::move(may_go)});
+  return cli::table(std::move(rows), empty, {.columns = columns(), .may_go = std::move(may_go)});
 }
 
 core::Result<Reply> Call::get(std::string_view failing, std::string_view path,

@@ -49,11 +49,19 @@ class Call {
   core::Error misused(std::string_view why) const;
 
   void out(std::string_view text) const { context.ui.out(text); }
+  // For sentences: on a terminal, long lines are wrapped. Data is printed with out().
+  void say(std::string_view text) const { out(fitted(text, context.columns)); }
   void err(std::string_view text) const { context.ui.err(text); }
   std::string id(std::string_view whole) const { return shown_id(whole, old || whole_ids()); }
   // Like table() in output.h, fitted to the width of the terminal.
   std::string table(std::vector<Row> rows, std::vector<std::string_view> may_go = {},
                     std::string_view empty = "<none>") const;
+  // Like key_values() in output.h, likewise.
+  std::string key_values(const std::vector<std::pair<std::string, std::string>>& entries) const {
+    return cli::key_values(entries, columns());
+  }
+  // The width that tables must fit. 0, unlimited: in a pipe, or with -verbose.
+  std::size_t columns() const { return whole_ids() ? 0 : context.columns; }
   std::string time(core::WallTime at) const;  // relative ("3m12s ago"), or absolute with -verbose
 
   // `failing` is the start of the error message: "Error querying job".

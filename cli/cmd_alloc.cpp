@@ -42,18 +42,18 @@ struct OldAllocation {
 
 void show_old(const Call& call, const OldAllocation& alloc) {
   const auto& metric = alloc.metrics;
-  call.out(key_values({{"ID", alloc.id.text},
-                       {"EvalID", alloc.eval_id},
-                       {"Name", alloc.name},
-                       {"NodeID", alloc.node_id},
-                       {"JobID", alloc.job_id},
-                       {"ClientStatus", alloc.client_status},
-                       {"ClientDescription", alloc.client_description},
-                       {"NodesEvaluated", count(metric.nodes_evaluated)},
-                       {"NodesFiltered", count(metric.nodes_filtered)},
-                       {"NodesExhausted", count(metric.nodes_exhausted)},
-                       {"AllocationTime", core::format_duration(metric.allocation_time)},
-                       {"CoalescedFailures", count(metric.coalesced_failures)}}));
+  call.out(call.key_values({{"ID", alloc.id.text},
+                            {"EvalID", alloc.eval_id},
+                            {"Name", alloc.name},
+                            {"NodeID", alloc.node_id},
+                            {"JobID", alloc.job_id},
+                            {"ClientStatus", alloc.client_status},
+                            {"ClientDescription", alloc.client_description},
+                            {"NodesEvaluated", count(metric.nodes_evaluated)},
+                            {"NodesFiltered", count(metric.nodes_filtered)},
+                            {"NodesExhausted", count(metric.nodes_exhausted)},
+                            {"AllocationTime", core::format_duration(metric.allocation_time)},
+                            {"CoalescedFailures", count(metric.coalesced_failures)}}));
   call.out("\n==> Status");
   for (const auto& line : placement_lines(alloc.id, alloc.client_status, metric)) call.out(line);
 }
@@ -86,15 +86,15 @@ void show_task(const Call& call, const std::string& name, const TaskState& state
   if (const auto it = alloc.task_resources.find(name); it != alloc.task_resources.end()) {
     const auto& resources = it->second;
     constexpr std::uint64_t kMiB = 1024 * 1024;
-    call.out(
-        "Task Resources\n" +
-        table({{"CPU", "Memory", "Disk", "Addresses"},
-               {(usage == nullptr ? "" : count(static_cast<std::int64_t>(usage->cpu.total_ticks)) + "/") +
-                    count(resources.cpu) + " MHz",
-                (usage == nullptr ? "" : size_text(usage->memory.rss) + "/") +
-                    size_text(static_cast<std::uint64_t>(resources.memory_mb) * kMiB),
-                size_text(static_cast<std::uint64_t>(alloc.shared.disk_mb) * kMiB), addresses(resources)}},
-              ""));
+    call.out("Task Resources\n" +
+             call.table(
+                 {{"CPU", "Memory", "Disk", "Addresses"},
+                  {(usage == nullptr ? "" : count(static_cast<std::int64_t>(usage->cpu.total_ticks)) + "/") +
+                       count(resources.cpu) + " MHz",
+                   (usage == nullptr ? "" : size_text(usage->memory.rss) + "/") +
+                       size_text(static_cast<std::uint64_t>(resources.memory_mb) * kMiB),
+                   size_text(static_cast<std::uint64_t>(alloc.shared.disk_mb) * kMiB), addresses(resources)}},
+                 {}, ""));
   }
   if (const auto held = alloc.held->find(name); held != alloc.held->end()) {
     Lines own;
@@ -102,15 +102,15 @@ void show_task(const Call& call, const std::string& name, const TaskState& state
     for (const auto& devices : held->second.devices)
       for (const auto& id : devices.ids)
         own.emplace_back("Device", devices.vendor + "/" + devices.type + "/" + devices.name + " " + id);
-    call.out("\n" + key_values(own));
+    call.out("\n" + call.key_values(own));
   }
   const auto or_na = [](core::Timestamp time) {
     return time.at.set() ? absolute_time(time.at) : std::string("N/A");
   };
-  call.out("\nTask Events:\n" + key_values({{"Started At", or_na(state.started_at)},
-                                            {"Finished At", or_na(state.finished_at)},
-                                            {"Total Restarts", std::to_string(state.restarts)},
-                                            {"Last Restart", or_na(state.last_restart)}}));
+  call.out("\nTask Events:\n" + call.key_values({{"Started At", or_na(state.started_at)},
+                                                 {"Finished At", or_na(state.finished_at)},
+                                                 {"Total Restarts", std::to_string(state.restarts)},
+                                                 {"Last Restart", or_na(state.last_restart)}}));
   std::vector<Row> rows{{"Time", "Type", "Description"}};
   for (auto event = state.events.rbegin(); event != state.events.rend(); ++event)
     rows.push_back({absolute_time(event->time), event->type, event->display_message});
@@ -133,7 +133,7 @@ void show_scores(const Call& call, const AllocMetric& metric) {
     row.push_back(shown(meta.norm_score));
     rows.push_back(std::move(row));
   }
-  call.out("\nPlacement Metrics\n" + table(rows));
+  call.out("\nPlacement Metrics\n" + call.table(rows));
 }
 
 void show_modern(const Call& call, const Allocation& alloc) {
@@ -170,7 +170,7 @@ void show_modern(const Call& call, const Allocation& alloc) {
                                {"Exhausted Nodes", count(metrics.nodes_exhausted)},
                                {"Allocation Time", core::format_duration(metrics.allocation_time)},
                                {"Failures", count(metrics.coalesced_failures)}});
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   show_group_ports(call, alloc);
   std::map<std::string, TaskUsage> usage;
   if (alloc.client_status == core::model::ClientStatus::running) {
@@ -178,7 +178,7 @@ void show_modern(const Call& call, const Allocation& alloc) {
     if (asked.ok())
       usage = std::move(*asked);
     else
-      call.out("\nCouldn't retrieve stats: " + asked.error().detail);
+      call.say("\nCouldn't retrieve stats: " + asked.error().detail);
   }
   for (const auto& [name, state] : alloc.task_states) {
     const auto used = usage.find(name);
@@ -189,17 +189,17 @@ void show_modern(const Call& call, const Allocation& alloc) {
 }
 
 void show_short(const Call& call, const Allocation& alloc) {
-  call.out(key_values({{"ID", alloc.id.text},
-                       {"Name", alloc.name},
-                       {"Created", call.time(alloc.create_time)},
-                       {"Modified", call.time(alloc.modify_time)}}));
+  call.out(call.key_values({{"ID", alloc.id.text},
+                            {"Name", alloc.name},
+                            {"Created", call.time(alloc.create_time)},
+                            {"Modified", call.time(alloc.modify_time)}}));
   std::vector<Row> rows{{"Name", "State", "Last Event", "Time", "Lifecycle"}};
   for (const auto& [name, state] : alloc.task_states) {
     const bool any = !state.events.empty();
     rows.push_back({name, word(core::to_word(state.state)), any ? state.events.back().type : "",
                     any ? absolute_time(state.events.back().time) : "", "main"});
   }
-  call.out("\nTasks\n" + table(rows));
+  call.out("\nTasks\n" + call.table(rows));
 }
 
 core::Result<int> alloc_status(Call& call) {

@@ -57,7 +57,7 @@ core::Result<int> deployment_status(Call& call) {
   TRY(const auto deployment, call.shown<Deployment>(kReading, reply.body.root()));
   offer_page(call, job_page(deployment.job_id.text, deployment.ns));
   if (call.has("monitor")) return follow_deployment(call.context, call.api, id, call.has("verbose"));
-  call.out(deployment_text(deployment, call.has("verbose")));
+  call.out(deployment_text(call, deployment));
   return 0;
 }
 
@@ -102,7 +102,7 @@ core::Result<int> deployment_pause(Call& call) {
 
 // Prints `text`, then follows the evaluation.
 core::Result<int> tell_and_follow(const Call& call, const std::string& text, const std::string& eval) {
-  call.out(text);
+  call.say(text);
   if (call.has("detach") || eval.empty()) return 0;
   call.out("");
   return call.follow(eval);
@@ -138,7 +138,7 @@ core::Result<int> job_deployments(Call& call) {
   TRY(const auto reply, call.get(kFailing, path + "/deployment"));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto latest, call.shown<Deployment>(kFailing, reply.body.root()));
-  call.out(latest.id.empty() ? "No deployment found" : deployment_text(latest, call.has("verbose")));
+  call.out(latest.id.empty() ? "No deployment found" : deployment_text(call, latest));
   return 0;
 }
 

@@ -33,7 +33,7 @@ void show(const Call& call, const Evaluation& eval) {
   lines.insert(lines.end(), {{"Previous Eval", call.id(eval.previous_eval.text)},
                              {"Next Eval", call.id(eval.next_eval.text)},
                              {"Blocked Eval", call.id(eval.blocked_eval.text)}});
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   if (eval.failed_groups.empty()) return;
   std::string text = "\nFailed Placements";
   for (const auto& [group, metric] : eval.failed_groups) {
@@ -42,9 +42,9 @@ void show(const Call& call, const Evaluation& eval) {
             (failures > 1 ? "s" : "") + "):";
     for (const auto& line : metric_lines(metric, "  ")) text += "\n" + line;
   }
-  call.out(text);
+  call.say(text);
   if (!eval.blocked_eval.empty())
-    call.out("\nEvaluation \"" + call.id(eval.blocked_eval.text) +
+    call.say("\nEvaluation \"" + call.id(eval.blocked_eval.text) +
              "\" waiting for additional capacity to place remainder");
 }
 

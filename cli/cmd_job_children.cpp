@@ -91,7 +91,7 @@ core::Result<int> dispatch_job(Call& call) {
   TRY(const auto dispatched, call.shown<Dispatched>(kFailing, reply.body.root()));
   std::vector<std::pair<std::string, std::string>> lines{{"Dispatched Job ID", dispatched.job}};
   if (!dispatched.eval.empty()) lines.emplace_back("Evaluation ID", call.id(dispatched.eval));
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   offer_page(call, job_page(dispatched.job, call.text("namespace")));
   if (call.has("detach") || dispatched.eval.empty()) return 0;
   call.out("");

@@ -139,7 +139,7 @@ core::Result<std::size_t> restart_batch(const Call& call, std::span<const AllocS
     TRY(const auto alloc, find_alloc(call.api, stub.id.text, false));
     auto tasks = running_tasks(call, alloc);
     if (tasks.empty()) continue;
-    call.out("    " + absolute_time(call.context.now()) + ": Restarting running tasks in allocation \"" +
+    call.say("    " + absolute_time(call.context.now()) + ": Restarting running tasks in allocation \"" +
              call.id(stub.id.text) + "\" for group \"" + stub.task_group + "\"");
     TRY(restart_tasks_of(call, alloc, tasks));
     restarted.emplace_back(stub.id, std::move(tasks));
@@ -152,7 +152,7 @@ core::Result<std::size_t> reschedule_batch(const Call& call, std::span<const All
   Api::Parameters how;
   if (call.has("no-shutdown-delay")) how.emplace_back("no_shutdown_delay", "true");
   for (const auto& stub : batch) {
-    call.out("    " + absolute_time(call.context.now()) + ": Rescheduling allocation \"" +
+    call.say("    " + absolute_time(call.context.now()) + ": Rescheduling allocation \"" +
              call.id(stub.id.text) + "\" for group \"" + stub.task_group + "\"");
     TRY(call.put("Error stopping allocation", "/v1/allocation/" + path_id(stub.id.text) + "/stop", "", how));
   }
@@ -176,7 +176,7 @@ core::Result<int> restart_job(Call& call) {
   if (allocs.empty()) return call.out("No allocations to restart"), 0;
   TRY(const auto size, batch_size(call, allocs.size()));
   TRY(const auto wait, batch_wait(call));
-  call.out("==> " + absolute_time(call.context.now()) + ": Restarting " + std::to_string(allocs.size()) +
+  call.say("==> " + absolute_time(call.context.now()) + ": Restarting " + std::to_string(allocs.size()) +
            " allocation" + (allocs.size() == 1 ? "" : "s"));
   const std::span<const AllocStub> all(allocs);
   std::size_t restarted = 0;
@@ -188,7 +188,7 @@ core::Result<int> restart_job(Call& call) {
     restarted += *done;
   }
   if (restarted == 0) return call.out("No tasks to restart"), 0;
-  call.out("==> " + absolute_time(call.context.now()) +
+  call.say("==> " + absolute_time(call.context.now()) +
            ": Job restart finished\n\nJob restarted successfully!");
   return 0;
 }

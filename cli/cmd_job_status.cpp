@@ -87,7 +87,7 @@ void show_job(const Call& call, const Job& job) {
                                {"Parameterized", parameterized ? "true" : "false"}});
   if (job.periodic && !parameterized)
     lines.emplace_back("Next Periodic Launch", next_launch_text(job, call.context.now()));
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
 }
 
 struct Summary {
@@ -104,9 +104,9 @@ core::Result<int> show_children(const Call& call, const Job& job) {
   const bool dispatched = job.parameterized.has_value() && !job.dispatched;
   if (dispatched) {
     const auto& asked = *job.parameterized;
-    call.out("\nParameterized Job\n" + key_values({{"Payload", asked.payload},
-                                                   {"Required Metadata", joined(asked.meta_required)},
-                                                   {"Optional Metadata", joined(asked.meta_optional)}}));
+    call.out("\nParameterized Job\n" + call.key_values({{"Payload", asked.payload},
+                                                        {"Required Metadata", joined(asked.meta_required)},
+                                                        {"Optional Metadata", joined(asked.meta_optional)}}));
   }
   TRY(auto summary, call.read<Summary>("Error querying job", "/v1/job/" + path_id(job.id.text) + "/summary"));
   Row counts;
@@ -165,7 +165,7 @@ void show_waiting(const Call& call, const std::string& ns, const std::vector<Eva
   if (waiting == evals.end()) return;
   std::string text = "\nWaiting";
   for (const auto& line : waiting_lines(call.api, ns, waiting->waits_for)) text += "\n" + line;
-  call.out(text);
+  call.say(text);
 }
 
 void show_failures(const Call& call, const std::vector<Evaluation>& evals) {
@@ -184,7 +184,7 @@ void show_failures(const Call& call, const std::vector<Evaluation>& evals) {
     text += "\nTask Group \"" + group + "\":";
     for (const auto& line : metric_lines(metric, "  ")) text += "\n" + line;
   }
-  call.out(text);
+  call.say(text);
 }
 
 void show_allocs_old(const Call& call, const std::vector<AllocStub>& allocs) {
@@ -284,8 +284,7 @@ core::Result<int> show_job(const Call& call) {
   show_failures(call, evals);
   TRY(const auto latest,
       call.read<core::model::Deployment>("Error querying latest job deployment", path + "/deployment"));
-  if (!latest.id.empty())
-    call.out("\nLatest Deployment\n" + deployment_text(latest, call.has("verbose"), true));
+  if (!latest.id.empty()) call.out("\nLatest Deployment\n" + deployment_text(call, latest, true));
   show_actions(call, job);
   call.out("\nAllocations\n" + alloc_table(call, allocs));
   return 0;

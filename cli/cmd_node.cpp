@@ -84,12 +84,12 @@ core::Result<int> list_nodes(const Call& call) {
 }
 
 void show_old(const Call& call, const Node& node) {
-  call.out(key_values({{"ID", node.id.text},
-                       {"Name", node.name},
-                       {"Class", node.node_class},
-                       {"Datacenter", node.datacenter},
-                       {"Drain", yes_no(node.drain.has_value())},
-                       {"Status", std::string(core::to_word(node.status))}}));
+  call.out(call.key_values({{"ID", node.id.text},
+                            {"Name", node.name},
+                            {"Class", node.node_class},
+                            {"Datacenter", node.datacenter},
+                            {"Drain", yes_no(node.drain.has_value())},
+                            {"Status", std::string(core::to_word(node.status))}}));
 }
 
 std::string drain_text(const Node& node) {
@@ -108,15 +108,15 @@ void show_modern(const Call& call, const Node& node) {
   std::string drivers;
   for (const auto& [name, info] : *node.drivers)
     if (info.detected) drivers += (drivers.empty() ? "" : ",") + name + (info.healthy ? "" : " (unhealthy)");
-  call.out(key_values({{"ID", node.id.text},
-                       {"Name", node.name},
-                       {"Node Pool", node.node_pool},
-                       {"Class", node.node_class},
-                       {"DC", node.datacenter},
-                       {"Drain", drain_text(node)},
-                       {"Eligibility", std::string(core::to_word(node.eligibility))},
-                       {"Status", std::string(core::to_word(node.status))},
-                       {"Driver Status", drivers}}));
+  call.out(call.key_values({{"ID", node.id.text},
+                            {"Name", node.name},
+                            {"Node Pool", node.node_pool},
+                            {"Class", node.node_class},
+                            {"DC", node.datacenter},
+                            {"Drain", drain_text(node)},
+                            {"Eligibility", std::string(core::to_word(node.eligibility))},
+                            {"Status", std::string(core::to_word(node.status))},
+                            {"Driver Status", drivers}}));
   if (call.has("short")) return;
   std::vector<Row> events{{"Time", "Subsystem", "Message"}};
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event)
@@ -141,10 +141,10 @@ void show_allocated(const Call& call, const Node& node, const std::vector<Alloca
     rows[0].push_back("Reserved Cores");
     rows[1].push_back(std::to_string(used.cores) + "/" + std::to_string(whole.cores));
   }
-  call.out("\nAllocated Resources\n" + table(rows));
+  call.out("\nAllocated Resources\n" + call.table(rows));
   for (const auto& group : node.devices)
     for (const auto& device : group.devices)
-      call.out("Device " + group.vendor + "/" + group.type + "/" + group.name + " " + device.id +
+      call.say("Device " + group.vendor + "/" + group.type + "/" + group.name + " " + device.id +
                (device.healthy ? "" : ": " + device.health_description));
 }
 
@@ -171,7 +171,7 @@ void show_allocs(const Call& call, const std::vector<Allocation>& allocs) {
 void show_attributes(const Call& call, std::string_view title, const core::model::StringMap& map) {
   std::vector<std::pair<std::string, std::string>> lines;
   for (std::size_t i = 0; i < map.size(); ++i) lines.emplace_back(map.at(i).first, map.at(i).second);
-  call.out("\n" + std::string(title) + (lines.empty() ? "" : "\n" + key_values(lines)));
+  call.out("\n" + std::string(title) + (lines.empty() ? "" : "\n" + call.key_values(lines)));
 }
 
 core::Result<int> show_node(const Call& call, const std::string& id) {

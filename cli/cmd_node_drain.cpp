@@ -62,7 +62,7 @@ core::Result<int> watch_drain(const Call& call, const std::string& id) {
     TRY(const auto node, call.shown<core::model::Node>(kFailing, reply.body.root()));
     index = reply.index;
     if (node.drain) continue;
-    call.out(absolute_time(call.context.now()) + ": Drain complete for node " + id);
+    call.say(absolute_time(call.context.now()) + ": Drain complete for node " + id);
     return 0;
   }
 }
@@ -107,12 +107,12 @@ core::Result<int> drain(Call& call) {
   TRY(auto body, drain_body(call, deadline));
   TRY(call.put("Error updating drain specification", path, std::move(body)));
   if (!enable || call.has("detach")) {
-    call.out("Node \"" + id + "\" drain strategy " + (enable ? "set" : "unset"));
+    call.say("Node \"" + id + "\" drain strategy " + (enable ? "set" : "unset"));
     return 0;
   }
   const auto stamp = absolute_time(call.context.now()) + ": ";
-  call.out(stamp + "Ctrl-C to stop monitoring: will not cancel the node drain");
-  call.out(stamp + "Node \"" + id + "\" drain strategy set");
+  call.say(stamp + "Ctrl-C to stop monitoring: will not cancel the node drain");
+  call.say(stamp + "Node \"" + id + "\" drain strategy set");
   return watch_drain(call, id);
 }
 
@@ -124,7 +124,7 @@ core::Result<int> eligibility(Call& call) {
   TRY(const auto id, call.node(kFailing));
   const std::string wanted = enable ? "eligible" : "ineligible";
   TRY(call.put(kFailing, "/v1/node/" + path_id(id) + "/eligibility", "{\"Eligibility\":\"" + wanted + "\"}"));
-  call.out("Node \"" + id + "\" scheduling eligibility set: " + wanted + " for scheduling");
+  call.say("Node \"" + id + "\" scheduling eligibility set: " + wanted + " for scheduling");
   return 0;
 }
 

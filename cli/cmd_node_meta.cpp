@@ -40,7 +40,7 @@ template <class Map>
 void show_section(const Call& call, std::string_view title, const Map& map) {
   std::vector<std::pair<std::string, std::string>> lines;
   for (const auto& [key, value] : map) lines.emplace_back(key, meta_value(value));
-  call.out(std::string(title) + "\n" + (lines.empty() ? "<none>" : key_values(lines)));
+  call.out(std::string(title) + "\n" + (lines.empty() ? "<none>" : call.key_values(lines)));
 }
 
 core::Result<int> read_meta(Call& call) {

@@ -80,11 +80,11 @@ core::Result<int> show_scaling(Call& call) {
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto policy, call.shown<PolicyLine>(kFailing, reply.body.root()));
   const auto number = [](const auto& value) { return value ? std::to_string(*value) : std::string(); };
-  call.out(key_values({{"ID", call.id(policy.id)},
-                       {"Enabled", policy.enabled ? "true" : "false"},
-                       {"Target", target_text(policy.target)},
-                       {"Min", number(policy.min)},
-                       {"Max", number(policy.max)}}));
+  call.out(call.key_values({{"ID", call.id(policy.id)},
+                            {"Enabled", policy.enabled ? "true" : "false"},
+                            {"Target", target_text(policy.target)},
+                            {"Min", number(policy.min)},
+                            {"Max", number(policy.max)}}));
   if (!policy.policy.given()) return 0;
   TRY(const auto indented, core::json::pretty(policy.policy.text));
   call.out("\nPolicy:\n" + indented.substr(0, indented.find_last_not_of('\n') + 1));

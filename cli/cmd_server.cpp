@@ -41,9 +41,9 @@ core::Result<std::vector<Member>> members_of(const Call& call, std::string_view 
   return members;
 }
 
-std::string tag_list(const Member& member) {
+std::string tag_list(const Member& member, const char* separator) {
   std::string out;
-  for (const auto& [key, value] : member.tags) out += (out.empty() ? "" : ",") + key + "=" + value;
+  for (const auto& [key, value] : member.tags) out += (out.empty() ? "" : separator) + key + "=" + value;
   return out;
 }
 
@@ -110,8 +110,10 @@ core::Result<int> members(Call& call) {
   TRY(const auto members, members_of(call, kFailing, reply));
   if (!call.has("detailed")) return show_members(call, members);
   std::vector<Row> rows{{"Name", call.old ? "Addr" : "Address", "Port", "Tags"}};
-  for (const auto& m : members) rows.push_back({m.name, m.addr, std::to_string(m.port), tag_list(m)});
-  call.out(table(rows, ""));
+  const char* const separator = call.columns() > 0 ? ", " : ",";  // lines are wrapped at spaces
+  for (const auto& m : members)
+    rows.push_back({m.name, m.addr, std::to_string(m.port), tag_list(m, separator)});
+  call.out(call.table(rows, {}, ""));
   return 0;
 }
 

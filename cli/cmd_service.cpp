@@ -87,7 +87,7 @@ core::Result<int> service_info(Call& call) {
   return 0;
 }
 
-std::string checks_text(const core::model::CheckResults& results, bool whole) {
+std::string checks_text(const Call& call, const core::model::CheckResults& results, bool whole) {
   std::string text = "Status of " + std::to_string(results.size()) + " Nomad Service Checks";
   for (const auto& [id, r] : results) {
     std::vector<std::pair<std::string, std::string>> lines{
@@ -99,7 +99,7 @@ std::string checks_text(const core::model::CheckResults& results, bool whole) {
     lines.emplace_back("Mode", r.mode);
     lines.emplace_back("Timestamp", absolute_time({r.timestamp * 1'000'000'000}));
     lines.emplace_back("Output", r.output);
-    text += "\n\n" + key_values(lines);
+    text += "\n\n" + call.key_values(lines);
   }
   return text;
 }
@@ -116,7 +116,8 @@ core::Result<int> alloc_checks(Call& call) {
   if (!asked.ok()) return core::within(kFailing, asked.error());
   if (call.as_data()) return call.show_data(reply->body.root());
   TRY(const auto results, call.shown<core::model::CheckResults>(kFailing, reply->body.root()));
-  call.out(results.empty() ? "No checks found for allocation" : checks_text(results, call.has("verbose")));
+  call.out(results.empty() ? "No checks found for allocation"
+                           : checks_text(call, results, call.has("verbose")));
   return 0;
 }
 

@@ -300,7 +300,7 @@ core::Result<int> show_volume(const Call& call, const std::string& id, const std
       {"Attachment Mode", volume.attachment_mode.empty() ? "<none>" : volume.attachment_mode},
       {"Mount Options", mount_text(volume.mount_options)}};
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   if (!call.has("short")) show_allocations(call, volume.allocations, &volume.writers);
   return 0;
 }
@@ -362,13 +362,13 @@ core::Result<int> show_plugin(const Call& call, const std::string& id) {
   TRY(const auto reply, call.get(kFailing, "/v1/plugin/csi/" + path_id(id)));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto plugin, call.shown<ShownPlugin>(kFailing, reply.body.root()));
-  call.out(key_values({{"ID", plugin.id},
-                       {"Provider", plugin.provider},
-                       {"Version", plugin.version},
-                       {"Controllers Healthy", std::to_string(plugin.controllers_healthy)},
-                       {"Controllers Expected", std::to_string(plugin.controllers_expected)},
-                       {"Nodes Healthy", std::to_string(plugin.nodes_healthy)},
-                       {"Nodes Expected", std::to_string(plugin.nodes_expected)}}));
+  call.out(call.key_values({{"ID", plugin.id},
+                            {"Provider", plugin.provider},
+                            {"Version", plugin.version},
+                            {"Controllers Healthy", std::to_string(plugin.controllers_healthy)},
+                            {"Controllers Expected", std::to_string(plugin.controllers_expected)},
+                            {"Nodes Healthy", std::to_string(plugin.nodes_healthy)},
+                            {"Nodes Expected", std::to_string(plugin.nodes_expected)}}));
   if (!call.has("short")) show_allocations(call, plugin.allocations, nullptr);
   return 0;
 }

@@ -100,36 +100,40 @@ int unknown(const Context& context, const std::vector<std::string>& arguments) {
 }
 
 // Hints for errors that most new users run into.
-std::string advice(const core::Error& error, const Api& api) {
+std::string hint(const core::Error& error, const Api& api) {
   const auto says = [&](std::string_view part) { return error.detail.find(part) != std::string::npos; };
   if (says("connection refused"))
     return "\nIs an agent running at " + api.address() +
-           "? Start one with 'nomad agent -dev', or name\nanother with -address or NOMAD_ADDR.";
+           "? Start one with 'nomad agent -dev', or name another with -address or NOMAD_ADDR.";
   if (says("certificate signed by unknown authority"))
     return "\nName the file of who signed the agent's certificate with -ca-cert or NOMAD_CACERT.";
   if (says("x509: certificate is valid for"))
     return "\nAsk the agent by one of these names, or say with -tls-server-name which of them to expect.";
   if (says("certificate has expired"))
     return "\nThe agent needs a new certificate, which it reads after a SIGHUP; 'nomad tls cert create' "
-           "makes\n"
-           "one. If the certificate is new, look at the clocks.";
+           "makes one. If the certificate is new, look at the clocks.";
   if (says("server gave HTTP response to HTTPS client"))
     return "\nThis agent speaks plain HTTP: the address begins with http://.";
   if (says("Client sent an HTTP request to an HTTPS server"))
     return "\nThis agent speaks https: the address begins with https://.";
   if (says("tls: certificate required") || says("tls: handshake failure"))
-    return "\nThe agent wants to see a certificate: name its file and that of its key with -client-cert and\n"
+    return "\nThe agent wants to see a certificate: name its file and that of its key with -client-cert and "
            "-client-key, or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY.";
   if (says("No cluster leader"))
     return "\nThe servers have no leader at the moment; 'nomad server members' shows who is there.";
   return "";
 }
 
+std::string advice(const core::Error& error, const Api& api) {
+  return fitted(hint(error, api), api.columns());
+}
+
 int run(const Context& context, const Spelling& spelling, const std::vector<std::string>& arguments) {
   Call call(context, spelling.command->spec, spelling.name, spelling.old && context.columns == 0);
   const auto failed = [&](const core::Error& error) {
     // Nested lists of errors end with several newlines: remove them.
-    const auto text = std::string_view(error.detail).substr(0, error.detail.find_last_not_of('\n') + 1);
+    const auto text =
+        fitted(error.detail.substr(0, error.detail.find_last_not_of('\n') + 1), context.columns);
     context.ui.err(std::string(text) + advice(error, call.api));
     return 1;
   };

@@ -18,7 +18,7 @@ bool any_group(const Deployment& deployment, bool (*wanted)(const DeployedGroup&
 }
 
 // Leaves out columns that are empty for every group.
-std::string groups_text(const Deployment& deployment) {
+std::string groups_text(const Call& call, const Deployment& deployment) {
   const bool canaries = any_group(deployment, [](const DeployedGroup& g) { return g.desired_canaries > 0; });
   const bool reverts = any_group(deployment, [](const DeployedGroup& g) { return g.auto_revert; });
   const bool deadlines =
@@ -46,7 +46,7 @@ std::string groups_text(const Deployment& deployment) {
       row.push_back(group.require_progress_by.at.set() ? absolute_time(group.require_progress_by.at) : "N/A");
     rows.push_back(std::move(row));
   }
-  return table(std::move(rows));
+  return call.table(std::move(rows));
 }
 
 std::string progress_text(const Deployment& deployment) {
@@ -81,9 +81,11 @@ class DeploymentFollower {
   }
 
  private:
+  void say(const std::string& text) const { context_.ui.out(fitted(text, context_.columns)); }
+
   int fail(const std::string& why) {
     end_line();
-    return context_.ui.err("==> " + why), 1;
+    return context_.ui.err(fitted("==> " + why, context_.columns)), 1;
   }
 
   // On a terminal the progress is a single line, which is overwritten.
@@ -99,17 +101,17 @@ class DeploymentFollower {
         !deployment.active())
       return;
     end_line();
-    context_.ui.out("    " + description_);
+    say("    " + description_);
     if (description_ == core::model::deployment::kNeedsPromotion)
-      context_.ui.out("    When the canaries do well: nomad deployment promote " + id_);
+      say("    When the canaries do well: nomad deployment promote " + shown_id(id_, context_.columns == 0));
   }
 
   int finish(const Deployment& deployment) {
     end_line();
-    context_.ui.out("==> Deployment " + shown_ + " finished with status " +
-                    core::quoted(core::to_word(deployment.status)));
+    say("==> Deployment " + shown_ + " finished with status " +
+        core::quoted(core::to_word(deployment.status)));
     if (deployment.status == core::model::DeploymentStatus::successful) return 0;
-    context_.ui.out("    " + deployment.status_description);
+    say("    " + deployment.status_description);
     return 1;
   }
 
@@ -127,15 +129,15 @@ class DeploymentFollower {
 
 }  // namespace
 
-std::string deployment_text(const Deployment& deployment, bool whole_ids, bool brief) {
-  std::vector<std::pair<std::string, std::string>> lines{{"ID", shown_id(deployment.id.text, whole_ids)}};
+std::string deployment_text(const Call& call, const Deployment& deployment, bool brief) {
+  std::vector<std::pair<std::string, std::string>> lines{{"ID", call.id(deployment.id.text)}};
   if (!brief)
     lines.insert(lines.end(), {{"Job ID", deployment.job_id.text},
                                {"Job Version", std::to_string(deployment.job_version)}});
   lines.insert(lines.end(), {{"Status", std::string(core::to_word(deployment.status))},
                              {"Description", deployment.status_description}});
-  auto out = key_values(lines);
-  if (!deployment.groups.empty()) out += "\n\nDeployed\n" + groups_text(deployment);
+  auto out = call.key_values(lines);
+  if (!deployment.groups.empty()) out += "\n\nDeployed\n" + groups_text(call, deployment);
   return out;
 }
 

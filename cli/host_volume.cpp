@@ -163,7 +163,7 @@ core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& stub)
       {"State", volume.state},
       {"Host Path", volume.host_path.empty() ? "<none>" : volume.host_path}};
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   if (call.has("short")) return 0;
   std::vector<Row> modes{{"Access Mode", "Attachment Mode"}};
   for (const auto& capability : volume.capabilities)

@@ -93,7 +93,8 @@ JobFileOptions file_options(const Call& call) {
   return {.hcl1 = call.has("hcl1"),
           .variables = call.all("var"),
           .variable_files = call.all("var-file"),
-          .strict = !call.given("hcl2-strict") || call.has("hcl2-strict")};
+          .strict = !call.given("hcl2-strict") || call.has("hcl2-strict"),
+          .columns = call.context.columns};
 }
 
 core::Result<std::string> read_file(const std::string& path) {
@@ -130,7 +131,7 @@ core::Result<ReadJob> read_job(const std::string& path, const JobFileOptions& gi
   options->outside = lend(path, rng);
   auto file = core::jobspec::parse_job_file(*text, path == "-" ? "stdin" : path, *options);
   if (!file.ok()) return failed(file.error());
-  return ReadJob{std::move(*file), as_written(*text, *options)};
+  return ReadJob{std::move(*file), as_written(*text, *options), given.columns};
 }
 
 namespace {
@@ -151,18 +152,18 @@ void check_templates(const core::model::Job& job, std::vector<std::string>& out)
 
 }  // namespace
 
-std::string warning_text(const core::jobspec::JobFile& file) {
+std::string warning_text(const ReadJob& file) {
   auto all = file.warnings;
   for (auto& warning : core::model::warnings(file.job)) all.push_back(std::move(warning));
   check_templates(file.job, all);
-  return core::model::warning_text(all);
+  return fitted(core::model::warning_text(all), file.columns);
 }
 
-std::string warning_text(const core::jobspec::JobFile& file, core::json::Value answer) {
+std::string warning_text(const ReadJob& file, core::json::Value answer) {
   const auto found = answer.find("Warnings");
   if (!file.warnings.empty() || !found.present || found.value.kind() != core::json::Kind::string)
     return warning_text(file);
-  return std::string(found.value.string());
+  return fitted(found.value.string(), file.columns);
 }
 
 core::Status create_file(const std::string& path, std::string_view text, const std::string& what,

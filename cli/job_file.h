@@ -18,6 +18,7 @@ struct JobFileOptions {
   std::vector<std::string> variables;       // -var 'k=v'
   std::vector<std::string> variable_files;  // -var-file
   bool strict = true;                       // a variable that the file does not declare is an error
+  std::size_t columns = 0;                  // width of the terminal; 0: unlimited
 };
 // The flags of all commands that read a job file, and what they say.
 std::vector<Flag> with_file_flags(std::vector<Flag> others);
@@ -25,13 +26,14 @@ JobFileOptions file_options(const Call& call);
 
 struct ReadJob : core::jobspec::JobFile {
   core::model::JobSubmission submission;  // the file as it was written
+  std::size_t columns = 0;                // its warnings are wrapped to this width; 0: unlimited
 };
 // Errors are written for the user: which file is missing, or where the mistake is.
 core::Result<ReadJob> read_job(const std::string& path, const JobFileOptions& options, Style style);
 // Warnings about settings in the file that have no effect, as one text; empty if there are none.
-std::string warning_text(const core::jobspec::JobFile& file);
+std::string warning_text(const ReadJob& file);
 // The same, combined with the warnings in the servers' response. Servers see only the job, not the file.
-std::string warning_text(const core::jobspec::JobFile& file, core::json::Value answer);
+std::string warning_text(const ReadJob& file, core::json::Value answer);
 // The whole file, or standard input for "-".
 core::Result<std::string> read_file(const std::string& path);
 // Creates a file; by default its user and group can read it. An existing file is kept, and `what` names it in

@@ -59,7 +59,8 @@ core::Result<std::string> resolve(const Api& api, const Kind& kind, const std::s
                  "No " + std::string(kind.noun) + "(s) with prefix or id \"" + typed + "\" found"};
   std::vector<Row> rows{{"ID", "Name", "Status"}};
   for (const auto& stub : stubs) rows.push_back({stub.id, stub.name, stub.status + stub.client_status});
-  return Error{Errc::conflict, "Prefix matched multiple " + std::string(kind.plural) + "\n\n" + table(rows)};
+  return Error{Errc::conflict, "Prefix matched multiple " + std::string(kind.plural) + "\n\n" +
+                                   table(rows, "<none>", {.columns = api.columns(), .may_go = {}})};
 }
 
 core::Result<std::string> own_node(const Api& api) {

@@ -52,7 +52,9 @@ class Monitor {
     }
     context_.ui.out(line);
   }
-  int error(const std::string& text) const { return context_.ui.err("==> " + text), 1; }
+  int error(const std::string& text) const {
+    return context_.ui.err(fitted("==> " + text, context_.columns)), 1;
+  }
   std::string shown(std::string_view id) const {
     return core::quoted(shown_id(id, options_.old || options_.whole_ids));
   }

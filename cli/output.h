@@ -34,10 +34,12 @@ struct Fit {
 };
 // Columns are padded to their widest cell and joined by two spaces; the last cell of a row is not padded.
 // `empty` replaces empty cells. No newline at the end, and none inside cells. If the table does not fit, the
-// last column is wrapped at words.
+// last column is wrapped at words; if that does not help, the columns on the right continue in a second
+// table, which repeats the first column. Words are never broken.
 std::string table(std::vector<Row> rows, std::string_view empty = "<none>", const Fit& fit = {});
-// "Key  = value" lines with the '=' aligned.
-std::string key_values(const std::vector<std::pair<std::string, std::string>>& entries);
+// "Key  = value" lines with the '=' aligned. Values are wrapped at words to fit `columns`; 0: unlimited.
+std::string key_values(const std::vector<std::pair<std::string, std::string>>& entries,
+                       std::size_t columns = 0);
 
 inline constexpr std::size_t kShortId = 8;
 // The first 8 characters, or with `whole` the full id.
@@ -50,5 +52,8 @@ std::string absolute_time(core::WallTime then);
 std::string size_text(std::uint64_t bytes);
 // Wraps the text at words into lines of at most `columns` characters.
 std::string wrapped(std::string_view text, std::size_t columns);
+// Wraps each line that is wider than `columns` (0: unlimited), and keeps the indentation, also that after
+// "* " and "==> ". A line of source text with a caret line below it stays whole.
+std::string fitted(std::string_view text, std::size_t columns);
 
 }  // namespace cli

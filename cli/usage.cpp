@@ -111,7 +111,8 @@ void show_measured(const Context& context, std::string_view title, std::vector<s
   std::sort(names.begin(), names.end());
   Row values;
   for (const auto& name : names) values.push_back(cell(name));
-  context.ui.out(std::string(title) + "\n" + table({names, values}));
+  context.ui.out(std::string(title) + "\n" +
+                 table({names, values}, "<none>", {.columns = context.columns, .may_go = {}}));
 }
 
 void show_details(const Context& context, const Host& host) {
@@ -174,7 +175,7 @@ void show_host_usage(const Context& context, const Api& api, const core::NodeId&
   Host host;
   if (const auto asked = ask(api, node, "/v1/client/stats", {{"node_id", node.text}}, host); !asked.ok()) {
     context.ui.out("");
-    return context.ui.err("error fetching node stats: " + asked.error().detail);
+    return context.ui.err(fitted("error fetching node stats: " + asked.error().detail, context.columns));
   }
   char mhz[32];
   std::snprintf(mhz, sizeof mhz, "%.0f MHz", host.mhz);
