@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/service.h"
+#include "core/model/warnings_unfit.h"
 
 namespace core::model {
 namespace {
@@ -128,6 +129,7 @@ void check_group(const TaskGroup& group, const Job& job, Notes notes) {
   check_services(group.services, notes);
   check_group_network(group, notes);
   check_consul(group.consul, notes);
+  for (const auto& words : unfit_settings(group)) notes.add(true, words);
   notes.add(
       group.scaling.filled(),
       "scaling has no effect by itself but for the count it begins with: it is for a program that reads "

@@ -164,13 +164,55 @@ const std::set<std::string> kObeyed = {
     "DNS",
 };
 
+// Of the default identity and of the others: agent/client/identities, and the claims in core/server.
+const std::set<std::string> kObeyedOfIdentity = {"Name",     "Audience", "Env",        "File",
+                                                 "Filepath", "TTL",      "ChangeMode", "ChangeSignal"};
+
+// agent/client/services: instance.cpp, checker.cpp, check_rules.cpp and mesh.cpp.
+const std::set<std::string> kObeyedOfService = {"Name",
+                                                "TaskName",
+                                                "PortLabel",
+                                                "AddressMode",
+                                                "Address",
+                                                "Provider",
+                                                "Tags",
+                                                "CanaryTags",
+                                                "OnUpdate",
+                                                "Connect",
+                                                "Checks.Name",
+                                                "Checks.Type",
+                                                "Checks.Interval",
+                                                "Checks.Timeout",
+                                                "Checks.InitialStatus",
+                                                "Checks.TaskName",
+                                                "Checks.SuccessBeforePassing",
+                                                "Checks.FailuresBeforeCritical",
+                                                "Checks.OnUpdate",
+                                                "Checks.CheckRestart"};
+// consul_messages.cpp
+const std::set<std::string> kObeyedInConsul = {"Meta",
+                                               "CanaryMeta",
+                                               "TaggedAddresses",
+                                               "Weights.Passing",
+                                               "Weights.Warning",
+                                               "EnableTagOverride",
+                                               "Checks.FailuresBeforeWarning",
+                                               "Checks.Notes"};
+// probe.cpp and consul_messages.cpp, by the type of the check.
+const std::map<std::string, std::set<std::string>> kObeyedOfCheck = {
+    {"tcp", {"PortLabel", "AddressMode"}},
+    {"http",
+     {"PortLabel", "AddressMode", "Path", "Protocol", "Method", "Body", "Header", "TLSSkipVerify",
+      "TLSServerName"}},
+    {"grpc", {"PortLabel", "AddressMode", "GRPCService", "GRPCUseTLS", "TLSSkipVerify", "TLSServerName"}},
+    {"script", {"Command", "Args"}}};
+
 bool obeyed(const std::string& path) {
   if (path.starts_with("Update."))
     return true;  // canonicalize() gives it to the groups, whose members are judged
-  if (path.find("Services.") != std::string::npos) return true;                 // agent/client/services
   if (path.starts_with("UI.") || path.starts_with("VersionTag.")) return true;  // only shown
-  if (path.find(".Identity.") != std::string::npos || path.find(".Identities.") != std::string::npos)
-    return true;  // agent/client/identities
+  for (const std::string identity : {"TaskGroups.Tasks.Identity.", "TaskGroups.Tasks.Identities."})
+    if (path.starts_with(identity)) return kObeyedOfIdentity.contains(path.substr(identity.size()));
   const auto network = path.find("Networks.");
   return kObeyed.contains(network == std::string::npos ? path : path.substr(path.rfind('.') + 1));
 }
@@ -198,6 +240,54 @@ TEST_CASE("whatever a job can say is obeyed, refused or warned of", "[model][job
     INFO(path << (told ? " is obeyed, and complained of" : " has no effect, and nobody says so"));
     if (!told) CHECK(obeyed(path));
   }
+}
+
+// The walk above adds a service without a name, which is refused whatever else it says. This one begins with
+// a valid service.
+TEST_CASE("whatever a service can say is obeyed, refused or warned of", "[model][job][effects]") {
+  const std::string type = GENERATE("tcp", "http", "grpc", "script");
+  const bool native = GENERATE(false, true);
+  const std::string provider = native && type != "grpc" ? "nomad" : "consul";
+  auto usual = JobBuilder().port("http").build();
+  auto& service = usual.groups[0].services.emplace_back();
+  service.name = "shop";
+  service.port_label = "http";
+  service.provider = provider;
+  auto& check = service.checks.emplace_back();
+  check.type = type;
+  check.interval = check.timeout = 1s;
+  if (type == "http") check.path = "/";
+  if (type == "script") check.command = "true";
+  REQUIRE(validate(usual).empty());
+  REQUIRE(warnings(usual).empty());
+  std::vector<std::string> paths;
+  collect<Service>("", paths);
+  REQUIRE(paths.size() > 40);
+  for (const auto& path : paths) {
+    auto job = usual;
+    change(job.groups[0].services[0], path);
+    const bool told = !validate(job).empty() || !warnings(job).empty();
+    const bool acts =
+        kObeyedOfService.contains(path) || (provider == "consul" && kObeyedInConsul.contains(path)) ||
+        (path.starts_with("Checks.") && kObeyedOfCheck.at(type).contains(path.substr(path.find('.') + 1)));
+    CAPTURE(provider, type, path);
+    CHECK((told || acts));
+    if (acts) CHECK((warnings(job).empty() || !validate(job).empty()));
+  }
+}
+
+TEST_CASE("the change_mode of an identity that is never renewed causes a warning", "[model][job][effects]") {
+  auto job = JobBuilder().build();
+  auto& identity = job.groups[0].tasks[0].identities.emplace_back();
+  identity.name = "api";
+  identity.change_mode = "restart";
+  identity.file = true;
+  identity.ttl = 1h;
+  CHECK(warnings(job).empty());
+  SECTION("without a ttl") { identity.ttl = {}; }
+  SECTION("without env and file") { identity.file = false; }
+  REQUIRE(warnings(job).size() == 1);
+  CHECK(warnings(job)[0].find("change_mode of identity \"api\" has no effect") != std::string::npos);
 }
 
 TEST_CASE("members that would change where or how a job runs are refused", "[model][job][effects]") {
