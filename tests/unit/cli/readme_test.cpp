@@ -1,27 +1,119 @@
 // SPDX-License-Identifier: MPL-2.0
-// The table of what is there, in README.md, against the commands there are.
+// What README.md and the manual say is there and is not there yet, against the program.
 #include <catch2/catch.hpp>
 
 #include <fstream>
+#include <iterator>
+#include <map>
 
 #include "cli/command.h"
+#include "core/jobspec/decode.h"
+#include "core/model/later.h"
+#include "tests/support/temp_dir.h"
 
-TEST_CASE("the README says of each feature whether its command is there", "[cli]") {
+namespace {
+
+// The commands or keys of the rows whose last cell is `available`.
+std::vector<std::string> rows_with(const std::string& available) {
   std::ifstream readme("README.md");
-  REQUIRE(readme.good());
-  int rows = 0, missing = 0;
+  std::vector<std::string> out;
   for (std::string line; std::getline(readme, line);) {
-    const bool there = line.ends_with("` | yes |");
-    if (!there && !line.ends_with("` | not yet |")) continue;
-    ++rows;
-    missing += there ? 0 : 1;
+    if (!line.ends_with("` | " + available + " |")) continue;
     const auto begin = line.find("| `") + 3;
-    const auto command = line.substr(begin, line.find('`', begin) - begin);
-    CAPTURE(line);
-    const auto& all = cli::commands();
-    CHECK(there == std::any_of(all.begin(), all.end(),
-                               [&](const cli::Command& one) { return one.spec.name == command; }));
+    out.push_back(line.substr(begin, line.find('`', begin) - begin));
   }
-  CHECK(rows > 10);
-  CHECK(missing < rows);
+  return out;
+}
+
+struct Transcript final : cli::Ui {
+  void out(std::string_view line) override { text += std::string(line) + "\n"; }
+  void err(std::string_view line) override { out(line); }
+  bool raw(std::string_view bytes) override { return text += bytes, true; }
+  bool raw_err(std::string_view bytes) override { return raw(bytes); }
+  std::optional<std::string> ask(std::string_view) override { return std::nullopt; }
+  std::string text;
+};
+
+std::string printed_by(const std::vector<std::string>& arguments) {
+  Transcript ui;
+  cli::dispatch(
+      {.ui = ui, .env = [](const char*) { return std::string(); }, .now = [] { return core::WallTime{}; }},
+      arguments);
+  return ui.text;
+}
+
+std::string said_of_config(const std::string& text) {
+  const test::TempDir folder;
+  std::ofstream(folder / "agent.hcl") << "data_dir = \"/var/lib/nomad\"\nclient { enabled = true }\n" << text;
+  return printed_by({"config", "validate", folder / "agent.hcl"});
+}
+
+// The errors of a job that has these additions.
+std::string said_of_job(const std::string& in_job, const std::string& in_group = "",
+                        const std::string& in_task = "") {
+  auto job = core::jobspec::parse_job(
+      "job \"j\" {\n" + in_job + "\ngroup \"g\" {\n" + in_group +
+          "\ntask \"t\" {\ndriver = \"exec\"\nconfig { command = \"true\" }\n" + in_task + "\n}\n}\n}\n",
+      "test.nomad");
+  if (!job.ok()) return job.error().detail;
+  core::model::canonicalize(*job, "global");
+  return core::model::multi_error(core::model::validate(*job));
+}
+
+std::string said_of_connect(const std::string& text) {
+  return said_of_job("", "network { mode = \"bridge\" }\nservice {\nname = \"s\"\nport = \"80\"\nconnect { " +
+                             text + " }\n}");
+}
+
+}  // namespace
+
+TEST_CASE("each command that the README lists as available exists", "[cli]") {
+  const auto rows = rows_with("yes");
+  CHECK(rows.size() > 10);
+  const auto& all = cli::commands();
+  for (const auto& command : rows) {
+    CAPTURE(command);
+    CHECK(std::any_of(all.begin(), all.end(),
+                      [&](const cli::Command& one) { return one.spec.name == command; }));
+  }
+}
+
+TEST_CASE("each feature that the README lists as missing is refused or warned of", "[cli]") {
+  const std::map<std::string, std::string> said{
+      {"multiregion", said_of_job(R"(multiregion { region "west" { count = 1 } })")},
+      {"secret", said_of_job("", "", R"(secret "db" { provider = "nomad" })")},
+      {"schedule", said_of_job("", "", R"(schedule { cron { start = "0 9 * * *" } })")},
+      {"numa", said_of_job("", "", R"(resources { numa { affinity = "require" } })")},
+      {"gateway", said_of_connect("gateway { mesh {} }")},
+      {"transparent_proxy", said_of_connect("sidecar_service { proxy { transparent_proxy {} } }")},
+      {R"(retry_join = ["provider=..."])",
+       said_of_config(R"(server { server_join { retry_join = ["provider=aws"] } })")},
+      {R"(keyring "awskms")", said_of_config(R"(keyring "awskms" { active = true })")},
+      {"plugin_dir", said_of_config(R"(plugin_dir = "/opt/plugins")")},
+      {"audit", said_of_config("audit { enabled = true }")},
+      {"quota", printed_by({"quota", "list"})},
+      {"sentinel", printed_by({"sentinel", "list"})},
+      {"recommendation", printed_by({"recommendation", "list"})},
+      {"volume snapshot", printed_by({"volume", "snapshot", "list"})}};
+  const auto rows = rows_with("not yet");
+  CHECK(rows.size() == said.size());
+  using Catch::Contains;
+  for (const auto& key : rows) {
+    CAPTURE(key);
+    REQUIRE(said.contains(key));
+    CHECK_THAT(said.at(key), Contains(key.substr(0, key.find(' '))));
+    CHECK_THAT(said.at(key), Contains("not supported") || Contains("has no effect") ||
+                                 Contains("this release does not") || Contains("This release has no"));
+  }
+}
+
+TEST_CASE("the manual lists each unsupported key of job files", "[cli]") {
+  std::ifstream file("docs/job-files.md");
+  const std::string page(std::istreambuf_iterator<char>(file), {});
+  const auto section = page.find("## Unsupported keys");
+  REQUIRE(section != page.npos);
+  for (const auto& later : core::model::all_later()) {
+    CAPTURE(later.key);
+    if (!later.key.empty()) CHECK(page.find("`" + std::string(later.key) + "`", section) != page.npos);
+  }
 }
