@@ -242,3 +242,32 @@ TEST_CASE("rot in the log of a lone server that runs is made up for by a snapsho
   for (const auto* id : {"one", "two", "three", "four", "five"})
     CHECK(agent.get(std::string("/v1/job/") + id).status == 200);
 }
+
+TEST_CASE("a snapshot that finds the state database damaged ends the server and the next start rebuilds it",
+          "[integration][damage]") {
+  Directory data;
+  Agent agent({.arguments = {"-server", "-bootstrap-expect=1"},
+               .config = "server { snapshot_every = 40 }\n",
+               .data_dir = data.path(),
+               .ports = {}});
+  agent.start();
+  // The text is so long that it gets pages of its own, which later writes do not replace.
+  std::string command = "sleep 600 #";
+  for (int i = 0; i < 20; ++i) command += std::string(1000, ' ') + "needle";
+  REQUIRE(await([&] { return agent.put("/v1/jobs", api_job("kept", command)).status == 200; }));
+  REQUIRE(await([&] { return agent.sql("select count(*) from job") == "1\n"; }));
+  const auto database = data.path() + "/server/state.db";
+  REQUIRE(await([&] {
+    return run({"sqlite3", database, "pragma wal_checkpoint(truncate)"}).out.starts_with("0|");
+  }));
+  REQUIRE(flip_text(database, "needle") > 0);
+  for (int i = 0; i < 60 && agent.said("snapshot failed") == 0; ++i)
+    agent.put("/v1/jobs", api_job("later-" + std::to_string(i), "sleep 600"));
+  INFO(agent.log());
+  REQUIRE(agent.says("snapshot failed"));
+  CHECK(agent.wait() == 1);
+  CHECK(agent.said("state database is damaged: it is set aside") == 1);
+  CHECK(std::filesystem::exists(database + ".damaged"));
+  agent.start();
+  CHECK(await([&] { return agent.get("/v1/job/kept").body.find(command) != std::string::npos; }));
+}

@@ -219,6 +219,10 @@ Status Cgroup::limit(const CgroupLimits& limits) {
       (void)posix::write_file(memory + "/memory.swap.max", "0");  // fails on hosts without swap
     return core::ok_status();
   }
+  if (cpu.empty() && limits.cpu_shares > 0)
+    return core::Error{core::Errc::unsupported, "there is no cpu controller"};
+  if (memory.empty() && limits.memory_bytes > 0)
+    return core::Error{core::Errc::unsupported, "there is no memory controller"};
   if (limits.cpu_shares > 0)
     TRY(write_number(cpu + "/cpu.shares", std::max<std::uint64_t>(limits.cpu_shares, 2)));
   if (limits.memory_bytes > 0) TRY(write_number(memory + "/memory.limit_in_bytes", limits.memory_bytes));
