@@ -33,18 +33,37 @@ std::optional<std::size_t> next_value(const Expression::Field& field, std::size_
   return std::nullopt;
 }
 
+// `words` are those of "@every 90s".
+Result<seconds> parse_interval(const std::vector<std::string_view>& words) {
+  const auto interval = parse_duration(words.back());
+  if (words.size() != 2 || !interval.ok()) return invalid("@every needs one duration, like 90s or 1h30m");
+  if (*interval < seconds(1) || *interval % seconds(1) != Duration::zero())
+    return invalid("the duration of @every must be a whole number of seconds, at least 1");
+  return duration_cast<seconds>(*interval);
+}
+
+std::optional<WallTime> next_multiple(seconds interval, WallTime after) {
+  constexpr seconds kEnd = sys_days(year(kYearMax + 1) / January / 1).time_since_epoch();
+  const auto passed = std::max(floor<seconds>(Duration(after.ns)), seconds(0));
+  const seconds next = (passed / interval + 1) * interval;
+  if (next >= kEnd) return std::nullopt;
+  return WallTime{Duration(next).count()};
+}
+
 }  // namespace
 
 Result<Expression> Expression::parse(std::string_view text) {
   for (const auto& alias : kAliases)
     if (text == alias.name) text = alias.means;
-  if (text.starts_with("@every"))
-    return invalid("there is no @every: */5 in the first field is every five minutes");
   auto fields = ascii::fields(text);
+  Expression out;
+  if (!fields.empty() && fields.front() == "@every") {
+    TRY(out.every_, parse_interval(fields));
+    return out;
+  }
   if (fields.size() < 5) return invalid("missing field(s)");
   if (fields.size() < 7) fields.insert(fields.begin(), "0");
   if (fields.size() < 7) fields.emplace_back("*");
-  Expression out;
   TRY(out.seconds_, parse_field(fields[0], kSecond));
   TRY(out.minutes_, parse_field(fields[1], kMinute));
   TRY(out.hours_, parse_field(fields[2], kHour));
@@ -109,6 +128,7 @@ std::optional<Expression::Shown> Expression::first(Shown from) const {
 }
 
 std::optional<WallTime> Expression::next(WallTime after, const Zone& zone) const {
+  if (every_ != seconds(0)) return next_multiple(every_, after);
   if (!first_time(seconds(0)))
     return std::nullopt;  // hours "22-2" are none: do not look for them on every day
   auto from = floor<seconds>(Duration(after.ns)) + seconds(1);

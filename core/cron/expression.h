@@ -3,6 +3,9 @@
 // seven fields also preceded by seconds; or a name such as "@daily". Fields may have lists, ranges, steps and
 // names; the two fields for days also L, W and #. If both of these are restricted, a day needs to match only
 // one.
+//
+// "@every 90s" matches the multiples of the duration since 1970, in any zone. It does not count from the last
+// launch, so every leader finds the same times.
 #pragma once
 
 #include <array>
@@ -49,6 +52,7 @@ class Expression {
 
   Field seconds_, minutes_, hours_, months_, years_;
   Days days_;
+  std::chrono::seconds every_{0};  // of "@every"; then the fields are not used
 };
 
 }  // namespace core::cron

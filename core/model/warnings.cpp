@@ -102,6 +102,15 @@ void check_consul(const json::Raw& consul, Notes notes) {
   }
 }
 
+void check_time_zone(const Periodic& periodic, Notes notes) {
+  const auto is_interval = [](const std::string& spec) { return spec.find("@every") != std::string::npos; };
+  const auto& specs = periodic.specs;
+  const bool intervals =
+      specs.empty() ? is_interval(periodic.spec) : std::all_of(specs.begin(), specs.end(), is_interval);
+  notes.add(intervals && !periodic.time_zone.empty() && periodic.time_zone != "UTC",
+            "periodic time_zone has no effect: @every counts from 1970 in UTC");
+}
+
 void check_task(const Task& task, const Job& job, Notes notes) {
   check_services(task.services, notes);
   notes.add(task.dispatch_payload && !job.parameterized,
@@ -142,6 +151,7 @@ std::vector<std::string> warnings(const Job& job) {
   Notes notes(out, "");
   notes.add(!job.consul_token.empty(), "consul_token has no effect");
   notes.add(!job.vault_token.empty(), "vault_token has no effect");
+  if (job.periodic) check_time_zone(*job.periodic, notes);
   for (const auto& group : job.groups) check_group(group, job, notes.inside("Task group " + group.name));
   return out;
 }

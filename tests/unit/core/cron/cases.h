@@ -483,7 +483,6 @@ inline constexpr BadCron kBadCron[] = {
     {"0 0 * * L", "syntax error in day-of-week field: 'L'"},
     {"0 0 * * 1#6", "syntax error in day-of-week field: '1#6'"},
     {"@midnight", "missing field(s)"},
-    {"@every 5m", "missing field(s)"},
     {"@DAILY", "missing field(s)"},
     {"@nope", "missing field(s)"},
     {"0 0 1 1 * 1969", "syntax error in year field: '1969'"},

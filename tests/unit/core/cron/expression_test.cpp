@@ -46,7 +46,7 @@ TEST_CASE("an expression that makes no sense is refused with its field", "[cron]
     CAPTURE(c.expression);
     const auto parsed = Expression::parse(c.expression);
     REQUIRE_FALSE(parsed.ok());
-    if (!c.expression.starts_with("@every")) CHECK(parsed.error().detail == c.why);
+    CHECK(parsed.error().detail == c.why);
   }
 }
 
@@ -54,4 +54,27 @@ TEST_CASE("an unknown time zone is refused", "[cron]") {
   CHECK(Zone::find("Europe/Pariss").error().detail == "unknown time zone \"Europe/Pariss\"");
   CHECK_FALSE(Zone::find("../../etc/passwd").ok());
   CHECK_FALSE(Zone::find("Local").ok());
+}
+
+TEST_CASE("@every names the multiples of its duration since 1970, whatever the zone", "[cron]") {
+  const auto zone = Zone::find(GENERATE("UTC", "Asia/Kathmandu")).value();
+  const auto next = [&](const char* expression, const char* after) {
+    const auto found = Expression::parse(expression).value().next(at(after), zone);
+    return found ? format_rfc3339(*found) : "none";
+  };
+  CHECK(next("@every 7h", "1970-01-01T15:00:00Z") == "1970-01-01T21:00:00Z");
+  CHECK(next("@every 7h", "1970-01-01T21:00:00Z") == "1970-01-02T04:00:00Z");
+  CHECK(next("@every 1m30s", "2021-05-17T08:09:10Z") == "2021-05-17T08:10:30Z");
+  CHECK(next("@every 90s", "2021-05-17T08:10:29.999Z") == "2021-05-17T08:10:30Z");
+  CHECK(next(" @every  1s ", "2021-05-17T08:09:10.5Z") == "2021-05-17T08:09:11Z");
+  CHECK(next("@every 1h", "2099-12-31T23:00:00Z") == "none");
+  CHECK(next("@every 2500000h", "2021-05-17T08:09:10Z") == "none");
+}
+
+TEST_CASE("@every needs one duration of whole seconds", "[cron]") {
+  for (const auto* text : {"@every", "@every 5", "@every day", "@every 1h 30m"})
+    CHECK(Expression::parse(text).error().detail == "@every needs one duration, like 90s or 1h30m");
+  for (const auto* text : {"@every 0s", "@every -5s", "@every 999ms", "@every 1.5s"})
+    CHECK(Expression::parse(text).error().detail ==
+          "the duration of @every must be a whole number of seconds, at least 1");
 }
