@@ -6,7 +6,7 @@
 #include "cli/commands.h"
 #include "cli/job_file.h"
 #include "core/jobspec/spec.h"
-#include "core/model/name_space.h"
+#include "core/model/pool_settings.h"
 
 namespace cli {
 namespace {
@@ -29,6 +29,13 @@ core::Result<Namespace> namespace_in(const std::string& text, const std::string&
       block.attribute("disabled_task_drivers", may.disabled_drivers);
       block.attribute("enabled_network_modes", may.enabled_network_modes);
       block.attribute("disabled_network_modes", may.disabled_network_modes);
+    });
+    in.block("node_pool_config", [&](core::jobspec::BodyReader& block) {
+      core::model::NamespacePools pools;
+      block.attribute("default", pools.default_pool);
+      block.attribute("allowed", pools.allowed);
+      block.attribute("denied", pools.denied);
+      out.node_pools = core::model::to_raw(pools);
     });
   }));
   return out;
@@ -112,6 +119,14 @@ std::string names_text(const std::vector<std::string>& names, const char* none) 
   return out.empty() ? none : out;
 }
 
+core::Result<std::string> pools_text(const Namespace& ns) {
+  TRY(const auto pools, core::model::pools_of(ns));
+  std::vector<std::pair<std::string, std::string>> lines{{"Default", pools.default_pool}};
+  if (pools.allowed) lines.emplace_back("Allowed", names_text(*pools.allowed, "<none>"));
+  if (!pools.denied.empty()) lines.emplace_back("Denied", names_text(pools.denied, ""));
+  return key_values(lines);
+}
+
 core::Result<int> show_namespace(Call& call) {
   TRY(const auto reply, find_namespace(call));
   if (call.as_data()) return call.show_data(reply.body.root());
@@ -124,9 +139,13 @@ core::Result<int> show_namespace(Call& call) {
                        {"DisabledDrivers", names_text(may.disabled_drivers, "")},
                        {"EnabledNetworkModes", names_text(may.enabled_network_modes, "*")},
                        {"DisabledNetworkModes", names_text(may.disabled_network_modes, "")}}));
-  if (ns.meta.empty()) return 0;
-  std::vector<std::pair<std::string, std::string>> lines(ns.meta.begin(), ns.meta.end());
-  call.out("\nMetadata\n" + key_values(lines));
+  if (!ns.meta.empty()) {
+    const std::vector<std::pair<std::string, std::string>> lines(ns.meta.begin(), ns.meta.end());
+    call.out("\nMetadata\n" + key_values(lines));
+  }
+  if (!ns.node_pools.filled()) return 0;
+  TRY(const auto pools, pools_text(ns));
+  call.out("\nNode Pool Configuration\n" + pools);
   return 0;
 }
 
@@ -141,8 +160,8 @@ Commands namespace_commands() {
          option("quota", "name", "Quotas are not supported by this release."),
          flag("json", "The file is the API's JSON.")},
         "Makes a namespace, or changes the one of that name. A file (or '-') says more in HCL or JSON: name, "
-        "description, meta and "
-        "capabilities, the task drivers and network modes that its jobs may use."},
+        "description, meta, capabilities (the task drivers and network modes that its jobs may use) and "
+        "node_pool_config (their default node pool, and the allowed or denied ones)."},
        apply_namespace},
       {{"namespace delete",
         "Deletes a namespace",

@@ -4,7 +4,7 @@
 #include "cli/commands.h"
 #include "cli/job_file.h"
 #include "core/jobspec/spec.h"
-#include "core/model/node_pool.h"
+#include "core/model/pool_settings.h"
 
 namespace cli {
 namespace {
@@ -23,6 +23,12 @@ core::Result<NodePool> pool_in(const std::string& text, const std::string& filen
       out.name = label.text;
       block.attribute("description", out.description);
       block.map("meta", out.meta);
+      block.block("scheduler_config", [&](core::jobspec::BodyReader& config) {
+        core::model::PoolScheduling scheduling;
+        config.attribute("scheduler_algorithm", scheduling.algorithm);
+        config.attribute("memory_oversubscription_enabled", scheduling.memory_oversubscription);
+        out.scheduler = {core::to_json(scheduling)};
+      });
     });
   }));
   if (pools != 1) return core::Error{core::Errc::invalid, filename + ": one node_pool block is expected"};
@@ -60,6 +66,15 @@ core::Result<int> list_pools(Call& call) {
   return 0;
 }
 
+core::Result<std::string> scheduling_text(const NodePool& pool) {
+  TRY(const auto own, core::model::scheduling_of(pool));
+  std::vector<std::pair<std::string, std::string>> lines;
+  if (!own.algorithm.empty()) lines.emplace_back("Scheduler Algorithm", own.algorithm);
+  if (own.memory_oversubscription)
+    lines.emplace_back("Memory Oversubscription Enabled", *own.memory_oversubscription ? "true" : "false");
+  return lines.empty() ? std::string("No scheduler configuration") : key_values(lines);
+}
+
 core::Result<int> show_pool(Call& call) {
   TRY(const auto reply, call.get(kPools, "/v1/node/pool/" + path_id(call.word(0))));
   if (call.as_data()) return call.show_data(reply.body.root());
@@ -67,7 +82,8 @@ core::Result<int> show_pool(Call& call) {
   std::vector<std::pair<std::string, std::string>> lines(pool.meta.begin(), pool.meta.end());
   call.out(key_values({{"Name", pool.name}, {"Description", pool.description}}));
   call.out("\nMetadata\n" + (lines.empty() ? "No metadata" : key_values(lines)));
-  call.out("\nScheduler Configuration\nNo scheduler configuration");
+  TRY(const auto scheduling, scheduling_text(pool));
+  call.out("\nScheduler Configuration\n" + scheduling);
   return 0;
 }
 
@@ -140,6 +156,12 @@ node_pool "example" {
   meta {
     owner = "team"
   }
+
+  # What is left out here is as in the cluster's scheduler configuration.
+  # scheduler_config {
+  #   scheduler_algorithm             = "spread"
+  #   memory_oversubscription_enabled = false
+  # }
 }
 )";
 constexpr std::string_view kPoolExampleJson = R"({
@@ -176,7 +198,8 @@ Commands node_pool_commands() {
         "Makes a pool of nodes, or changes the one of that name, by a file (or '-'): node_pool \"name\" "
         "{ description "
         "= \"...\" }. Nodes say in their "
-        "configuration which pool they are in, jobs with node_pool in which they run."},
+        "configuration which pool they are in, jobs with node_pool in which they run. A scheduler_config "
+        "block sets scheduler_algorithm and memory_oversubscription_enabled for the jobs of the pool."},
        apply_pool},
       {{"node pool delete",
         "Deletes a node pool",

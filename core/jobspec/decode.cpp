@@ -183,7 +183,7 @@ void read_job(BodyReader& in, std::string_view name, model::Job& out) {
   in.attribute("priority", out.priority);
   in.attribute("all_at_once", out.all_at_once);
   in.attribute("datacenters", out.datacenters);
-  in.attribute("node_pool", out.node_pool);
+  if (!in.attribute("node_pool", out.node_pool)) out.node_pool.clear();  // the namespace names it
   in.attribute("after", out.after);
   in.attribute("vault_token", out.vault_token);
   in.attribute("consul_token", out.consul_token);

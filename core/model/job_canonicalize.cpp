@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Sets defaults by job type, and rewrites old spellings of v0.1.x job files. A job without an update block
-// gets none: core/sched/deploying.h decides how its allocations are replaced.
+// gets none: core/sched/deploying.h decides how its allocations are replaced. An empty node pool stays
+// empty until the job is registered: the default depends on the namespace.
 #include <array>
 #include <utility>
 
@@ -228,7 +229,6 @@ void canonicalize(Job& job, std::string_view region) {
   default_to(job.ns, std::string("default"));
   default_to(job.type, std::string("service"));
   default_to(job.name, job.id.text);
-  if (job.node_pool.empty()) job.node_pool = "default";
   default_to(job.datacenters, std::vector<std::string>{"*"});  // all datacenters
   job.consul_token.clear();
   job.vault_token.clear();

@@ -157,6 +157,7 @@ Status inherit(Value job, Job& out) {
 Result<Job> job_from_api(Value value) {
   if (value.kind() != Kind::object) return core::detail::mismatch("an object", value);
   Job job;
+  job.node_pool.clear();  // if the job names none, its namespace does
   MemberReader read(value);
   Job::spec_fields([&](const char* name, auto member, auto...) { read(name, job.*member); });
   read("Stop", job.stop);

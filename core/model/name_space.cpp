@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/pool_settings.h"
+
 namespace core::model {
 namespace {
 
@@ -48,7 +50,8 @@ Status validate(const Namespace& ns) {
   if (ns.description.size() > kNamespaceDescriptionMax)
     return refuse("description longer than " + std::to_string(kNamespaceDescriptionMax));
   if (!ns.quota.empty()) return refuse("quotas are not supported by this release");
-  if (ns.node_pools.filled()) return refuse("Node Pools Governance is unlicensed.");
+  if (const auto pools = pools_of(ns); !pools.ok())
+    return refuse("node pool configuration: " + pools.error().detail);
   if (ns.vault.filled()) return refuse("Multi-Cluster Vault is unlicensed.");
   if (ns.consul.filled()) return refuse("Multi-Cluster Consul is unlicensed.");
   return Unit{};

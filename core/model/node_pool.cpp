@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/pool_settings.h"
+
 namespace core::model {
 namespace {
 
@@ -35,7 +37,8 @@ Status validate(const NodePool& pool) {
     return refuse("invalid name " + quoted(pool.name) + ", must match regex ^[a-zA-Z0-9-_]{1,128}$");
   if (pool.description.size() > kPoolDescriptionMax)
     return refuse("description longer than " + std::to_string(kPoolDescriptionMax));
-  if (pool.scheduler.filled()) return refuse("Node Pools Governance is unlicensed.");
+  if (const auto scheduling = scheduling_of(pool); !scheduling.ok())
+    return refuse("scheduler configuration: " + scheduling.error().detail);
   return Unit{};
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Rules for constraints, affinities, spreads, and the restart and reschedule policies. Regular expressions
-// and versions are not parsed here: an invalid one matches no node.
+// and versions are not parsed here: see core/sched/rule_faults.h.
 #include <algorithm>
 #include <array>
 

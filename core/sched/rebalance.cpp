@@ -7,6 +7,7 @@
 
 #include "core/model/overlay.h"
 #include "core/sched/feasible.h"
+#include "core/sched/pools.h"
 #include "core/sched/reconcile.h"
 
 namespace core::sched {
@@ -75,9 +76,8 @@ class Rebalancing {
     const auto blocked = blocked_groups();
     for (const auto& [job, group] : blocked)
       if (left_ > 0) make_room(*job, group);
-    if (options_.algorithm == Algorithm::spread)
-      while (left_ > 0 && even_out()) {
-      }
+    while (left_ > 0 && even_out()) {
+    }
     return std::move(moves_);
   }
 
@@ -296,11 +296,20 @@ class Rebalancing {
 
   // ---- a lower spread of load ----
 
+  // Whether the load is to be spread in the node's pool.
+  bool spreads(const model::Node& node) {
+    const auto [known, fresh] = spreading_.try_emplace(node.node_pool, false);
+    if (fresh)
+      known->second = options_in_pool(options_, view_, node.node_pool).algorithm == Algorithm::spread;
+    return known->second;
+  }
+
   // Moves one allocation from one of the fullest nodes to an emptier one, if that helps.
   bool even_out() {
     std::vector<HostIndex> fullest;
     for (HostIndex host = 0; host < world_.fleet.hosts().size(); ++host)
-      if (world_.fleet.hosts()[host].takes_work) fullest.push_back(host);
+      if (const auto& at = world_.fleet.hosts()[host]; at.takes_work && spreads(*at.node))
+        fullest.push_back(host);
     const auto load_of = [&](HostIndex host) {
       const auto& at = world_.fleet.hosts()[host];
       return load(at.used, at.capacity);
@@ -335,6 +344,7 @@ class Rebalancing {
   const model::StateView& view_;
   std::size_t left_;
   SelectOptions options_;
+  std::map<std::string, bool> spreading_;  // by pool
   Rng& rng_;
   World world_;  // with all moves so far
   std::map<Group, std::int64_t> spare_;

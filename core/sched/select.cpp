@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/sched/pools.h"
+
 namespace core::sched {
 
 Networks networks_of(const model::Allocation& alloc) {
@@ -17,7 +19,7 @@ Selector::Selector(const Fleet& fleet, const model::Job& job, const std::vector<
                    SelectOptions options, Rng& rng)
     : fleet_(fleet),
       job_(job),
-      options_(options),
+      options_(options_in_pool(options, fleet.view(), job.node_pool)),
       rng_(rng),
       rotation_(rng.next()),
       occupancy_(fleet),

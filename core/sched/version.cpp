@@ -55,7 +55,6 @@ std::strong_ordering Version::compare(const Version& other) const {
 }
 
 std::optional<Version> parse_version(std::string_view text, VersionRule rule) {
-  text = ascii::trim(text);
   if (!text.empty() && text.front() == 'v') text.remove_prefix(1);
   if (const auto plus = text.find('+'); plus != std::string_view::npos) {
     if (!is_labels(text.substr(plus + 1))) return std::nullopt;
@@ -99,7 +98,7 @@ std::optional<VersionConstraint> VersionConstraint::parse(std::string_view text,
         break;
       }
     if (op == Op::pessimistic && rule == VersionRule::semver) return std::nullopt;
-    auto version = parse_version(piece, rule);
+    auto version = parse_version(ascii::trim(piece), rule);
     if (!version) return std::nullopt;
     out.parts_.push_back({op, std::move(*version)});
   }

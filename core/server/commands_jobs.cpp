@@ -4,6 +4,8 @@
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
 #include "core/model/scheduler_config.h"
+#include "core/sched/pools.h"
+#include "core/sched/rule_faults.h"
 #include "core/server/commands.h"
 #include "core/server/proposals.h"
 
@@ -11,7 +13,8 @@ namespace core::server {
 namespace {
 
 Status check_job(const model::Job& job) {
-  const auto errors = model::validate(job);
+  auto errors = model::validate(job);
+  if (errors.empty()) errors = sched::constraint_faults(job);
   if (errors.empty()) return Unit{};
   return Error{Errc::rejected, model::multi_error(errors)};
 }
@@ -19,6 +22,16 @@ Status check_job(const model::Job& job) {
 Status check_eval_priority(std::int64_t priority) {
   if (priority == 0 || (priority >= model::kPriorityMin && priority <= model::kPriorityMax)) return Unit{};
   return Error{Errc::invalid, "Eval priority must be between 1 and 100 inclusively"};
+}
+
+// A job that names no pool gets that of its namespace.
+Status settle_pool(model::Job& job, const model::StateView& view) {
+  const auto pools = model::pools_of(view, job.ns);
+  if (job.node_pool.empty()) job.node_pool = pools.default_pool;
+  if (!sched::may_use_pool(pools, job.node_pool))
+    return Error{Errc::rejected, "used node pool " + quoted(job.node_pool) + " is not allowed in namespace " +
+                                     quoted(job.ns)};
+  return model::check_pool(job, view.record({model::RecordKind::node_pool, job.node_pool}));
 }
 
 // A job of which others may wait, also if its registration is still in flight.
@@ -90,7 +103,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   const auto stored = s.view.job(model::key(job));
   if (stored) TRY(model::check_update(*stored, job));
   TRY(model::check_place(job, s.view.record({model::RecordKind::name_space, job.ns})));
-  TRY(model::check_pool(job, s.view.record({model::RecordKind::node_pool, job.node_pool})));
+  TRY(settle_pool(job, s.view));
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
   job.consul_token.clear();
   job.vault_token.clear();
@@ -98,7 +111,10 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   job.status = model::JobStatus::pending;
   job.submit_time = s.now;
   Answer answer;
-  if (!s.memory_max) answer.warnings = unused_limits(job);
+  if (!model::scheduling_of(s.view, job.node_pool).memory_oversubscription.value_or(s.memory_max))
+    answer.warnings = unused_limits(job);
+  for (const auto& fault : sched::affinity_faults(job))
+    answer.warnings.push_back("An affinity has no effect: " + fault);
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);
   if (!job.starts_others()) {
     event.evals.push_back(

@@ -11,11 +11,11 @@ namespace {
 
 bool has(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
 
-// A server, and two clients of 1000 MHz each.
+// A server, and two clients of 1000 MHz each. `more` is added to the server block.
 struct Two {
-  Two()
+  explicit Two(const std::string& more = "")
       : server({.arguments = {},
-                .config = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n",
+                .config = "server {\n  enabled = true\n  bootstrap_expect = 1\n" + more + "}\n",
                 .data_dir = data[0].path(),
                 .ports = {}}),
         a(client("a", 1)),
@@ -105,4 +105,14 @@ TEST_CASE("rebalancing moves a service, and what was blocked runs in its place",
   CHECK(two.server.cli({"system", "rebalance", "-apply"}).code == 0);
   CHECK(await([&] { return two.where("big") == "b\n"; }));
   CHECK(two.where("small") == "a\n");
+}
+
+TEST_CASE("a server that is configured to rebalance makes room by itself", "[rebalance]") {
+  const Two two("  rebalance {\n    enabled = true\n    interval = \"1s\"\n  }\n");
+  two.run("left", 500, "a");
+  two.run("small", 400, "b");
+  two.run("small", 400, "");
+  REQUIRE(await([&] { return two.where("small") == "b\n"; }));
+  REQUIRE(two.server.cli({"job", "run", "-detach", "-"}, Two::job("big", 900)).code == 0);
+  CHECK(await([&] { return two.where("big") == "b\n" && two.where("small") == "a\n"; }));
 }
