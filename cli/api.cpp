@@ -70,8 +70,8 @@ const std::vector<Flag>& Api::flags() {
       option("region", "name", "Have it done in this region; else $NOMAD_REGION or the agent's own."),
       option("namespace", "name", "Where jobs are looked for; else $NOMAD_NAMESPACE."),
       option("token", "secret", "Who asks; else $NOMAD_TOKEN."),
-      flag("no-color", "Print without colours, as is always done."),
-      unused("force-color", "", "nothing is printed in colour"),
+      flag("no-color", "Print plans and diffs without colours; also with $NO_COLOR or $NOMAD_CLI_NO_COLOR."),
+      flag("force-color", "Print them in colours even into a pipe; also with $NOMAD_CLI_FORCE_COLOR."),
       option(
           "ca-cert", "file",
           "For https: who has signed the agent's certificate; else $NOMAD_CACERT or whom the system trusts."),

@@ -209,16 +209,17 @@ core::Result<std::string> Call::node(std::string_view failing) const {
 core::Result<int> Call::show_data(core::json::Value value) const {
   if (has("json") && has("t"))
     return Error{Errc::invalid, "Both json and template formatting are not allowed"};
-  if (has("t")) {
-    constexpr std::string_view kWhere = "Error in template";
-    const auto parsed = core::tmpl::Template::parse(text("t"), {.error_on_missing_key = true});
-    if (!parsed.ok()) return core::within(kWhere, parsed.error());
-    const auto shown = parsed->render({}, {}, core::tmpl::from_json(value, {.api = true}));
-    if (!shown.ok()) return core::within(kWhere, shown.error());
-    out(shown->text);
-    return 0;
-  }
-  return show_json(value);
+  return has("t") ? show_template(value) : show_json(value);
+}
+
+core::Result<int> Call::show_template(core::json::Value value) const {
+  constexpr std::string_view kWhere = "Error in template";
+  const auto parsed = core::tmpl::Template::parse(text("t"), {.error_on_missing_key = true});
+  if (!parsed.ok()) return core::within(kWhere, parsed.error());
+  const auto shown = parsed->render({}, {}, core::tmpl::from_json(value, {.api = true}));
+  if (!shown.ok()) return core::within(kWhere, shown.error());
+  out(shown->text);
+  return 0;
 }
 
 core::Result<int> Call::show_json(core::json::Value value) const {

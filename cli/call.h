@@ -100,6 +100,7 @@ class Call {
   bool as_data() const { return has("json") || has("t"); }
   core::Result<int> show_data(core::json::Value value) const;
   core::Result<int> show_json(core::json::Value value) const;
+  core::Result<int> show_template(core::json::Value value) const;  // that of -t
 
   // The EvalID in a response; "" if no evaluation was created.
   core::Result<std::string> evaluation(std::string_view failing, const Reply& reply) const;

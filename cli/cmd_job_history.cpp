@@ -27,9 +27,10 @@ core::Result<int> show_version(const Call& call, core::json::Value value,
   }
   call.out(key_values(lines));
   if (diff) {
-    TRY(const auto changes, call.shown<core::model::JobDiff>(kNoVersions, *diff));
+    const auto changes = diff_text(*diff, false);
+    if (!changes.ok()) return core::within(kNoVersions, changes.error());
     call.out("Diff        =");
-    for (const auto& line : diff_lines(changes, false)) call.out(line);
+    print_coloured(call, *changes);
   }
   if (!call.has("full")) return 0;
   call.out("Full        = JSON Job:");

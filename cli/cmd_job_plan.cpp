@@ -6,6 +6,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/job_file.h"
+#include "cli/launch_text.h"
 #include "cli/monitor.h"
 #include "cli/plan_text.h"
 #include "cli/waiting_text.h"
@@ -15,6 +16,7 @@ namespace cli {
 namespace {
 
 constexpr int kChanges = 1, kFailed = 255;
+constexpr std::string_view kPlanning = "Error during plan";
 
 struct PreemptedAlloc {
   std::string id, job, type, ns, group;
@@ -41,6 +43,7 @@ struct Annotations {
 struct Plan {
   Annotations annotations;
   std::map<std::string, core::model::AllocMetric> failed;
+  std::map<std::string, std::vector<std::string>> remedies;
   Waiting waits_for;
   std::optional<core::model::JobDiff> diff;
   std::vector<core::model::Evaluation> evals;
@@ -50,6 +53,7 @@ struct Plan {
   static void fields(Visit&& visit) {
     visit("Annotations", &Plan::annotations);
     visit("FailedTGAllocs", &Plan::failed);
+    visit("Remedies", &Plan::remedies);
     visit("WaitsFor", &Plan::waits_for);
     visit("Diff", &Plan::diff);
     visit("CreatedEvals", &Plan::evals);
@@ -66,37 +70,46 @@ struct Plan {
   }
 };
 
-std::string lines_of(const std::vector<std::string>& lines) {
-  std::string out;
-  for (const auto& line : lines) out += line + "\n";
-  while (out.ends_with("\n\n")) out.pop_back();
+// Why a group finds no place, and what would help.
+std::string failure_text(const Plan& plan, const std::string& group, const core::model::AllocMetric& metric) {
+  const auto count = metric.coalesced_failures + 1;
+  auto out = "  Task Group \"" + group + "\" (failed to place " + std::to_string(count) +
+             (count == 1 ? " allocation" : " allocations") + "):";
+  for (const auto& line : metric_lines(metric, "    ")) out += "\n" + line;
+  if (const auto remedies = plan.remedies.find(group); remedies != plan.remedies.end())
+    for (const auto& remedy : remedies->second) out += "\n    Would help: " + remedy;
   return out;
 }
 
-void show_placement(const Call& call, const Plan& plan, const core::model::Job& job) {
-  const auto& type = job.type;
-  std::string out = "Scheduler dry-run:\n";
-  for (const auto& line : waiting_lines(call.api, job.ns, plan.waits_for)) out += "- " + line + "\n";
-  if (plan.failed.empty() && !plan.waits_for.empty())
-    out += "- Nothing else is missing.\n";
-  else if (plan.failed.empty())
-    out += "- All tasks successfully allocated.\n";
+void show_placement(const Call& call, const Plan& plan, const core::model::Job& job,
+                    std::optional<core::WallTime> at) {
+  ColouredText out;
+  const auto line = [&](std::string text, Colour colour) { out.add(std::move(text), colour).add("\n"); };
+  line("Scheduler dry-run:", Colour::bold);
+  for (const auto& waits : waiting_lines(call.api, job.ns, plan.waits_for))
+    line("- " + waits, Colour::yellow);
+  if (plan.failed.empty())
+    line(plan.waits_for.empty() ? "- All tasks successfully allocated." : "- Nothing else is missing.",
+         Colour::bold_green);
   else
-    out += type == "system" || type == "sysbatch" ? "- WARNING: Failed to place allocations on all nodes.\n"
-                                                  : "- WARNING: Failed to place all allocations.\n";
-  for (const auto& [group, metric] : plan.failed) {
-    const auto count = metric.coalesced_failures + 1;
-    out += "  Task Group \"" + group + "\" (failed to place " + std::to_string(count) +
-           (count == 1 ? " allocation" : " allocations") + "):\n";
-    for (const auto& line : metric_lines(metric, "    ")) out += line + "\n";
-  }
+    line(job.everywhere() ? "- WARNING: Failed to place allocations on all nodes."
+                          : "- WARNING: Failed to place all allocations.",
+         Colour::bold_yellow);
+  for (const auto& [group, metric] : plan.failed) line(failure_text(plan, group, metric), Colour::yellow);
   for (const auto& eval : plan.evals)
     if (eval.triggered_by == core::model::trigger::kRollingUpdate)
-      out += "- Rolling update, next evaluation will be in " + core::format_duration(eval.wait) + ".\n";
+      line("- Rolling update, next evaluation will be in " + core::format_duration(eval.wait) + ".",
+           Colour::green);
+  const auto now = call.context.now();
   if (plan.next_launch.at.set())
-    out += "- If submitted now, next periodic launch would be at " + absolute_time(plan.next_launch.at) +
-           " (" + relative_time(plan.next_launch.at, call.context.now()) + ").\n";
-  call.out(out);
+    line("- If submitted now, next periodic launch would be at " + absolute_time(plan.next_launch.at) + " (" +
+             relative_time(plan.next_launch.at, now) + ").",
+         Colour::green);
+  if (job.periodic && !job.parameterized)
+    line("- Next launches" + (at ? " after " + core::format_rfc3339(*at) : "") + ": " +
+             next_launches_text(job, at.value_or(now)) + ".",
+         Colour::green);
+  print_coloured(call, out.add("\n"));
 }
 
 // Each allocation that would be stopped; if there are many, their number by job.
@@ -113,38 +126,65 @@ void show_preempted(const Call& call, const std::vector<PreemptedAlloc>& all) {
     rows.push_back({"Job ID", "Namespace", "Job Type", "Preemptions"});
     for (const auto& [job, count] : jobs) rows.push_back({job[0], job[1], job[2], std::to_string(count)});
   }
-  call.out("Preemptions:\n\n" + call.table(std::move(rows)) + "\n");
+  print_coloured(call, ColouredText()
+                           .add("Preemptions:", Colour::bold_yellow)
+                           .add("\n\n" + call.table(std::move(rows)) + "\n\n"));
 }
 
-core::Result<int> planned(Call& call) {
+// The warnings, and how to submit exactly what was planned.
+void show_submission(const Call& call, const Plan& plan, const std::string& warnings) {
+  ColouredText out;
+  if (!warnings.empty()) out.add("Job Warnings:\n" + warnings, Colour::bold_yellow).add("\n\n");
+  const auto index = std::to_string(plan.job_modify_index.value);
+  out.add("Job Modify Index: " + index, Colour::bold);
+  out.add("\nTo submit the job with version verification run:\n\nnomad job run -check-index " + index + " " +
+          call.word(0) +
+          "\n\nWith that flag the job is run only if it has not been changed since: otherwise this\n"
+          "plan may no longer be what happens.\n");
+  print_coloured(call, out);
+}
+
+bool plans_as_data(const Call& call) { return call.has("json-output") || call.has("t"); }
+
+// The time of -at, if it is given.
+core::Result<std::optional<core::WallTime>> launches_from(const Call& call, const core::model::Job& job) {
+  if (!call.has("at")) return std::optional<core::WallTime>();
+  if (plans_as_data(call)) return call.misused("-at cannot be used with -json-output or -t");
+  if (!job.periodic || job.parameterized)
+    return call.misused("-at is for jobs that are periodic and not parameterized");
+  const auto at = core::parse_rfc3339(call.text("at"));
+  if (!at.ok()) return call.misused("-at needs a time like 2030-01-31T12:00:00Z");
+  return std::optional(*at);
+}
+
+core::Result<int> plan_job(Call& call) {
+  if (call.has("json-output") && call.has("t"))
+    return core::invalid("Both -json-output and -t formatting are not allowed");
   TRY(const auto file, read_job(call.word(0), file_options(call), Style::v1_1_0));
   const auto& job = file.job;
+  TRY(const auto at, launches_from(call, job));
   if (!job.region.empty() && job.region != "global") call.api.use_region(job.region);
   const bool diff = !call.given("diff") || call.has("diff");
   const auto body =
       "{\"Job\":" + core::model::job_to_api(job) + ",\"Diff\":" + (diff ? "true" : "false") + "}";
-  TRY(const auto reply, call.put("Error during plan", "/v1/job/" + path_id(job.id.text) + "/plan", body));
-  TRY(const auto plan, call.shown<Plan>("Error during plan", reply.body.root()));
-  if (plan.diff) call.out(lines_of(diff_lines(*plan.diff, call.has("verbose"))));
-  show_placement(call, plan, job);
+  TRY(const auto reply, call.put(kPlanning, "/v1/job/" + path_id(job.id.text) + "/plan", body));
+  const auto answer = reply.body.root();
+  TRY(const auto plan, call.shown<Plan>(kPlanning, answer));
+  const int code = plan.changes() ? kChanges : 0;
+  if (plans_as_data(call)) {
+    // The answer lacks what only the file shows.
+    if (!file.warnings.empty()) call.err("Job Warnings:\n" + warning_text(file));
+    TRY(call.has("t") ? call.show_template(answer) : call.show_json(answer));
+    return code;
+  }
+  if (plan.diff) {
+    TRY(auto changes, diff_text(answer.find("Diff").value, call.has("verbose")));
+    print_coloured(call, changes.trim().add("\n\n"));
+  }
+  show_placement(call, plan, job, at);
   show_preempted(call, plan.annotations.preempted);
-  const auto warnings = warning_text(file, reply.body.root());
-  if (!warnings.empty()) call.out("Job Warnings:\n" + warnings + "\n");
-  const auto index = std::to_string(plan.job_modify_index.value);
-  call.out("Job Modify Index: " + index +
-           "\nTo submit the job with version verification run:\n\nnomad job run -check-index " + index + " " +
-           call.word(0) +
-           "\n\nWith that flag the job is run only if nobody has changed it since: otherwise this plan\nmay "
-           "no longer "
-           "be what happens.");
-  return plan.changes() ? kChanges : 0;
-}
-
-core::Result<int> plan_job(Call& call) {
-  const auto code = planned(call);
-  if (code.ok()) return *code;
-  call.err(code.error().detail);
-  return kFailed;
+  show_submission(call, plan, warning_text(file, answer));
+  return code;
 }
 
 }  // namespace
@@ -154,17 +194,22 @@ Commands job_plan_commands() {
       {{"job plan",
         "Shows what running a job file would change",
         {"path"},
-        with_file_flags({flag("diff", "What changes in the job; -diff=false leaves it out."),
-                         flag("verbose", "Show groups and tasks that come or go in full."),
-                         unused("policy-override", "", "there are no policies that could forbid a job"),
-                         unused("vault-token", "secret", "the agent's own is used"),
-                         unused("vault-namespace", "name", "the agent's own is used")}),
+        with_file_flags(
+            {flag("diff", "What changes in the job; -diff=false leaves it out."),
+             flag("verbose", "Show groups and tasks that come or go in full."),
+             option("at", "time",
+                    "Show the launches of a periodic job after this time, like 2030-01-31T12:00:00Z."),
+             flag("json-output", "Print what the API answers, as JSON."), kTemplate,
+             unused("policy-override", "", "there are no policies that could forbid a job"),
+             unused("vault-token", "secret", "the agent's own is used"),
+             unused("vault-namespace", "name", "the agent's own is used")}),
         "Shows what a job file changes of the job that runs, and what the scheduler would do, and changes "
         "nothing.\n\nExit code 0: the job is unchanged, or no allocation is touched; 1: some are; 255: an "
         "error.",
         {},
         {"plan"}},
-       plan_job}};
+       plan_job,
+       kFailed}};
 }
 
 }  // namespace cli

@@ -85,8 +85,12 @@ void show_job(const Call& call, const Job& job) {
   if (!old)
     lines.insert(lines.end(), {{"Periodic", job.periodic ? "true" : "false"},
                                {"Parameterized", parameterized ? "true" : "false"}});
-  if (job.periodic && !parameterized)
-    lines.emplace_back("Next Periodic Launch", next_launch_text(job, call.context.now()));
+  if (job.periodic && !parameterized) {
+    const auto now = call.context.now();
+    lines.emplace_back("Next Periodic Launch", next_launch_text(job, now));
+    if (const auto later = later_launches_text(job, now); !later.empty())
+      lines.emplace_back("Later Launches", later);
+  }
   call.out(key_values(lines));
 }
 

@@ -131,7 +131,7 @@ int run(const Context& context, const Spelling& spelling, const std::vector<std:
     // Nested lists of errors end with several newlines: remove them.
     const auto text = std::string_view(error.detail).substr(0, error.detail.find_last_not_of('\n') + 1);
     context.ui.err(std::string(text) + advice(error, call.api));
-    return 1;
+    return spelling.command->failed;
   };
   if (const auto parsed = call.parse(arguments); !parsed.ok()) return failed(parsed.error());
   const auto done = spelling.command->run(call);

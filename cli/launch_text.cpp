@@ -9,6 +9,14 @@ namespace {
 
 constexpr int kShownLaunches = 3;
 
+std::string launches_after(const core::model::Job& job, core::WallTime time, int count) {
+  std::string out;
+  auto next = core::model::next_launch(job, time);
+  for (int shown = 0; next && shown < count; ++shown, next = core::model::next_launch(job, *next))
+    out += (out.empty() ? "" : ", ") + absolute_time(*next);
+  return out;
+}
+
 }  // namespace
 
 std::string next_launch_text(const core::model::Job& job, core::WallTime now) {
@@ -20,11 +28,13 @@ std::string next_launch_text(const core::model::Job& job, core::WallTime now) {
 }
 
 std::string next_launches_text(const core::model::Job& job, core::WallTime now) {
-  std::string out;
-  auto next = core::model::next_launch(job, now);
-  for (int shown = 0; next && shown < kShownLaunches; ++shown, next = core::model::next_launch(job, *next))
-    out += (out.empty() ? "" : ", ") + absolute_time(*next);
+  const auto out = launches_after(job, now, kShownLaunches);
   return out.empty() ? next_launch_text(job, now) : out;
+}
+
+std::string later_launches_text(const core::model::Job& job, core::WallTime now) {
+  const auto next = core::model::next_launch(job, now);
+  return next ? launches_after(job, *next, kShownLaunches - 1) : "";
 }
 
 }  // namespace cli

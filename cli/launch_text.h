@@ -12,5 +12,7 @@ namespace cli {
 std::string next_launch_text(const core::model::Job& job, core::WallTime now);
 // The next three, so that users can check a schedule that they have just written.
 std::string next_launches_text(const core::model::Job& job, core::WallTime now);
+// Those of the three that follow the first; empty if there are none.
+std::string later_launches_text(const core::model::Job& job, core::WallTime now);
 
 }  // namespace cli

@@ -3,14 +3,15 @@
 // aligned after the longest marker ("+/- "), and values after the longest name.
 #pragma once
 
-#include <string>
-#include <vector>
-
+#include "cli/colour.h"
 #include "core/model/diff.h"
 
 namespace cli {
 
-// Added and deleted groups and tasks take one line each, unless `whole`.
-std::vector<std::string> diff_lines(const core::model::JobDiff& diff, bool whole);
+// Added and deleted groups and tasks take one line each, unless `whole`. Names and values may hold any
+// characters; each stays on its line.
+ColouredText diff_text(const core::model::JobDiff& diff, bool whole);
+// The same for a diff in the API's form.
+core::Result<ColouredText> diff_text(core::json::Value diff, bool whole);
 
 }  // namespace cli

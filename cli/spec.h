@@ -53,8 +53,9 @@ struct Spec {
 class Call;
 struct Command {
   Spec spec;
-  // Returns the exit code. An error is printed, and gives the exit code 1.
+  // Returns the exit code. An error is printed, and gives the exit code `failed`, as wrong arguments do.
   core::Result<int> (*run)(Call& call);
+  int failed = 1;
 };
 using Commands = std::vector<Command>;
 

@@ -45,7 +45,7 @@ bool is_map_of_texts(std::string_view member) {
 
 Texts plain_members(Value owner, std::string_view hidden, std::string_view usual) {
   Texts out;
-  if (owner.is_null()) return out;
+  if (owner.kind() != Kind::object) return out;
   for (std::size_t i = 0; i < owner.size(); ++i) {
     const auto value = owner.member(i);
     const std::string name(owner.name(i));

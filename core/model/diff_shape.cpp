@@ -11,10 +11,29 @@ constexpr Shape kCheckParts[] = {
     {"Header", "Header", Form::nested},
     {"CheckRestart", "CheckRestart", Form::one, "", "Grace=0 IgnoreWarnings=false Limit=0"},
 };
+constexpr Shape kUpstreamParts[] = {
+    {"MeshGateway", "MeshGateway"},
+    {"Config", "Config", Form::nested},
+};
+constexpr Shape kProxyParts[] = {
+    {"Upstreams", "ConsulUpstreams", Form::set, "", "Datacenter= LocalBindAddress=", kUpstreamParts},
+    {"Expose", "Expose", Form::nested},
+    {"ExposeConfig", "Expose", Form::nested},
+    {"Config", "Config", Form::nested},
+};
+constexpr Shape kSidecarParts[] = {
+    {"Tags", "Tags", Form::texts},
+    {"Proxy", "ConsulProxy", Form::one, "", "LocalServiceAddress= LocalServicePort=0", kProxyParts},
+};
+constexpr Shape kConnectParts[] = {
+    {"SidecarService", "SidecarService", Form::one, "", "DisableDefaultTCPCheck=false Port=", kSidecarParts},
+    {"SidecarTask", "SidecarTask", Form::nested},
+};
 constexpr Shape kServiceParts[] = {
     {"Tags", "Tags", Form::texts},
     {"CanaryTags", "CanaryTags", Form::texts},
     {"Checks", "Check", Form::named, "", "", kCheckParts},
+    {"Connect", "ConsulConnect", Form::one, "", "Native=false", kConnectParts},
     {"TaggedAddresses", "TaggedAddresses"},
     {"Weights", "Weights"},
 };
@@ -32,6 +51,9 @@ constexpr Shape kParameterizedParts[] = {
     {"MetaRequired", "MetaRequired", Form::texts},
     {"MetaOptional", "MetaOptional", Form::texts},
 };
+constexpr Shape kPeriodicParts[] = {
+    {"Specs", "Specs", Form::texts},
+};
 constexpr Shape kUiParts[] = {
     {"Links", "Link", Form::set},
 };
@@ -40,7 +62,8 @@ constexpr Shape kJob[] = {
     {"After", "After", Form::texts},
     kConstraint,
     kAffinity,
-    {"Periodic", "Periodic", Form::one, "", "Enabled=true ProhibitOverlap=false SpecType=cron TimeZone=UTC"},
+    {"Periodic", "Periodic", Form::one, "", "Enabled=true ProhibitOverlap=false SpecType=cron TimeZone=UTC",
+     kPeriodicParts},
     {"ParameterizedJob", "ParameterizedJob", Form::one, "", "Payload=optional", kParameterizedParts},
     {"UI", "UI", Form::one, "", "", kUiParts},
 };

@@ -6,6 +6,8 @@
 
 #include "core/model/children.h"
 #include "core/model/diff.h"
+#include "core/model/overlay.h"
+#include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
 #include "core/server/commands.h"
 
@@ -186,7 +188,28 @@ void write_preempted(json::Writer& w, const model::StateView& view, const model:
   w.end_array();
 }
 
-std::string answer_of(const model::StateView& view, const sched::Decision& decision,
+using Remedies = std::map<std::string, std::vector<std::string>>;  // by group
+
+// What would help the groups that are not placed in full, once the rest of the plan has taken its room.
+Remedies remedies_of(const model::StateView& view, const model::Job& job, const sched::Decision& decision,
+                     const sched::Options& options, Rng& rng) {
+  constexpr std::size_t kGroupsMax = 50;  // each takes several looks at all nodes
+  Remedies out;
+  if (decision.eval.failed_groups.empty()) return out;
+  model::Overlay planned(view);
+  planned.add(decision.plan);
+  const sched::Fleet fleet(planned);
+  std::size_t tried = 0;
+  for (std::size_t i = 0; i < job.groups.size() && tried < kGroupsMax; ++i) {
+    if (!decision.eval.failed_groups.contains(job.groups[i].name)) continue;
+    ++tried;
+    if (auto found = sched::remedies(fleet, job, i, options, rng); !found.empty())
+      out.emplace(job.groups[i].name, std::move(found));
+  }
+  return out;
+}
+
+std::string answer_of(const model::StateView& view, const sched::Decision& decision, const Remedies& remedies,
                       const std::map<std::string, model::DesiredUpdates>& updates,
                       const std::optional<model::JobDiff>& diff, Index job_modify_index,
                       std::optional<WallTime> next_launch, const std::string& warnings) {
@@ -203,6 +226,7 @@ std::string answer_of(const model::StateView& view, const sched::Decision& decis
   write_preempted(w, view, decision.plan);
   w.end_object();
   member("FailedTGAllocs", decision.eval.failed_groups);
+  if (!remedies.empty()) member("Remedies", remedies);
   if (!decision.eval.waits_for.empty()) member("WaitsFor", decision.eval.waits_for);
   member("JobModifyIndex", job_modify_index);
   member("CreatedEvals", decision.follow_ups);
@@ -222,7 +246,9 @@ Result<DryRunAnswer> dry_run(const model::StateView& view, DryRun wish, Rng rng,
   TRY(const auto registering, prepared(view, std::move(wish.job), region, rng, now));
   const auto& [stored, job, eval] = registering;
   const Registered registered(view, job);
-  const auto decision = sched::schedule(eval, registered, rng, now, sched::options_of(config));
+  const auto options = sched::options_of(config);
+  const auto decision = sched::schedule(eval, registered, rng, now, options);
+  const auto remedies = remedies_of(registered, *job, decision, options, rng);
   const auto updates = count(registered, *job, decision);
   std::optional<model::JobDiff> diff;
   if (wish.diff) {
@@ -230,9 +256,9 @@ Result<DryRunAnswer> dry_run(const model::StateView& view, DryRun wish, Rng rng,
     model::annotate(*diff, updates);
   }
   const auto index = stored ? stored->job_modify_index : Index{};
-  return DryRunAnswer{
-      .json = answer_of(view, decision, updates, diff, index, model::next_launch(*job, now), wish.warnings),
-      .job_modify_index = index};
+  return DryRunAnswer{.json = answer_of(view, decision, remedies, updates, diff, index,
+                                        model::next_launch(*job, now), wish.warnings),
+                      .job_modify_index = index};
 }
 
 Result<model::JobPtr> as_registered(const model::StateView& view, model::Job job, const std::string& region,

@@ -111,7 +111,7 @@ TEST_CASE("every command refuses flags that it does not have, and names the near
     auto words = words_of(spelling.name);
     words.emplace_back("-no-such-flag");
     Shell shell;
-    CHECK(shell.run(words) == 1);
+    CHECK(shell.run(words) == (spelling.command->spec.name == "job plan" ? 255 : 1));
     CHECK(shell.ui.errors.starts_with("flag provided but not defined: -no-such-flag\n"));
     CHECK(shell.ui.shown.empty());
   }

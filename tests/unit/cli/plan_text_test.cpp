@@ -7,11 +7,7 @@ using namespace core::model;
 
 namespace {
 
-std::string shown(const JobDiff& diff, bool whole = false) {
-  std::string out;
-  for (const auto& line : cli::diff_lines(diff, whole)) out += line + "\n";
-  return out;
-}
+std::string shown(const JobDiff& diff) { return cli::diff_text(diff, false).text(false); }
 
 FieldDiff field(DiffType type, const char* name, const char* old, const char* now,
                 std::vector<std::string> annotations = {}) {
@@ -95,4 +91,29 @@ TEST_CASE("objects in objects are closed where they were opened", "[cli][plan]")
     Task: "web"
 
 )");
+}
+
+TEST_CASE("markers, headings and effects have Nomad's colours", "[cli][plan]") {
+  JobDiff job{.type = DiffType::edited, .id = {"shop"}, .members = {}, .objects = {}, .groups = {}};
+  auto& front = job.groups.emplace_back(group(DiffType::added, "front"));
+  front.updates = {{"create", 3}, {"ignore", 2}, {"in-place update", 1}};
+  front.tasks = {task(DiffType::deleted, "web", "forces destroy")};
+  CHECK(cli::diff_text(job, false).text(true) ==
+        "\x1b[93m+/-\x1b[0m \x1b[1mJob: \"shop\"\x1b[0m\n"
+        "\x1b[32m+\x1b[0m \x1b[1mTask Group: \"front\"\x1b[0m (\x1b[32m3 create\x1b[0m, 2 ignore, "
+        "\x1b[36m1 in-place update\x1b[0m)\n"
+        "  \x1b[31m-\x1b[0m \x1b[1mTask: \"web\"\x1b[0m (\x1b[31mforces destroy\x1b[0m)\n\n");
+}
+
+TEST_CASE("control characters in a diff are shown as escapes, also between colours", "[cli][plan]") {
+  const JobDiff job{.type = DiffType::edited,
+                    .id = {"a\x1b[2J"},
+                    .members = {field(DiffType::added, "Meta[\r]", "", "\"x\"\n\\n\xc2\x9b")},
+                    .objects = {},
+                    .groups = {}};
+  CHECK(cli::diff_text(job, false).text(true) ==
+        "\x1b[93m+/-\x1b[0m \x1b[1mJob: \"a\\u001b[2J\"\x1b[0m\n"
+        "\x1b[32m+\x1b[0m Meta[\\r]: \"\\\"x\\\"\\n\\\\n\\u009b\"\n");
+  CHECK(cli::ColouredText().add("\x1b[2J\n", cli::Colour::red).trim().text(true) ==
+        "\x1b[31m\\u001b[2J\x1b[0m");
 }
