@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Catch2's main with benchmarking. Also appends the results to the file named by BENCH_TABLE, in the format
-// described in load/measure.h.
+// described in table.h, with the mean and its confidence interval that Catch2 prints.
 #define CATCH_CONFIG_MAIN
 #define CATCH_CONFIG_ENABLE_BENCHMARKING
 #include <catch2/catch.hpp>
@@ -18,8 +18,7 @@ struct TableListener : Catch::TestEventListenerBase {
     const auto micros = [](auto nanoseconds) { return nanoseconds.count() / 1000; };
     std::ofstream(path, std::ios::app)
         << measured.info.name << "\tus\t" << micros(measured.mean.point) << '\t'
-        << micros(measured.standardDeviation.point) << '\t' << micros(measured.mean.lower_bound) << '\t'
-        << micros(measured.mean.upper_bound) << '\n';
+        << micros(measured.mean.lower_bound) << '\t' << micros(measured.mean.upper_bound) << '\n';
   }
 };
 

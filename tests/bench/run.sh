@@ -4,11 +4,11 @@
 # bench-compare: measures the agent named by PEER too.
 set -eu
 mode=$1
-baseline=build/bench.baseline
+baseline=build/bench.medians
 table=build/bench.table
 rm -f "$table"
 echo "$(uname -srm), $(nproc) processors, load $(cut -d' ' -f1-3 /proc/loadavg)"
-echo "mean +- deviation [95 % range of the mean]"
+echo "median [lowest, highest] of ${BENCH_ROUNDS:-3} rounds"
 BENCH_TABLE=$table NOMAD_BIN=${NOMAD_BIN:-$PWD/build/nomad} build/release/nomad-load
 BENCH_TABLE=$table build/release/bench --benchmark-samples 30
 case $mode in

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/crowd.h"
 
-#include <sys/resource.h>
-
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -23,15 +21,6 @@ using integration::await;
 constexpr std::size_t kIdle = 2000, kWatching = 10000;
 constexpr auto kBetweenRequests = 10ms;
 constexpr std::uint64_t kRequests = 1000, kRequestsPerChange = 500;
-
-// Agents inherit the limits of this process. One with default settings has the usual ones, so they are raised
-// only after its start.
-void allow_open_files() {
-  rlimit limit{};
-  ::getrlimit(RLIMIT_NOFILE, &limit);
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 // With `changing`, one in five seconds registers a job.
 Rate requests(const Agent& agent, bool changing) {
@@ -58,7 +47,7 @@ void crowd() {
   agent.start();
   await([&] { return agent.put("/v1/jobs", integration::api_job("changing", "sleep 1")).status == 200; });
   rows_of_requests("alone", requests(agent, true));
-  allow_open_files();
+  allow_open_files();  // only now: an agent with default settings has the usual limit
   const auto before = memory_of(agent.pid()).resident_mb;
   const Watchers watchers(agent.ports().http, kIdle, kWatching);
   await([&] { return watchers.seen() >= kWatching; }, 1min);

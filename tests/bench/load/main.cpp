@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
 // With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks commits three
-// failover handover form leave crowd jobs log state. BENCH_ROUNDS sets how often each is measured, every time
-// with new agents (default 3; the last two scenarios run once).
+// failover handover form leave crowd place-100k place-10k place-rate place-small lost system reconnect
+// place-1m jobs log state. BENCH_ROUNDS sets how often each is measured, every time with new agents (default
+// 3; the last two scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -14,10 +15,12 @@
 #include "tests/bench/load/consensus.h"
 #include "tests/bench/load/crowd.h"
 #include "tests/bench/load/measure.h"
+#include "tests/bench/load/placing.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/recovery.h"
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
+#include "tests/integration/secluded.h"
 
 namespace {
 
@@ -27,16 +30,34 @@ using integration::Agent;
 using integration::await;
 using integration::Directory;
 
-constexpr const char* kServerConfig =
-    "server { enabled = true bootstrap_expect = 1 }\nlimits { rpc_max_conns_per_client = 0 "
-    "http_max_conns_per_client = "
-    "0 }\nlog_level = \"WARN\"\n";
+// HashiCorp Nomad, as a peer, advertises the loopback address only when it is told to.
+constexpr const char* kServerConfig = R"(
+bind_addr = "127.0.0.1"
+advertise {
+  http = "127.0.0.1"
+  rpc  = "127.0.0.1"
+  serf = "127.0.0.1"
+}
+server {
+  enabled          = true
+  bootstrap_expect = 1
+}
+limits {
+  rpc_max_conns_per_client  = 0
+  http_max_conns_per_client = 0
+}
+log_level = "WARN"
+)";
 constexpr const char* kDevConfig = "limits { rpc_max_conns_per_client = 0 }\nlog_level = \"WARN\"\n";
 
 bool leads(const Agent& agent) { return agent.get("/v1/status/leader").status == 200; }
 
 struct Server {
-  Server() : agent({.arguments = {}, .config = kServerConfig, .data_dir = data.path(), .ports = {}}) {
+  Server()
+      : agent({.arguments = {},
+               .config = kServerConfig + integration::without_consul(),
+               .data_dir = data.path(),
+               .ports = {}}) {
     agent.start();
     if (!await([&] { return leads(agent); }))
       std::printf("the server did not start:\n%s\n", agent.log().c_str());
@@ -85,13 +106,12 @@ void idle() {
 }
 
 // Adds two rows: the rate, and the agent's CPU time per operation over all its threads.
-void throughput(const Agent& agent, const std::string& what, std::uint64_t count,
-                const std::function<Rate()>& load) {
+void throughput(const Agent& agent, const std::string& what, const std::function<Rate()>& load) {
   const auto before = cpu_of(agent.pid());
   const auto rate = load();
   const auto used = cpu_of(agent.pid()) - before;
   row(what, rate.per_second, "/s", "failed " + std::to_string(rate.failed));
-  row(what + ", server CPU each", used.count() / static_cast<double>(count) * 1e6, "us");
+  row(what + ", server CPU each", used.count() / static_cast<double>(rate.answered) * 1e6, "us");
 }
 
 void registrations() {
@@ -99,12 +119,13 @@ void registrations() {
   std::uint64_t next = 0;
   const auto make = [&](std::uint64_t) { return HttpRequest{"/v1/jobs", job(next++)}; };
   const auto load = [&](std::uint64_t count, std::size_t connections) {
-    return http_load(server.agent.ports().http, count, connections, make);
+    return http_load(server.agent.ports().http, count, connections, make,
+                     std::chrono::seconds(20));  // a peer may be slow
   };
   load(500, 1);
-  throughput(server.agent, "durable job registrations over HTTP, 1 connection", 4000,
+  throughput(server.agent, "durable job registrations over HTTP, 1 connection",
              [&] { return load(4000, 1); });
-  throughput(server.agent, "durable job registrations over HTTP, 64 connections", 20000,
+  throughput(server.agent, "durable job registrations over HTTP, 64 connections",
              [&] { return load(20000, 64); });
 }
 
@@ -117,12 +138,12 @@ void heartbeats() {
   });
   const auto body =
       core::to_compact_json(cs::UpdateNodeStatus{self.id, self.secret_id, core::model::NodeStatus::ready});
-  throughput(server.agent, "heartbeats over RPC, 64 in flight", 400000, [&] {
+  throughput(server.agent, "heartbeats over RPC, 64 in flight", [&] {
     return rpc_load(port, 400000, 64, [&](auto) {
       return RpcRequest{cs::kMethodOf<cs::UpdateNodeStatus>, body};
     });
   });
-  throughput(server.agent, "node registrations, 64 in flight", 40000, [&] {
+  throughput(server.agent, "node registrations, 64 in flight", [&] {
     return rpc_load(port, 40000, 64, [&](std::uint64_t number) {
       return RpcRequest{cs::kMethodOf<cs::RegisterNode>,
                         core::to_compact_json(cs::RegisterNode{node(10 + number)})};
@@ -259,15 +280,21 @@ int main(int argc, char** argv) {
                                                                   {"form", form},
                                                                   {"leave", leave_of_leader},
                                                                   {"crowd", crowd},
+                                                                  {"place-100k", hundred_thousand},
+                                                                  {"place-10k", ten_thousand},
+                                                                  {"place-rate", placement_rate},
+                                                                  {"place-small", small_jobs},
+                                                                  {"lost", lost_node},
+                                                                  {"system", system_job},
+                                                                  {"reconnect", reconnect},
+                                                                  {"place-1m", million},
                                                                   {"jobs", many_jobs},
                                                                   {"log", long_log},
                                                                   {"state", large_state}};
-  const char* asked = std::getenv("BENCH_ROUNDS");
-  const int rounds = asked != nullptr ? std::max(1, std::atoi(asked)) : 3;
   for (const auto& [name, run] : scenarios) {
     if (argc > 1 && std::find(argv + 1, argv + argc, name) == argv + argc) continue;
     const bool long_one = run == long_log || run == large_state;
-    for (int round = 0; round < (long_one ? 1 : rounds); ++round) run();
+    for (int round = 0; round < (long_one ? 1 : rounds()); ++round) run();
     print_rows();
   }
   return 0;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/players.h"
 
+#include <sys/resource.h>
+
 #include <memory>
 
 #include "core/base/fields.h"
@@ -29,8 +31,9 @@ class Driver {
   Driver(net::uv::Loop& loop, std::uint64_t count, Issue issue)
       : loop_(loop), count_(count), issue_(std::move(issue)) {}
 
-  // Keeps `in_flight` calls running.
-  Rate run(std::size_t in_flight) {
+  // Keeps `in_flight` calls running, and starts none after `limit`.
+  Rate run(std::size_t in_flight, std::chrono::seconds limit = 1h) {
+    until_ = Clock::now() + limit;
     for (std::size_t i = 0; i < in_flight && next_ < count_; ++i) next();
     return finish();
   }
@@ -52,7 +55,7 @@ class Driver {
     loop_.run();
     const Seconds took = Clock::now() - start;
     return {static_cast<double>(count_) / took.count(), percentile(samples_, 50), percentile(samples_, 99),
-            failed_};
+            failed_, count_};
   }
 
   void next() {
@@ -60,6 +63,7 @@ class Driver {
     issue_(next_++, [this, started](bool ok) {
       samples_.push_back(Seconds(Clock::now() - started).count() * 1000);
       if (!ok) ++failed_;
+      if (Clock::now() >= until_) count_ = next_;
       if (++answered_ == count_) return loop_.stop();
       if (next_ < count_ && !paced_) next();
     });
@@ -69,6 +73,7 @@ class Driver {
   std::uint64_t count_;
   Issue issue_;
   bool paced_ = false;
+  Clock::time_point until_ = Clock::time_point::max();
   std::uint64_t next_ = 0, answered_ = 0, failed_ = 0;
   std::vector<double> samples_;
 };
@@ -89,11 +94,60 @@ Rate http_driven(int port, std::uint64_t count, const std::function<HttpRequest(
   return run(driver);
 }
 
+// The members of the answer to a registration, and of an evaluation, that are needed to follow it.
+struct Evaluated {
+  std::string id, status, blocked;
+  std::uint64_t created = 0, modified = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("EvalID", &Evaluated::id);
+    visit("EvalCreateIndex", &Evaluated::created);
+    visit("Status", &Evaluated::status);
+    visit("BlockedEval", &Evaluated::blocked);
+    visit("ModifyIndex", &Evaluated::modified);
+  }
+};
+
+std::optional<Evaluated> evaluated(const core::Result<net::http::Response>& response) {
+  if (!response.ok() || response->status != 200) return std::nullopt;
+  const auto read = core::from_json<Evaluated>(response->body.text());
+  return read.ok() ? std::optional(*read) : std::nullopt;
+}
+
+// Waits with blocking queries until the evaluation has ended.
+void follow(net::http::Client& client, const net::uv::HostPort& server, const std::string& id,
+            std::uint64_t index, const std::function<void(bool)>& done) {
+  client.send(server, {.target = "/v1/evaluation/" + id + "?wait=30s&index=" + std::to_string(index)},
+              [&client, &server, id, index, done](auto response) {
+                const auto eval = evaluated(response);
+                if (eval && eval->status == "pending" && eval->modified > index)
+                  return follow(client, server, id, eval->modified, done);
+                done(eval && eval->status == "complete" && eval->blocked.empty());
+              });
+}
+
 }  // namespace
 
 Rate http_load(int port, std::uint64_t count, std::size_t in_flight,
-               const std::function<HttpRequest(std::uint64_t)>& make) {
-  return http_driven(port, count, make, [&](Driver& driver) { return driver.run(in_flight); });
+               const std::function<HttpRequest(std::uint64_t)>& make, std::chrono::seconds limit) {
+  return http_driven(port, count, make, [&](Driver& driver) { return driver.run(in_flight, limit); });
+}
+
+Rate http_placements(int port, std::uint64_t count, std::size_t in_flight,
+                     const std::function<HttpRequest(std::uint64_t)>& make, std::chrono::seconds limit) {
+  net::uv::Loop loop;
+  net::http::Client client(loop);
+  const net::uv::HostPort server{"127.0.0.1", static_cast<std::uint16_t>(port)};
+  Driver driver(loop, count, [&](std::uint64_t number, std::function<void(bool)> done) {
+    auto request = make(number);
+    net::http::Outgoing out{.method = net::http::Method::put, .target = std::move(request.target)};
+    out.body = std::move(request.body);
+    client.send(server, std::move(out), [&, done = std::move(done)](auto response) {
+      const auto registered = evaluated(response);
+      registered ? follow(client, server, registered->id, registered->created, done) : done(false);
+    });
+  });
+  return driver.run(in_flight, limit);
 }
 
 Rate http_load_paced(int port, std::uint64_t count, std::chrono::milliseconds between,
@@ -168,6 +222,13 @@ core::model::Node node(std::uint64_t number) {
   node.drivers = std::move(drivers);
   node.status = core::model::NodeStatus::ready;
   return node;
+}
+
+void allow_open_files() {
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 void with_clients(int port, std::uint64_t count, const std::function<void()>& then) {

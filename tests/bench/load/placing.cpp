@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/bench/load/placing.h"
+
+#include <csignal>
+#include <optional>
+
+#include "core/model/job_summary.h"
+#include "core/server/methods.h"
+#include "tests/bench/load/clients.h"
+#include "tests/bench/load/measure.h"
+#include "tests/bench/load/players.h"
+#include "tests/integration/secluded.h"
+
+namespace bench {
+namespace {
+
+namespace cs = core::server;
+using namespace std::chrono_literals;
+using core::model::GroupSummary;
+using integration::await;
+
+constexpr std::uint64_t kNodes = 5000;
+constexpr auto kPatience = 5min;  // for all jobs of one measurement
+
+// Jobs that are alike, "NAME-0" and so on.
+struct Jobs {
+  std::string name, type = "service";
+  std::uint64_t jobs = 1;
+  std::int64_t count = 1;   // allocations of each
+  std::int64_t size = 200;  // MHz and MB; of 200, a node holds 232
+  bool ports = false;
+
+  std::string id(std::uint64_t number) const { return name + "-" + std::to_string(number); }
+  HttpRequest request(std::uint64_t number) const {
+    const auto network =
+        ports ? R"("Networks":[{"DynamicPorts":[{"Label":"http"},{"Label":"admin"}]}],)" : "";
+    const auto amount = std::to_string(size);
+    return {
+        "/v1/jobs",
+        R"({"Job":{"ID":")" + id(number) + R"(","Type":")" + type +
+            R"(","Datacenters":["dc1"],"TaskGroups":[{"Name":"g","Count":)" +
+            std::to_string(type == "system" ? 1 : count) + "," + network +
+            R"("Tasks":[{"Name":"t","Driver":"raw_exec","Config":{"command":"/bin/sleep","args":["1000"]},)"
+            R"("Resources":{"CPU":)" +
+            amount + R"(,"MemoryMB":)" + amount + "}}]}]}}"};
+  }
+};
+
+using Counted = std::int64_t (*)(const GroupSummary&);
+std::int64_t placed(const GroupSummary& group) { return group.starting + group.running; }
+std::int64_t running(const GroupSummary& group) { return group.running; }
+std::int64_t replaced(const GroupSummary& group) { return std::min(group.lost, placed(group)); }
+
+class Site {
+ public:
+  // Returns when so many clients are connected.
+  explicit Site(std::uint64_t nodes = kNodes) {
+    start();
+    if (nodes > 0) connect(clients, 0, nodes);
+  }
+
+  void start() {
+    agent.start();
+    expect(await([&] { return agent.get("/v1/jobs?prefix=none").status == 200; }, kPatience),
+           "the server's start");
+  }
+  void connect(std::optional<Clients>& played, std::uint64_t first, std::uint64_t count) {
+    played.emplace(agent.ports().rpc, first, count);
+    expect(await([&] { return played->counts().connected >= count; }, kPatience), "connecting the clients");
+  }
+
+  // Starts the clock.
+  void begin() { begun_ = Clock::now(); }
+  double seconds() const { return Seconds(Clock::now() - begun_).count(); }
+
+  // Starts the clock too.
+  void submit(const Jobs& jobs) {
+    begin();
+    const auto rate = http_load(agent.ports().http, jobs.jobs, 4,
+                                [&](std::uint64_t number) { return jobs.request(number); });
+    expect(rate.failed == 0, "registering the jobs");
+  }
+
+  // The seconds on the clock when all allocations of all jobs count.
+  double until(const Jobs& jobs, Counted counted) {
+    for (std::uint64_t number = 0, index = 0; number < jobs.jobs && note_.empty();) {
+      const auto answer =
+          agent.get("/v1/job/" + jobs.id(number) + "/summary?wait=2s&index=" + std::to_string(index));
+      auto summary = core::from_json<core::model::JobSummary>(answer.body);
+      expect(summary.ok() && Clock::now() - begun_ < kPatience, "waiting for " + jobs.id(number));
+      const bool done = summary.ok() && counted(summary->summary["g"]) >= jobs.count;
+      index = done ? 0 : answer.index;
+      if (done) ++number;
+    }
+    return seconds();
+  }
+
+  // After a failure, the rows say so.
+  void expect(bool ok, const std::string& what) {
+    if (!ok && note_.empty()) note_ = "NOT VALID: " + what + " failed";
+  }
+  void add(const std::string& name, double value, const std::string& unit) const {
+    row(note_.empty() ? name : name + " (failed round)", value, unit, note_);
+  }
+  Memory memory() const { return memory_of(agent.pid()); }
+
+  integration::Directory data;
+  integration::Agent agent{{.arguments = {},
+                            .config = integration::without_consul() +
+                                      "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nlimits {\n"
+                                      "  rpc_max_conns_per_client = 0\n  http_max_conns_per_client = 0\n}\n"
+                                      "log_level = \"WARN\"\n",
+                            .data_dir = data.path(),
+                            .ports = {}}};
+  std::optional<Clients> clients;
+
+ private:
+  Clock::time_point begun_;
+  std::string note_;
+};
+
+void thousands(Site& site, std::uint64_t count, const std::string& what) {
+  const Jobs jobs{.name = "large", .jobs = count, .count = 1000};
+  site.submit(jobs);
+  site.add(what + ", placed", site.until(jobs, placed), "s");
+  site.add(what + ", reported running", site.until(jobs, running), "s");
+  site.add(what + ", server's memory", site.memory().resident_mb, "MB");
+  site.add(what + ", server's most memory", site.memory().peak_mb, "MB");
+}
+
+}  // namespace
+
+void hundred_thousand() {
+  Site site;
+  thousands(site, 100, "100 jobs of 1,000 on 5,000 nodes");
+}
+
+void million() {
+  const std::string what = "1,000 jobs of 1,000 on 5,000 nodes";
+  Site site;
+  thousands(site, 1000, what);
+  site.agent.signal(SIGKILL);
+  site.agent.wait();
+  site.begin();
+  site.start();
+  site.add(what + ", killed, until it serves", site.seconds(), "s");
+}
+
+void ten_thousand() {
+  for (const auto& jobs :
+       {Jobs{.name = "batch", .type = "batch", .count = 10'000}, Jobs{.name = "service", .count = 10'000},
+        Jobs{.name = "service-with-ports", .count = 10'000, .ports = true}}) {
+    Site site;
+    site.submit(jobs);
+    site.add("one job of 10,000 until all are placed, " + jobs.name, site.until(jobs, placed), "s");
+  }
+}
+
+void placement_rate() {
+  for (const std::string type : {"batch", "service"}) {
+    const Jobs jobs{.name = type, .type = type, .jobs = 100, .count = 100};
+    Site site;
+    site.submit(jobs);
+    site.add("100 jobs of 100 placed, " + type, 10'000 / site.until(jobs, placed), "/s");
+  }
+}
+
+void small_jobs() {
+  const Jobs jobs{.name = "small", .jobs = 10'000};
+  Site site;
+  const auto rate = http_placements(
+      site.agent.ports().http, jobs.jobs, 64, [&](std::uint64_t number) { return jobs.request(number); },
+      20s);
+  site.expect(rate.failed == 0, "placing " + std::to_string(rate.failed) + " jobs");
+  site.add("small jobs submitted and placed, 64 in flight", rate.per_second, "/s");
+  site.add("small jobs submitted and placed, 64 in flight, p99", rate.p99_ms, "ms");
+}
+
+void lost_node() {
+  const Jobs jobs{.name = "lost", .jobs = 10, .count = 100, .size = 20};
+  Site site(0);
+  std::optional<Clients> victim;
+  site.connect(victim, kNodes, 1);
+  site.submit(jobs);
+  site.until(jobs, running);
+  site.connect(site.clients, 0, kNodes);
+  victim.reset();
+  // The status is set at once, so that the time until a heartbeat is missed does not count.
+  const auto lost = node(kNodes);
+  const auto down =
+      core::to_compact_json(cs::UpdateNodeStatus{lost.id, lost.secret_id, core::model::NodeStatus::down});
+  site.begin();
+  const auto set = rpc_load(site.agent.ports().rpc, 1, 1, [&](std::uint64_t) {
+    return RpcRequest{cs::kMethodOf<cs::UpdateNodeStatus>, down};
+  });
+  site.expect(set.failed == 0, "setting the node's status");
+  site.add("a node with 1,000 allocations is down, until all are replaced", site.until(jobs, replaced) * 1000,
+           "ms");
+}
+
+void system_job() {
+  const Jobs jobs{.name = "everywhere", .type = "system", .count = kNodes};
+  Site site;
+  site.submit(jobs);
+  site.add("a system job on 5,000 nodes, submitted until placed", site.until(jobs, placed), "s");
+}
+
+void reconnect() {
+  constexpr std::uint64_t kMany = 10'000;
+  constexpr auto kLongestSilence = 31s;  // by default: twice min_heartbeat_ttl, and heartbeat_grace
+  const std::string what = "10,000 nodes reconnect within a second";
+  Site site(kMany);
+  const auto& counts = site.clients->counts();
+  const auto steady = site.memory().resident_mb;
+  forget_peak(site.agent.pid());
+  site.begin();
+  site.clients->reconnect();
+  site.expect(await([&] { return counts.connected >= 2 * kMany; }, kPatience), "reconnecting");
+  site.add(what + ", until all are back", site.seconds(), "s");
+  std::this_thread::sleep_for(kLongestSilence);
+  site.add(what + ", most memory against steady", site.memory().peak_mb / steady, "x");
+  const auto down = core::json::parse(site.agent.get("/v1/nodes?filter=Status!=ready").body);
+  const bool listed = down.ok() && down->root().kind() == core::json::Kind::array;
+  site.expect(listed, "listing the nodes");
+  site.add(what + ", falsely down", static_cast<double>(counts.revived + (listed ? down->root().size() : 0)),
+           "nodes");
+}
+
+}  // namespace bench

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+// How fast one durable server places allocations on played clients (clients.h): 5,000, unless stated. An
+// allocation counts as placed, or as running, when the summary of its job shows it over HTTP.
+#pragma once
+
+namespace bench {
+
+// 100 jobs of 1,000 allocations.
+void hundred_thousand();
+// 1,000 jobs of 1,000 allocations, and a restart after kill -9. Takes minutes, and gigabytes of memory.
+void million();
+// One job of 10,000: batch, service, and service with two dynamic ports.
+void ten_thousand();
+// 100 jobs of 100: batch, and service.
+void placement_rate();
+// Jobs of one allocation, each followed until its evaluation is complete.
+void small_jobs();
+// A node with 1,000 allocations is found to be down.
+void lost_node();
+void system_job();
+// 10,000 clients lose their connections and open new ones within a second.
+void reconnect();
+
+}  // namespace bench
