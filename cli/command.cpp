@@ -135,7 +135,7 @@ int run(const Context& context, const Spelling& spelling, const std::vector<std:
     const auto text =
         fitted(error.detail.substr(0, error.detail.find_last_not_of('\n') + 1), context.columns);
     context.ui.err(std::string(text) + advice(error, call.api));
-    return 1;
+    return spelling.command->failed;
   };
   if (const auto parsed = call.parse(arguments); !parsed.ok()) return failed(parsed.error());
   const auto done = spelling.command->run(call);
