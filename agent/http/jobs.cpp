@@ -246,6 +246,8 @@ void deregister_job(const Call& call) {
   const auto& request = call.request();
   const auto purge = bool_parameter(request, "purge", call.old_client());
   if (!purge.ok()) return call.fail(purge.error());
+  if (*purge && !may(call.asker(), Right::purge_job, key_of(call, call.id()).ns))
+    return call.fail(403, "Permission denied");
   const auto hurry = bool_parameter(request, "no_shutdown_delay", false);
   if (!hurry.ok()) return call.fail(hurry.error());
   const auto priority = core::parse_integer<std::int64_t>(request.query.get("eval_priority").value_or("0"));

@@ -21,12 +21,18 @@ enum class Right {
   read_job,
   submit_job,
   deregister_job,
+  purge_job,
   evaluate_job,
   plan_job,
   revert_job,
   stable_job,
   tag_version,
   force_periodic,
+  fail_deployment,
+  pause_deployment,
+  promote_deployment,
+  unblock_deployment,
+  set_alloc_health,
   dispatch_job,
   scale_job,
   read_scaling,
@@ -62,7 +68,7 @@ enum class Right {
   variables_read,
   variables_write,  // by path
 };
-constexpr std::array<std::string_view, 46> words(Right) {
+constexpr std::array<std::string_view, 52> words(Right) {
   return {"",
           "none",
           "own",
@@ -70,12 +76,18 @@ constexpr std::array<std::string_view, 46> words(Right) {
           "read-job",
           "submit-job",
           "deregister-job",
+          "purge-job",
           "evaluate-job",
           "plan-job",
           "revert-job",
           "stable-job",
           "tag-job-version",
           "force-periodic-job",
+          "fail-deployment",
+          "pause-deployment",
+          "promote-deployment",
+          "unblock-deployment",
+          "set-alloc-health-deployment",
           "dispatch-job",
           "scale-job",
           "read-job-scaling",
@@ -124,6 +136,8 @@ constexpr core::acl::Capabilities capabilities_of(Right right) {
       return submit_or(Capability::register_job);
     case Right::deregister_job:
       return submit_or(Capability::deregister_job) | bit(Capability::purge_job);
+    case Right::purge_job:
+      return submit_or(Capability::purge_job);
     case Right::evaluate_job:
       return submit_or(Capability::evaluate_job);
     case Right::plan_job:
@@ -135,7 +149,17 @@ constexpr core::acl::Capabilities capabilities_of(Right right) {
     case Right::tag_version:
       return submit_or(Capability::tag_job_version);
     case Right::force_periodic:
-      return submit_or(Capability::force_periodic_job);
+      return submit_or(Capability::force_periodic_job) | bit(Capability::dispatch_job);
+    case Right::fail_deployment:
+      return submit_or(Capability::fail_deployment);
+    case Right::pause_deployment:
+      return submit_or(Capability::pause_deployment);
+    case Right::promote_deployment:
+      return submit_or(Capability::promote_deployment);
+    case Right::unblock_deployment:
+      return submit_or(Capability::unblock_deployment);
+    case Right::set_alloc_health:
+      return submit_or(Capability::set_alloc_health_deployment);
     case Right::dispatch_job:
       return bit(Capability::dispatch_job);
     case Right::scale_job:
@@ -188,6 +212,12 @@ constexpr bool harmful(Right right) {
     case Right::stable_job:
     case Right::tag_version:
     case Right::force_periodic:
+    case Right::purge_job:
+    case Right::fail_deployment:
+    case Right::pause_deployment:
+    case Right::promote_deployment:
+    case Right::unblock_deployment:
+    case Right::set_alloc_health:
     case Right::dispatch_job:
     case Right::scale_job:
     case Right::gc_allocation:

@@ -168,3 +168,53 @@ TEST_CASE("host volumes have rights of their own, of which the larger include th
   CHECK(api.status("maker", Method::delete_, "/v1/volumes/claim/c" + here) == 403);
   CHECK(api.status("keeper", Method::delete_, "/v1/volumes/claim/c" + here) == 200);
 }
+
+TEST_CASE("what shows or replaces the whole state, or changes who votes, needs a management token",
+          "[http][acl]") {
+  GuardedApi api;
+  api.api.self.raft_json = [] { return std::string("{}"); };
+  api.gateway.people["all"] = person("all", R"(namespace "*" { policy = "write" } node { policy = "write" }
+                                               operator { policy = "write" } agent { policy = "write" })");
+  const std::pair<Method, const char*> requests[] = {
+      {Method::get, "/v1/operator/snapshot"},
+      {Method::put, "/v1/operator/snapshot"},
+      {Method::get, "/v1/operator/log"},
+      {Method::get, "/v1/operator/raft/configuration"},
+      {Method::delete_, "/v1/operator/raft/peer?id=b"},
+      {Method::put, "/v1/operator/raft/transfer-leadership?id=b"},
+      {Method::put, "/v1/system/gc"},
+      {Method::put, "/v1/system/reconcile/summaries"}};
+  for (const auto& [method, target] : requests) {
+    CAPTURE(target);
+    CHECK(api.status("all", method, target) == 403);
+    CHECK(api.status("boss", method, target) != 403);
+  }
+}
+
+TEST_CASE("a fine capability allows its own action and no other", "[http][acl]") {
+  GuardedApi api;
+  const std::string id = "a1b2c3d4-0000-0000-0000-000000000000";
+  api.gateway.answers[Ask::deployment] = R"({"Namespace":"default"})";
+  const std::map<std::string, std::pair<Method, std::string>> actions{
+      {"fail-deployment", {Method::put, "/v1/deployment/fail/" + id}},
+      {"pause-deployment", {Method::put, "/v1/deployment/pause/" + id}},
+      {"promote-deployment", {Method::put, "/v1/deployment/promote/" + id}},
+      {"unblock-deployment", {Method::put, "/v1/deployment/unblock/" + id}},
+      {"set-alloc-health-deployment", {Method::put, "/v1/deployment/allocation-health/" + id}},
+      {"dispatch-job", {Method::put, "/v1/job/web/periodic/force"}},
+      {"purge-job", {Method::delete_, "/v1/job/web?purge=true"}}};
+  const auto holder = [](const std::string& capability) {
+    return person("one", R"(namespace "default" { capabilities = [")" + capability + "\"] }");
+  };
+  for (const auto& held : actions) {
+    api.gateway.people["one"] = holder(held.first);
+    for (const auto& action : actions) {
+      CAPTURE(held.first, action.first);
+      CHECK((api.status("one", action.second.first, action.second.second) != 403) ==
+            (held.first == action.first));
+    }
+  }
+  api.gateway.people["one"] = holder("deregister-job");
+  CHECK(api.status("one", Method::delete_, "/v1/job/web") == 200);
+  CHECK(api.status("one", Method::delete_, "/v1/job/web?purge=true") == 403);
+}
