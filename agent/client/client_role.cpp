@@ -250,8 +250,8 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
       log);
   role->configured_ = configured_servers(config);
   TRY(role->link_->set_servers(role->configured_));
-  role->gateway_ =
-      std::make_unique<RemoteGateway>(role->link_->pool(), [self] { return self->link_->servers(); });
+  role->gateway_ = std::make_unique<RemoteGateway>(
+      role->link_->pool(), [self] { return self->link_->servers(); }, node.id, node.secret_id);
   role->made_volumes_ = std::make_unique<HostVolumeRole>(
       loop,
       VolumePlaces{.volumes = config.client.host_volumes_dir,

@@ -37,6 +37,8 @@ void RemoteGateway::command(cs::Command command, net::uv::Done<cs::Answer> done)
 }
 
 void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) {
+  query.node = node_;
+  query.secret_id = secret_;
   call(cs::kMethodOf<cs::Query>, core::to_compact_json(query), true,
        [done = std::move(done), chooses = cs::chooses(query)](core::Result<core::Bytes> body) {
          auto reply = net::rpc::decoded<cs::QueryReply>(body);

@@ -16,7 +16,9 @@ class RemoteGateway final : public Gateway {
  public:
   // Returns the servers in order of preference; called for each request. The pool must outlive the gateway.
   using Servers = std::function<std::vector<net::uv::Address>()>;
-  RemoteGateway(net::rpc::ClientPool& pool, Servers servers) : pool_(pool), servers_(std::move(servers)) {}
+  // Queries carry the node's id and secret: servers with ACLs answer only nodes.
+  RemoteGateway(net::rpc::ClientPool& pool, Servers servers, core::NodeId node, std::string secret)
+      : pool_(pool), servers_(std::move(servers)), node_(std::move(node)), secret_(std::move(secret)) {}
 
   void command(core::server::Command command, net::uv::Done<core::server::Answer> done) override;
   void query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override;
@@ -35,6 +37,8 @@ class RemoteGateway final : public Gateway {
 
   net::rpc::ClientPool& pool_;
   Servers servers_;
+  core::NodeId node_;
+  std::string secret_;
 };
 
 }  // namespace agent::client

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/rpc_listener.h"
 
-#include <array>
 #include <utility>
 
 #include "core/server/methods.h"
+#include "core/server/rpc_rights.h"
 
 namespace agent::server {
 namespace {
@@ -12,48 +12,15 @@ namespace {
 namespace cs = core::server;
 using net::rpc::Inbound;
 
-constexpr std::array<net::rpc::Method, 30> kRequests{cs::kMethodOf<cs::RegisterJob>,
-                                                     cs::kMethodOf<cs::DeregisterJob>,
-                                                     cs::kMethodOf<cs::EvaluateJob>,
-                                                     cs::kMethodOf<cs::RegisterNode>,
-                                                     cs::kMethodOf<cs::UpdateNodeStatus>,
-                                                     cs::kMethodOf<cs::DrainNode>,
-                                                     cs::kMethodOf<cs::SetEligibility>,
-                                                     cs::kMethodOf<cs::EvaluateNode>,
-                                                     cs::kMethodOf<cs::PurgeNode>,
-                                                     cs::kMethodOf<cs::UpdateAllocs>,
-                                                     cs::kMethodOf<cs::StopAlloc>,
-                                                     cs::kMethodOf<cs::CollectGarbage>,
-                                                     cs::kMethodOf<cs::Query>,
-                                                     cs::kMethodOf<cs::FetchAllocs>,
-                                                     cs::kMethodOf<cs::AskStatus>,
-                                                     cs::kMethodOf<cs::UpdateServices>,
-                                                     cs::kMethodOf<cs::DeleteService>,
-                                                     cs::kMethodOf<cs::SetVariable>,
-                                                     cs::kMethodOf<cs::DeleteVariable>,
-                                                     cs::kMethodOf<cs::AddRootKey>,
-                                                     cs::kMethodOf<cs::RemoveRootKey>,
-                                                     cs::kMethodOf<cs::SignIdentities>,
-                                                     cs::kMethodOf<cs::DeriveVaultToken>,
-                                                     cs::kMethodOf<cs::ClaimCsiVolume>,
-                                                     cs::kMethodOf<cs::UnpublishCsiVolume>,
-                                                     cs::kMethodOf<cs::FetchCsiWork>,
-                                                     cs::kMethodOf<cs::ReportCsiWork>,
-                                                     cs::kMethodOf<cs::FetchHostVolumes>,
-                                                     cs::kMethodOf<cs::ReportHostVolume>,
-                                                     cs::kMethodOf<cs::TakeTurn>};
-
 }  // namespace
-
-std::span<const net::rpc::Method> client_requests() { return kRequests; }
 
 core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
     net::uv::Loop& loop, const net::uv::Address& address, net::rpc::ServerOptions options,
     RpcService& service, const std::function<void(net::rpc::Dispatcher&)>& serve_peers, core::Logger logger) {
   std::unique_ptr<RpcListener> listener(new RpcListener(loop, service, logger));
   auto* self = listener.get();
-  for (const auto method : kRequests)
-    self->dispatcher_.on_request(method, net::rpc::kAnyone,
+  for (const auto& request : cs::rpc_requests())
+    self->dispatcher_.on_request(request.method, net::rpc::kAnyone,
                                  [self](Inbound inbound) { self->on_request(std::move(inbound)); });
   self->dispatcher_.on_request(cs::kMethodOf<cs::WatchAssignment>, net::rpc::kAgents,
                                [self](Inbound inbound) { self->on_watch(std::move(inbound)); });

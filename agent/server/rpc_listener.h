@@ -5,7 +5,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <span>
 #include <string>
 #include <utility>
 
@@ -17,9 +16,6 @@
 #include "net/uv/lifetime.h"
 
 namespace agent::server {
-
-// All methods that clients may call, except subscriptions.
-std::span<const net::rpc::Method> client_requests();
 
 class RpcListener {
  public:

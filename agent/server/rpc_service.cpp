@@ -9,6 +9,7 @@
 #include "core/server/command_wire.h"
 #include "core/server/data_source.h"
 #include "core/server/methods.h"
+#include "core/server/rpc_rights.h"
 #include "net/secure/keys.h"
 
 namespace agent::server {
@@ -30,6 +31,8 @@ core::Result<T> decode_body(core::ByteView body) {
 
 void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
   driver_.meters().rpc_requests.add();
+  if (guarded_ && cs::caller_of(method) == cs::Caller::none)
+    return done(Error{Errc::denied, "Permission denied"});
   if (method == cs::kMethodOf<cs::Query>) return query(body, std::move(done));
   if (method == cs::kMethodOf<cs::FetchAllocs>) return fetch(body, std::move(done));
   if (method == cs::kMethodOf<cs::AskStatus>) return status(body, std::move(done));
@@ -40,7 +43,10 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
   if (method == cs::kMethodOf<cs::FetchHostVolumes>) return fetch_host_volumes(body, std::move(done));
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());
-  if (const auto may = check_speaker(*command); !may.ok()) return done(may.error());
+  // The leader cannot check this secret: operators drain nodes without it.
+  if (const auto* drain = command->get_if<cs::DrainNode>(); drain != nullptr && guarded_)
+    if (const auto known = authenticate(drain->node, drain->secret_id); !known.ok())
+      return done(known.error());
   const bool of_node =
       method == cs::kMethodOf<cs::RegisterNode> || method == cs::kMethodOf<cs::UpdateNodeStatus>;
   forwarder_.submit(std::move(*command),
@@ -49,36 +55,6 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
                       if (of_node) answer->cluster_id = driver_.cluster_id();
                       done(core::to_compact_json(*answer));
                     });
-}
-
-// Reports of a node contain its secret, which is checked where they are carried out. A drain is checked here.
-// Everything else is refused.
-core::Status RpcService::check_speaker(const cs::Command& command) const {
-  if (!guarded_ || command.is<cs::RegisterNode>() || command.is<cs::UpdateNodeStatus>() ||
-      command.is<cs::UpdateAllocs>() || command.is<cs::UpdateServices>() ||
-      command.is<cs::UnpublishCsiVolume>() || command.is<cs::ReportCsiWork>() ||
-      command.is<cs::ReportHostVolume>() || command.is<cs::TakeTurn>())
-    return core::ok_status();
-  if (const auto* drain = command.get_if<cs::DrainNode>()) return authenticate(drain->node, drain->secret_id);
-  return Error{Errc::denied, "Permission denied"};
-}
-
-// A node may read the variables that its tasks may read, since it renders their templates.
-core::Status RpcService::check_reader(const cs::Query& query) const {
-  if (!guarded_ || (query.ask != cs::Ask::variable && query.ask != cs::Ask::variables))
-    return core::ok_status();
-  TRY(authenticate(query.node, query.secret_id));
-  const auto& path = query.ask == cs::Ask::variable ? query.id : query.prefix;
-  for (const auto& alloc : driver_.view()->allocs_on(query.node)) {
-    const auto* group = alloc->ns == query.ns && !alloc->client_terminal() && alloc->job
-                            ? alloc->job->group(alloc->task_group)
-                            : nullptr;
-    if (group == nullptr) continue;
-    const auto job = alloc->job->parent_id.empty() ? alloc->job_id.text : std::string(alloc->job->parent_id);
-    for (const auto& task : group->tasks)
-      if (core::model::is_variable_of(path, job, alloc->task_group, task.name)) return core::ok_status();
-  }
-  return Error{Errc::denied, "Permission denied"};
 }
 
 void RpcService::query(core::ByteView body, Done done) {
@@ -96,11 +72,17 @@ void RpcService::query(core::ByteView body, Done done) {
                               });
   if (asked->ask == cs::Ask::record || asked->ask == cs::Ask::records)
     return done(Error{Errc::denied, "Permission denied"});
-  if (const auto may = check_reader(*asked); !may.ok()) return done(may.error());
-  queries_.ask(std::move(*asked), [done = std::move(done)](core::Result<cs::QueryAnswer> answer) {
+  if (const auto may = guarded_ ? cs::check_query(*driver_.view(), *asked) : core::ok_status(); !may.ok())
+    return done(may.error());
+  queries_.ask(*asked, [guarded = guarded_, asked = *asked,
+                        done = std::move(done)](core::Result<cs::QueryAnswer> answer) {
     if (!answer.ok()) return done(answer.error());
+    auto json = !answer->json ? core::Result<std::string>(std::string())
+                : guarded     ? cs::answer_for_node(asked, *answer->json)
+                              : core::Result<std::string>(*answer->json);
+    if (!json.ok()) return done(json.error());
     cs::QueryReply reply{.found = answer->json != nullptr,
-                         .json = answer->json ? *answer->json : "",
+                         .json = std::move(*json),
                          .index = answer->index,
                          .known_leader = answer->known_leader,
                          .last_contact = answer->last_contact,
@@ -121,9 +103,7 @@ void RpcService::status(core::ByteView body, Done done) {
 }
 
 core::Status RpcService::authenticate(const core::NodeId& id, const std::string& secret) const {
-  const auto node = driver_.view()->node(id);
-  if (!node) return Error{Errc::not_found, "node not found"};
-  return core::model::check_secret(*node, secret);
+  return cs::check_node(*driver_.view(), id, secret);
 }
 
 void RpcService::fetch(core::ByteView body, Done done) {

@@ -34,8 +34,7 @@ class RpcService {
  public:
   using Done = net::uv::Done<core::Bytes>;
 
-  // All outlive this. `guarded` (ACLs are enabled): only nodes are served, and only for themselves. People
-  // use the HTTP API, where they show their tokens.
+  // All outlive this. `guarded` (ACLs are enabled): core/server/rpc_rights.h says who is served.
   RpcService(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder, Queries& queries,
              Identities& identities, bool guarded, Secrets& secrets, VaultTokens& vault,
              core::server::IdentitySettings tokens)
@@ -86,8 +85,6 @@ class RpcService {
 
  private:
   core::Status authenticate(const core::NodeId& node, const std::string& secret) const;
-  core::Status check_speaker(const core::server::Command& command) const;
-  core::Status check_reader(const core::server::Query& query) const;
   void fetch(core::ByteView body, Done done);
   void query(core::ByteView body, Done done);
   void status(core::ByteView body, Done done);

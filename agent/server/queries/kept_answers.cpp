@@ -31,6 +31,8 @@ std::string question_of(Query query) {
   query.stale = false;
   query.min_index = 0;
   query.wait = {};
+  query.node = {};
+  query.secret_id.clear();
   return core::to_compact_json(query);
 }
 

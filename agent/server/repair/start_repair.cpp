@@ -11,6 +11,7 @@
 #include "agent/server/rpc_options.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
+#include "core/server/rpc_rights.h"
 #include "net/secure/keys.h"
 
 namespace agent::server {
@@ -88,7 +89,8 @@ void StartRepair::serve() {
   const auto not_yet = [](const net::rpc::Inbound& inbound) {
     inbound.reply.fail(Error{Errc::no_leader, "No cluster leader: this server repairs its data first"});
   };
-  for (const auto method : client_requests()) dispatcher_.on_request(method, net::rpc::kAnyone, not_yet);
+  for (const auto& request : core::server::rpc_requests())
+    dispatcher_.on_request(request.method, net::rpc::kAnyone, not_yet);
   dispatcher_.on_request(core::server::kHttpRequest, net::rpc::kClients | net::rpc::kNeighbours, not_yet);
 }
 

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/rpc_rights.h"
+
+#include <algorithm>
+
+#include "core/model/variable.h"
+#include "core/server/methods.h"
+
+namespace core::server {
+namespace {
+
+template <class Request>
+constexpr RpcRequest rpc_request(Caller caller) {
+  return {kMethodOf<Request>, Request::kName, caller};
+}
+
+constexpr RpcRequest kRpcRequests[] = {
+    rpc_request<AskStatus>(Caller::anyone),
+    rpc_request<RegisterNode>(Caller::anyone),  // a node that is known already must show its secret
+    rpc_request<UpdateNodeStatus>(Caller::node),   rpc_request<DrainNode>(Caller::node),
+    rpc_request<FetchAllocs>(Caller::node),        rpc_request<UpdateAllocs>(Caller::node),
+    rpc_request<UpdateServices>(Caller::node),     rpc_request<SignIdentities>(Caller::node),
+    rpc_request<DeriveVaultToken>(Caller::node),   rpc_request<ClaimCsiVolume>(Caller::node),
+    rpc_request<UnpublishCsiVolume>(Caller::node), rpc_request<FetchCsiWork>(Caller::node),
+    rpc_request<ReportCsiWork>(Caller::node),      rpc_request<FetchHostVolumes>(Caller::node),
+    rpc_request<ReportHostVolume>(Caller::node),   rpc_request<TakeTurn>(Caller::node),
+    rpc_request<Query>(Caller::by_query),          rpc_request<RegisterJob>(Caller::none),
+    rpc_request<DeregisterJob>(Caller::none),      rpc_request<EvaluateJob>(Caller::none),
+    rpc_request<SetEligibility>(Caller::none),     rpc_request<EvaluateNode>(Caller::none),
+    rpc_request<PurgeNode>(Caller::none),          rpc_request<StopAlloc>(Caller::none),
+    rpc_request<CollectGarbage>(Caller::none),     rpc_request<DeleteService>(Caller::none),
+    rpc_request<SetVariable>(Caller::none),        rpc_request<DeleteVariable>(Caller::none),
+    rpc_request<AddRootKey>(Caller::none),         rpc_request<RemoveRootKey>(Caller::none),
+};
+
+// Enough to tell whether the beginning of an id is unique.
+constexpr std::uint64_t kIdsForNodeMax = 2;
+
+// A node may read the variables that its tasks may read, since it renders their templates.
+bool is_for_task_on_node(const model::StateView& view, const Query& query) {
+  const auto& path = query.ask == Ask::variable ? query.id : query.prefix;
+  for (const auto& alloc : view.allocs_on(query.node)) {
+    const auto* group = alloc->ns == query.ns && !alloc->client_terminal() && alloc->job
+                            ? alloc->job->group(alloc->task_group)
+                            : nullptr;
+    if (group == nullptr) continue;
+    const auto job = alloc->job->parent_id.empty() ? alloc->job_id.text : std::string(alloc->job->parent_id);
+    for (const auto& task : group->tasks)
+      if (model::is_variable_of(path, job, alloc->task_group, task.name)) return true;
+  }
+  return false;
+}
+
+// Whether the list only completes an id. Any other filter than `member == "text"` could reveal, guess by
+// guess, the members that the answer leaves out.
+bool completes_id(const Query& query, const std::string& member) {
+  if (query.per_page == 0 || query.per_page > kIdsForNodeMax) return false;
+  const auto begin = member + " == \"";
+  return query.filter.empty() ||
+         (query.filter.starts_with(begin) && query.filter.find('"', begin.size()) == query.filter.size() - 1);
+}
+
+bool is_needed_by_node(const model::StateView& view, const Query& query) {
+  switch (query.ask) {
+    case Ask::service:  // for templates and DNS
+    case Ask::services:
+    case Ask::public_keys:
+    case Ask::node:  // to pass on requests to /v1/client, and to follow its own drain
+    case Ask::alloc:
+      return true;
+    case Ask::nodes:
+      return completes_id(query, "Name");
+    case Ask::allocs:
+      return completes_id(query, "Namespace");
+    case Ask::variable:
+    case Ask::variables:
+      return is_for_task_on_node(view, query);
+    default:
+      return false;
+  }
+}
+
+void write_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
+  w.begin_object();
+  for (const auto name : names) {
+    const auto found = object.find(name);
+    if (!found.present) continue;
+    w.key(name);
+    w.raw(found.value.text());
+  }
+  w.end_object();
+}
+
+}  // namespace
+
+std::span<const RpcRequest> rpc_requests() { return kRpcRequests; }
+
+Caller caller_of(std::uint16_t method) {
+  for (const auto& request : kRpcRequests)
+    if (request.method == method) return request.caller;
+  return Caller::none;
+}
+
+Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret) {
+  const auto known = view.node(node);
+  if (!known) return Error{Errc::not_found, "node not found"};
+  return model::check_secret(*known, secret);
+}
+
+// A question about a token is proved by the token. An agent that has not registered yet must be able to ask
+// it, so that an operator can look at that agent.
+Status check_query(const model::StateView& view, const Query& query) {
+  if (query.ask == Ask::identity) return Unit{};
+  const Error refused{Errc::denied, "Permission denied"};
+  if (query.node.empty()) return refused;
+  TRY(check_node(view, query.node, query.secret_id));
+  if (!is_needed_by_node(view, query)) return refused;
+  return Unit{};
+}
+
+Result<std::string> answer_for_node(const Query& query, const std::string& whole) {
+  const bool list = query.ask == Ask::nodes || query.ask == Ask::allocs;
+  const bool other_node = query.ask == Ask::node && query.id != query.node.text;
+  if (!list && !other_node && query.ask != Ask::alloc) return whole;
+  TRY(const auto document, json::parse(whole, {.bytes = whole.size()}));
+  const auto root = document.root();
+  json::Writer w;
+  if (list) {
+    w.begin_array();
+    for (std::size_t i = 0; i < root.size(); ++i) write_members(w, root.element(i), {"ID"});
+    w.end_array();
+  } else if (other_node) {
+    write_members(w, root, {"ID", "HTTPAddr", "TLSEnabled", "Status"});
+  } else {
+    write_members(w, root, {"ID", "Namespace", "NodeID"});
+  }
+  return w.take();
+}
+
+}  // namespace core::server
