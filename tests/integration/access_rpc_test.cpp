@@ -140,3 +140,18 @@ TEST_CASE("with ACLs a client finds the files on other nodes, and shows no jobs 
   CHECK(await([&] { return unaware.get("/v1/jobs").status == 403; }));
   CHECK(unaware.get("/v1/job/private").status == 403);
 }
+
+TEST_CASE("without ACLs a client passes on the requests that RPC does not offer", "[integration][rpc]") {
+  Directory data, client_data;
+  Agent server({.arguments = {"-dev"}, .config = "", .data_dir = data.path(), .ports = {}});
+  server.start();
+  Agent client({.arguments = {}, .config = client_of(server), .data_dir = client_data.path(), .ports = {}});
+  client.start();
+  REQUIRE(await([&] { return ready(client, 2); }));
+  REQUIRE(client.put("/v1/jobs", api_job("once", "exit 0")).status == 200);
+  CHECK_THAT(client.put("/v1/search", R"({"Prefix":"def"})").body,
+             Catch::Contains(R"("namespaces":["default"])"));
+  CHECK(client.get("/v1/operator/scheduler/configuration").status == 200);
+  CHECK(client.put("/v1/job/once/stable", R"({"JobID":"once","JobVersion":0,"Stable":true})").status == 200);
+  CHECK_THAT(client.put("/v1/job/once/periodic/force", "").body, Catch::Contains("non-periodic"));
+}
