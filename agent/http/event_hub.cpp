@@ -2,6 +2,7 @@
 #include "agent/http/event_hub.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "agent/http/routes.h"
@@ -86,6 +87,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
       self->full_ = false;
       self->pour();
     });
+    end_with_token();
     pour();
   }
 
@@ -94,7 +96,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   void pour() {
     if (hub_ == nullptr || full_) return;
     auto& ring = hub_->ring_;
-    if (next_ < ring.first()) return end();
+    if (next_ < ring.first() || expired()) return end();
     while (hub_ != nullptr && next_ < ring.end()) {
       auto& batch = ring.at(next_++);
       if (changes_rights(batch)) look_again();
@@ -109,8 +111,10 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     }
   }
 
+  // The identity of a task ends with its allocation, of which no ACL event tells.
   void beat() {
-    if (!full_ && std::exchange(quiet_, true)) call_.responder().write("{}\n");
+    if (call_.asker().identity != nullptr) look_again();
+    if (hub_ != nullptr && !full_ && std::exchange(quiet_, true)) call_.responder().write("{}\n");
   }
 
   void end() {
@@ -124,6 +128,18 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   const Call& call() const { return call_; }
 
  private:
+  bool expired() const {
+    const auto& identity = call_.asker().identity;
+    return identity != nullptr && identity->expired(hub_->loop_.wall());
+  }
+  void end_with_token() {
+    const auto& identity = call_.asker().identity;
+    if (identity == nullptr || !identity->expires.at.set()) return;
+    auto& loop = hub_->loop_;
+    expiry_.emplace(loop, [this] { end(); });
+    expiry_->arm(loop.now() + (identity->expires.at - loop.wall()));
+  }
+
   core::Bytes line(EventBatch& batch) const {
     core::Bytes events;
     for (const auto& event : batch.events()) {
@@ -153,9 +169,10 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   EventHub* hub_;  // null once the stream has ended
   Call call_;
   Topics topics_;
-  std::uint64_t next_;  // position in the ring
-  bool full_ = false;   // the client has not taken all that was sent
-  bool quiet_ = false;  // nothing was sent since the last heartbeat
+  std::uint64_t next_;                    // position in the ring
+  bool full_ = false;                     // the client has not taken all that was sent
+  bool quiet_ = false;                    // nothing was sent since the last heartbeat
+  std::optional<net::uv::Timer> expiry_;  // of the token
 };
 
 EventHub::EventHub(net::uv::Loop& loop, core::server::EventRing& ring)

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "agent/http/event_hub.h"
 #include "core/acl/policy.h"
 #include "tests/unit/agent/http/rig.h"
 
@@ -217,4 +218,19 @@ TEST_CASE("a fine capability allows its own action and no other", "[http][acl]")
   api.gateway.people["one"] = holder("deregister-job");
   CHECK(api.status("one", Method::delete_, "/v1/job/web") == 200);
   CHECK(api.status("one", Method::delete_, "/v1/job/web?purge=true") == 403);
+}
+
+TEST_CASE("an event stream ends when its token expires", "[http][acl]") {
+  GuardedApi api;
+  auto& loop = api.http.t.loop;
+  cs::EventRing ring(10);
+  agent::http::EventHub hub(loop, ring);
+  api.api.events = &hub;
+  const auto begun = loop.now();
+  auto brief = std::make_shared<core::acl::Identity>(*api.gateway.people["reader"]);
+  brief->expires.at = loop.wall() + std::chrono::milliseconds(300);
+  api.gateway.people["brief"] = brief;
+  CHECK(api.status("brief", Method::get, "/v1/event/stream?topic=Job") == 200);
+  CHECK(loop.now() - begun >= std::chrono::milliseconds(200));
+  CHECK(hub.listeners() == 0);
 }
