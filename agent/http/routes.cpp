@@ -432,10 +432,17 @@ void answer(const Call& call, const Route& route) {
                  [&route](const Call& known) { carry_out(known, route); });
 }
 
+// A page of another origin may read an answer only if it had to know a token for it. Otherwise every page
+// that a user visits could read the files and logs of tasks. A preflight has no token, and reveals nothing.
+bool is_safe_from_pages(const Call& call) {
+  return call.api().acl && (!call.asker().token.empty() || call.is(net::http::Method::options));
+}
+
 // Answers the CORS preflight that browsers send before a page of another origin may read an answer.
 void preflight(const Call& call) {
   auto allowed = Response::empty(200);
   allowed.headers.set("Access-Control-Allow-Methods", "GET");
+  allowed.headers.set("Access-Control-Allow-Headers", "X-Nomad-Token, Authorization");
   call.send(std::move(allowed));
 }
 
@@ -450,7 +457,7 @@ net::http::Router routes(const Api& api) {
     const bool by_all = route.answers == For::node;
     const auto call_of = [&api, by_all](Request request, Responder responder) {
       const Call call(api, std::move(request), std::move(responder));
-      return by_all ? call.for_any_origin() : call;
+      return by_all && is_safe_from_pages(call) ? call.for_any_origin() : call;
     };
     router.add(route.path,
                by_all ? route.methods & ~net::http::bit(net::http::Method::options) : route.methods,

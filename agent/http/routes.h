@@ -14,7 +14,7 @@ namespace agent::http {
 enum class For {
   region,  // any agent of the region that the request names
   server,  // a server of that region
-  node,    // as `region`; web pages of any origin may read the answer
+  node,    // as `region`; web pages of any origin that have a token may read the answer
   agent,   // this agent, and only to direct requests
   itself,  // the handler decides
 };

@@ -234,3 +234,23 @@ TEST_CASE("an event stream ends when its token expires", "[http][acl]") {
   CHECK(loop.now() - begun >= std::chrono::milliseconds(200));
   CHECK(hub.listeners() == 0);
 }
+
+TEST_CASE("pages of other origins read the files of tasks only with a token", "[http][acl]") {
+  GuardedApi api;
+  api.gateway.people[""] = person("", R"(namespace "default" { policy = "write" })");
+  const std::string files = "/v1/client/fs/ls/a1";
+  const auto origin = [&](const std::string& token, Method method) {
+    const auto answer = api.ask(token, method, files);
+    return std::string(answer.headers.find("Access-Control-Allow-Origin").value_or("none"));
+  };
+  CHECK(origin("boss", Method::get) == "*");
+  CHECK(origin("", Method::get) == "none");
+  CHECK(origin("", Method::options) == "*");
+  const auto preflight = api.ask("", Method::options, files);
+  CHECK(preflight.headers.find("Access-Control-Allow-Headers") == "X-Nomad-Token, Authorization");
+  api.api.acl = false;
+  CHECK(origin("boss", Method::get) == "none");
+  CHECK(origin("", Method::options) == "none");
+  api.api.extra_headers.set("Access-Control-Allow-Origin", "https://tools.example.com");
+  CHECK(origin("", Method::get) == "https://tools.example.com");
+}

@@ -50,7 +50,7 @@ TEST_CASE("files of an allocation are listed, described and read", "[http][fs]")
   const auto cat = rig.get("/v1/client/fs/cat/a1?path=/alloc/hello");
   CHECK(cat.body.text() == "hello world");
   CHECK(cat.headers.find("X-Content-Type-Options") == "nosniff");
-  CHECK(cat.headers.find("Access-Control-Allow-Origin") == "*");
+  CHECK_FALSE(cat.headers.find("Access-Control-Allow-Origin"));
   CHECK(rig.body("/v1/client/fs/readat/a1?path=/alloc/hello&offset=6&limit=3") == "wor");
   CHECK(rig.body("/v1/client/fs/readat/a1?path=/alloc/hello&offset=6&limit=-1") == "world");
   CHECK(rig.body("/v1/client/fs/readat/a1?path=/alloc/hello&offset=99") == "");
