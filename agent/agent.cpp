@@ -280,6 +280,9 @@ http::Self Agent::self() {
       server_->autopilot(stale, std::move(done));
     };
     self.schedulers_json = [this] { return server_->schedulers_json(); };
+    self.sql = [this](std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {
+      server_->sql().ask(std::move(sql), stale, allowed, std::move(done));
+    };
     self.server_id = server_->id().text;
   }
   self.debug = config_.enable_debug;

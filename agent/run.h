@@ -63,6 +63,10 @@ struct SnapshotState {
 };
 // The state in the snapshot, in memory. Errors as above.
 core::Result<SnapshotState> load_snapshot(const std::string& path);
+// Runs an SQL statement as /v1/operator/sql does, and returns the same JSON. `path` is a snapshot, a state
+// database, or the data directory of a server, which may be running.
+core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed);
+
 // ---- the directory of a stopped agent. Errc::in_use: one is running there.
 
 struct LogSummary {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/run.h"
+#include "agent/server/queries/sql_queries.h"
 #include "agent/write_state.h"
 #include "store/env_posix.h"
 #include "store/snapshot/snapshots.h"
@@ -62,6 +63,13 @@ core::Result<SnapshotState> load_snapshot(const std::string& path) {
   state::Books books;
   TRY(state::load_rows(db, cluster, books));
   return SnapshotState{.view = cluster.snapshot(), .region = books.position.region};
+}
+
+core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed) {
+  const auto inside = path + "/server/state.db";
+  const auto there = store::PosixEnv().exists(inside);
+  return server::answer_sql_within(there.ok() && *there ? inside : path, sql,
+                                   std::chrono::steady_clock::now(), allowed);
 }
 
 }  // namespace agent

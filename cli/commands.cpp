@@ -46,6 +46,7 @@ const Commands& commands() {
                              operator_raft_commands,
                              operator_scheduler_commands,
                              operator_snapshot_commands,
+                             operator_sql_commands,
                              scaling_commands,
                              server_commands,
                              root_keyring_commands,

@@ -46,6 +46,7 @@ Commands operator_keyring_commands();
 Commands operator_raft_commands();
 Commands operator_scheduler_commands();
 Commands operator_snapshot_commands();
+Commands operator_sql_commands();
 Commands scaling_commands();
 Commands simulate_commands();
 Commands system_rebalance_commands();

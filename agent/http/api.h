@@ -78,6 +78,9 @@ struct Self {
   // How the leader judges the servers; with `stale`, what this server knows. Unset: no server here.
   std::function<void(bool stale, net::uv::Done<core::server::AutopilotReport>)> autopilot = {};
   std::function<std::string()> schedulers_json = {};  // unset: no server here
+  // Runs an operator's SQL statement within the time allowed; unset: no server here.
+  std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =
+      {};
   std::string name, region, datacenter;
   std::string issuer = {};      // issuer of tokens; empty: none
   std::string server_id = {};   // empty: no server here

@@ -317,6 +317,7 @@ constexpr Route kRoutes[] = {
     {"/v1/operator/log", kGet, Right::management, operator_log, "from follow type"},
     {"/v1/operator/snapshot", kGet, Right::management, save_snapshot},
     {"/v1/operator/snapshot", kWrite, Right::management, restore_snapshot},
+    {"/v1/operator/sql", kWrite, Right::management, operator_sql, "timeout", For::server},
     {"/v1/operator/simulate", kWrite, Right::operator_read, simulate},
     {"/v1/system/rebalance", kGet, Right::operator_read, plan_rebalance, "max"},
     {"/v1/system/rebalance", kWrite, Right::operator_write, apply_rebalance, "max", For::server},

@@ -230,10 +230,11 @@ void transfer_leadership(const Call& call);
 // scheduler_config.cpp
 void get_scheduler_config(const Call& call);
 void set_scheduler_config(const Call& call);
-// operator.cpp, operator_log.cpp
+// operator.cpp, operator_log.cpp, operator_sql.cpp
 void save_snapshot(const Call& call);
 void restore_snapshot(const Call& call);
 void operator_log(const Call& call);
+void operator_sql(const Call& call);
 // rendezvous.cpp
 void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);

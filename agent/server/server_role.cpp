@@ -214,6 +214,7 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   role->secrets_ = std::make_unique<Secrets>(loop, *role->driver_, *role->forwarder_, *role->wrapping_,
                                              logger.named("keyring"));
   TRY(role->queries_, Queries::open(loop, *role->driver_, *role->secrets_, rng.fork(), kReaders));
+  role->sql_ = std::make_unique<SqlQueries>(loop, *role->driver_, *role->queries_);
   role->identities_ = std::make_unique<Identities>(loop, *role->driver_, *role->queries_, *role->secrets_);
   role->job_gauges_ = std::make_unique<JobGauges>(loop, metrics, *role->queries_,
                                                   !config.telemetry.disable_dispatched_job_summary_metrics);

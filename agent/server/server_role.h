@@ -25,6 +25,7 @@
 #include "agent/server/metrics/job_gauges.h"
 #include "agent/server/metrics/server_gauges.h"
 #include "agent/server/queries/queries.h"
+#include "agent/server/queries/sql_queries.h"
 #include "agent/server/raft_wire.h"
 #include "agent/server/repair/lender.h"
 #include "agent/server/repair/log_repair.h"
@@ -76,6 +77,7 @@ class ServerRole {
   void autopilot(bool stale, net::uv::Done<core::server::AutopilotReport> done) {
     stale ? done(autopilot_->report()) : membership_->report({}, std::move(done));
   }
+  SqlQueries& sql() { return *sql_; }
   Regions& regions() { return *regions_; }
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
@@ -119,6 +121,7 @@ class ServerRole {
   std::unique_ptr<WrappingKeys> wrapping_;
   std::unique_ptr<Secrets> secrets_;
   std::unique_ptr<Queries> queries_;
+  std::unique_ptr<SqlQueries> sql_;
   std::unique_ptr<Identities> identities_;
   std::unique_ptr<JobGauges> job_gauges_;
   std::unique_ptr<VaultTokens> vault_;

@@ -180,6 +180,7 @@ TEST_CASE("what shows or replaces the whole state, or changes who votes, needs a
       {Method::get, "/v1/operator/snapshot"},
       {Method::put, "/v1/operator/snapshot"},
       {Method::get, "/v1/operator/log"},
+      {Method::put, "/v1/operator/sql"},
       {Method::get, "/v1/operator/raft/configuration"},
       {Method::delete_, "/v1/operator/raft/peer?id=b"},
       {Method::put, "/v1/operator/raft/transfer-leadership?id=b"},

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/operator/sql: an operator's own question to the state database.
+#include "agent/http/request_body.h"
+#include "agent/http/routes.h"
+
+namespace agent::http {
+namespace {
+
+// While a statement runs, the database's write-ahead log grows and the agent cannot stop.
+constexpr core::Duration kSqlTimeMax = std::chrono::seconds(30);
+
+struct SqlBody {
+  std::string query;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Query", &SqlBody::query);
+  }
+};
+
+}  // namespace
+
+void operator_sql(const Call& call) {
+  auto body = body_as<SqlBody>(call);
+  if (!body.ok()) return call.fail(body.error());
+  const auto allowed = core::parse_duration(call.request().query.get("timeout").value_or("5s"));
+  if (!allowed.ok() || *allowed <= core::Duration::zero() || *allowed > kSqlTimeMax)
+    return call.fail(400, "timeout must be a duration of at most " + core::format_duration(kSqlTimeMax));
+  const auto& sql = call.api().self.sql;
+  if (!sql) return call.fail(501, "this agent has no state database");
+  const bool stale = call.request().query.get("stale").value_or("false") != "false";
+  sql(std::move(body->query), stale, *allowed, [call](core::Result<std::string> rows) {
+    rows.ok() ? call.ok(std::move(*rows)) : call.fail(rows.error());
+  });
+}
+
+}  // namespace agent::http
