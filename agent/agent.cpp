@@ -7,6 +7,8 @@
 #include <fstream>
 #include <utility>
 
+#include "agent/config_audit.h"
+#include "agent/http/audit.h"
 #include "agent/http/pages.h"
 #include "agent/http/routes.h"
 #include "agent/http/task_api.h"
@@ -65,6 +67,7 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
   TRY(agent->certificates_, load_certificates(config));
   if (const auto& why = agent->certificates_.unusable)
     LOG(logger, warn, "other agents that speak https cannot be asked", {"error", *why});
+  TRY(agent->start_audit());
   TRY(agent->start_roles(std::move(on_failed)));
   TRY(agent->start_http());
   TRY(agent->start_dns());
@@ -97,6 +100,32 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
     client_ = std::move(*started);
   }
   return core::ok_status();
+}
+
+core::Status Agent::start_audit() {
+  TRY(const auto audit, config::audit_of(config_));
+  if (audit.file.empty()) return core::ok_status();
+  audit_ = std::make_shared<AuditFile>(loop_, audit.file, log_.named("audit"));
+  if (auto opened = audit_->open(); !opened.ok())
+    return core::within("failed to open the audit log", std::move(opened).error());
+  return core::ok_status();
+}
+
+void Agent::reopen_audit() {
+  if (const auto opened = audit_ ? audit_->open() : core::ok_status(); !opened.ok())
+    LOG(log_, error, "the audit log cannot be opened anew; the old file is still written",
+        {"error", opened.error()});
+}
+
+net::http::Handler Agent::audited(net::http::Handler handler) {
+  if (!audit_) return handler;
+  return [this, handler = std::move(handler)](net::http::Request request, net::http::Responder responder) {
+    http::audit(*api_, request, responder,
+                [weak = std::weak_ptr<AuditFile>(audit_)](const std::string& line) {
+                  if (const auto file = weak.lock()) file->add(line);
+                });
+    handler(std::move(request), std::move(responder));
+  };
 }
 
 core::Status Agent::start_http() {
@@ -144,10 +173,9 @@ core::Status Agent::start_http() {
         {"error", why});
   };
   http_ = std::make_unique<net::http::Server>(
-      loop_,
-      [this](net::http::Request request, net::http::Responder responder) {
+      loop_, audited([this](net::http::Request request, net::http::Responder responder) {
         router_->dispatch(std::move(request), std::move(responder));
-      },
+      }),
       options);
   auto listening = http_->listen(http_address(config_));
   if (!listening.ok()) return core::within("failed to start HTTP listener", std::move(listening).error());
@@ -159,8 +187,8 @@ core::Status Agent::start_http() {
 // What is sent through a socket does not leave the host, so it is not encrypted.
 void Agent::start_task_api(net::http::ServerOptions options) {
   options.tls = nullptr;
-  for_tasks_ =
-      std::make_unique<net::http::Server>(loop_, http::for_tasks(*api_, *router_), std::move(options));
+  for_tasks_ = std::make_unique<net::http::Server>(loop_, audited(http::for_tasks(*api_, *router_)),
+                                                   std::move(options));
   client_->on_task_connection([this](const core::AllocId& alloc, net::uv::Stream stream) {
     for_tasks_->serve(std::move(stream), {.ip = alloc.text, .port = 0});
   });
@@ -186,9 +214,9 @@ void Agent::start_relay() {
   };
   if (!server_) return;
   answerer_ = std::make_unique<net::relay::Answerer>(
-      [this](net::http::Request request, net::http::Responder responder) {
+      audited([this](net::http::Request request, net::http::Responder responder) {
         router_->dispatch(std::move(request), std::move(responder));
-      });
+      }));
   server_->on_passed([this](const net::rpc::Inbound& inbound) {
     answerer_->answer(inbound, inbound.peer.hello.role == net::rpc::Role::neighbour
                                    ? net::http::Passed::last

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "agent/audit_file.h"
 #include "agent/client/client_role.h"
 #include "agent/config.h"
 #include "agent/discovery/discovery_role.h"
@@ -44,6 +45,8 @@ class Agent {
   // Applies the settings that can change at run time: certificates, a client's servers, and the keys of RPC.
   // If the certificates are unusable, changes nothing.
   core::Status reload(const config::Config& fresh);
+  // Opens the audit log anew, if there is one.
+  void reopen_audit();
   using Monitor =
       std::function<std::shared_ptr<void>(core::Level, bool json, std::function<void(std::string_view)>)>;
   // Sets the source of the log for /v1/agent/monitor.
@@ -60,6 +63,8 @@ class Agent {
   Agent(net::uv::Loop& loop, const config::Config& config, metrics::Telemetry& telemetry,
         core::Logger logger);
   core::Status start_roles(std::function<void(const core::Error&)> on_failed);
+  core::Status start_audit();
+  net::http::Handler audited(net::http::Handler handler);
   core::Status start_http();
   void start_task_api(net::http::ServerOptions options);
   core::Status start_dns();
@@ -79,6 +84,9 @@ class Agent {
   core::Logger log_;
   metrics::Telemetry& telemetry_;
   Certificates certificates_;
+  // Null: none is written. Shared only so that requests, which may outlive the agent, can hold a weak_ptr.
+  // Before the halves, so that it gets the requests that they drop when they end.
+  std::shared_ptr<AuditFile> audit_;
   std::unique_ptr<server::ServerRole> server_;
   std::unique_ptr<client::ClientRole> client_;
   std::unique_ptr<http::Streams> streams_;

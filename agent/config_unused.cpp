@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config.h"
+#include "agent/config_audit.h"
 #include "agent/config_drivers.h"
 #include "net/http/client.h"
 
@@ -44,7 +45,6 @@ constexpr const char* kNoZones = "every server here is equal";
 #define UNUSED(name, member, why) {name, [](const Config& c) { return is_given(c.member); }, why}
 constexpr Unused kUnused[] = {
     UNUSED("plugin_dir", plugin_dir, kNoPlugins),
-    UNUSED("audit", audit, "this release keeps no audit log"),
     UNUSED("sentinel", sentinel, "this release has no Sentinel policies"),
     UNUSED("acl.token_ttl", acl.token_ttl, kAclAtOnce),
     UNUSED("acl.policy_ttl", acl.policy_ttl, kAclAtOnce),
@@ -110,6 +110,9 @@ Texts without_effect(const Config& layer) {
     out.push_back("server.enabled_schedulers has no effect: the leader schedules " + missing + " jobs too");
   if (layer.server.num_schedulers == 0)
     out.push_back("server.num_schedulers = 0: while this server leads, no job is placed anywhere");
+  if (const auto audit = audit_of(layer); audit.ok())
+    for (const auto& name : audit->unused)
+      out.push_back(name + " has no effect: the audit log is written if audit.file is set");
   for (auto& note : unused_driver_settings(layer)) out.push_back(std::move(note));
   return out;
 }

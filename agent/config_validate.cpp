@@ -7,6 +7,7 @@
 #include "agent/config.h"
 #include "agent/config_addresses.h"
 #include "agent/config_atlas.h"
+#include "agent/config_audit.h"
 #include "agent/config_drivers.h"
 #include "agent/config_lists.h"
 #include "agent/log_syslog.h"
@@ -300,6 +301,7 @@ Status validate(const Config& c) {
   TRY(check_modes(c));
   TRY(check_names(c));
   TRY(check_logging(c));
+  TRY(audit_of(c));
   TRY(check_headers(c.http_api_response_headers));
   TRY(check_addresses(c));
   TRY(check_server(c.server));

@@ -249,6 +249,7 @@ class Run {
 
   core::Status reload_configuration() {
     console_.out("==> Reloading configuration...");
+    if (agent_) agent_->reopen_audit();
     const auto fresh = config::load(flags_);
     const auto applied = !fresh.ok() ? core::Status(fresh.error())
                          : agent_    ? agent_->reload(*fresh)

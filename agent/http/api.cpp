@@ -160,14 +160,17 @@ core::Result<std::optional<core::Index>> cas_parameter(const Request& request) {
   return std::optional(core::Index{*index});
 }
 
+std::string token_in(const Request& request) {
+  constexpr std::string_view kBearer = "Bearer ";
+  if (const auto token = request.headers.find("X-Nomad-Token")) return std::string(*token);
+  const auto bearer = request.headers.find("Authorization").value_or("");
+  return std::string(bearer.starts_with(kBearer) ? bearer.substr(kBearer.size()) : "");
+}
+
 Call::Call(const Api& api, Request request, Responder responder)
     : api_(&api), request_(std::move(request)), responder_(std::move(responder)) {
-  constexpr std::string_view kBearer = "Bearer ";
   if (request_.rest_at > 0) id_ = request_.rest();
-  if (const auto token = request_.headers.find("X-Nomad-Token"))
-    asker_.token = *token;
-  else if (const auto bearer = request_.headers.find("Authorization"); bearer && bearer->starts_with(kBearer))
-    asker_.token = bearer->substr(kBearer.size());
+  asker_.token = token_in(request_);
 }
 
 Call Call::known_as(core::acl::IdentityPtr identity, Right right) const {

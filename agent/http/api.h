@@ -192,6 +192,8 @@ class Call {
   bool any_origin_ = false;
 };
 
+// The secret that the request shows; empty: none.
+std::string token_in(const Request& request);
 // Parses a boolean as Go does. Errc::rejected has Go's text.
 core::Result<bool> bool_parameter(const Request& request, std::string_view name, bool absent);
 // `cas`: a write takes place only if the object still has this modify index; unset if it is missing.

@@ -33,6 +33,13 @@ bool loses_some(const Request& request) {
 
 }  // namespace
 
+bool is_parameter(std::string_view name) {
+  const auto routes = all_routes();
+  return std::find(kCommon.begin(), kCommon.end(), name) != kCommon.end() ||
+         std::any_of(routes.begin(), routes.end(),
+                     [&](const Route& route) { return known_in(route.parameters, name) != Known::no; });
+}
+
 core::Status check_parameters(const Request& request, std::string_view known) {
   const auto& query = request.query;
   const auto refused = [](const std::string& why) { return core::Error{core::Errc::invalid, why}; };

@@ -38,6 +38,8 @@ net::http::Router routes(const Api& api);
 // parameters.cpp: refuses parameters that the route ignores. Otherwise a client with a misspelt filter would
 // take the full list for a filtered one.
 core::Status check_parameters(const Request& request, std::string_view known);
+// Whether any route has a query parameter of this name.
+bool is_parameter(std::string_view name);
 // resolve.cpp: replaces the beginning of an id, or a node's name, by the full id. If nothing matches, it
 // stays as it is.
 void resolve(const Call& call, core::server::Ask object, std::function<void(const Call&)> then);

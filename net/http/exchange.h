@@ -38,8 +38,10 @@ struct Exchange {
   bool wants_drained = false;
   std::function<void()> on_gone;
   std::function<void()> on_drained;
+  std::function<void(const Response*)> on_answer;
 
   ~Exchange();
+  void answered(const Response* response);
   // Called when the response is complete. May destroy this exchange, if its own callbacks held the last
   // responder.
   void end();

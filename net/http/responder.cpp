@@ -9,7 +9,12 @@
 namespace net::http {
 
 Exchange::~Exchange() {
+  answered(nullptr);
   if (carrier != nullptr) carrier->abandon(*this);
+}
+
+void Exchange::answered(const Response* response) {
+  if (on_answer) std::exchange(on_answer, nullptr)(response);
 }
 
 // The callbacks may hold the last responder, and thereby this exchange, so they are destroyed last.
@@ -28,6 +33,7 @@ void Exchange::lose() {
 }
 
 void Responder::send(Response response) const {
+  exchange_->answered(&response);
   if (exchange_->carrier == nullptr) return;
   ASSERT(!exchange_->streaming);
   const auto hold = exchange_;  // the callbacks destroyed by end() may hold this very responder
@@ -35,6 +41,7 @@ void Responder::send(Response response) const {
 }
 
 void Responder::start(Response head) const {
+  exchange_->answered(&head);
   if (exchange_->carrier == nullptr) return;
   ASSERT(!exchange_->streaming);
   exchange_->carrier->start(*exchange_, std::move(head));
@@ -58,6 +65,7 @@ void Responder::on_drained(std::function<void()> fn) const {
 }
 
 void Responder::upgrade(Response head, TakeOver take_over) const {
+  exchange_->answered(&head);
   if (exchange_->carrier == nullptr) return;
   ASSERT(!exchange_->streaming);
   const auto hold = exchange_;
@@ -66,6 +74,10 @@ void Responder::upgrade(Response head, TakeOver take_over) const {
 
 void Responder::on_gone(std::function<void()> fn) const {
   if (exchange_->carrier != nullptr && !exchange_->gone) exchange_->on_gone = std::move(fn);
+}
+
+void Responder::on_answer(std::function<void(const Response*)> fn) const {
+  exchange_->on_answer = std::move(fn);
 }
 
 bool Responder::gone() const { return exchange_->gone; }

@@ -116,6 +116,7 @@ void Answerer::answer(const rpc::Inbound& inbound, http::Passed passed) {
   auto request = decode_request(inbound.body);
   if (!request.ok()) return inbound.reply.fail(request.error());
   request->passed = passed;
+  request->peer = inbound.peer.address;
   handler_(std::move(*request), std::make_shared<Relayed>(*this, inbound.reply)->responder());
 }
 
