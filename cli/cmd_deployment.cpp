@@ -13,7 +13,6 @@ namespace {
 
 using core::model::Deployment;
 
-constexpr Kind kDeployments{"/v1/deployments", "deployment", "deployments", "/v1/deployment/"};
 constexpr auto kReading = "Error retrieving deployment";
 
 std::string deployments_text(const Call& call, const std::vector<Deployment>& deployments) {

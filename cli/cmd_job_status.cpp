@@ -291,29 +291,51 @@ core::Result<int> show_job(const Call& call) {
   return 0;
 }
 
-// As in Nomad 1.x, `nomad status` takes any id: if it is not a job's, tries allocations, evaluations and
-// nodes.
-std::optional<int> show_other(const Call& call) {
-  struct Other {
-    const Kind& kind;
-    std::string command;
+// Runs `nomad <topic> status <id>` with the flags of this call.
+int status_by(const Call& call, const std::string& topic, const std::string& id) {
+  const auto& all = commands();
+  const auto other = std::find_if(all.begin(), all.end(),
+                                  [&](const Command& one) { return one.spec.name == topic + " status"; });
+  ASSERT(other != all.end());
+  std::vector<std::string> arguments{topic, "status"};
+  const auto hand_on = [&](const Flag& flag) {
+    const auto word = "-" + std::string(flag.name);
+    arguments.push_back(flag.value.empty() ? word : word + "=" + call.text(flag.name));
   };
-  for (const auto& [kind, command] :
-       {Other{kAllocs, "alloc"}, Other{kEvals, "eval"}, Other{kNodes, "node"}}) {
-    const auto id = resolve(call.api, kind, call.word(0));
-    if (id.ok() && call.api.get(std::string(kind.one) + path_id(*id)).ok())
-      return dispatch(call.context, {command, "status", "-address=" + call.api.address(), *id});
+  for (const auto& flag : Api::flags())
+    if (flag.unused.empty() && call.has(flag.name)) hand_on(flag);
+  for (const auto& flag : call.spec.flags) {
+    if (!call.has(flag.name)) continue;
+    const auto& known = other->spec.flags;
+    if (std::any_of(known.begin(), known.end(), [&](const Flag& one) { return one.name == flag.name; }))
+      hand_on(flag);
+    else
+      call.err("Warning: -" + std::string(flag.name) + " changes nothing: this is no job");
   }
-  return std::nullopt;
+  arguments.insert(arguments.end(), {"--", id});
+  return dispatch(call.context, arguments);
+}
+
+// As in Nomad 1.x, `nomad status` takes any id. `no_job` is the error if it is of nothing else either.
+core::Result<int> show_other(const Call& call, const core::Error& no_job) {
+  const std::pair<const Kind*, const char*> others[] = {
+      {&kAllocs, "alloc"}, {&kEvals, "eval"}, {&kDeployments, "deployment"}, {&kNodes, "node"}};
+  for (const auto& [kind, topic] : others) {
+    const auto id = resolve(call.api, *kind, call.word(0));
+    if (!id.ok() && id.error().code == core::Errc::conflict) return id.error();
+    if (id.ok() && call.api.get(std::string(kind->one) + path_id(*id)).ok())
+      return status_by(call, topic, *id);
+  }
+  return no_job;
 }
 
 core::Result<int> job_status(Call& call) {
   if (call.words.empty()) return offer_page(call, "jobs"), list_jobs(call);
   auto shown = show_job(call);
-  if (shown.ok() || shown.error().code != core::Errc::not_found || call.old || call.spelling != "status")
-    return shown;
-  if (const auto other = show_other(call)) return *other;
-  return shown;
+  // Scripts for v0.1.2 learn from the exit code whether a job exists. They know none of these flags.
+  const bool only_jobs = call.spelling != "status" || (call.old && !call.as_data() && !call.has("verbose"));
+  if (shown.ok() || shown.error().code != core::Errc::not_found || only_jobs) return shown;
+  return show_other(call, shown.error());
 }
 
 // Prints a version of the job as it was written, with -with-vars also the values of its variables.
@@ -380,8 +402,8 @@ Commands job_status_commands() {
              kTemplate},
             "Lists the jobs, or shows one with its allocations. A job may be named by the beginning of its "
             "id; then -json and -t print its allocations, evaluations, latest deployment and summary. 'nomad "
-            "status' takes the id of "
-            "an allocation, evaluation or node as well, on a terminal.",
+            "status' takes the id of an allocation, evaluation, deployment or node as well, on a terminal or "
+            "with -verbose, -json or -t.",
             {"status"}},
            job_status}};
 }

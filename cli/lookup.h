@@ -20,6 +20,7 @@ inline constexpr Kind kJobs{"/v1/jobs", "job", "jobs", "/v1/job/"};
 inline constexpr Kind kNodes{"/v1/nodes", "node", "nodes", "/v1/node/"};
 inline constexpr Kind kAllocs{"/v1/allocations", "allocation", "allocations", "/v1/allocation/"};
 inline constexpr Kind kEvals{"/v1/evaluations", "evaluation", "evaluations", "/v1/evaluation/"};
+inline constexpr Kind kDeployments{"/v1/deployments", "deployment", "deployments", "/v1/deployment/"};
 
 // The full id. Nodes may also be given by name. Errc::not_found: no match; conflict: several matches, listed
 // in the detail; unavailable: the agent could not be reached, or refused.

@@ -265,3 +265,23 @@ TEST_CASE("who listens hears what happens, in the order in which it does", "[int
   CHECK(heard.find("\"Type\":\"AllocationUpdated\"") != std::string::npos);
   CHECK_FALSE(holds(heard, "\"other\""));
 }
+
+TEST_CASE("status finds objects of every kind and keeps its flags", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  REQUIRE(agent.cli({"namespace", "apply", "apps"}).code == 0);
+  REQUIRE(agent.put("/v1/jobs?namespace=apps", api_job("sought", "sleep 600")).status == 200);
+  for (const std::string list : {"allocations", "evaluations", "deployments", "nodes"}) {
+    std::string id;
+    agent.ask_with(kSecret);
+    REQUIRE(await([&] {
+      id = text_member(agent.get("/v1/" + list + "?namespace=apps").body, "ID");
+      return !id.empty();
+    }));
+    agent.ask_with("");
+    const auto shown =
+        agent.cli({"status", std::string("-token=") + kSecret, "-namespace=apps", "-json", id.substr(0, 8)});
+    CAPTURE(list, shown.err);
+    CHECK(holds(shown.out, "\"ID\": \"" + id + "\""));
+  }
+}
