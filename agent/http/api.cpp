@@ -113,7 +113,7 @@ namespace {
 // Whether lists of these objects can contain several namespaces.
 bool in_namespaces(core::server::Ask ask) {
   using core::server::Ask;
-  return ask != Ask::nodes && ask != Ask::node && ask != Ask::node_allocs && ask != Ask::records &&
+  return ask != Ask::nodes && ask != Ask::node && ask != Ask::csi_plugins && ask != Ask::records &&
          ask != Ask::record;
 }
 
@@ -135,8 +135,9 @@ core::Result<core::server::Query> Call::query(core::server::Ask ask, std::string
 
 void Call::narrow(core::server::Query& query) const {
   if (asker_.free() || query.ns != "*" || !in_namespaces(query.ask)) return;
-  query.filter =
-      also_where(query.filter, seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space)));
+  // The asker's own filter comes second, so that its errors tell nothing about objects that it may not see.
+  const auto seen = seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space));
+  query.filter = query.filter.empty() ? seen : also_where(seen, query.filter);
 }
 
 core::Result<bool> bool_parameter(const Request& request, std::string_view name, bool absent) {

@@ -68,42 +68,15 @@ core::Result<core::server::DrainNode> drain_in(const Call& call, NodeId node) {
                                  .meta = std::move(body.meta)};
 }
 
-// The part of a listed allocation that is needed here.
-struct Placed {
-  std::string ns;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Namespace", &Placed::ns);
-  }
-};
-
-std::string seen_allocations(const Asker& asker, std::string_view list) {
-  const auto document = json::parse(list, {.bytes = list.size()});
-  if (!document.ok()) return "[]";
-  const auto root = document->root();
-  json::Writer w;
-  w.begin_array();
-  for (std::size_t i = 0; i < root.size(); ++i) {
-    Placed placed;
-    if (core::decode(root.element(i), placed).ok() &&
-        may(asker, Right::read_job, placed.ns.empty() ? "default" : placed.ns))
-      w.raw(root.element(i).text());
-  }
-  w.end_array();
-  return w.take();
-}
-
 }  // namespace
 
 // Lists the node's allocations, without those of jobs that the asker may not read.
 void node_allocations(const Call& call) {
-  if (call.asker().free()) return call.read(core::server::Ask::node_allocs, call.id(), "");
-  auto query = call.query(core::server::Ask::node_allocs, call.id());
+  auto query = query_from(call.request(), core::server::Ask::node_allocs, call.id());
   if (!query.ok()) return call.fail(query.error());
-  call.gateway().query(std::move(*query), [call](const core::Result<core::server::QueryAnswer>& answer) {
-    if (!answer.ok()) return call.fail(answer.error());
-    call.ok(answer->json ? seen_allocations(call.asker(), *answer->json) : "[]", answer->index);
-  });
+  query->ns = "*";
+  call.known_as(call.asker().identity, Right::read_job).narrow(*query);
+  call.read(std::move(*query), "");
 }
 
 void drain_node(const Call& call) {

@@ -62,6 +62,7 @@ void enterprise(const Call& call) { call.fail(501, "Nomad Enterprise only endpoi
 void no_licence(const Call& call) { call.send(Response::empty(204)); }
 
 constexpr std::string_view kChosen = "filter reverse per_page next_token prefix";
+constexpr std::string_view kFiltered = "filter reverse per_page next_token";
 constexpr std::string_view kPages = "reverse per_page next_token prefix";
 
 constexpr Route kRoutes[] = {
@@ -83,7 +84,8 @@ constexpr Route kRoutes[] = {
     {"/v1/job/:job/versions", kGet, Right::read_job, job_versions, "diffs diff_tag diff_version"},
     {"/v1/job/:job/versions/:tag/tag", kWrite, Right::tag_version, tag_version, "", For::server},
     {"/v1/job/:job/versions/:tag/tag", kDelete, Right::tag_version, untag_version, "", For::server},
-    {"/v1/job/:job/deployments", kGet, Right::read_job, list<Ask::job_deployments>, "all"},
+    {"/v1/job/:job/deployments", kGet, Right::read_job, list<Ask::job_deployments>,
+     "all filter reverse per_page next_token"},
     {"/v1/job/:job/deployment", kGet, Right::read_job, list<Ask::job_deployment>},
     {"/v1/job/:job/plan", kWrite, Right::plan_job, plan_job, "", For::itself},
     {"/v1/job/:job/dispatch", kWrite, Right::dispatch_job, dispatch_job, "", For::server},
@@ -94,7 +96,7 @@ constexpr Route kRoutes[] = {
     {"/v1/job/:job/scale", kGet, Right::read_scaling, job<Ask::job_scale>},
     {"/v1/job/:job/scale", kWrite, Right::scale_job, scale_job, "", For::server},
     {"/v1/job/:job/submission", kGet, Right::read_job, job_submission, "version"},
-    {"/v1/job/:job/services", kGet, Right::read_job, job<Ask::job_services>},
+    {"/v1/job/:job/services", kGet, Right::read_job, job<Ask::job_services>, kFiltered},
     {"/v1/job/:job/actions", kGet, Right::read_job, job_actions},
     {"/v1/job/:job/action", kGet, Right::alloc_exec, run_action,
      "action task allocID group command tty ws_handshake", For::node},
@@ -129,7 +131,7 @@ constexpr Route kRoutes[] = {
     {"/v1/nodes", kGet, Right::node_read, list_nodes,
      "filter reverse per_page next_token prefix resources os"},
     {"/v1/node/:node", kGet, Right::node_read, node},
-    {"/v1/node/:node/allocations", kGet, Right::node_read, node_allocations},
+    {"/v1/node/:node/allocations", kGet, Right::node_read, node_allocations, kFiltered},
     {"/v1/node/:node/evaluate", kWrite, Right::node_write, evaluate_node},
     {"/v1/node/:node/drain", kWrite, Right::node_write, drain_node, "enable"},
     {"/v1/node/:node/eligibility", kWrite, Right::node_write, set_eligibility},
@@ -140,7 +142,7 @@ constexpr Route kRoutes[] = {
     {"/v1/allocation/:alloc", kGet, Right::read_job, alloc},
     {"/v1/allocation/:alloc/stop", kWrite, Right::alloc_lifecycle, stop_allocation,
      "no_shutdown_delay reschedule"},
-    {"/v1/allocation/:alloc/services", kGet, Right::read_job, alloc_services},
+    {"/v1/allocation/:alloc/services", kGet, Right::read_job, alloc_services, kFiltered},
     {"/v1/allocation/:alloc/checks", kGet, Right::read_job, allocation_checks, "", For::node},
     {"/v1/evaluations", kGet, Right::read_job, list<Ask::evals>,
      "filter reverse per_page next_token prefix job status"},
@@ -152,7 +154,8 @@ constexpr Route kRoutes[] = {
     {"/v1/services", kGet, Right::read_job, list<Ask::services>, "filter per_page next_token prefix"},
     {"/v1/service/:service", kGet, Right::read_job, service, "choose filter reverse per_page next_token"},
     {"/v1/service/:service", kDelete, Right::delete_service, delete_service},
-    {"/v1/scaling/policies", kGet, Right::read_scaling, scaling_policies, "job type prefix", For::server},
+    {"/v1/scaling/policies", kGet, Right::read_scaling, scaling_policies,
+     "job type filter reverse per_page next_token prefix", For::server},
     {"/v1/scaling/policy/:policy", kGet, Right::read_scaling, scaling_policy, "", For::server},
     {"/v1/vars", kGet, Right::variables_read, variables, kChosen, For::server},
     {"/v1/var/:path", kGet, Right::variables_read, variable, "", For::server},
@@ -181,7 +184,8 @@ constexpr Route kRoutes[] = {
     {"/v1/volume/host/register", kWrite, Right::host_volume_register, register_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kGet, Right::host_volume_read, read_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kDelete, Right::host_volume_delete, delete_host_volume, "force", For::server},
-    {"/v1/plugins", kGet, Right::plugin_list, list_plugins, "type prefix", For::server},
+    {"/v1/plugins", kGet, Right::plugin_list, list_plugins, "type filter reverse per_page next_token prefix",
+     For::server},
     {"/v1/plugin/csi/:plugin", kGet, Right::plugin_read, read_plugin, "", For::server},
     {"/v1/search", kWrite, Right::list_jobs, search, "", For::server},
     {"/v1/search/fuzzy", kWrite, Right::list_jobs, search_fuzzy, "", For::server},

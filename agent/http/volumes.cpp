@@ -297,7 +297,9 @@ void list_external_volumes(const Call& call) {
 }
 
 void list_plugins(const Call& call) {
-  if (is_csi(call, "plugins")) call.read(Ask::csi_plugins, "", "");
+  auto query = call.query(Ask::csi_plugins, "");
+  if (!query.ok()) return call.fail(query.error());
+  if (is_csi(call, "plugins")) call.read(std::move(*query), "");
 }
 void read_plugin(const Call& call) { call.read(Ask::csi_plugin, call.id(), "plugin not found"); }
 

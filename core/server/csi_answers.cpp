@@ -7,6 +7,7 @@
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
 #include "core/server/csi_work.h"
+#include "core/server/list_page.h"
 #include "core/server/view_answers.h"
 
 namespace core::server {
@@ -124,6 +125,38 @@ void add_plugin(JsonMembers& out, const CsiPlugin& plugin) {
   add_health(out, plugin);
 }
 
+// A plugin in a list, where filters see the same members as the answer has.
+struct PluginStub {
+  std::string id, provider;
+  bool controller_required = false;
+  Index create_index, modify_index;
+  std::int64_t controllers_healthy = 0, controllers_expected = 0, nodes_healthy = 0, nodes_expected = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &PluginStub::id);
+    visit("Provider", &PluginStub::provider);
+    visit("ControllerRequired", &PluginStub::controller_required);
+    visit("CreateIndex", &PluginStub::create_index);
+    visit("ModifyIndex", &PluginStub::modify_index);
+    visit("ControllersHealthy", &PluginStub::controllers_healthy);
+    visit("ControllersExpected", &PluginStub::controllers_expected);
+    visit("NodesHealthy", &PluginStub::nodes_healthy);
+    visit("NodesExpected", &PluginStub::nodes_expected);
+  }
+};
+
+PluginStub stub_of(const CsiPlugin& plugin) {
+  return {.id = plugin.id,
+          .provider = plugin.provider,
+          .controller_required = plugin.controller_required,
+          .create_index = plugin.create_index,
+          .modify_index = plugin.modify_index,
+          .controllers_healthy = plugin.controllers_healthy,
+          .controllers_expected = std::ssize(plugin.controllers),
+          .nodes_healthy = plugin.nodes_healthy,
+          .nodes_expected = std::ssize(plugin.nodes)};
+}
+
 void add_halves(JsonMembers& out, const CsiPlugin& plugin) {
   out.add("Version", plugin.version).add("Controllers", plugin.controllers).add("Nodes", plugin.nodes);
 }
@@ -218,15 +251,12 @@ std::string csi_plugin_json(const CsiPlugin& plugin) {
 }
 
 Result<QueryAnswer> csi_plugin_list(const model::StateView& view, const Query& query) {
-  json::Writer w;
-  w.begin_array();
-  for (const auto& [id, plugin] : model::csi_plugins(view)) {
-    if (!id.starts_with(query.prefix)) continue;
-    JsonMembers out(w);
-    add_plugin(out, plugin);
-  }
-  w.end_array();
-  return csi_answer(w.take(), nodes_index(view));
+  std::vector<PluginStub> all;
+  for (const auto& [id, plugin] : model::csi_plugins(view)) all.push_back(stub_of(plugin));
+  TRY(auto page, list_page(std::move(all), query));
+  auto answer = csi_answer(page.items.empty() ? "[]" : to_json(page.items), nodes_index(view));
+  answer.next_token = std::move(page.next_token);
+  return answer;
 }
 
 Result<QueryAnswer> csi_plugin_read(const model::StateView& view, const Query& query) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/digest.h"
-#include "core/filter/filter.h"
+#include "core/server/list_page.h"
 #include "core/server/view_answers.h"
 
 namespace core::server {
@@ -14,18 +14,24 @@ using ScalingTarget =
 
 // A policy as the job has it, with the members that the API adds.
 struct ScalingPolicy {
-  std::string id, type;
+  std::string id, ns, type;
   bool enabled = true;
   ScalingTarget target;
   std::optional<std::int64_t> min, max;
   json::Raw policy;
+  Index create_index, modify_index;
   template <class Visit>
   static void fields(Visit&& visit) {
+    visit("ID", &ScalingPolicy::id);
+    visit("Namespace", &ScalingPolicy::ns);
     visit("Type", &ScalingPolicy::type);
     visit("Enabled", &ScalingPolicy::enabled);
+    visit("Target", &ScalingPolicy::target);
     visit("Min", &ScalingPolicy::min);
     visit("Max", &ScalingPolicy::max);
     visit("Policy", &ScalingPolicy::policy);
+    visit("CreateIndex", &ScalingPolicy::create_index);
+    visit("ModifyIndex", &ScalingPolicy::modify_index);
   }
 };
 
@@ -41,25 +47,18 @@ class ScalingPolicies {
   ScalingPolicies(const model::StateView& view, const Query& query) : view_(view), query_(query) {}
 
   Result<QueryAnswer> answer() {
-    std::optional<filter::Filter> filter;
-    if (!query_.filter.empty()) {
-      TRY(filter, filter::Filter::parse(query_.filter));
-    }
-    Status status = Unit{};
-    if (query_.id.empty()) writer_.begin_array();
     view_.each_job([&](const model::JobPtr& job) {
       const bool asked =
           (query_.ns == "*" || job->ns == query_.ns) && (query_.job.empty() || job->id.text == query_.job);
-      if (!status.ok() || !asked || job->stop) return;
-      const auto wanted = filter ? filter->matches(*job) : Result<bool>(true);
-      if (!wanted.ok())
-        status = wanted.error();
-      else if (*wanted)
-        add(*job);
+      if (asked && !job->stop) add(*job);
     });
-    TRY(status);
+    TRY(auto page, list_page(std::move(found_), query_));
+    if (query_.id.empty()) writer_.begin_array();
+    for (const auto& policy : page.items) write(policy);
     if (query_.id.empty()) writer_.end_array();
-    if (query_.id.empty() || found_) out_.json = std::make_shared<const std::string>(writer_.take());
+    if (query_.id.empty() || !page.items.empty())
+      out_.json = std::make_shared<const std::string>(writer_.take());
+    out_.next_token = std::move(page.next_token);
     return std::move(out_);
   }
 
@@ -87,14 +86,15 @@ class ScalingPolicies {
     policy.id = policy_id(policy.target);
     if (policy.type.empty()) policy.type = "horizontal";
     if (!query_.id.empty() && policy.id != query_.id) return;
-    if (!policy.id.starts_with(query_.prefix)) return;
     if (!query_.wish.empty() && !policy.type.starts_with(query_.wish)) return;
-    found_ = true;
+    policy.ns = job.ns;
+    policy.create_index = job.create_index;
+    policy.modify_index = job.job_modify_index;
     out_.index = std::max(out_.index, job.job_modify_index);
-    write(policy, job);
+    found_.push_back(std::move(policy));
   }
 
-  void write(const ScalingPolicy& policy, const model::Job& job) {
+  void write(const ScalingPolicy& policy) {
     const auto member = [&](const char* name, const auto& value) {
       writer_.key(name);
       core::encode(writer_, value);
@@ -109,8 +109,8 @@ class ScalingPolicies {
       member("Min", policy.min);
       member("Max", policy.max);
     }
-    member("CreateIndex", job.create_index);
-    member("ModifyIndex", job.job_modify_index);
+    member("CreateIndex", policy.create_index);
+    member("ModifyIndex", policy.modify_index);
     writer_.end_object();
   }
 
@@ -118,7 +118,7 @@ class ScalingPolicies {
   const Query& query_;
   json::Writer writer_;
   QueryAnswer out_;
-  bool found_ = false;
+  std::vector<ScalingPolicy> found_;
 };
 
 }  // namespace

@@ -61,7 +61,8 @@ core::Result<core::Index> last_index(Connection& db, Table table);
 core::Result<Answer> list_nodes(Connection& db, const ListOptions& options);
 core::Result<Answer> get_node(Connection& db, const core::NodeId& id, core::model::Shape shape = {});
 // Full allocations, each with its job in the version it was placed from.
-core::Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id, core::model::Shape shape = {});
+core::Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id,
+                                      const ListOptions& options = {});
 
 core::Result<Answer> list_jobs(Connection& db, const ListOptions& options);
 core::Result<Answer> get_job(Connection& db, const core::model::JobKey& job, core::model::Shape shape = {});
@@ -90,8 +91,10 @@ core::Result<Answer> list_services(Connection& db, const ListOptions& options);
 // Instances sorted by id; see Query::choose for `choice`. Empty if there are none.
 core::Result<Answer> get_service(Connection& db, const std::string& name, const std::string& choice,
                                  const ListOptions& options);
-core::Result<Answer> list_alloc_services(Connection& db, const core::AllocId& alloc);
-core::Result<Answer> list_job_services(Connection& db, const core::model::JobKey& job);
+core::Result<Answer> list_alloc_services(Connection& db, const core::AllocId& alloc,
+                                         const ListOptions& options);
+core::Result<Answer> list_job_services(Connection& db, const core::model::JobKey& job,
+                                       const ListOptions& options);
 
 // Records: objects that operators set by name. Sorted by name; documents include the indexes.
 core::Result<Answer> list_records(Connection& db, core::model::RecordKind kind, const ListOptions& options);
@@ -157,7 +160,7 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
     case Ask::node:
       return get_node(db, core::NodeId{query.id}, query.shape);
     case Ask::node_allocs:
-      return list_node_allocs(db, core::NodeId{query.id}, query.shape);
+      return list_node_allocs(db, core::NodeId{query.id}, list);
     case Ask::evals:
       return list_evals(db, list);
     case Ask::eval:
@@ -183,9 +186,9 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
     case Ask::service:
       return get_service(db, query.id, query.choose, list);
     case Ask::alloc_services:
-      return list_alloc_services(db, core::AllocId{query.id});
+      return list_alloc_services(db, core::AllocId{query.id}, list);
     case Ask::job_services:
-      return list_job_services(db, job);
+      return list_job_services(db, job, list);
     case Ask::records:
       return list_records(db, query.kind, list);
     case Ask::record:

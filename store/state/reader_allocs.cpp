@@ -172,27 +172,34 @@ Result<Answer> list_deployment_allocs(Connection& db, const core::DeploymentId& 
   return std::move(page).finish(index);
 }
 
-Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id, Shape shape) {
+// The index is that of all allocations on the node, so that a blocking query sees one leave the filter.
+Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id, const ListOptions& options) {
+  const auto range = range_of("", options);
+  TRY(const auto chosen, Chosen::by(options));
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
-  AllocReader allocs;
-  EmbeddedJobs jobs(db);
-  Page page(0);
-  Index newest;
-  {
-    TRY(auto rows, db.query(full_columns() + " WHERE a.node_id = ?1 ORDER BY a.id", id.text));
-    for (;;) {
-      TRY(const bool more, rows.step());
-      if (!more) break;
-      page.begin_item(rows.text(0));
-      TRY(const auto alloc, read_full(rows, allocs, jobs));
-      page.out() += alloc.json;
-      newest = std::max(newest, alloc.modify_index);
-    }
-  }
+  TRY(const auto last, db.get_integer("SELECT max(modify_index) FROM alloc WHERE node_id = ?1", id.text));
+  Index newest{static_cast<std::uint64_t>(last.value_or(0))};
   if (newest == Index{}) {
     TRY(newest, table_index(db, Table::allocs));
   }
-  return shaped(std::move(page).finish(newest), shape);
+  AllocReader allocs;
+  EmbeddedJobs jobs(db);
+  Page page(options.per_page);
+  TRY(auto rows,
+      db.query(
+          full_columns() + " WHERE a.node_id = ?1 AND +a.id >= ?2 AND +a.id < ?3 ORDER BY a.id" + range.order,
+          id.text, range.from, range.below));
+  for (;;) {
+    TRY(const bool more, rows.step());
+    if (!more) break;
+    TRY(const auto read, read_with_job(rows, allocs, jobs));
+    TRY(const bool wanted, chosen.has(read.alloc));
+    if (!wanted) continue;
+    if (!page.begin_item(rows.text(0))) break;
+    TRY(const auto job, jobs.json(read.alloc.job_key(), read.job_modify_index));
+    page.out() += model::alloc_to_api(read.alloc, job);
+  }
+  return shaped(std::move(page).finish(newest), options.shape);
 }
 
 Result<Answer> get_alloc(Connection& db, const core::AllocId& id, Shape shape) {

@@ -55,11 +55,13 @@ Result<Answer> list_job_deployments(Connection& db, const model::JobKey& job, bo
   if (!all) {
     TRY(since, born(db, job));
   }
-  Page page(0);
+  const auto range = range_of("", options);
+  Page page(options.per_page);
   TRY(auto rows, db.query(select_sql(kDeploymentTable) +
-                              " WHERE namespace = ?1 AND job_id = ?2 AND create_index >= ?3 ORDER BY id" +
-                              range_of("", options).order,
-                          job.ns, job.id.text, since));
+                              " WHERE namespace = ?1 AND job_id = ?2 AND create_index >= ?3 AND +id >= ?4 "
+                              "AND +id < ?5 ORDER BY id" +
+                              range.order,
+                          job.ns, job.id.text, since, range.from, range.below));
   TRY(append_deployments(rows, chosen, page));
   return std::move(page).finish(index);
 }

@@ -75,6 +75,12 @@ Answer paged(Services services, const ListOptions& options, Index index) {
   return std::move(page).finish(index);
 }
 
+// Pages begin at an id, and the instances of several services are not in that order.
+Services by_id(Services services) {
+  std::sort(services.begin(), services.end(), [](const auto& a, const auto& b) { return a.id < b.id; });
+  return services;
+}
+
 struct NamedService {
   std::string name;
   std::set<std::string> tags;
@@ -144,23 +150,23 @@ Result<Answer> get_service(Connection& db, const std::string& name, const std::s
   return paged(std::move(services), options, index);
 }
 
-Result<Answer> list_alloc_services(Connection& db, const core::AllocId& alloc) {
+Result<Answer> list_alloc_services(Connection& db, const core::AllocId& alloc, const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::services));
   TRY(const auto there, db.get_integer("SELECT 1 FROM alloc WHERE id = ?1", alloc.text));
   if (!there) return missing(index);
-  TRY(auto services, services_where(db, "alloc_id = ?1 AND ?2 = ''", alloc.text, "", {}));
-  return paged(std::move(services), {}, index);
+  TRY(auto services, services_where(db, "alloc_id = ?1 AND ?2 = ''", alloc.text, "", options));
+  return paged(by_id(std::move(services)), options, index);
 }
 
-Result<Answer> list_job_services(Connection& db, const model::JobKey& job) {
+Result<Answer> list_job_services(Connection& db, const model::JobKey& job, const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::services));
   TRY(const auto there,
       db.get_integer("SELECT 1 FROM job WHERE namespace = ?1 AND id = ?2", job.ns, job.id.text));
   if (!there) return missing(index);
-  TRY(auto services, services_where(db, "namespace = ?1 AND job_id = ?2", job.ns, job.id.text, {}));
-  return paged(std::move(services), {}, index);
+  TRY(auto services, services_where(db, "namespace = ?1 AND job_id = ?2", job.ns, job.id.text, options));
+  return paged(by_id(std::move(services)), options, index);
 }
 
 }  // namespace store::state

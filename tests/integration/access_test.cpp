@@ -285,3 +285,88 @@ TEST_CASE("status finds objects of every kind and keeps its flags", "[integratio
     CHECK(holds(shown.out, "\"ID\": \"" + id + "\""));
   }
 }
+
+namespace {
+
+// Two services and a scaling policy in each of two groups.
+constexpr const char* kTwoGroups = R"(job "listed" {
+  dynamic "group" {
+    for_each = ["a", "b"]
+    labels   = [group.value]
+    content {
+      scaling { max = 3 }
+      service {
+        name     = "z-${group.value}"
+        provider = "nomad"
+      }
+      service {
+        name     = "y-${group.value}"
+        provider = "nomad"
+      }
+      task "t" {
+        driver = "raw_exec"
+        config {
+          command = "/bin/sleep"
+          args    = ["600"]
+        }
+        resources {
+          cpu    = 20
+          memory = 16
+        }
+      }
+    }
+  }
+})";
+
+std::vector<std::string> ids_in(const HttpAnswer& answer) {
+  INFO(answer.body);
+  const auto list = core::json::parse(answer.body);
+  REQUIRE(list.ok());
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < list->root().size(); ++i)
+    out.emplace_back(list->root().element(i).find("ID").value.string());
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("the lists below jobs and nodes and allocations take filters and pages", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  const auto ran = agent.cli({"job", "run", "-detach", "-"}, kTwoGroups);
+  INFO(ran.err);
+  REQUIRE(ran.code == 0);
+  REQUIRE(await([&] { return ids_in(agent.get("/v1/job/listed/services")).size() == 4; }));
+  const auto node = "/v1/node/" + ids_in(agent.get("/v1/nodes")).front() + "/allocations?";
+  const auto check = [&](const std::string& list, std::size_t count) {
+    CAPTURE(list);
+    const auto all = ids_in(agent.get(list));
+    REQUIRE(all.size() == count);
+    using Ids = std::vector<std::string>;
+    CHECK(ids_in(agent.get(list + "filter=ID==%22" + all[1] + "%22")) == Ids{all[1]});
+    CHECK(ids_in(agent.get(list + "reverse=true")) == Ids(all.rbegin(), all.rend()));
+    const auto first = agent.get(list + "per_page=1");
+    CHECK(ids_in(first) == Ids{all[0]});
+    CHECK(holds(first.headers, all[1]));
+    CHECK(ids_in(agent.get(list + "next_token=" + all[1])) == Ids(all.begin() + 1, all.end()));
+    CHECK(agent.get(list + "filter=Nothing==1").status == 400);
+  };
+  check("/v1/job/listed/services?", 4);
+  check("/v1/allocation/" + newest_alloc(agent, "listed") + "/services?", 2);
+  check("/v1/scaling/policies?", 2);
+  check(node, 2);
+  std::string changed = kTwoGroups;
+  REQUIRE(agent.cli({"job", "run", "-detach", "-"}, changed.replace(changed.find("600"), 3, "601")).code ==
+          0);
+  REQUIRE(await([&] { return ids_in(agent.get("/v1/job/listed/deployments")).size() == 2; }));
+  check("/v1/job/listed/deployments?", 2);
+
+  g.policy("nodes", R"(node { policy = "read" })");
+  g.policy("both", R"(node { policy = "read" } namespace "default" { policy = "read" })");
+  const auto nodes = g.token("nodes"), both = g.token("both");
+  agent.ask_with(nodes);
+  CHECK(agent.get(node + "per_page=1&filter=Job.Meta.absent==1").body == "[]");
+  agent.ask_with(both);
+  CHECK(ids_in(agent.get(node + "per_page=1")).size() == 1);
+  CHECK(ids_in(agent.get("/v1/scaling/policies?namespace=*")).size() == 2);
+}
