@@ -22,7 +22,7 @@ using core::model::RecordKind;
 
 struct Context {
   std::string_view name;
-  std::optional<Ask> ask;  // unset: there are no objects of that kind here
+  Ask ask;
   Right right = Right::read_job;
   RecordKind kind = RecordKind::name_space;  // of records
 };
@@ -32,9 +32,9 @@ constexpr std::array<Context, 12> kContexts{
      {"nodes", Ask::nodes, Right::node_read},
      {"evals", Ask::evals},
      {"deployment", Ask::deployments},
-     {"plugins", std::nullopt},
-     {"volumes", std::nullopt},
-     {"scaling_policy", std::nullopt},
+     {"plugins", Ask::csi_plugins, Right::plugin_list},
+     {"volumes", Ask::csi_volumes, Right::csi_list},
+     {"scaling_policy", Ask::scaling, Right::read_scaling},
      {"vars", Ask::variables, Right::variables_read},
      {"namespaces", Ask::records, Right::see_namespace, RecordKind::name_space},
      {"node_pools", Ask::records, Right::pool_read, RecordKind::node_pool},
@@ -121,8 +121,17 @@ void take(Search& search, std::string_view context, core::Result<QueryAnswer> fo
   search.known_leader = search.known_leader && found->known_leader;
 }
 
+// A filter for the namespaces or node pools that the asker may see.
+std::string names_seen(const Call& call, const Context& context) {
+  std::string out = "Name == \"\"";
+  for (const auto& name : call.gateway().names(context.kind))
+    if (may(call.asker(), context.right, name)) out += " or Name == " + filter_value(name);
+  return out;
+}
+
 void look(const std::shared_ptr<Search>& search, const Context& context) {
-  auto query = search->call.query(*context.ask, "");
+  const auto call = search->call.known_as(search->call.asker().identity, context.right);
+  auto query = call.query(context.ask, "");
   if (!query.ok()) {
     take(*search, context.name, query.error());
     if (--search->waiting == 0) answer(*search);
@@ -130,6 +139,7 @@ void look(const std::shared_ptr<Search>& search, const Context& context) {
   }
   query->prefix = search->prefix;
   query->kind = context.kind;
+  if (context.ask == Ask::records && !call.asker().free()) query->filter = names_seen(call, context);
   query->per_page = kMatchesMax;
   query->min_index = 0;
   search->call.gateway().query(std::move(*query), [search, name = context.name](auto found) {
@@ -162,11 +172,12 @@ void search(const Call& call) {
                                                 .index = {},
                                                 .failed = {}});
   search->waiting = 1;  // so that answers that come at once do not end it early
-  std::erase_if(wanted, [&](const Context& c) { return !may(call.asker(), c.right, call.ns()); });
+  std::erase_if(wanted, [&](const Context& c) {
+    return c.ask != Ask::records && !may(call.asker(), c.right, call.ns());
+  });
   for (const auto& context : wanted) {
     search->matches.try_emplace(std::string(context.name));
     search->truncated.try_emplace(std::string(context.name), false);
-    if (!context.ask) continue;
     ++search->waiting;
     look(search, context);
   }

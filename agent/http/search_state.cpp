@@ -102,10 +102,13 @@ void search_fuzzy(const Call& call) {
                                .namespaces = {},
                                .nodes = may(call.asker(), Right::node_read, ""),
                                .all_names = call.asker().free(),
+                               .plugins = may(call.asker(), Right::plugin_list, ""),
                                .results_max = limits.results};
   for (auto& name : call.gateway().names(core::model::RecordKind::name_space))
     if ((call.ns() == "*" || call.ns() == name) && may(call.asker(), Right::list_jobs, name))
       wish.namespaces.push_back(std::move(name));
+  for (const auto& name : wish.namespaces)
+    if (may(call.asker(), Right::read_job, name)) wish.readable.push_back(name);
   core::server::Query query;
   query.ask = Ask::fuzzy;
   query.wish = core::to_compact_json(wish);

@@ -7,9 +7,9 @@
 namespace core::server {
 namespace {
 
-constexpr std::array<std::string_view, 15> kFuzzyContexts{
+constexpr std::array<std::string_view, 16> kFuzzyContexts{
     "jobs",  "groups",     "tasks",      "services", "images",     "commands", "classes", "allocs",
-    "nodes", "namespaces", "node_pools", "evals",    "deployment", "plugins",  "volumes"};
+    "nodes", "namespaces", "node_pools", "evals",    "deployment", "plugins",  "volumes", "scaling_policy"};
 
 char small(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
 
@@ -34,9 +34,18 @@ class Fuzzy {
     look_at_names("namespaces", model::RecordKind::name_space);
     if (wish_.all_names) look_at_names("node_pools", model::RecordKind::node_pool);
     view_.each_eval([&](const model::EvalPtr& eval) {
-      if (sees(eval->ns) && eval->id.text.starts_with(text_))
-        add("evals", {.at = 0, .id = eval->id.text, .scope = {}});
+      if (reads(eval->ns)) note_id("evals", eval->id.text);
     });
+    view_.each_deployment([&](const model::DeploymentPtr& deployment) {
+      if (reads(deployment->ns)) note_id("deployment", deployment->id.text);
+    });
+    if (wish_.plugins && wants("plugins"))
+      for (const auto& [id, plugin] : model::csi_plugins(view_)) note("plugins", id, {});
+    if (wants("volumes"))
+      model::each_csi_volume(view_, [&](const model::CsiVolume& volume, const model::RecordPtr&) {
+        if (sees(volume.ns)) note("volumes", volume.id, {volume.ns});
+      });
+    if (wants("scaling_policy")) look_at_policies();
   }
 
   std::string json(Index index) {
@@ -81,6 +90,10 @@ class Fuzzy {
     return std::find(wish_.namespaces.begin(), wish_.namespaces.end(), ns) != wish_.namespaces.end();
   }
 
+  bool reads(const std::string& ns) const {
+    return std::find(wish_.readable.begin(), wish_.readable.end(), ns) != wish_.readable.end();
+  }
+
   void add(std::string_view context, Hit hit) {
     if (wants(context)) hits_[std::string(context)].push_back(std::move(hit));
   }
@@ -91,6 +104,25 @@ class Fuzzy {
     if (found != name.end())
       add(context,
           {.at = static_cast<std::size_t>(found - name.begin()), .id = name, .scope = std::move(scope)});
+  }
+
+  // UUIDs are found by their beginning.
+  void note_id(std::string_view context, const std::string& id) {
+    if (id.starts_with(text_)) add(context, {.at = 0, .id = id, .scope = {}});
+  }
+
+  void look_at_policies() {
+    Query query;
+    query.ns = "*";
+    query.prefix = text_;
+    const auto answer = scaling_policies(view_, query);
+    if (!answer.ok()) return;
+    const auto list = json::parse(*answer->json, {.bytes = answer->json->size()});
+    for (std::size_t i = 0; list.ok() && i < list->root().size(); ++i) {
+      const auto policy = list->root().element(i);
+      if (reads(std::string(policy.find("Target").value.find("Namespace").value.string())))
+        note_id("scaling_policy", std::string(policy.find("ID").value.string()));
+    }
   }
 
   void look_at_names(std::string_view context, model::RecordKind kind) {
@@ -108,7 +140,7 @@ class Fuzzy {
       for (const auto& service : group.services) note("services", service.name, {ns, id, group.name});
       for (const auto& task : group.tasks) look_at(task, {ns, id, group.name});
     }
-    if (wants("allocs"))
+    if (wants("allocs") && reads(ns))
       for (const auto& alloc : view_.allocs_of(key(job))) note("allocs", alloc->name, {ns, alloc->id.text});
   }
 

@@ -29,7 +29,10 @@ struct FuzzyWish {
   std::string text, context;            // context "all": every kind
   std::vector<std::string> namespaces;  // whose jobs may be seen
   bool nodes = true, all_names = true;  // whether nodes and the names of all namespaces may be seen
-  std::uint64_t results_max = 100;      // of each kind
+  // Of `namespaces`, those whose allocations, evaluations, deployments and scaling policies may be seen too.
+  std::vector<std::string> readable = {};
+  bool plugins = true;
+  std::uint64_t results_max = 100;  // of each kind
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Text", &FuzzyWish::text);
@@ -37,6 +40,8 @@ struct FuzzyWish {
     visit("Namespaces", &FuzzyWish::namespaces);
     visit("Nodes", &FuzzyWish::nodes);
     visit("AllNames", &FuzzyWish::all_names);
+    visit("Readable", &FuzzyWish::readable);
+    visit("Plugins", &FuzzyWish::plugins);
     visit("ResultsMax", &FuzzyWish::results_max);
   }
 };

@@ -370,3 +370,35 @@ TEST_CASE("the lists below jobs and nodes and allocations take filters and pages
   CHECK(ids_in(agent.get(node + "per_page=1")).size() == 1);
   CHECK(ids_in(agent.get("/v1/scaling/policies?namespace=*")).size() == 2);
 }
+
+TEST_CASE("a search finds scaling policies and deployments but nothing that the token may not see",
+          "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  REQUIRE(agent.cli({"namespace", "apply", "hidden"}).code == 0);
+  REQUIRE(agent.cli({"job", "run", "-detach", "-"}, kTwoGroups).code == 0);
+  REQUIRE(await([&] { return !newest_alloc(agent, "listed").empty(); }));
+  const auto policy = ids_in(agent.get("/v1/scaling/policies")).front(),
+             alloc = newest_alloc(agent, "listed"), deployment = ids_in(agent.get("/v1/deployments")).front();
+  const auto finds = [&](const std::string& text, const std::string& what) {
+    const bool by_prefix =
+        holds(agent.put("/v1/search?namespace=*", R"({"Prefix":")" + text + "\"}").body, what);
+    const bool fuzzy =
+        holds(agent.put("/v1/search/fuzzy?namespace=*", R"({"Text":")" + text + "\"}").body, what);
+    return std::string(by_prefix ? "prefix " : "") + (fuzzy ? "fuzzy" : "");
+  };
+  CHECK(finds(policy.substr(0, 8), policy) == "prefix fuzzy");
+  CHECK(finds(deployment.substr(0, 8), deployment) == "prefix fuzzy");
+  CHECK(finds("hid", "hidden") == "prefix fuzzy");
+  CHECK(finds("listed", alloc) == "fuzzy");
+  g.policy("lister",
+           R"(namespace "default" { capabilities = ["list-jobs"] } namespace "other" { policy = "read" })");
+  agent.ask_with(g.token("lister"));
+  CHECK(finds("lis", "listed") == "prefix fuzzy");
+  CHECK(finds("def", R"("namespaces":[)") == "prefix fuzzy");
+  CHECK(finds(policy.substr(0, 8), policy) == "");
+  CHECK(finds(deployment.substr(0, 8), deployment) == "");
+  CHECK(finds("hid", "hidden") == "");
+  CHECK(finds("listed", alloc) == "");
+  CHECK(finds("al", R"("node_pools":[)") == "");
+}

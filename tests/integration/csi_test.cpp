@@ -197,6 +197,15 @@ job "db" {
             R"({"Snapshots":[{"ID":"snap-1","ExternalSourceVolumeID":"vol-7","SizeBytes":5,"CreateTime":0,)"
             R"("IsReady":true,"SourceVolumeID":"data","PluginID":"disks","Name":"night")") == 0);
 
+  CHECK_THAT(agent.put("/v1/search", R"({"Prefix":"d"})").body,
+             Catch::Contains(R"("plugins":["disks"])") && Catch::Contains(R"("volumes":["data"])"));
+  CHECK_THAT(agent.put("/v1/search/fuzzy", R"({"Text":"isk"})").body,
+             Catch::Contains(R"("plugins":[{"ID":"disks"}])"));
+  CHECK_THAT(agent.put("/v1/search/fuzzy", R"({"Text":"ata"})").body,
+             Catch::Contains(R"("volumes":[{"ID":"data")"));
+  CHECK_THAT(agent.get("/v1/plugins?type=csi&filter=NodesExpected==1").body, Catch::Contains("disks"));
+  CHECK(agent.get("/v1/plugins?type=csi&filter=NodesExpected==2").body == "[]");
+
   auto listed = std::async(std::launch::async,
                            [&] { return agent.get("/v1/volumes/snapshot?plugin_id=disks&per_page=1"); });
   work = node.next_work();
