@@ -213,6 +213,10 @@ void Agent::start_relay() {
       client_->pass_on(request, responder, std::move(hooks));
   };
   if (!server_) return;
+  api_->pass_to = [this](const std::string& server, const net::http::Request& request,
+                         const net::http::Responder& responder, net::relay::Hooks hooks) {
+    server_->regions().pass_to(server, request, responder, std::move(hooks));
+  };
   answerer_ = std::make_unique<net::relay::Answerer>(
       audited([this](net::http::Request request, net::http::Responder responder) {
         router_->dispatch(std::move(request), std::move(responder));
@@ -308,6 +312,7 @@ http::Self Agent::self() {
       server_->autopilot(stale, std::move(done));
     };
     self.schedulers_json = [this] { return server_->schedulers_json(); };
+    self.leader_id = [this] { return server_->leader().value_or(core::ServerId{}).text; };
     self.sql = [this](std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {
       server_->sql().ask(std::move(sql), stale, allowed, std::move(done));
     };

@@ -216,10 +216,19 @@ bool Call::elsewhere() const {
 // A request from another region is not forwarded to a third one.
 void Call::pass_on(const std::string& to) const {
   if (request_.passed == net::http::Passed::last || !api_->pass_on) return fail(500, "No path to region");
-  api_->pass_on(
-      to, request_, responder_,
-      {.on_head = [call = *this](Response& head) { head = call.with_extra_headers(std::move(head)); },
-       .on_failed = [call = *this](const core::Error& error) { call.fail(error); }});
+  api_->pass_on(to, request_, responder_, relay_hooks());
+}
+
+// A client leaves the choice to a server.
+void Call::pass_to(const std::string& server) const {
+  if (!api_->self.server) return pass_on(api_->self.region);
+  if (request_.passed == net::http::Passed::last || !api_->pass_to) return fail(500, "No path to server");
+  api_->pass_to(server, request_, responder_, relay_hooks());
+}
+
+net::relay::Hooks Call::relay_hooks() const {
+  return {.on_head = [call = *this](Response& head) { head = call.with_extra_headers(std::move(head)); },
+          .on_failed = [call = *this](const core::Error& error) { call.fail(error); }};
 }
 
 // A v0.1.2 client does not identify itself. It is recognised by the Go release that it was built with, and by

@@ -78,6 +78,7 @@ struct Self {
   // How the leader judges the servers; with `stale`, what this server knows. Unset: no server here.
   std::function<void(bool stale, net::uv::Done<core::server::AutopilotReport>)> autopilot = {};
   std::function<std::string()> schedulers_json = {};  // unset: no server here
+  std::function<std::string()> leader_id = {};        // empty: there is none; unset: no server here
   // Runs an operator's SQL statement within the time allowed; unset: no server here.
   std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =
       {};
@@ -107,6 +108,9 @@ struct Api {
   // Unset: other agents cannot be reached.
   std::function<void(const std::string& region, const Request&, const Responder&, net::relay::Hooks)>
       pass_on = {};
+  // The same for one server of this region, by its id or name. Unset: no server here.
+  std::function<void(const std::string& server, const Request&, const Responder&, net::relay::Hooks)>
+      pass_to = {};
   Compat compat = Compat::automatic;
   bool open = false;  // other machines can reach the port
   bool acl = false;   // ACLs are enabled
@@ -141,6 +145,8 @@ class Call {
   // Forwards the request if it is for another region. True: it was forwarded.
   bool elsewhere() const;
   void pass_on(const std::string& region) const;
+  // Forwards it to a server of this region, given by its id or name.
+  void pass_to(const std::string& server) const;
   // Whether this client only understands the answers of v0.1.2.
   bool old_client() const;
   // The same call, but web pages of any origin may read its answer.
@@ -182,6 +188,7 @@ class Call {
 
  private:
   Response with_extra_headers(Response response) const;
+  net::relay::Hooks relay_hooks() const;
 
   const Api* api_;
   Request request_;

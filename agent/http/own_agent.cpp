@@ -82,10 +82,17 @@ bool asks_another(const Call& call) {
             [](const Call& found) { pass_to_node(found, core::server::Ask::node, found.id()); });
     return true;
   }
-  const bool here = server.empty() || server == self.name || server == self.server_id ||
-                    server == self.name + "." + self.region;
-  if (!here) call.fail(501, "a server tells only about itself: ask that server");
-  return !here;
+  if (server.empty() || server == self.name || server == self.name + "." + self.region) return false;
+  const auto wanted = server == "leader" && self.leader_id ? self.leader_id() : std::string(server);
+  if (call.region() != self.region)
+    call.fail(400, "server_id is for servers of the agent's own region");
+  else if (wanted.empty())
+    call.fail(500, "No cluster leader");
+  else if (wanted == self.server_id)
+    return false;
+  else
+    call.pass_to(wanted);
+  return true;
 }
 
 // Shows files and names of this machine: without ACLs only to those who have enabled it.

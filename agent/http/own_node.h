@@ -37,7 +37,7 @@ void with_node(const Call& call, std::function<void(const Call&, OwnNode&)> hand
 void with_node(const Call& call, const std::string& node, std::function<void(const Call&, OwnNode&)> handle);
 
 // For what an agent only tells about itself. True: `node_id` or `server_id` name another one. Then the call
-// was passed on to that node's agent, or refused.
+// was passed on to that agent, or refused.
 bool asks_another(const Call& call);
 
 }  // namespace agent::http

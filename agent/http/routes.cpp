@@ -417,7 +417,10 @@ void answer(const Call& call, const Route& route) {
   const auto& api = call.api();
   const bool direct = call.request().passed == net::http::Passed::no;
   const bool here = route.answers == For::agent || route.answers == For::itself;
-  if (route.answers == For::agent && !direct) return call.fail(403, "not through another agent");
+  const bool names_server = route.parameters.find("server_id") != std::string_view::npos &&
+                            !call.request().query.get("server_id").value_or("").empty();
+  if (route.answers == For::agent && !direct && !names_server)
+    return call.fail(403, "not through another agent");
   if (direct && harmful(route.right))
     if (const auto why =
             foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or("")))

@@ -15,7 +15,7 @@ enum class For {
   region,  // any agent of the region that the request names
   server,  // a server of that region
   node,    // as `region`; web pages of any origin that have a token may read the answer
-  agent,   // this agent, and only to direct requests
+  agent,   // this agent, and only to direct requests or those with a server_id
   itself,  // the handler decides
 };
 

@@ -86,6 +86,7 @@ class ServerRole {
   void on_passed(net::rpc::Dispatcher::OnRequest handler) { on_passed_ = std::move(handler); }
   const core::ServerId& id() const { return id_; }
   bool leads() const { return driver_->leads(); }
+  std::optional<core::ServerId> leader() const { return driver_->status().leader; }
   bool has_leader() const { return driver_->status().leader.has_value(); }
   // The Raft configuration as /v1/operator/raft/configuration shows it.
   std::string raft_json() const;

@@ -185,7 +185,23 @@ TEST_CASE("a token holds on every server, and on a client", "[integration][acces
   REQUIRE(await([&] { return client_status(client, "told") == "running"; }));
   const auto logs = "/v1/client/fs/logs/" + newest_alloc(client, "told") + "?task=t&type=stdout&plain=true";
   CHECK(await([&] { return holds(client.get(logs).body, "hello"); }));
+  // Any agent passes a request on to the server that it names. Their command lines differ.
+  const std::string about = "/v1/agent/pprof/cmdline";
+  const auto leads = [&](const Agent& server) {
+    return holds(client.get("/v1/status/leader").body, rpc_of(server.ports()));
+  };
+  for (const auto& server : servers) {
+    const auto own = server->get(about).body;
+    const auto id = text_member(server->get("/v1/agent/schedulers").body, "server_id");
+    for (const Agent* asked : {&client, servers[0].get()}) {
+      CHECK(await([&] { return asked->get(about + "?server_id=" + id).body == own; }));
+      CHECK(await([&] { return (asked->get(about + "?server_id=leader").body == own) == leads(*server); }));
+    }
+  }
+  CHECK(holds(client.get("/v1/agent/host?server_id=leader").body, "HostData"));
+  CHECK(client.get("/v1/agent/monitor?server_id=absent").status == 404);
   client.ask_with("");
+  CHECK(client.get("/v1/agent/host?server_id=leader").status == 403);
   CHECK(client.get(logs).status == 403);
   CHECK(client.get("/v1/client/stats").status == 403);
   CHECK(client.get("/v1/agent/self").status == 403);

@@ -55,6 +55,20 @@ void Regions::pass_on(const std::string& region, const net::http::Request& reque
       reads ? std::make_shared<const net::http::Request>(request) : nullptr);
 }
 
+void Regions::pass_to(const std::string& server, const net::http::Request& request,
+                      const net::http::Responder& responder, net::relay::Hooks hooks) {
+  std::vector<net::uv::Address> found;
+  gossip_.members().for_each([&](const Member& member) {
+    const auto tags = server_in(member);
+    if (!tags || tags->region != own_ || !member.lives()) return;
+    if (tags->id.text == server || member.name == server || member.name == server + "." + own_)
+      found.push_back(address_of(*tags, member));
+  });
+  if (found.empty())
+    return hooks.on_failed({Errc::not_found, "unknown Nomad server " + core::quoted(server)});
+  net::relay::ask(pool_, core::server::kHttpRequest, std::move(found), request, responder, std::move(hooks));
+}
+
 void Regions::ask(const std::string& region, const net::http::Request& request,
                   const net::http::Responder& responder, net::relay::Hooks hooks,
                   const std::shared_ptr<const net::http::Request>& again) {
@@ -77,7 +91,7 @@ void Regions::heard(const core::gossip::MemberEvent& event) {
   if (event.change != Change::failed && event.change != Change::left && event.change != Change::reaped)
     return;
   const auto server = server_in(event.member);
-  if (server && server->region != own_)
+  if (server)
     pool_.drop(address_of(*server, event.member),
                {Errc::unavailable, event.member.name + " " + std::string(to_string(event.change))});
 }
