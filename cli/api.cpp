@@ -5,6 +5,7 @@
 #include <charconv>
 #include <iterator>
 
+#include "core/base/base64.h"
 #include "core/base/limits.h"
 #include "net/http/client.h"
 
@@ -95,6 +96,8 @@ core::Status Api::connect(const Context& context, Target target) {
   region_ = or_env(target.region, "NOMAD_REGION");
   namespace_ = or_env(target.ns, "NOMAD_NAMESPACE");
   token_ = or_env(target.token, "NOMAD_TOKEN");
+  basic_ = context.env("NOMAD_HTTP_AUTH");
+  if (!basic_.empty() && basic_.find(':') == std::string::npos) basic_ += ':';
   if (address_.empty()) address_ = "http://127.0.0.1:4646";
   tls_options_ = {.ca_file = or_env(target.ca_cert, "NOMAD_CACERT"),
                   .ca_path = or_env(target.ca_path, "NOMAD_CAPATH"),
@@ -146,6 +149,7 @@ net::http::Outgoing Api::request(Method method, std::string_view path, Parameter
       .method = method, .target = encoded(path, parameters), .tls = tls_, .timeout = kTimeout};
   out.headers.add("Accept", "application/json");
   if (!token_.empty()) out.headers.add("X-Nomad-Token", token_);
+  if (!basic_.empty()) out.headers.add("Authorization", "Basic " + core::to_base64(basic_));
   return out;
 }
 
@@ -196,6 +200,7 @@ std::string Api::curl(Method method, std::string_view path, const HeaderLines& h
     if (tls_options_.skip_verify) out += " --insecure";
   }
   if (!token_.empty()) out += " -H \"X-Nomad-Token: ${NOMAD_TOKEN}\"";
+  if (!basic_.empty()) out += " --user \"${NOMAD_HTTP_AUTH}\"";
   for (const auto& [name, value] : headers) out += " -H '" + name + ": " + value + "'";
   return out + " '" + address_ + request(method, path, {}).target + "'";
 }
@@ -223,8 +228,8 @@ core::Result<Reply> Api::change(std::string_view path, std::string body, Paramet
   const auto method = body.empty() ? Method::delete_ : Method::put;
   return send(method, path, std::move(body), std::move(parameters));
 }
-core::Result<Reply> Api::get(std::string_view path, Parameters parameters) const {
-  return send(Method::get, path, "", std::move(parameters));
+core::Result<Reply> Api::get(std::string_view path, Parameters parameters, const HeaderLines& headers) const {
+  return send(Method::get, path, "", std::move(parameters), headers);
 }
 core::Result<Reply> Api::put(std::string_view path, std::string body, Parameters parameters) const {
   return send(Method::put, path, std::move(body), std::move(parameters));

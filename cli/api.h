@@ -52,7 +52,8 @@ class Api {
 
   // Errors: unavailable ("Get \"http://...\": dial tcp ...: connect: connection refused"), or any
   // status but 200: "Unexpected response code: 404 (job not found)", not_found for 404.
-  core::Result<Reply> get(std::string_view path, Parameters parameters = {}) const;
+  core::Result<Reply> get(std::string_view path, Parameters parameters = {},
+                          const HeaderLines& headers = {}) const;
   core::Result<Reply> put(std::string_view path, std::string body, Parameters parameters = {}) const;
   core::Result<Reply> remove(std::string_view path, Parameters parameters = {}, HeaderLines headers = {},
                              std::string body = {}) const;
@@ -94,6 +95,7 @@ class Api {
   core::Status use_tls();
 
   std::string address_, region_, namespace_, token_;
+  std::string basic_;  // "user:password" for a proxy before the agent; empty: none
   net::tls::ClientOptions tls_options_;
   net::tls::ContextPtr tls_;  // null: the address is not https
 };

@@ -7,6 +7,7 @@
 #include "cli/host_volume.h"
 #include "cli/job_file.h"
 #include "cli/volume_file.h"
+#include "cli/volume_secrets.h"
 
 namespace cli {
 namespace {
@@ -192,21 +193,6 @@ core::Result<int> deregister_volume(Call& call) {
   if (!gone.ok()) return core::within("Error deregistering volume", gone.error());
   call.out("Successfully deregistered volume \"" + call.word(0) + "\"!");
   return 0;
-}
-
-// The API takes secrets as one header: "a=1,b=2".
-core::Result<Api::HeaderLines> secrets_header(const Call& call) {
-  std::string all;
-  for (const auto& secret : call.all("secret")) {
-    const auto equals = secret.find('=');
-    if (equals == secret.npos || equals == 0) return core::invalid("-secret must be KEY=VALUE");
-    if (secret.find_first_of(",\r\n") != secret.npos)
-      return core::invalid(
-          "-secret " + secret.substr(0, equals) +
-          ": a comma or line break cannot be sent; use `nomad var put` (see docs/volumes.md)");
-    all += (all.empty() ? "" : ",") + secret;
-  }
-  return all.empty() ? Api::HeaderLines{} : Api::HeaderLines{{"X-Nomad-CSI-Secrets", std::move(all)}};
 }
 
 core::Result<int> delete_volume(Call& call) {
@@ -445,8 +431,7 @@ Commands volume_commands() {
       {{"volume delete",
         "Deletes a volume",
         {"volume"},
-        {option("type", "type", "\"csi\", as without this flag, or \"host\"."),
-         option("secret", "key=value", "A secret for the storage plugin; may be repeated."),
+        {option("type", "type", "\"csi\", as without this flag, or \"host\"."), kVolumeSecret,
          flag("force", "Even if the node of the host volume is down. Its data stays there.")},
         "Deletes an unused volume with its data, and from the cluster."},
        delete_volume},

@@ -66,9 +66,9 @@ int show_help(const Context& context, std::vector<std::string> about) {
 
 // Distinguishes commands of newer Nomad versions, which are not supported here, from typing errors.
 std::string later_command(const std::vector<std::string>& arguments) {
-  constexpr std::array kLaterCommands = std::to_array<std::string_view>(
-      {"alloc pause", "license", "node identity", "node intro", "operator utilization", "quota",
-       "recommendation", "sentinel", "setup", "volume snapshot"});
+  constexpr std::array kLaterCommands =
+      std::to_array<std::string_view>({"alloc pause", "license", "node intro", "operator utilization",
+                                       "quota", "recommendation", "sentinel", "setup"});
   for (const auto name : kLaterCommands)
     if (begin_of(arguments, words_in(name)) == name) return std::string(name);
   return "";

@@ -37,6 +37,7 @@ const Commands& commands() {
                              namespace_commands,
                              node_commands,
                              node_drain_commands,
+                             node_identity_commands,
                              node_meta_commands,
                              node_pool_commands,
                              operator_commands,
@@ -60,6 +61,7 @@ const Commands& commands() {
                              var_commands,
                              var_lock_commands,
                              volume_commands,
+                             volume_snapshot_commands,
                              version_commands}) {
       auto some = topic();
       std::move(some.begin(), some.end(), std::back_inserter(out));

@@ -37,6 +37,7 @@ Commands monitor_commands();
 Commands namespace_commands();
 Commands node_commands();
 Commands node_drain_commands();
+Commands node_identity_commands();
 Commands node_meta_commands();
 Commands node_pool_commands();
 Commands operator_commands();
@@ -59,6 +60,7 @@ Commands ui_commands();
 Commands var_commands();
 Commands var_lock_commands();
 Commands volume_commands();
+Commands volume_snapshot_commands();
 Commands root_keyring_commands();
 Commands version_commands();
 

@@ -8,8 +8,11 @@
 #include <thread>
 
 #include "net/http/client.h"
+#include "net/http/server.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/servers.h"
+#include "tests/integration/sockets.h"
+#include "tests/support/test_loop.h"
 
 using namespace integration;
 
@@ -417,4 +420,34 @@ TEST_CASE("a search finds scaling policies and deployments but nothing that the 
   CHECK(finds("hid", "hidden") == "");
   CHECK(finds("listed", alloc) == "");
   CHECK(finds("al", R"("node_pools":[)") == "");
+}
+
+TEST_CASE("the identity of a node is shown by a command", "[integration][access]") {
+  Guarded g;
+  const auto node = ids_in(g.agent.get("/v1/nodes")).front();
+  const auto shown = g.agent.cli({"node", "identity", "get", node.substr(0, 8)});
+  CHECK(shown.out.starts_with("Claim Key "));
+  CHECK(holds(shown.out, "  " + node + "\n"));
+  CHECK(holds(g.agent.cli({"node", "identity", "renew", node}).out, "does not expire"));
+  CHECK(g.agent.cli({"node", "identity", "renew", "absent"}).code == 1);
+}
+
+TEST_CASE("commands send NOMAD_HTTP_AUTH beside their token", "[integration][access]") {
+  support::TestLoop t;
+  net::http::Headers seen;
+  std::jthread command;  // ends once the proxy has closed its connection
+  net::http::Server proxy(t.loop,
+                          [&](net::http::Request request, net::http::Responder) {
+                            seen = std::move(request.headers);
+                            t.stop();
+                          },
+                          {});
+  const auto address = proxy.listen(support::kLoopback);
+  REQUIRE(address.ok());
+  command = std::jthread([url = "http://" + net::uv::to_string(*address)] {
+    run(nomad({"job", "status"}), {"NOMAD_ADDR=" + url, "NOMAD_TOKEN=t", "NOMAD_HTTP_AUTH=ann:pass"});
+  });
+  t.run();
+  CHECK(seen.find("Authorization") == "Basic YW5uOnBhc3M=");
+  CHECK(seen.find("X-Nomad-Token") == "t");
 }

@@ -227,6 +227,32 @@ job "db" {
   REQUIRE(node.ask(node.report(work)).ok());
   CHECK(dropped.get().status == 200);
 
+  // The same by commands.
+  const auto command = [&](std::vector<std::string> words, cs::CsiVerb verb) {
+    words.insert(words.begin() + 1, "-secret=key=plugh");
+    words.insert(words.begin(), {"volume", "snapshot"});
+    auto ran = std::async(std::launch::async, [&] { return agent.cli(words); });
+    work = node.next_work();
+    CHECK(work.verb == verb);
+    CHECK(work.secrets.at("key") == "plugh");
+    report.id = work.id;
+    REQUIRE(node.ask(report).ok());
+    const auto result = ran.get();
+    CHECK(result.code == 0);
+    return result.out + result.err;
+  };
+  CHECK(
+      command({"create", "-parameter=fast=2", "data", "noon"}, cs::CsiVerb::create_snapshot) ==
+      "Snapshot ID  Volume ID  Size  Create Time  Ready?\nsnap-1       vol-7      5 B   <none>       true\n");
+  CHECK(work.snapshot.name == "noon");
+  CHECK(work.snapshot.parameters.at("fast") == "2");
+  CHECK_THAT(command({"list", "-plugin=disks", "-per-page=1"}, cs::CsiVerb::list_snapshots),
+             Catch::Contains("snap-1") && Catch::Contains("Next page token: 2"));
+  CHECK(work.max_entries == 1);
+  CHECK_THAT(command({"delete", "disks", "snap-1"}, cs::CsiVerb::remove_snapshot),
+             Catch::Contains("deleted"));
+  CHECK(work.snapshot.id == "snap-1");
+
   auto deleted = std::async(std::launch::async, [&] {
     return agent.cli({"volume", "delete", "-secret", "key=plugh", "data"});
   });
