@@ -2,6 +2,7 @@
 // What holds for every route of the API.
 #include <catch2/catch.hpp>
 
+#include <fstream>
 #include <set>
 
 #include "tests/unit/agent/http/rig.h"
@@ -204,4 +205,57 @@ TEST_CASE("a plan is asked of the state, and of a job that its path names", "[ht
   CHECK(rig.gateway.queries.back().wish.find(R"("Diff":true)") != std::string::npos);
   CHECK(rig.put("/v1/job/web/plan", R"({"Job":{"ID":"web/plan","TaskGroups":[]}})").status == 400);
   CHECK(rig.gateway.commands.empty());
+}
+
+namespace {
+
+// The path with "*" for each segment that stands for a value: ":job" in the table, "ID" in the manual.
+std::string with_stars(const std::string& path) {
+  std::string out;
+  for (std::size_t at = 1, end = 0; at < path.size(); at = end + 1) {
+    end = std::min(path.find('/', at), path.size());
+    const bool value = path[at] == ':' || (path[at] >= 'A' && path[at] <= 'Z');
+    if (!value || !out.ends_with('*')) out += "/" + (value ? std::string("*") : path.substr(at, end - at));
+  }
+  return out;
+}
+
+// The paths between backquotes in the manual's section about routes; "a/{b,c}" are two.
+std::set<std::string> paths_in_manual() {
+  std::ifstream file("docs/http-api.md");
+  std::set<std::string> out;
+  bool inside = false;
+  for (std::string line; std::getline(file, line);) {
+    if (line.starts_with("## ")) inside = line == "## Routes";
+    for (auto at = line.find("`/"); inside && at != line.npos; at = line.find("`/", at + 1)) {
+      const auto path = line.substr(at + 1, line.find('`', at + 1) - at - 1);
+      if ((!path.starts_with("/v1/") && !path.starts_with("/.well-known/")) || path.ends_with("..."))
+        continue;
+      const auto open = path.find('{'), close = path.find('}');
+      if (open == path.npos) out.insert(with_stars(path));
+      for (auto from = open, to = open; from < close; from = to) {
+        to = path.find_first_of(",}", from + 1);
+        out.insert(
+            with_stars(path.substr(0, open) + path.substr(from + 1, to - from - 1) + path.substr(close + 1)));
+      }
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("the manual names every route, and no other", "[http][routes]") {
+  // These only say that the path below them is wrong.
+  const std::set<std::string_view> errors{"/v1/client/fs/:alloc", "/v1/client/allocation/:alloc",
+                                          "/v1/agent/keyring/:operation"};
+  std::set<std::string> routes;
+  for (const auto& route : all_routes())
+    if (!errors.contains(route.path)) routes.insert(with_stars(std::string(route.path)));
+  auto named = paths_in_manual();
+  for (const auto& path : routes) {
+    CAPTURE(path);
+    CHECK(named.erase(path) == 1);
+  }
+  CHECK(named == std::set<std::string>{});
 }
