@@ -73,8 +73,10 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   Stream(EventHub& hub, const Call& call, Topics topics, std::uint64_t next)
       : hub_(&hub), call_(call), topics_(std::move(topics)), next_(next) {}
 
-  void begin() {
+  // `missed`: the client wants writes that the ring no longer has. Clients of Nomad expect a stream then too.
+  void begin(bool missed) {
     auto head = Response::empty(200);
+    if (missed) head.headers.set("X-Nomad-Events-Missed", "true");
     head.headers.set("Content-Type", "application/json");
     head.headers.set("Cache-Control", "no-cache");
     call_.start(std::move(head));
@@ -202,7 +204,7 @@ void EventHub::listen(const Call& call, Topics topics, core::Index from) {
   const auto stream = std::make_shared<Stream>(*this, call, std::move(topics), ring_.from(from));
   streams_.insert(stream);
   if (!heartbeat_.armed()) heartbeat_.arm(loop_.now() + kEventHeartbeat);
-  stream->begin();
+  stream->begin(from.value > 0 && !ring_.has_all_from(from));
 }
 
 void event_stream(const Call& call) {

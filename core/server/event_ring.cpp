@@ -22,8 +22,13 @@ bool EventRing::add(const Applied& applied) {
   if (applied.replaced) {
     first_ = end() + 1;
     batches_.clear();
+    whole_from_.reset();
   }
   if (most_ == 0) return applied.replaced;
+  if (applied.replaced && applied.view)
+    whole_from_ = applied.view->index().next();
+  else if (!whole_from_ && !applied.entries.empty())
+    whole_from_ = applied.entries.front().index;
   const auto before = end();
   auto entry = applied.entries.begin();
   std::vector<model::Change> changes;
@@ -43,6 +48,7 @@ bool EventRing::add(const Applied& applied) {
   // The newest write of the batch tells of them.
   if (auto plugins = plugins_.after(applied); !plugins.empty()) batches_.back()->add(std::move(plugins));
   while (batches_.size() > most_) {
+    whole_from_ = std::max(whole_from_.value_or(Index{}), batches_.front()->index().next());
     batches_.pop_front();
     ++first_;
   }

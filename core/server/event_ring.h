@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/server/events.h"
@@ -48,10 +49,14 @@ class EventRing {
   EventBatch& at(std::uint64_t number) const { return *batches_[number - first_]; }
   // The number of the first write with this index or a later one. If all are older, the newest.
   std::uint64_t from(Index index) const;
+  // False if writes with this index or a later one may be missing: they were dropped, or came before this
+  // server started or its state was replaced.
+  bool has_all_from(Index index) const { return whole_from_ && index >= *whole_from_; }
 
  private:
   std::size_t most_;
   std::uint64_t first_ = 0;
+  std::optional<Index> whole_from_;  // unset until an entry is applied
   std::deque<std::unique_ptr<EventBatch>> batches_;
   PluginChanges plugins_;
 };

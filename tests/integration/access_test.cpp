@@ -37,7 +37,8 @@ struct Guarded {
                .data_dir = data.path(),
                .ports = {}}};
 
-  Guarded() {
+  explicit Guarded(const std::string& more = "") {
+    if (!more.empty()) agent.configure("acl {\n  enabled = true\n}\n" + more);
     agent.start();
     REQUIRE(await([&] { return agent.get("/v1/status/leader").body.size() > 4; }));
     const auto first = agent.cli({"acl", "bootstrap", "-"}, kSecret);
@@ -450,4 +451,65 @@ TEST_CASE("commands send NOMAD_HTTP_AUTH beside their token", "[integration][acc
   t.run();
   CHECK(seen.find("Authorization") == "Basic YW5uOnBhc3M=");
   CHECK(seen.find("X-Nomad-Token") == "t");
+}
+
+namespace {
+
+// The head and events of a stream, up to `last`.
+std::string events_until(const Agent& agent, const std::string& token, const std::string& query,
+                         const std::string& last) {
+  Socket socket(agent.ports().http);
+  socket.send("GET /v1/event/stream?" + query + " HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Nomad-Token: " + token +
+              "\r\n\r\n");
+  return socket.read_until(last);
+}
+
+}  // namespace
+
+TEST_CASE("an event stream has only what its token may read", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  REQUIRE(agent.cli({"namespace", "apply", "apps"}).code == 0);
+  g.policy("team", R"(namespace "apps" { policy = "read" })");
+  const auto team = g.token("team");
+  REQUIRE(agent.put("/v1/jobs", api_job("theirs", "exit 0")).status == 200);
+  REQUIRE(agent.put("/v1/jobs?namespace=apps", api_job("ours", "exit 0")).status == 200);
+  const std::string all = "namespace=*&topic=Job&topic=Evaluation&topic=Allocation";
+  CHECK(holds(events_until(agent, kSecret, all, "ours"), "theirs"));
+  CHECK_THAT(events_until(agent, team, all, "ours"), Catch::Contains("ours") && !Catch::Contains("theirs"));
+  for (const auto* query :
+       {"topic=Job", "namespace=apps", "namespace=apps&topic=Node", "namespace=apps&topic=ACLToken"})
+    CHECK(events_until(agent, team, query, "\r\n").starts_with("HTTP/1.1 403"));
+}
+
+TEST_CASE("an event stream says when writes from its index on are no longer kept", "[integration][access]") {
+  Guarded g("server {\n  event_buffer_size = 3\n}\n");
+  std::vector<std::uint64_t> written;
+  for (int i = 0; i < 5; ++i) {
+    const auto name = "pool-" + std::to_string(i);
+    written.push_back(g.agent.put("/v1/node/pools", R"({"Name":")" + name + "\"}").index);
+  }
+  const auto from = [&](std::uint64_t index) {
+    return events_until(g.agent, kSecret, "index=" + std::to_string(index), "pool-4");
+  };
+  CHECK_THAT(from(written[1]), Catch::Contains("X-Nomad-Events-Missed: true") && Catch::Contains("pool-4"));
+  CHECK_THAT(from(written[4]), !Catch::Contains("Missed") && Catch::Contains("pool-4"));
+  CHECK_THAT(from(0), !Catch::Contains("Missed"));
+}
+
+TEST_CASE("a namespace refuses jobs with a driver that it bars", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  const auto register_with = [&](const std::string& capabilities) {
+    REQUIRE(
+        agent.put("/v1/namespace/apps", R"({"Name":"apps","Capabilities":)" + capabilities + "}").status ==
+        200);
+    return agent.put("/v1/jobs?namespace=apps", api_job("barred", "exit 0"));
+  };
+  for (const auto* barring :
+       {R"({"DisabledTaskDrivers":["raw_exec"]})", R"({"EnabledTaskDrivers":["docker"]})"}) {
+    CHECK_THAT(register_with(barring).body, Catch::Contains("raw_exec") && Catch::Contains("not allowed"));
+    CHECK(agent.get("/v1/job/barred?namespace=apps").status == 404);
+  }
+  CHECK(register_with(R"({"EnabledTaskDrivers":["raw_exec"]})").status == 200);
 }
