@@ -7,7 +7,6 @@
 #include "agent/config_keys.h"
 #include "agent/config_ports.h"
 #include "agent/server/keys/keyring_file.h"
-#include "agent/server/rpc_listener.h"
 #include "agent/server/rpc_options.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
