@@ -37,6 +37,7 @@ const Commands& commands() {
                              namespace_commands,
                              node_commands,
                              node_drain_commands,
+                             node_identity_commands,
                              node_meta_commands,
                              node_pool_commands,
                              operator_commands,
@@ -46,6 +47,7 @@ const Commands& commands() {
                              operator_raft_commands,
                              operator_scheduler_commands,
                              operator_snapshot_commands,
+                             operator_sql_commands,
                              scaling_commands,
                              server_commands,
                              root_keyring_commands,
@@ -59,6 +61,7 @@ const Commands& commands() {
                              var_commands,
                              var_lock_commands,
                              volume_commands,
+                             volume_snapshot_commands,
                              version_commands}) {
       auto some = topic();
       std::move(some.begin(), some.end(), std::back_inserter(out));

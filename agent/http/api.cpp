@@ -113,7 +113,7 @@ namespace {
 // Whether lists of these objects can contain several namespaces.
 bool in_namespaces(core::server::Ask ask) {
   using core::server::Ask;
-  return ask != Ask::nodes && ask != Ask::node && ask != Ask::node_allocs && ask != Ask::records &&
+  return ask != Ask::nodes && ask != Ask::node && ask != Ask::csi_plugins && ask != Ask::records &&
          ask != Ask::record;
 }
 
@@ -135,8 +135,9 @@ core::Result<core::server::Query> Call::query(core::server::Ask ask, std::string
 
 void Call::narrow(core::server::Query& query) const {
   if (asker_.free() || query.ns != "*" || !in_namespaces(query.ask)) return;
-  query.filter =
-      also_where(query.filter, seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space)));
+  // The asker's own filter comes second, so that its errors tell nothing about objects that it may not see.
+  const auto seen = seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space));
+  query.filter = query.filter.empty() ? seen : also_where(seen, query.filter);
 }
 
 core::Result<bool> bool_parameter(const Request& request, std::string_view name, bool absent) {
@@ -160,14 +161,17 @@ core::Result<std::optional<core::Index>> cas_parameter(const Request& request) {
   return std::optional(core::Index{*index});
 }
 
+std::string token_in(const Request& request) {
+  constexpr std::string_view kBearer = "Bearer ";
+  if (const auto token = request.headers.find("X-Nomad-Token")) return std::string(*token);
+  const auto bearer = request.headers.find("Authorization").value_or("");
+  return std::string(bearer.starts_with(kBearer) ? bearer.substr(kBearer.size()) : "");
+}
+
 Call::Call(const Api& api, Request request, Responder responder)
     : api_(&api), request_(std::move(request)), responder_(std::move(responder)) {
-  constexpr std::string_view kBearer = "Bearer ";
   if (request_.rest_at > 0) id_ = request_.rest();
-  if (const auto token = request_.headers.find("X-Nomad-Token"))
-    asker_.token = *token;
-  else if (const auto bearer = request_.headers.find("Authorization"); bearer && bearer->starts_with(kBearer))
-    asker_.token = bearer->substr(kBearer.size());
+  asker_.token = token_in(request_);
 }
 
 Call Call::known_as(core::acl::IdentityPtr identity, Right right) const {
@@ -212,10 +216,19 @@ bool Call::elsewhere() const {
 // A request from another region is not forwarded to a third one.
 void Call::pass_on(const std::string& to) const {
   if (request_.passed == net::http::Passed::last || !api_->pass_on) return fail(500, "No path to region");
-  api_->pass_on(
-      to, request_, responder_,
-      {.on_head = [call = *this](Response& head) { head = call.with_extra_headers(std::move(head)); },
-       .on_failed = [call = *this](const core::Error& error) { call.fail(error); }});
+  api_->pass_on(to, request_, responder_, relay_hooks());
+}
+
+// A client leaves the choice to a server.
+void Call::pass_to(const std::string& server) const {
+  if (!api_->self.server) return pass_on(api_->self.region);
+  if (request_.passed == net::http::Passed::last || !api_->pass_to) return fail(500, "No path to server");
+  api_->pass_to(server, request_, responder_, relay_hooks());
+}
+
+net::relay::Hooks Call::relay_hooks() const {
+  return {.on_head = [call = *this](Response& head) { head = call.with_extra_headers(std::move(head)); },
+          .on_failed = [call = *this](const core::Error& error) { call.fail(error); }};
 }
 
 // A v0.1.2 client does not identify itself. It is recognised by the Go release that it was built with, and by
