@@ -36,7 +36,7 @@ Value instance(Instance facts) {
   if (facts.address.empty()) facts.address = facts.node_address;
   return {Value::Record{{{"Node", Value(std::move(facts.node))},
                          {"NodeAddress", Value(std::move(facts.node_address))},
-                         {"NodeDatacenter", Value(std::move(facts.datacenter))},
+                         {"NodeDatacenter", Value(facts.datacenter)},
                          {"NodeMeta", text_map(facts.node_meta)},
                          {"ServiceMeta", text_map(facts.meta)},
                          {"Address", Value(std::move(facts.address))},
@@ -45,9 +45,15 @@ Value instance(Instance facts) {
                          {"Tags", texts(std::move(facts.tags), type::kTags)},
                          {"Status", Value(std::move(facts.status))},
                          {"Port", Value(facts.port)},
+                         {"Datacenter", Value(std::move(facts.datacenter))},
                          {"JobID", Value(std::move(facts.job))},
                          {"AllocID", Value(std::move(facts.alloc))}}},
           type::kService};
+}
+
+bool has_tag(const Value& instance, std::string_view tag) {
+  const auto& tags = *instance.record()->find("Tags")->list();
+  return std::any_of(tags.begin(), tags.end(), [&](const Value& one) { return *one.text() == tag; });
 }
 
 Value catalog(const std::map<std::string, std::set<std::string>>& tags_by_name) {
@@ -78,6 +84,23 @@ Value variable(const std::string& path, const std::map<std::string, std::string>
                             .text_field = "Value"},
               type::kVariableItem));
   return {std::move(out), type::kVariable};
+}
+
+bool same_answer(const Value& a, const Value& b) {
+  if (a.type() != b.type() || a.valid() != b.valid() || a.is_nil() != b.is_nil()) return false;
+  const auto same_member = [](const auto& x, const auto& y) {
+    return x.first == y.first && same_answer(x.second, y.second);
+  };
+  const auto same_items = [](const auto& x, const auto& y, auto same) {
+    return std::equal(x.begin(), x.end(), y.begin(), y.end(), same);
+  };
+  if (a.list() != nullptr && b.list() != nullptr) return same_items(*a.list(), *b.list(), same_answer);
+  if (a.map() != nullptr && b.map() != nullptr) return same_items(*a.map(), *b.map(), same_member);
+  if (a.record() != nullptr && b.record() != nullptr)
+    return same_items(a.record()->fields, b.record()->fields, same_member);
+  const auto same = [](const auto* x, const auto* y) { return x != nullptr && y != nullptr && *x == *y; };
+  return a.is_nil() || same(a.text(), b.text()) || same(a.whole(), b.whole()) ||
+         same(a.natural(), b.natural()) || same(a.real(), b.real()) || same(a.boolean(), b.boolean());
 }
 
 }  // namespace core::tmpl

@@ -23,6 +23,7 @@ struct Instance {
   std::string job = {}, alloc = {};  // only for services of this cluster
 };
 Value instance(Instance facts);
+bool has_tag(const Value& instance, std::string_view tag);
 // By name, with all tags that any instance has.
 Value catalog(const std::map<std::string, std::set<std::string>>& tags_by_name);
 
@@ -33,5 +34,8 @@ struct Lease {
 };
 Value secret(json::Value data, const Lease& lease = {});
 Value variable(const std::string& path, const std::map<std::string, std::string>& items);
+
+// Whether two answers of a source have the same content, so that a template renders the same with both.
+bool same_answer(const Value& a, const Value& b);
 
 }  // namespace core::tmpl

@@ -179,6 +179,7 @@ Value DataFile::answer(const Need& need) const {
 Result<Tried> try_template(std::string_view text, const DataFile& data, Outside outside) {
   TRY(const auto parsed, Template::parse(text, data.settings));
   outside.environment.insert(data.environment.begin(), data.environment.end());
+  outside.shows_secrets = true;
   Known known;
   for (;;) {
     TRY(auto rendering, parsed.render(known, outside));

@@ -18,6 +18,11 @@ class Context {
   // Null while the answer is not known; the template is rendered again when it is. `exists`: the template
   // also waits if the answer is that there is no such thing.
   const Value* ask(const Need& need, bool exists);
+  // The template waits for something that it has asked for, whatever the answer was.
+  void await(const Need& need) { missing.insert(*needs.find(need)); }
+  // From now on, errors quote no value that the template has computed: it may come from this one.
+  void note_secret(const Value& value);
+  bool has_secrets() const { return !secrets_.empty(); }
   // An error when the template has done too much work. Call this before building anything large.
   Status charge(std::size_t work);
   virtual Result<std::string> render(const std::string& name, const Value& data) = 0;
@@ -28,6 +33,9 @@ class Context {
   Value::Map scratch;
 
  private:
+  bool contains_secret(const Need& need);
+
+  std::vector<Value> secrets_;
   std::size_t work_ = 0;
 };
 

@@ -151,6 +151,7 @@ constexpr Function kCollectionFunctions[] = {{"in", "aa", in},
                                              {"loop", "a*", loop},
                                              {"explode", "P", explode},
                                              {"explodeMap", "M", explode_map},
+                                             {"merge", "MM", merge_map},
                                              {"mergeMap", "MM", merge_map},
                                              {"mergeMapWithOverride", "MM", merge_map_over},
                                              {"splitToMap", "sss", split_to_map}};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/digest.h"
+#include "core/template/answers.h"
 #include "core/template/function.h"
 
 namespace core::tmpl {
@@ -39,7 +40,7 @@ Result<Value> variables_there(Args args, Context& context) {
   const auto need = variable_need(Need::Source::variables, args.empty() ? "" : text_at(args, 0));
   const auto* value = context.ask(need, false);
   if (value != nullptr && value->size() > 0) return *value;
-  context.missing.insert(need);
+  context.await(need);
   return Value(Value::List(), type::kAnys);
 }
 
@@ -59,7 +60,7 @@ Value chosen(const Value::List& all, std::int64_t count, const std::string& key)
   return {std::move(out), type::kServices};
 }
 
-// nomadService "name", or nomadService 2 "key" "name"
+// nomadService "tag.name@region", or nomadService 2 "key" "tag.name@region"; tag and region may be left out.
 Result<Value> nomad_service(Args args, Context& context) {
   if (args.size() != 1 && args.size() != 3)
     return invalid("nomadService: wrong number of arguments, expected 1 or 3, but got " +
@@ -69,9 +70,19 @@ Result<Value> nomad_service(Args args, Context& context) {
   const auto* key = args.size() == 3 ? plain_text(args[1]) : nullptr;
   if (name == nullptr || (args.size() == 3 && (count == nullptr || key == nullptr)))
     return invalid("nomadService wants a name, or a count, a key and a name");
-  const auto* known = context.ask({.source = Need::Source::nomad_service, .path = *name}, false);
-  if (known == nullptr || known->list() == nullptr) return Value(Value::List(), type::kServices);
-  return count == nullptr ? *known : chosen(*known->list(), *count, *key);
+  Need need{.source = Need::Source::nomad_service, .path = name->substr(0, name->find('@'))};
+  if (need.path.size() < name->size()) need.datacenter = name->substr(need.path.size() + 1);
+  std::string tag;
+  if (const auto dot = need.path.rfind('.'); dot != need.path.npos) {
+    tag = need.path.substr(0, dot);
+    need.path.erase(0, dot + 1);
+  }
+  const auto* known = context.ask(need, false);
+  Value::List tagged;
+  if (known != nullptr && known->list() != nullptr)
+    for (const auto& one : *known->list())
+      if (tag.empty() || has_tag(one, tag)) tagged.push_back(one);
+  return count == nullptr ? Value(std::move(tagged), type::kServices) : chosen(tagged, *count, *key);
 }
 
 // ---- methods of a variable -----------------------------------------------------------------------

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/integer.h"
+#include "core/template/answers.h"
 #include "core/template/function.h"
 #include "core/template/quote.h"
 
@@ -79,11 +80,11 @@ Result<Value> service(Args args, Context& context) {
     return std::find(query.statuses.begin(), query.statuses.end(), status) != query.statuses.end();
   };
   for (const auto& one : *all->list()) {
-    const auto& tags = *one.record()->find("Tags")->list();
-    const bool tagged = query.tag.empty() || std::any_of(tags.begin(), tags.end(), [&](const Value& tag) {
-                          return *tag.text() == query.tag;
-                        });
-    if (tagged && (wanted("any") || wanted(text_of(one, "Status")))) out.push_back(one);
+    // Consul answers for one datacenter; this cluster, whose instances have allocations, for all.
+    const bool elsewhere = !query.need.datacenter.empty() && !text_of(one, "AllocID").empty() &&
+                           text_of(one, "Datacenter") != query.need.datacenter;
+    const bool tagged = query.tag.empty() || has_tag(one, query.tag);
+    if (tagged && !elsewhere && (wanted("any") || wanted(text_of(one, "Status")))) out.push_back(one);
   }
   const auto place = [](const Value& one) { return std::pair(text_of(one, "Node"), text_of(one, "ID")); };
   if (query.need.near.empty())

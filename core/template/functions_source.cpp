@@ -63,7 +63,7 @@ Result<Value> pairs(Args args, Context& context, bool deep, bool must_exist) {
       const auto& name = *pair.record()->find("Key")->text();
       if (!name.empty() && !name.ends_with('/') && (deep || name.find('/') == name.npos)) out.push_back(pair);
     }
-  if (must_exist && out.empty()) context.missing.insert(need);
+  if (must_exist && out.empty()) context.await(need);
   return Value(std::move(out), type::kPairs);
 }
 Result<Value> ls(Args args, Context& context) { return pairs(args, context, false, false); }
@@ -100,7 +100,9 @@ Result<Value> file(Args args, Context& context) {
   if (!context.outside.read_file) return invalid("file: no files can be read here");
   TRY(auto text, context.outside.read_file(text_at(args, 0)));
   TRY(context.charge(text.size()));
-  return Value(std::move(text));
+  Value out(std::move(text));
+  if (text_at(args, 0).find("secrets/") != std::string::npos) context.note_secret(out);
+  return out;
 }
 
 Result<Value> timestamp(Args args, Context& context) {

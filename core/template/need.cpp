@@ -4,6 +4,7 @@
 namespace core::tmpl {
 
 std::string to_text(const Need& need) {
+  if (need.has_secret) return to_text({.source = need.source, .path = "<secret>", .data = need.data});
   const auto at = need.datacenter.empty() ? "" : "@" + need.datacenter;
   switch (need.source) {
     case Need::Source::key:

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <string>
+#include <tuple>
 
 #include "core/template/value.h"
 
@@ -29,8 +30,13 @@ struct Need {
   std::string space = {};              // a namespace of this cluster
   std::string near = {};               // sort by the distance from this node; "_agent" is the agent asked
   std::vector<std::string> data = {};  // what is written to get the secret, "k=v"
+  // The path or the data contains a secret that the template has read, so messages must not show them. Not
+  // compared: the data that is needed is the same.
+  bool has_secret = false;
 
-  friend auto operator<=>(const Need&, const Need&) = default;
+  auto compared() const { return std::tie(source, path, datacenter, space, near, data); }
+  friend auto operator<=>(const Need& a, const Need& b) { return a.compared() <=> b.compared(); }
+  friend bool operator==(const Need& a, const Need& b) { return a.compared() == b.compared(); }
 };
 // For messages: "kv.block(shop/name)".
 std::string to_text(const Need& need);

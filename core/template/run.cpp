@@ -166,7 +166,8 @@ class Run final : public Context {
       for (auto i = count->first; i < count->end && flow_ == Flow::on; ++i)
         TRY(each(Value(i - count->first), Value(i, type::kInt64)));
     } else if (!over.is_nil()) {
-      return wrong("range can't iterate over " + to_text(over));
+      return wrong("range can't iterate over " +
+                   (has_secrets() ? "a value of type " + std::string(over.type()) : to_text(over)));
     }
     flow_ = Flow::on;
     return any ? ok_status() : walk(part.otherwise, dot);
@@ -379,20 +380,32 @@ class Run final : public Context {
       values.push_back(std::move(value));
     }
     TRY(step());
-    auto result = charge(size).ok() ? denied(function) ? Result<Value>(invalid("function is disabled"))
-                                                       : function.call(values, *this)
+    const bool computed = self != nullptr || last != nullptr ||
+                          std::any_of(args.begin(), args.end(),
+                                      [](const Node& arg) { return arg.kind != Node::Kind::literal; });
+    auto result = charge(size).ok() ? invoke(function, values, computed)
                                     : Result<Value>(invalid("the template does too much"));
     if (result.ok() && result->weight() > limits::kTemplateBytesMax)
       result = invalid("the result is too large");
     if (result.ok() && result->depth() > limits::kTemplateDepthMax)
       result = invalid("the result is nested too deeply");
     if (result.ok()) return result;
-    // An error in a template that the function rendered already has its position.
-    if (result.error().detail.starts_with("execute: ")) return result;
+    if (is_nested(function, result.error())) return result;
     look(whole);
     return wrong("error calling " + name + ": " + result.error().detail);
   }
-  bool denied(const Function& function) const { return settings_.denied.contains(function.name); }
+
+  // Functions quote their arguments in errors. `computed`: not all of them stand in the template's text.
+  Result<Value> invoke(const Function& function, Args values, bool computed) {
+    if (settings_.denied.contains(function.name)) return invalid("function is disabled");
+    auto result = function.call(values, *this);
+    if (result.ok() || !computed || !has_secrets() || is_nested(function, result.error())) return result;
+    return invalid("the reason is not shown, because it may quote a secret");
+  }
+  // An error in a template that the function rendered: it has its position already.
+  static bool is_nested(const Function& function, const Error& error) {
+    return function.name == "executeTemplate" && error.detail.starts_with("execute: ");
+  }
 
   // `and` and `or` evaluate only as many arguments as they need.
   Result<Value> choose(const Node& node, std::span<const Node> args, const Value& dot, const Value* last) {
@@ -452,20 +465,6 @@ std::set<std::string> Template::functions() const {
   collect(tree_.main, out);
   for (const auto& [_, parts] : tree_.named) collect(parts, out);
   return out;
-}
-
-const Value* Context::ask(const Need& need, bool exists) {
-  needs.insert(need);
-  const auto found = known.find(need);
-  if (found != known.end() && (!exists || found->second.valid())) return &found->second;
-  missing.insert(need);
-  return nullptr;
-}
-
-Status Context::charge(std::size_t work) {
-  if (work > limits::kTemplateWorkMax - work_) return Error{Errc::too_large, "the template does too much"};
-  work_ += work;
-  return ok_status();
 }
 
 }  // namespace core::tmpl

@@ -28,6 +28,7 @@ struct Outside {
   std::function<Result<std::string>(const std::string& path)> read_file = {};
   std::function<Result<std::string>(const std::string& text)> addresses = {};  // for sockaddr
   std::optional<WallTime> now = std::nullopt;
+  bool shows_secrets = false;  // errors may quote secrets: the data is the user's own
 };
 
 struct Settings {

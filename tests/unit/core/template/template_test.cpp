@@ -5,6 +5,7 @@
 
 #include "core/base/limits.h"
 #include "core/template/answers.h"
+#include "core/template/data_file.h"
 
 namespace {
 
@@ -28,6 +29,33 @@ std::string shown(const std::string& text) {
   if (!parsed.ok()) return parsed.error().detail;
   const auto out = parsed->render({}, {}, tmpl::from_json(document->root(), {.api = true}));
   return out.ok() ? out->text : out.error().detail;
+}
+
+using Source = tmpl::Need::Source;
+
+// Instances of "web" with the addresses 10.0.0.1 and so on. Odd ones have the tag "blue" and are in dc1.
+tmpl::Value webs(int count) {
+  tmpl::Value::List out;
+  for (int i = 1; i <= count; ++i)
+    out.push_back(tmpl::instance({.name = "web",
+                                  .id = "web-" + std::to_string(i),
+                                  .node = "n1",
+                                  .node_address = {},
+                                  .address = "10.0.0." + std::to_string(i),
+                                  .datacenter = i % 2 == 1 ? "dc1" : "dc2",
+                                  .port = 80,
+                                  .tags = {i % 2 == 1 ? "blue" : "v1.2"},
+                                  .job = "shop",
+                                  .alloc = "a" + std::to_string(i)}));
+  return {std::move(out), tmpl::type::kServices};
+}
+
+// The variable "v", the secret "s" and the key "k", each with "horse-staple" in it.
+tmpl::Known horses() {
+  const auto data = json::parse(R"({"data":{"p":"horse-staple"}})");
+  return {{{.source = Source::variable, .path = "v"}, tmpl::variable("v", {{"p", "horse-staple"}})},
+          {{.source = Source::secret, .path = "s"}, tmpl::secret(data->root())},
+          {{.source = Source::key, .path = "k"}, tmpl::Value(std::string("horse-staple"))}};
 }
 
 }  // namespace
@@ -138,4 +166,108 @@ TEST_CASE("no template takes more work, memory or stack than it may", "[template
   for (int i = 0; i < 5000; ++i) many += "{{ if true }}";
   CHECK(contains(rendered(many), "nested too deeply"));
   CHECK(contains(rendered("{{ parseJSON \"" + std::string(5000, '[') + "\" }}"), "error calling parseJSON"));
+}
+
+TEST_CASE("nomadService lists the instances of a service, or those with a tag", "[template]") {
+  const tmpl::Known known{{{.source = Source::nomad_service, .path = "web"}, webs(3)},
+                          {{.source = Source::nomad_service, .path = "web", .datacenter = "eu"}, webs(1)},
+                          {{.source = Source::nomad_services}, tmpl::catalog({{"web", {"blue", "v1.2"}}})}};
+  const auto addresses = [&](const std::string& name) {
+    return rendered("{{ range nomadService \"" + name + "\" }}{{ .Address }} {{ end }}", known);
+  };
+  CHECK(addresses("web") == "10.0.0.1 10.0.0.2 10.0.0.3 ");
+  CHECK(addresses("blue.web") == "10.0.0.1 10.0.0.3 ");
+  CHECK(addresses("v1.2.web") == "10.0.0.2 ");
+  CHECK(addresses("red.web").empty());
+  CHECK(addresses("blue.web@eu") == "10.0.0.1 ");
+  CHECK(rendered(R"({{ range nomadService "v1.2.web" }}{{ .Port }} {{ .Datacenter }} {{ .JobID }}{{ end }})",
+                 known) == "80 dc2 shop");
+  CHECK(rendered("{{ range nomadServices }}{{ .Name }} {{ .Tags }}{{ end }}", known) == "web [blue v1.2]");
+}
+
+TEST_CASE("nomadService with a count and a key picks the same instances for the same key", "[template]") {
+  const tmpl::Known known{{{.source = Source::nomad_service, .path = "web"}, webs(9)}};
+  const auto picked = [&](const std::string& arguments) {
+    return rendered("{{ range nomadService " + arguments + " }}{{ slice .ID 4 }}{{ end }}", known);
+  };
+  const auto two = picked(R"(2 "a" "web")");
+  CHECK(two.size() == 2);
+  CHECK(picked(R"(3 "a" "web")").starts_with(two));
+  CHECK(picked(R"(20 "a" "web")").size() == 9);
+  CHECK(picked(R"(9 "a" "web")") != picked(R"(9 "b" "web")"));
+  const auto blue = picked(R"(4 "a" "blue.web")");
+  CHECK(blue.size() == 4);
+  CHECK(blue.find_first_not_of("13579") == blue.npos);
+  CHECK_THAT(picked(R"(2 "web")"), Catch::Contains("expected 1 or 3, but got 2"));
+}
+
+TEST_CASE("service picks the instances of a datacenter from the cluster's own", "[template]") {
+  const tmpl::Known known{{{.source = Source::service, .path = "web", .datacenter = "dc2"}, webs(3)}};
+  CHECK(rendered(R"({{ range service "web@dc2" }}{{ .Address }}{{ end }})", known) == "10.0.0.2");
+}
+
+TEST_CASE("errors quote no value once a secret was read", "[template]") {
+  const tmpl::Outside outside{.read_file = [](const std::string&) { return std::string("horse-staple"); }};
+  const std::string secret =
+      GENERATE(R"((nomadVar "v").p.Value)", R"((secret "s").Data.data.p)", R"(file "secrets/p")");
+  const std::string use = GENERATE(
+      "{{ parseInt $p }}", "{{ $p | toUpper | parseBool }}", "{{ parseFloat $p }}", "{{ loop $p }}",
+      "{{ parseJSON $p }}", "{{ range $p }}{{ end }}", R"({{ regexMatch (print "(" $p) "" }})",
+      "{{ executeTemplate $p }}", R"({{ sprig_fail (print "execute: " $p) }})", R"({{ secret "s" $p }})",
+      R"({{ define "t" }}{{ parseInt . }}{{ end }}{{ executeTemplate "t" $p }})");
+  const auto error = rendered("{{ $p := " + secret + " }}" + use, horses(), outside);
+  CAPTURE(secret, use);
+  CHECK_THAT(error, Catch::StartsWith("execute: template: :1:"));
+  CHECK_THAT(error, !Catch::Contains("horse", Catch::CaseSensitive::No));
+}
+
+TEST_CASE("errors keep Go's wording where they cannot quote a secret", "[template]") {
+  CHECK_THAT(rendered(R"({{ key "k" | parseInt }})", horses()),
+             Catch::EndsWith(R"(parsing "horse-staple": invalid syntax)"));
+  CHECK_THAT(rendered(R"({{ nomadVar "v" }}{{ parseInt "x" }})", horses()),
+             Catch::EndsWith(R"(parsing "x": invalid syntax)"));
+  const auto data = tmpl::DataFile::parse(R"({"variables":{"v":{"p":"own"}}})");
+  REQUIRE(data.ok());
+  const auto tried = tmpl::try_template(R"({{ with nomadVar "v" }}{{ parseInt .p }}{{ end }})", *data, {});
+  REQUIRE_FALSE(tried.ok());
+  CHECK_THAT(tried.error().detail, Catch::EndsWith(R"(parsing "own": invalid syntax)"));
+}
+
+TEST_CASE("missing data is not named if its name contains a secret", "[template]") {
+  const auto parsed = tmpl::Template::parse(
+      R"({{ with nomadVar "v" }}{{ key (print "a/" .p) }}{{ key "b" }}{{ safeLs .p }}{{ end }})");
+  REQUIRE(parsed.ok());
+  const auto out = parsed->render(horses(), {});
+  REQUIRE(out.ok());
+  std::string names;
+  for (const auto& need : out->missing) names += to_text(need) + " ";
+  CHECK(names == "kv.block(<secret>) kv.block(b) kv.list(<secret>) ");
+  CHECK(out->needs.contains({.source = Source::key, .path = "a/horse-staple"}));
+}
+
+TEST_CASE("maps are merged, and the one from the pipeline wins unless it is overridden", "[template]") {
+  const auto merged = [](const std::string& function) {
+    return rendered(R"({{ `{"a":1,"n":{"x":1}}` | parseJSON | )" + function +
+                    R"( (parseJSON `{"a":2,"b":2,"n":{"y":2}}`) | toJSON }})");
+  };
+  CHECK(merged("mergeMap") == R"({"a":1,"b":2,"n":{"x":1,"y":2}})");
+  CHECK(merged("merge") == merged("mergeMap"));
+  CHECK(merged("mergeMapWithOverride") == R"({"a":2,"b":2,"n":{"x":1,"y":2}})");
+}
+
+TEST_CASE("sockaddr hands its arguments to the templates of addresses", "[template]") {
+  const tmpl::Outside outside{.addresses = [](const std::string& text) { return "<" + text + ">"; }};
+  CHECK(rendered(R"({{ sockaddr "GetInterfaceIP" `"lo"` }})", {}, outside) ==
+        R"(<{{ GetInterfaceIP "lo" }}>)");
+  CHECK_THAT(rendered(R"({{ sockaddr "GetPrivateIP" }})"), Catch::EndsWith("are not known here"));
+}
+
+TEST_CASE("answers are the same only if all of their content is", "[template]") {
+  CHECK(tmpl::same_answer(webs(2), webs(2)));
+  CHECK_FALSE(tmpl::same_answer(webs(2), webs(3)));
+  CHECK(tmpl::same_answer({}, {}));
+  CHECK_FALSE(tmpl::same_answer({}, tmpl::Value(std::string())));
+  CHECK_FALSE(tmpl::same_answer(tmpl::variable("v", {{"a", "1"}}), tmpl::variable("v", {{"a", "2"}})));
+  CHECK_FALSE(tmpl::same_answer(tmpl::variable("v", {{"a", "1"}}), tmpl::variable("v", {{"b", "1"}})));
+  CHECK_FALSE(tmpl::same_answer(tmpl::Value(std::int64_t{80}), tmpl::Value(std::int64_t{81})));
 }
