@@ -134,9 +134,9 @@ void Exchange::State::submit(const Request& request) {
   const auto ms = std::chrono::ceil<std::chrono::milliseconds>(request.timeout).count();
   const auto timeout = std::to_string(std::clamp<std::int64_t>(ms, 1, 99'999'999)) + "m";  // 8 digits at most
   const std::array headers = {header(":method", "POST"),
-                              header(":scheme", "http"),
+                              header(":scheme", request.scheme),
                               header(":path", request.method),
-                              header(":authority", "localhost"),
+                              header(":authority", request.authority),
                               header("content-type", "application/grpc"),
                               header("te", "trailers"),
                               header("grpc-timeout", timeout),

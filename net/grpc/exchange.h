@@ -16,6 +16,7 @@ struct Request {
   std::string method;        // "/package.Service/Method"
   core::Bytes message;       // in Protocol Buffers
   core::Duration timeout{};  // sent to the server as well
+  std::string scheme = "http", authority = "localhost";
 };
 
 class Exchange {

@@ -136,6 +136,14 @@ Session::Session(const ContextPtr& context, const std::string& host) : state_(st
 }
 Session::~Session() = default;
 
+void Session::offer(std::string_view protocol) {
+  const auto list = static_cast<char>(protocol.size()) + std::string(protocol);
+  const int failed =
+      SSL_set_alpn_protos(state_->ssl.get(), reinterpret_cast<const unsigned char*>(list.data()),
+                          static_cast<unsigned>(list.size()));
+  ASSERT(failed == 0);
+}
+
 core::Result<bool> Session::shake_hands(core::ByteView arrived) {
   auto& s = *state_;
   if (!arrived.empty() && !std::exchange(s.any, true) && !begins_handshake(arrived.front()))

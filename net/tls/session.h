@@ -22,6 +22,8 @@ class Session {
   Session& operator=(const Session&) = delete;
   ~Session();
 
+  // Asks the server for this protocol (ALPN), "h2". REQUIRES: a client, before the handshake.
+  void offer(std::string_view protocol);
   // The first step of a client is without bytes. Returns whether the handshake is complete. The texts of
   // errors are those of Go, which people look for.
   core::Result<bool> shake_hands(core::ByteView arrived);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A gRPC server on a unix socket, with the server side of libnghttp2. Tests choose its responses, invalid
-// ones included.
+// A gRPC server on a unix socket or on given connections, with the server side of libnghttp2. Tests choose
+// its responses, invalid ones included.
 #pragma once
 
 #include <nghttp2/nghttp2.h>
@@ -41,6 +41,9 @@ class GrpcServer {
     REQUIRE(listener.ok());
     listener_.emplace(std::move(*listener));
   }
+
+  explicit GrpcServer(Handler handler) : handler_(std::move(handler)) {}
+  void serve(net::uv::Stream stream) { connections_.emplace_back(*this, std::move(stream)); }
 
   static core::Bytes framed(const core::Bytes& message) {
     core::Bytes out(1, '\0');
