@@ -178,13 +178,10 @@ class ServiceRules {
       faults.add("protocol must be \"http\" or \"https\"; not " + quoted(c.protocol));
   }
 
-  // Checks of provider "nomad", which the agent runs, support less than Consul's.
+  // The agent runs the checks of provider "nomad", and knows fewer methods than Consul.
   static void check_native(const ServiceCheck& c, Faults& faults) {
-    if (c.type == "grpc") faults.add("grpc checks need provider \"consul\"");
-    if (c.protocol == "https") faults.add("https checks need provider \"consul\"");
     if (c.type == "http" && !decided_later(c.method) && !is_check_method(c.method))
       faults.add("checks with method " + quoted(c.method) + " need provider \"consul\"");
-    if (!c.tls_server_name.empty()) faults.add("tls_server_name may only be set for Consul service checks");
   }
 
   bool has_task(const std::string& name) const {

@@ -33,20 +33,18 @@ void check_services(const std::vector<Service>& services, Notes notes) {
               "service " + name +
                   " names no provider: it is registered in Consul where its node has that, "
                   "else natively (nomad service list)");
-    if (service.provider != kNative) continue;
+    if (service.provider == kConsul) continue;
+    const auto no_effect = " of service " + name + " has no effect" +
+                           (service.provider.empty() ? " on nodes without Consul" : "");
     notes.add(!service.meta.empty() || !service.canary_meta.empty(),
-              "meta of service " + name + " has no effect: only Consul keeps it");
-    notes.add(!service.tagged_addresses.empty(),
-              "tagged_addresses of service " + name + " has no effect: only Consul keeps them");
-    notes.add(service.weights.has_value(),
-              "weights of service " + name + " has no effect: only Consul keeps them");
+              "meta" + no_effect + ": only Consul keeps it");
+    notes.add(!service.tagged_addresses.empty(), "tagged_addresses" + no_effect + ": only Consul keeps them");
+    notes.add(service.weights.has_value(), "weights" + no_effect + ": only Consul keeps them");
     const auto& checks = service.checks;
-    notes.add(
-        std::any_of(checks.begin(), checks.end(),
-                    [](const auto& c) { return c.failures_before_warning > 0; }),
-        "failures_before_warning in checks of service " + name + " has no effect: only Consul counts so");
-    notes.add(service.enable_tag_override,
-              "enable_tag_override of service " + name + " has no effect: only Consul knows it");
+    notes.add(std::any_of(checks.begin(), checks.end(),
+                          [](const auto& c) { return c.failures_before_warning > 0; }),
+              "failures_before_warning in checks" + no_effect + ": only Consul counts so");
+    notes.add(service.enable_tag_override, "enable_tag_override" + no_effect + ": only Consul knows it");
   }
 }
 

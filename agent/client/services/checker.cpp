@@ -53,6 +53,7 @@ void Checker::add(const core::model::Allocation& alloc, const Instance& instance
                .result = {},
                .verdict = Verdict(check.as),
                .restart = {},
+               .tls = native ? tls_.of(check.as) : nullptr,
                .probe = {}};
   next.result = {.id = check.id.substr(check.id.rfind('-') + 1),
                  .output = "nomad: waiting to run",
@@ -79,7 +80,7 @@ void Checker::begin(const Key& key, Watched& watched) {
   if (watched.probe) return;  // the previous check is still running
   const core::client::TaskId task{key.first, watched.check.as.task_name};
   watched.probe = std::make_unique<Probe>(
-      loop_, watched.check,
+      loop_, watched.check, watched.tls,
       [this, task](InsideCommand command, std::function<void(CommandEnd)> done) {
         return hooks_.run_inside(task, std::move(command), std::move(done));
       },

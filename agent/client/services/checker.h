@@ -54,6 +54,7 @@ class Checker {
     Verdict verdict;
     std::optional<RestartClock> restart;
     core::Instant next = core::Instant::max();
+    net::tls::ContextPtr tls = {};
     std::unique_ptr<Probe> probe;
   };
 
@@ -66,6 +67,7 @@ class Checker {
 
   net::uv::Loop& loop_;
   Hooks hooks_;
+  CheckTls tls_;
   std::map<Key, Watched> watched_;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;

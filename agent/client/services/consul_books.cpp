@@ -69,6 +69,14 @@ bool ConsulBooks::has_checks(const Instance& instance, const ChecksInConsul& che
                      [&](const Check& check) { return checks.contains(check.id); });
 }
 
+void ConsulBooks::saw(const ChecksInConsul& checks, core::Instant now) {
+  const bool lost = std::any_of(wanted_.begin(), wanted_.end(), [&](const auto& item) {
+    const bool registered = !to_put_.contains(item.first) && item.second.told.empty();
+    return registered && !has_checks(item.second.instance, checks);
+  });
+  if (lost) next_ = std::min(next_, now);
+}
+
 void ConsulBooks::looked(const core::Result<AllInConsul>& there, const core::Result<ChecksInConsul>& checks,
                          core::Instant now) {
   if (!there.ok() || !checks.ok()) {

@@ -39,6 +39,8 @@ class ConsulBooks {
 
   void looked(const core::Result<AllInConsul>& there, const core::Result<ChecksInConsul>& checks,
               core::Instant now);
+  // Checks that were read between two Looks. If some are missing, Consul was restarted: the next Look is due.
+  void saw(const ChecksInConsul& checks, core::Instant now);
   void put(const Put& what, const core::Status& done, core::Instant now);
   void dropped(const Drop& what, const core::Status& done, core::Instant now);
 

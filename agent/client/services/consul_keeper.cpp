@@ -57,7 +57,10 @@ void ConsulKeeper::ask_checks() {
   consul_.get("/v1/agent/checks", lifetime_.guard([this](const core::Result<core::Bytes>& body) {
     if (closely_) checks_.arm(loop_.now() + kChecksEvery);
     const auto checks = body.ok() ? decode_checks(*body) : core::Result<ChecksInConsul>(body.error());
-    if (checks.ok()) hooks_.checks(*checks);
+    if (!checks.ok()) return;
+    hooks_.checks(*checks);
+    books_.saw(*checks, loop_.now());
+    go_on();
   }));
 }
 

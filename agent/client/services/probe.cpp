@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "net/grpc/protobuf.h"
+
 namespace agent::client::services {
 namespace {
 
@@ -36,12 +38,54 @@ Seen seen_of(CommandEnd end, core::Duration timeout) {
   return {status, 0, std::move(end.output)};
 }
 
+// The messages of grpc.health.v1.Health/Check.
+struct HealthRequest {
+  std::string service;  // empty: the server as a whole
+  template <class Visit>
+  static void numbered(Visit&& visit) {
+    visit(1, &HealthRequest::service);
+  }
+};
+struct HealthResponse {
+  enum class Status { unknown = 0, serving = 1, not_serving = 2 } status = Status::unknown;
+  template <class Visit>
+  static void numbered(Visit&& visit) {
+    visit(1, &HealthResponse::status);
+  }
+};
+
+Seen seen_of(const core::Result<core::Bytes>& answer) {
+  const auto health = answer.ok() ? net::grpc::from_protobuf<HealthResponse>(*answer) : answer.error();
+  if (!health.ok()) return {CheckStatus::failure, 0, "nomad: " + health.error().detail};
+  if (health->status == HealthResponse::Status::serving) return {CheckStatus::success, 0, "nomad: grpc ok"};
+  const bool refuses = health->status == HealthResponse::Status::not_serving;
+  return {CheckStatus::failure, 0,
+          std::string("nomad: grpc status ") + (refuses ? "NOT_SERVING" : "UNKNOWN")};
+}
+
 }  // namespace
 
-Probe::Probe(net::uv::Loop& loop, const Check& check, const RunInside& run_inside, Done done)
+net::tls::ContextPtr CheckTls::of(const core::model::ServiceCheck& check) {
+  if (check.type == "grpc" ? !check.grpc_use_tls : check.type != "http" || check.protocol != "https")
+    return nullptr;
+  std::erase_if(made_, [](const auto& item) { return item.second.expired(); });
+  auto& shared = made_[{check.tls_skip_verify, check.tls_server_name}];
+  if (auto known = shared.lock()) return known;
+  net::tls::ClientOptions options{.skip_verify = check.tls_skip_verify};
+  if (!check.tls_server_name.empty()) options.names = {check.tls_server_name};
+  auto made = net::tls::Context::of_client(options);
+  ASSERT(made.ok());  // only files that the options name can be wrong
+  shared = *made;
+  return *made;
+}
+
+Probe::Probe(net::uv::Loop& loop, const Check& check, net::tls::ContextPtr tls, const RunInside& run_inside,
+             Done done)
     : loop_(loop), done_(std::move(done)) {
   if (check.as.type == "http")
-    ask(check);
+    ask(check, std::move(tls));
+  else if (check.as.type == "grpc")
+    call(check, std::move(tls));
   else if (check.as.type == "tcp")
     connect(check);
   else
@@ -52,7 +96,7 @@ void Probe::later(Seen seen) {
   loop_.defer(lifetime_.guard([this, seen = std::move(seen)] { done_(seen); }));
 }
 
-void Probe::ask(const Check& check) {
+void Probe::ask(const Check& check, net::tls::ContextPtr tls) {
   http_.emplace(loop_);
   const auto& as = check.as;
   net::http::Outgoing request{.method = method_of(as.method),
@@ -61,10 +105,19 @@ void Probe::ask(const Check& check) {
     for (const auto& value : values) request.headers.add(name, value);
   request.body = as.body;
   request.timeout = as.timeout;
+  request.tls = std::move(tls);
   http_->stream(
       {check.host, check.port}, std::move(request),
       [this](const net::http::Response& head) { status_ = head.status; }, [](core::ByteView) {},
       [this](const core::Result<net::http::Response>& answer) { done_(seen_of(status_, answer)); });
+}
+
+void Probe::call(const Check& check, net::tls::ContextPtr tls) {
+  call_.emplace(loop_, net::grpc::Remote{.address = {check.host, check.port}, .tls = std::move(tls)},
+                net::grpc::Request{.method = "/grpc.health.v1.Health/Check",
+                                   .message = net::grpc::to_protobuf(HealthRequest{check.as.grpc_service}),
+                                   .timeout = check.as.timeout},
+                [this](const core::Result<core::Bytes>& answer) { done_(seen_of(answer)); });
 }
 
 void Probe::connect(const Check& check) {

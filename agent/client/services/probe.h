@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// Runs a health check once: an HTTP request, a TCP connection, or a script in the task.
+// Runs a health check once: an HTTP request, a gRPC call, a TCP connection, or a script in the task.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 #include "agent/client/drivers/driver.h"
 #include "agent/client/services/instance.h"
 #include "core/model/check.h"
+#include "net/grpc/call.h"
 #include "net/http/client.h"
 #include "net/uv/dial.h"
 #include "net/uv/lifetime.h"
@@ -22,6 +24,17 @@ struct Seen {
   std::string output;
 };
 
+// The TLS contexts of checks. Checks with the same settings share one, because loading the host's authorities
+// takes many milliseconds.
+class CheckTls {
+ public:
+  // Null if the check does not use TLS.
+  net::tls::ContextPtr of(const core::model::ServiceCheck& check);
+
+ private:
+  std::map<std::pair<bool, std::string>, std::weak_ptr<const net::tls::Context>> made_;
+};
+
 class Probe {
  public:
   using Done = std::function<void(Seen)>;
@@ -30,11 +43,13 @@ class Probe {
       InsideCommand command, std::function<void(CommandEnd)> done)>;
 
   // `done` is called once, at the latest when the check's timeout ends. It is not called if the probe is
-  // destroyed before.
-  Probe(net::uv::Loop& loop, const Check& check, const RunInside& run_inside, Done done);
+  // destroyed before. `tls`: null for a check without encryption.
+  Probe(net::uv::Loop& loop, const Check& check, net::tls::ContextPtr tls, const RunInside& run_inside,
+        Done done);
 
  private:
-  void ask(const Check& check);
+  void ask(const Check& check, net::tls::ContextPtr tls);
+  void call(const Check& check, net::tls::ContextPtr tls);
   void connect(const Check& check);
   void run(const Check& check, const RunInside& run_inside);
   void later(Seen seen);
@@ -43,6 +58,7 @@ class Probe {
   Done done_;
   int status_ = 0;
   std::optional<net::http::Client> http_;
+  std::optional<net::grpc::Call> call_;
   std::optional<net::uv::Dial> dial_;
   std::unique_ptr<CommandRun> command_;
   net::uv::Lifetime lifetime_;

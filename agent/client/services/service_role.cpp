@@ -11,8 +11,6 @@ namespace {
 
 // Why this agent cannot run a check that Consul could run; empty if it can.
 std::string beyond_us(const Check& check) {
-  if (check.as.type == "grpc") return "grpc is only spoken by Consul";
-  if (check.as.type == "http" && check.as.protocol == "https") return "https is only spoken by Consul";
   if (check.as.type == "http" && !core::model::is_check_method(check.as.method))
     return "method " + check.as.method + " is only sent by Consul";
   return "";
@@ -60,7 +58,11 @@ ServiceRole::ServiceRole(net::uv::Loop& loop, const config::Consul& consul, Node
         loop, std::move(*options), node.node().id,
         ConsulKeeper::Hooks{
             .complain = [this](const auto& complaint) { complain(complaint.alloc, complaint.trouble); },
-            .tried = [this] { look_at_all(); },
+            .tried =
+                [this] {
+                  look_at_all();
+                  tell_of_consul();
+                },
             .checks = [this](const auto& checks) { checker_.heard(checks); }},
         log_);
   else
@@ -118,19 +120,34 @@ void ServiceRole::look_at_all() {
 Wanted ServiceRole::wanted_of(const core::AllocId& alloc) {
   const auto runner = node_.runners().find(alloc);
   if (runner == node_.runners().end()) return {};
+  const auto group = node_.address({alloc, ""});
   return wanted(runner->second,
                 {.node_address = address_of(node_.node()),
                  .env = [&](const std::string& task) { return node_.env(runner->second.alloc(), task); },
                  .task_address =
                      [&](const std::string& task) {
                        return node_.address({alloc, task});
-                     }});
+                     },
+                 .group_address = group ? group->ip : ""});
+}
+
+void ServiceRole::follow_consul(std::function<void(bool there)> told) {
+  on_consul_ = std::move(told);
+  tell_of_consul();
+}
+
+void ServiceRole::tell_of_consul() const {
+  if (const auto there = has_consul(); there && on_consul_) on_consul_(*there);
 }
 
 // Empty: not known yet.
+std::optional<bool> ServiceRole::has_consul() const {
+  return consul_ ? consul_->there() : std::optional(false);
+}
+
 std::optional<bool> ServiceRole::in_consul(const Instance& instance) const {
   if (!instance.provider.empty()) return instance.provider == core::model::kConsul;
-  return consul_ ? consul_->there() : std::optional(false);
+  return has_consul();
 }
 
 void ServiceRole::look_at(const core::AllocId& alloc) {

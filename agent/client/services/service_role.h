@@ -24,6 +24,9 @@ class ServiceRole {
   ServiceRole(net::uv::Loop& loop, const config::Consul& consul, NodeDriver& node, Gateway& servers,
               const core::Logger& logger);
 
+  // Calls `told` when it is known whether this node has a Consul agent, and when that changes.
+  void follow_consul(std::function<void(bool there)> told);
+
   // Call when everything was stopped: calls `done` when all services were removed from Consul, or after a
   // second. The servers remove services of ended allocations themselves.
   void settle(std::function<void()> done);
@@ -34,6 +37,8 @@ class ServiceRole {
   void on_step(const std::vector<core::AllocId>& allocs);
   void look_at(const core::AllocId& alloc);
   void look_at_all();
+  void tell_of_consul() const;
+  std::optional<bool> has_consul() const;
   Wanted wanted_of(const core::AllocId& alloc);
   std::optional<bool> in_consul(const Instance& instance) const;
   void judge(const core::AllocId& alloc);
@@ -45,6 +50,7 @@ class ServiceRole {
   core::Logger log_;
   std::string no_consul_;  // why Consul cannot be used; empty if it can
   std::unique_ptr<ConsulKeeper> consul_;
+  std::function<void(bool there)> on_consul_;
   std::unique_ptr<NativeKeeper> native_;  // created when a server has registered this node
   Checker checker_;
   std::map<core::AllocId, std::set<std::string>> told_;

@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/service.h"
+#include "core/model/warnings.h"
 #include "tests/support/builders.h"
 
 using namespace core;
@@ -109,17 +110,18 @@ TEST_CASE("a check that could not be made is refused with the reason", "[model][
   }
 }
 
-TEST_CASE("the agent's own checks are fewer than Consul's", "[model][service]") {
+TEST_CASE("the agent runs checks of all types, with the usual HTTP methods", "[model][service]") {
   Shop shop;
   shop.service.provider = "nomad";
   CHECK(validate(shop.job).empty());
   SECTION("grpc") {
     shop.check.type = "grpc";
-    CHECK(shop.faulty("grpc checks need provider \"consul\""));
+    CHECK(validate(shop.job).empty());
   }
   SECTION("https") {
     shop.check.protocol = "https";
-    CHECK(shop.faulty("https checks need provider \"consul\""));
+    shop.check.tls_server_name = "shop.example";
+    CHECK(validate(shop.job).empty());
   }
   SECTION("methods") {
     shop.check.method = "head";
@@ -144,4 +146,16 @@ TEST_CASE("the same service twice at one port is refused", "[model][service]") {
   Shop shop;
   shop.job.groups[0].services.push_back(Service(shop.service));
   CHECK(shop.faulty("service \"shop\" is duplicate"));
+}
+
+TEST_CASE("meta of a service is warned of wherever Consul may not get it", "[model][service]") {
+  Shop shop;
+  (GENERATE(true, false) ? shop.service.meta : shop.service.canary_meta)["version"] = "2";
+  CHECK(warnings(shop.job).empty());
+  shop.service.provider = "nomad";
+  CHECK_THAT(warning_text(warnings(shop.job)),
+             Catch::Contains("meta of service \"shop\" has no effect: only"));
+  shop.service.provider = "";
+  CHECK_THAT(warning_text(warnings(shop.job)),
+             Catch::Contains("meta of service \"shop\" has no effect on nodes without Consul"));
 }
