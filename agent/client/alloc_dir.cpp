@@ -36,8 +36,12 @@ std::optional<Identity> task_owner() {
 }
 
 Status make_open(int root, const std::string& path, unsigned mode, const std::optional<Identity>& owner) {
+  const bool existed = posix::open_beneath(root, path, O_PATH).ok();
   TRY(posix::make_beneath(root, path, 0777));
   TRY(const auto directory, posix::open_beneath(root, path, O_RDONLY | O_DIRECTORY));
+  // It was closed while the task's secrets are in it (identities/secrets_dir.h).
+  if (struct stat info{}; existed && ::fstat(directory.number(), &info) == 0 && (info.st_mode & 0777) == 0700)
+    return core::ok_status();
   if (::fchmod(directory.number(), mode) != 0) return posix::failure("chmod " + path);
   if (owner && ::fchown(directory.number(), owner->uid, owner->gid) != 0)
     return posix::failure("chown " + path);

@@ -10,10 +10,11 @@ namespace agent::client {
 core::Result<Owner> token_owner(const core::model::Task& task) {
   Owner out{.mode = 0600, .uid = {}, .gid = {}};
   // Containers have users of their own. Without a user in the job, they run as the image's root.
-  const auto user = task.user.empty() && task.driver == "exec" ? std::string("nobody") : task.user;
+  const bool isolated = task.driver == "exec" || task.driver == "java" || task.driver == "qemu";
+  const auto user = task.user.empty() && isolated ? std::string("nobody") : task.user;
   if (user.empty() || ::geteuid() != 0) return out;
   auto found = find_user(user.substr(0, user.find(':')));
-  if (!found.ok() && task.driver != "exec" && task.driver != "raw_exec") return out;
+  if (!found.ok() && !isolated && task.driver != "raw_exec") return out;
   if (!found.ok()) return std::move(found).error();
   out.uid = found->uid;
   out.gid = found->gid;
