@@ -19,6 +19,7 @@
 #include "agent/client/fingerprint_chosen.h"
 #include "agent/client/fingerprint_consul.h"
 #include "agent/client/fingerprint_network.h"
+#include "agent/client/identities/secrets_dir.h"
 #include "agent/client/node_cores.h"
 #include "agent/client/node_ports.h"
 #include "agent/client/orphans.h"
@@ -277,6 +278,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   TRY(auto vault, vault::Api::open(loop, config.vault));
   role->vault_ = std::make_unique<VaultRole>(loop, std::move(vault), *role->link_, logger);
   role->sockets_ = std::make_unique<TaskSockets>(loop, logger);
+  options.steps.push_back(close_secrets(loop, config.client.alloc_dir));
   options.steps.push_back(role->identities_->step());
   options.steps.push_back(role->sockets_->step());
   options.steps.push_back(role->vault_->step());
@@ -299,6 +301,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->csi_->serve(*role->driver_);
   role->services_ =
       std::make_unique<services::ServiceRole>(loop, config.consul, *role->driver_, *role->gateway_, logger);
+  role->services_->follow_consul([self](bool there) { self->templates_->consul_is(there); });
   const auto consul = config::consul_url(config.consul);
   role->mesh_ = std::make_unique<services::MeshSockets>(
       loop, config.consul.grpc_address,

@@ -96,7 +96,7 @@ core::Result<Value> cluster_answer(const Need& need, const std::string* answered
       out.push_back(core::tmpl::instance({.name = std::move(one.service_name),
                                           .id = std::move(one.id),
                                           .node = one.node_id.text,
-                                          .node_address = {},
+                                          .node_address = one.address,
                                           .address = std::move(one.address),
                                           .datacenter = std::move(one.datacenter),
                                           .port = one.port,

@@ -55,7 +55,7 @@ core::Result<std::map<std::string, std::string>> parse_env_file(std::string_view
     const auto sign = line.find('=');
     if (sign == line.npos) return core::invalid(where + " is no KEY=value");
     const auto name = core::ascii::trim(line.substr(0, sign));
-    if (!is_name(name)) return core::invalid(where + ": " + core::quoted(name) + " is no name of a variable");
+    if (!is_name(name)) return core::invalid(where + " has no valid name before \"=\"");
     auto value = value_of(core::ascii::trim(line.substr(sign + 1)));
     if (!value.ok()) return core::within(where, value.error());
     out.insert_or_assign(std::string(name), std::move(*value));

@@ -10,7 +10,7 @@
 namespace agent::client {
 
 // Comments, empty lines and a leading "export" are allowed. 'text' is used as it is; in "text" the escapes
-// \n, \t, \", \\ and \$ are replaced. Errors name the line.
+// \n, \t, \", \\ and \$ are replaced. Errors name the line, and quote nothing of it: it may be secret.
 core::Result<std::map<std::string, std::string>> parse_env_file(std::string_view text);
 
 }  // namespace agent::client

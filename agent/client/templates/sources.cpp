@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/template/answers.h"
 #include "net/uv/lifetime.h"
 
 namespace agent::client {
@@ -41,7 +42,7 @@ void TemplateSources::follow(const core::client::TaskId& task, std::set<Need> ne
   std::map<Need, Need> by_name;
   for (const auto& need : needs)
     if (const auto meant = meant_ ? meant_(task, need) : need) by_name.emplace(need, owned(task, *meant));
-  needs.clear();
+  auto asked = std::exchange(needs, {});
   for (const auto& [_, need] : by_name) needs.insert(need);
   auto& follower = followers_[task];
   // Items that are known already, because other tasks need them, are news for this task.
@@ -49,7 +50,7 @@ void TemplateSources::follow(const core::client::TaskId& task, std::set<Need> ne
     return known_.contains(need) && !follower.needs.contains(need);
   });
   if (is_news) loop_.defer(on_news);
-  follower = {std::move(needs), std::move(by_name), std::move(on_news)};
+  follower = {std::move(asked), std::move(needs), std::move(by_name), std::move(on_news)};
   for (const auto& need : follower.needs) {
     auto& watch = watches_[need];
     if (watch) continue;
@@ -61,6 +62,16 @@ void TemplateSources::follow(const core::client::TaskId& task, std::set<Need> ne
 
 void TemplateSources::forget(const core::client::TaskId& task) {
   if (followers_.erase(task) > 0) drop_unneeded();
+}
+
+void TemplateSources::reconsider() {
+  for (const auto& [task, follower] : followers_) follow(task, follower.asked, follower.on_news);
+}
+
+bool TemplateSources::denies(const core::client::TaskId& task, const Need& need) const {
+  const auto follower = followers_.find(task);
+  return follower != followers_.end() && follower->second.asked.contains(need) &&
+         !follower->second.by_name.contains(need);
 }
 
 core::tmpl::Known TemplateSources::known_to(const core::client::TaskId& task) const {
@@ -92,15 +103,18 @@ void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
   if (!answer.ok()) {
     if (watch.failures++ == 0)
       LOG(log_, warn, "no answer for a template; what was known stays", {"wants", to_text(watch.need)},
-          {"error", answer.error()});
+          {"error",
+           watch.need.has_secret ? "not shown, because it may quote a secret" : answer.error().detail});
     const auto delay =
         std::min(kFirstRetry * (std::int64_t{1} << std::min(watch.failures - 1, 10U)), kLastRetry);
     return watch.again.arm(loop_.now() + delay);
   }
   if (std::exchange(watch.failures, 0) > 0)
     LOG(log_, info, "templates are answered again", {"wants", to_text(watch.need)});
+  // An index also grows with changes of other items.
+  const auto before = known_.find(watch.need);
+  const bool is_new = before == known_.end() || !core::tmpl::same_answer(before->second, answer->value);
   // If the index decreases, the source has lost its state, so start again from 0.
-  const bool is_new = !known_.contains(watch.need) || answer->index != watch.index || answer->index == 0;
   watch.index = answer->index < watch.index ? 0 : answer->index;
   const auto need = watch.need;
   // Without an index there are no blocking queries, so ask again after a delay.

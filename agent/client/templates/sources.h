@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "agent/client/templates/consul_answers.h"
 #include "core/base/log.h"
@@ -38,9 +39,13 @@ class TemplateSources {
   // this call has returned.
   void follow(const core::client::TaskId& task, std::set<Need> needs, std::function<void()> on_news);
   void forget(const core::client::TaskId& task);
+  // Converts the needs of all tasks again. Call when Meant gives other results than before.
+  void reconsider();
 
   // All known items that this task needs.
   core::tmpl::Known known_to(const core::client::TaskId& task) const;
+  // Whether the task needs the item and may not read it.
+  bool denies(const core::client::TaskId& task, const Need& need) const;
 
  private:
   struct Watch;
@@ -53,6 +58,7 @@ class TemplateSources {
   Meant meant_;
   core::Logger log_;
   struct Follower {
+    std::set<Need> asked;          // as in the templates
     std::set<Need> needs;          // after the conversion by Meant
     std::map<Need, Need> by_name;  // need in the template -> converted need
     std::function<void()> on_news;

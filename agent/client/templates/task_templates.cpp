@@ -12,6 +12,8 @@ namespace {
 // Missing data is reported only if the start is delayed for longer than this.
 constexpr core::Duration kTellAfter = std::chrono::seconds(3);
 constexpr std::size_t kNamesTold = 3;
+constexpr const char* kReadable =
+    "with ACLs a task reads only nomad/jobs, and below it the paths of its job, its group and itself";
 constexpr core::Duration kQuietMin = std::chrono::seconds(5), kQuietMax = std::chrono::minutes(4);
 
 // All templates are rendered together, so the longest times apply.
@@ -81,7 +83,6 @@ void TaskTemplates::rendered(core::Result<RenderedFiles> result) {
     failed(result.error());
     return again_ ? render() : arm();
   }
-  told_failure_.clear();
   missing_ = std::move(result->missing);
   lent_.sources.follow(id_, std::move(result->needs), lifetime_.guard([this] { hear(); }));
   auto next = *job_;
@@ -103,10 +104,21 @@ void TaskTemplates::rendered(core::Result<RenderedFiles> result) {
   } else if (!env_ && !tell_at_) {
     tell_at_ = lent_.loop.now() + kTellAfter;
   }
-  if (again_)
-    render();
-  else
-    arm();
+  if (again_) return render();
+  if (waits_in_vain()) {
+    tell_at_.reset();
+    failed({core::Errc::denied, to_text(*missing_.begin()) + " is not permitted: " + kReadable});
+  } else {
+    told_failure_.clear();
+  }
+  arm();
+}
+
+// While other data is missing, the template may only ask for a forbidden path because a part of it is empty.
+bool TaskTemplates::waits_in_vain() const {
+  return !missing_.empty() && std::all_of(missing_.begin(), missing_.end(), [this](const auto& need) {
+    return lent_.sources.denies(id_, need);
+  });
 }
 
 // The files that exist stay as they are.
@@ -144,7 +156,8 @@ void TaskTemplates::wake() {
 void TaskTemplates::tell_missing() {
   tell_at_ = lent_.loop.now() + kTellAfter;
   std::set<std::string> names;
-  for (const auto& need : missing_) names.insert(to_text(need));
+  for (const auto& need : missing_)
+    names.insert(to_text(need) + (lent_.sources.denies(id_, need) ? " (not permitted)" : ""));
   if (names.empty() || names == told_) return;
   std::string text;
   std::size_t told = 0;

@@ -49,6 +49,7 @@ class TaskTemplates {
   void wake();
   void arm();
   void tell_missing();
+  bool waits_in_vain() const;
 
   Lent lent_;
   core::client::TaskId id_;

@@ -111,6 +111,10 @@ void TemplateRole::serve(NodeDriver& node) {
   });
 }
 
+void TemplateRole::consul_is(bool there) {
+  if (std::exchange(has_consul_, there) != there) sources_.reconsider();
+}
+
 MakeStep TemplateRole::step() {
   return [this](TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
     if (spec.task->templates.empty()) return nullptr;
@@ -240,6 +244,10 @@ RestartTurns::Stand TemplateRole::stand(const core::AllocId& id, core::WallTime 
 // let a node read the variables of all its tasks, so access of the single task is checked here.
 std::optional<core::tmpl::Need> TemplateRole::meant(const cc::TaskId& task, core::tmpl::Need need) const {
   using Source = core::tmpl::Need::Source;
+  if (!has_consul_ && (need.source == Source::service || need.source == Source::services))
+    need = {.source = need.source == Source::service ? Source::nomad_service : Source::nomad_services,
+            .path = need.path,
+            .has_secret = need.has_secret};
   const bool variable = need.source == Source::variable || need.source == Source::variables;
   if (!variable && need.source != Source::nomad_service && need.source != Source::nomad_services) return need;
   const auto alloc = node_->alloc(task.alloc);

@@ -28,6 +28,8 @@ class TemplateRole {
   MakeStep step();
   // `node` must outlive the object, and reports changes of allocations from now on.
   void serve(NodeDriver& node);
+  // Without Consul, `service` and `services` are answered from the cluster's own catalogue.
+  void consul_is(bool there);
 
  private:
   std::function<void()> ask(const core::tmpl::Need& need, std::uint64_t index,
@@ -49,6 +51,7 @@ class TemplateRole {
   config::TemplateSettings settings_;
   core::Duration news_within_;  // how long a blocking query may wait
   core::Result<net::http::Url> consul_;
+  bool has_consul_ = true;
   net::http::Headers consul_headers_;
   net::tls::ContextPtr consul_tls_;
   net::http::Client http_;

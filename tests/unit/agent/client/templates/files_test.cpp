@@ -105,7 +105,7 @@ TEST_CASE("environment files are read as people write them", "[client][template]
                                                    {"F", "a#b"},
                                                    {"G", "pre mid post"}});
   CHECK(parse_env_file("A=1\nnonsense\n").error().detail == "line 2 is no KEY=value");
-  CHECK(parse_env_file("A b=1").error().detail == "line 1: \"A b\" is no name of a variable");
+  CHECK(parse_env_file("A b=1").error().detail == "line 1 has no valid name before \"=\"");
   CHECK(parse_env_file("A=\"x").error().detail == "line 1: a quote is not closed");
 }
 
@@ -177,4 +177,37 @@ TEST_CASE("a template that fails is named", "[client][template]") {
   env.env = true;
   CHECK(error_of(env) == "local/x: cannot be read as environment: line 1 is no KEY=value");
   CHECK_FALSE(posix::exists(alloc.dirs.local + "/x"));
+}
+
+TEST_CASE("a template has its own delimiters, and may insist on the keys of maps", "[client][template]") {
+  const Alloc alloc;
+  REQUIRE(posix::replace_file(alloc.dirs.local, "in", "read", false).ok());
+  auto wanted = writing("local/x", R"({{ kept }} [[ file "local/in" ]] [[ (parseJSON "{}").port ]])");
+  wanted.left_delimiter = "[[";
+  wanted.right_delimiter = "]]";
+  TemplateJob job{.templates = {wanted}, .dirs = alloc.dirs, .outside = {}, .denied = {}, .done = {}};
+  REQUIRE(render_files(job, {}).ok());
+  CHECK(alloc.read("web/local/x") == "{{ kept }} read <no value>");
+  job.templates[0].error_on_missing_key = true;
+  const auto strict = render_files(job, {});
+  REQUIRE_FALSE(strict.ok());
+  CHECK_THAT(strict.error().detail, Catch::EndsWith("map has no entry for key \"port\""));
+}
+
+TEST_CASE("a rendered file gets the owner that its template names", "[client][template]") {
+  const Alloc alloc;
+  auto wanted = writing("local/x", "a");
+  wanted.uid = 4711;
+  wanted.gid = 4712;
+  const auto out =
+      render_files({.templates = {wanted}, .dirs = alloc.dirs, .outside = {}, .denied = {}, .done = {}}, {});
+  if (::geteuid() != 0) {
+    REQUIRE_FALSE(out.ok());
+    CHECK_THAT(out.error().detail, Catch::Contains("chown local/x"));
+    return;
+  }
+  struct stat info {};
+  REQUIRE(::stat((alloc.dirs.local + "/x").c_str(), &info) == 0);
+  CHECK(info.st_uid == 4711);
+  CHECK(info.st_gid == 4712);
 }

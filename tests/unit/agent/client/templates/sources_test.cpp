@@ -160,3 +160,45 @@ TEST_CASE("no task is told what another one may read", "[client][template]") {
   CHECK(rig.sources.known_to(a).contains(secret));
   CHECK(rig.sources.known_to(b).empty());
 }
+
+TEST_CASE("a new index with the same content is no news", "[client][template]") {
+  Rig rig;
+  int news = 0;
+  rig.sources.follow({{"a1"}, "web"}, {kPort}, [&] { ++news; });
+  const auto answer = [&](const std::string& value, std::uint64_t index) {
+    const auto done = rig.asked.back().done;
+    done(SourceAnswer{core::tmpl::Value(value), index});
+  };
+  answer("80", 5);
+  answer("80", 6);
+  CHECK(news == 1);
+  CHECK(rig.asked.back().index == 6);
+  answer("81", 7);
+  CHECK(news == 2);
+  // The source has lost its state, and is at the same index again.
+  answer("82", 7);
+  CHECK(news == 3);
+}
+
+TEST_CASE("watches move when needs come to mean something else", "[client][template]") {
+  support::TestLoop t;
+  std::vector<Need> asked;
+  std::optional<Need> meaning = kDb;
+  TemplateSources sources(
+      t.loop,
+      [&](const Need& need, std::uint64_t, const net::uv::Done<SourceAnswer>&) {
+        asked.push_back(need);
+        return std::function<void()>();
+      },
+      core::Logger(), [&](const auto&, const Need&) { return meaning; });
+  const core::client::TaskId task{{"a1"}, "web"};
+  sources.follow(task, {kDb}, [] {});
+  meaning->source = Need::Source::nomad_service;
+  sources.reconsider();
+  REQUIRE(asked.size() == 2);
+  CHECK(asked[1].source == Need::Source::nomad_service);
+  CHECK_FALSE(sources.denies(task, kDb));
+  meaning.reset();
+  sources.reconsider();
+  CHECK(sources.denies(task, kDb));
+}
