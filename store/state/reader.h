@@ -87,6 +87,9 @@ core::Result<Answer> list_eval_allocs(Connection& db, const core::EvalId& id,
 
 // Service names with the tags of all their instances, by namespace.
 core::Result<Answer> list_services(Connection& db, const ListOptions& options);
+// Each service of all namespaces with its number of instances and their highest modify index. Every change of
+// its instances changes one of the two.
+core::Result<Answer> list_service_versions(Connection& db);
 // Instances sorted by id; see Query::choose for `choice`. Empty if there are none.
 core::Result<Answer> get_service(Connection& db, const std::string& name, const std::string& choice,
                                  const ListOptions& options);
@@ -179,7 +182,7 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
     case Ask::job_deployment:
       return latest_deployment(db, job);
     case Ask::services:
-      return list_services(db, list);
+      return query.wish == "versions" ? list_service_versions(db) : list_services(db, list);
     case Ask::service:
       return get_service(db, query.id, query.choose, list);
     case Ask::alloc_services:

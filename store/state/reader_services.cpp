@@ -131,12 +131,38 @@ Result<Answer> list_services(Connection& db, const ListOptions& options) {
   return Answer{.json = w.take(), .index = at_least_one(index), .next_token = std::move(next_token)};
 }
 
+Result<Answer> list_service_versions(Connection& db) {
+  TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
+  TRY(const auto index, table_index(db, Table::services));
+  TRY(auto rows,
+      db.query("SELECT namespace, name, count(*), max(modify_index) FROM service GROUP BY namespace, name"));
+  core::json::Writer w;
+  w.begin_array();
+  for (;;) {
+    TRY(const bool more, rows.step());
+    if (!more) break;
+    w.begin_object();
+    w.key("Namespace");
+    w.string(rows.text(0));
+    w.key("ServiceName");
+    w.string(rows.text(1));
+    w.key("Instances");
+    w.int64(rows.integer(2));
+    w.key("ModifyIndex");
+    w.int64(rows.integer(3));
+    w.end_object();
+  }
+  w.end_array();
+  return Answer{.json = w.take(), .index = at_least_one(index), .next_token = {}};
+}
+
 Result<Answer> get_service(Connection& db, const std::string& name, const std::string& choice,
                            const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::services));
-  TRY(auto services,
-      services_where(db, "(?1 = '*' OR namespace = ?1) AND name = ?2", options.ns, name, options));
+  // With both cases in one condition, SQLite would read all rows.
+  const auto* condition = options.ns == "*" ? "?1 = '*' AND name = ?2" : "namespace = ?1 AND name = ?2";
+  TRY(auto services, services_where(db, condition, options.ns, name, options));
   if (!choice.empty()) {
     TRY(const auto parsed, parse_choice(choice));
     choose(services, parsed);

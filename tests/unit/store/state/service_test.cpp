@@ -109,3 +109,22 @@ TEST_CASE("the catalogue is read again as it was written", "[state][services]") 
   REQUIRE(again->view()->services_of(id).size() == 1);
   CHECK(*again->view()->services_of(id)[0] == *c.scene.view().services_of(id)[0]);
 }
+
+TEST_CASE("the version of a service changes with its instances, and with no others", "[state][services]") {
+  Catalogue c;
+  const auto versions = [&] {
+    core::server::Query query;
+    query.ask = Ask::services;
+    query.wish = "versions";
+    return test::good(store::state::answer(c.reader, query)).json;
+  };
+  const auto entry = [](const std::string& name, int instances, core::Index index) {
+    return R"({"Namespace":"default","ServiceName":")" + name + R"(","Instances":)" +
+           std::to_string(instances) + R"(,"ModifyIndex":)" + std::to_string(index.value) + "}";
+  };
+  c.enter(1, "web");
+  const auto web = c.enter(2, "web"), db = c.enter(3, "db");
+  CHECK(versions() == "[" + entry("db", 1, db) + "," + entry("web", 2, web) + "]");
+  c.scene.done(c.scene.reporting(1, ClientStatus::complete));
+  CHECK(versions() == "[" + entry("db", 1, db) + "," + entry("web", 1, web) + "]");
+}
