@@ -5,7 +5,6 @@
 #include <chrono>
 #include <optional>
 
-#include "core/base/fields.h"
 #include "net/uv/timer.h"
 
 namespace agent::dns {
@@ -19,14 +18,8 @@ using core::server::QueryAnswer;
 // Each watched service is a request that waits at a server, and one connection has room for 4096.
 constexpr std::size_t kServicesMax = 1024;
 constexpr core::Duration kWait = 5min, kForgottenAfter = 10min, kNoneFor = 1s, kRetry = 1s, kPatience = 3s;
-
-core::Result<Directory::Instances> instances_in(const QueryAnswer& answer) {
-  std::vector<core::model::ServiceRegistration> all;
-  if (answer.json) {
-    TRY(all, core::from_json<std::vector<core::model::ServiceRegistration>>(*answer.json));
-  }
-  return std::make_shared<const std::vector<core::model::ServiceRegistration>>(std::move(all));
-}
+// For a service that is in the copy. Resolvers wait for a second or more.
+constexpr core::Duration kPatienceWithCopy = 500ms;
 
 }  // namespace
 
@@ -34,6 +27,10 @@ struct Directory::Service {
   Service(net::uv::Loop& loop, std::function<void()> on_time) : timer(loop, std::move(on_time)) {}
 
   bool watched() const { return known && !known->empty(); }
+  void answer_waiting() {
+    const auto instances = known;
+    for (const auto& done : std::exchange(waiting, {})) done(instances);
+  }
 
   Instances known;  // null until the first answer
   core::Index index;
@@ -43,7 +40,8 @@ struct Directory::Service {
   net::uv::Lifetime lifetime;
 };
 
-Directory::Directory(net::uv::Loop& loop, Gateway& gateway) : loop_(loop), gateway_(gateway) {}
+Directory::Directory(net::uv::Loop& loop, Gateway& gateway)
+    : loop_(loop), gateway_(gateway), copy_(loop, gateway) {}
 Directory::~Directory() = default;
 
 void Directory::find(const std::string& ns, const std::string& service, net::uv::Done<Instances> done) {
@@ -60,7 +58,7 @@ void Directory::find(const std::string& ns, const std::string& service, net::uv:
                    .first->second;
   one.used = loop_.now();
   one.waiting.push_back(std::move(done));
-  one.timer.arm(loop_.now() + kPatience);
+  one.timer.arm(loop_.now() + (copy_.find(name) ? kPatienceWithCopy : kPatience));
   ask(name, one);
 }
 
@@ -79,11 +77,7 @@ bool Directory::make_room() {
 }
 
 void Directory::ask(const Name& name, Service& service) {
-  core::server::Query query;
-  query.ask = core::server::Ask::service;
-  query.ns = name.first;
-  query.id = name.second;
-  query.stale = true;
+  auto query = query_of(name);
   query.min_index = service.index.value;
   if (service.index.value != 0) query.wait = kWait;
   gateway_.query(
@@ -94,8 +88,12 @@ void Directory::ask(const Name& name, Service& service) {
 void Directory::heard(const Name& name, const core::Result<QueryAnswer>& answer) {
   const auto at = services_.find(name);
   auto& service = *at->second;
-  const auto instances = answer.ok() ? instances_in(*answer) : answer.error();
-  if (!instances.ok() && service.watched()) return service.timer.arm(loop_.now() + kRetry);
+  const auto instances = instances_in(answer);
+  if (!instances.ok() && !service.known) service.known = copy_.find(name);
+  if (!instances.ok() && service.watched()) {
+    service.timer.arm(loop_.now() + kRetry);
+    return service.answer_waiting();
+  }
   const auto waiting = std::exchange(service.waiting, {});
   if (instances.ok()) {
     service.known = *instances;
@@ -116,6 +114,8 @@ void Directory::heard(const Name& name, const core::Result<QueryAnswer>& answer)
 void Directory::on_time(const Name& name) {
   const auto at = services_.find(name);
   if (at->second->watched()) return ask(name, *at->second);
+  if (!at->second->known) at->second->known = copy_.find(name);
+  if (at->second->watched()) return at->second->answer_waiting();  // its query is still under way
   const auto waiting = std::exchange(at->second->waiting, {});
   services_.erase(at);
   for (const auto& done : waiting) done(Error{Errc::timeout, "no server has answered yet"});

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The instances of the services that were asked for. A service that has some is watched with a blocking
 // query, so that questions are answered from memory, also when no server can be reached. After some minutes
-// without a question it is forgotten. That a service has no instances is known for a second.
+// without a question it is forgotten. That a service has no instances is known for a second. If no server
+// answers the first query about a service, the copy of the whole catalogue does.
 #pragma once
 
 #include <map>
@@ -10,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/dns/catalogue_copy.h"
 #include "agent/gateway.h"
 #include "core/model/registration.h"
 #include "net/uv/lifetime.h"
@@ -19,7 +21,7 @@ namespace agent::dns {
 
 class Directory {
  public:
-  using Instances = std::shared_ptr<const std::vector<core::model::ServiceRegistration>>;
+  using Instances = dns::Instances;
 
   Directory(net::uv::Loop& loop, Gateway& gateway);
   ~Directory();
@@ -29,7 +31,7 @@ class Directory {
   std::size_t size() const { return services_.size(); }
 
  private:
-  using Name = std::pair<std::string, std::string>;  // namespace, service
+  using Name = ServiceName;
   struct Service;
   void ask(const Name& name, Service& service);
   void heard(const Name& name, const core::Result<core::server::QueryAnswer>& answer);
@@ -38,6 +40,7 @@ class Directory {
 
   net::uv::Loop& loop_;
   Gateway& gateway_;
+  CatalogueCopy copy_;
   std::map<Name, std::unique_ptr<Service>> services_;
 };
 

@@ -67,7 +67,7 @@ void DnsRole::look_up(const core::dns::Service& service, const std::string& name
   directory_.find(service.ns, name,
                   lifetime_.guard([this, service, name,
                                    done = std::move(done)](const core::Result<Directory::Instances>& found) {
-                    if (found.ok() && (*found)->empty() && name != service.written)
+                    if ((!found.ok() || (*found)->empty()) && name != service.written)
                       return look_up(service, service.written, done);
                     done(found);
                   }));

@@ -18,7 +18,9 @@ namespace {
 class Catalogue final : public agent::Gateway {
  public:
   void query(Query query, net::uv::Done<QueryAnswer> done) override {
+    if (query.ask == core::server::Ask::services) return void(listing = std::move(done));
     queries.push_back(query);
+    if (silent) return;
     if (!reachable) return done(core::Error{core::Errc::unavailable, "no servers"});
     if (query.min_index >= index.value && query.min_index != 0) return void(blocked = std::move(done));
     done(answer());
@@ -44,7 +46,8 @@ class Catalogue final : public agent::Gateway {
   void remove_server(core::server::ServerName, net::uv::Done<core::Unit>) override {}
   void hand_over(core::server::ServerName, net::uv::Done<core::server::HandedOver>) override {}
 
-  bool reachable = true;
+  bool reachable = true, silent = false;
+  net::uv::Done<QueryAnswer> listing;  // the query for the versions of all services
   core::Index index{10};
   std::map<std::string, std::string> services{
       {"none", "[]"}, {"web", "[]"}, {"Upper", "[]"}, {"upper", "[]"}};
@@ -54,6 +57,12 @@ class Catalogue final : public agent::Gateway {
 
 std::string at(const std::string& ip) {
   return R"([{"ServiceName":"web","Address":")" + ip + R"(","Port":80}])";
+}
+
+// Of a service with one instance.
+std::string version(const std::string& name, int modify_index = 0) {
+  return R"({"Namespace":"default","ServiceName":")" + name + R"(","Instances":1,"ModifyIndex":)" +
+         std::to_string(modify_index) + "}";
 }
 
 class Resolver {
@@ -98,6 +107,23 @@ class Resolver {
     });
     loop_.run();
     return test::dns_text(reply.substr(2));
+  }
+  // Answers the query for all services, and waits until so many of them were read.
+  void list(const std::string& versions, std::size_t read) {
+    run_until([&] { return catalogue.listing != nullptr; });
+    QueryAnswer answer;
+    answer.index = catalogue.index;
+    answer.json = std::make_shared<const std::string>(versions);
+    catalogue.queries.clear();
+    std::exchange(catalogue.listing, {})(answer);
+    run_until([&] { return catalogue.queries.size() >= read; });
+  }
+  void run_until(const std::function<bool()>& condition) {
+    net::uv::Timer look(loop_.loop, [&] {
+      condition() ? loop_.stop() : look.arm(loop_.loop.now() + std::chrono::milliseconds(1));
+    });
+    look.arm(loop_.loop.now());
+    loop_.run();
   }
 
   Catalogue catalogue;
@@ -173,4 +199,42 @@ TEST_CASE("an answer for a datagram too long comes over TCP", "[agent][dns]") {
   const auto whole = resolver.ask_long("web.service.nomad");
   CHECK_FALSE(whole.truncated);
   CHECK(std::count(whole.answers.begin(), whole.answers.end(), '\n') == 100);
+}
+
+TEST_CASE("without servers, services are answered that were never asked for", "[agent][dns]") {
+  Resolver resolver;
+  auto& catalogue = resolver.catalogue;
+  catalogue.services["web"] = at("10.0.0.1");
+  catalogue.services["Upper"] = at("10.0.0.3");
+  resolver.list("[" + version("Upper") + "," + version("web") + "]", 2);
+  SECTION("they refuse connections") {
+    catalogue.reachable = false;
+    CHECK(resolver.ask("web.service.nomad").answers == "web.service.nomad A 10.0.0.1\n");
+    CHECK(resolver.ask("Upper.service.nomad").answers == "Upper.service.nomad A 10.0.0.3\n");
+    CHECK(resolver.ask("none.service.nomad").code == static_cast<int>(core::dns::Code::server_failure));
+    catalogue.services["web"] = at("10.0.0.2");
+    catalogue.reachable = true;
+    resolver.run_until([&] { return catalogue.blocked != nullptr; });
+    CHECK(resolver.ask("web.service.nomad").answers == "web.service.nomad A 10.0.0.2\n");
+  }
+  SECTION("they are silent") {
+    catalogue.silent = true;
+    CHECK(resolver.ask("web.service.nomad").answers == "web.service.nomad A 10.0.0.1\n");
+    CHECK(resolver.ask("web.service.nomad").answers == "web.service.nomad A 10.0.0.1\n");
+    CHECK(catalogue.queries.size() == 3);
+  }
+}
+
+TEST_CASE("the copy of the catalogue reads what has changed, and drops what is gone", "[agent][dns]") {
+  Resolver resolver;
+  auto& catalogue = resolver.catalogue;
+  for (const auto* name : {"db", "gone", "web"}) catalogue.services[name] = at("10.0.0.1");
+  resolver.list("[" + version("db") + "," + version("gone") + "," + version("web") + "]", 3);
+  catalogue.services["db"] = R"([{"Address":"10.0.0.2","Port":80,"ModifyIndex":11}])";
+  resolver.list("[" + version("db", 11) + "," + version("web") + "]", 1);
+  REQUIRE(catalogue.queries.size() == 1);
+  catalogue.reachable = false;
+  CHECK(resolver.ask("db.service.nomad").answers == "db.service.nomad A 10.0.0.2\n");
+  CHECK(resolver.ask("web.service.nomad").answers == "web.service.nomad A 10.0.0.1\n");
+  CHECK(resolver.ask("gone.service.nomad").answers.empty());
 }
