@@ -60,6 +60,7 @@ class Consul {
   Response answer(const Request& request) {
     if (request.path.starts_with("/asked"))
       return text(std::to_string(asked(std::string(request.query.get("target").value_or("")))));
+    if (request.path == "/fail-checks") return status_ = "critical", Response::empty(200);
     asked_.push_back(request.target);
     if (request.headers.find("X-Consul-Token") != token_) return Response::text(403, "Permission denied");
     if (mood_ == FakeConsul::Mood::babbling)
@@ -113,8 +114,8 @@ class Consul {
     std::string out;
     for (const auto& [id, service] : services_)
       for (const auto& check : service.checks)
-        out +=
-            (out.empty() ? "\"" : ",\"") + check.id + R"(":{"ServiceID":")" + id + R"(","Status":"passing"})";
+        out += (out.empty() ? "\"" : ",\"") + check.id + R"(":{"ServiceID":")" + id + R"(","Status":")" +
+               status_ + "\"}";
     return "{" + out + "}";
   }
 
@@ -131,6 +132,7 @@ class Consul {
 
   std::string token_;
   FakeConsul::Mood mood_;
+  std::string status_ = "passing";  // of all checks
   std::map<std::string, Service> services_;
   std::vector<std::string> asked_;
 };

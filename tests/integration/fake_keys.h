@@ -19,6 +19,7 @@ class FakeKeys {
   void start();
   void stop();
   std::string config() const;  // HCL for an agent that uses it
+  int port() const { return port_; }
   void put(const std::string& key, const std::string& value) const;
   // The number of blocking queries that wait for changes at this path.
   int waiting(const std::string& path) const;

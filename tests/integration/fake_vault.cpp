@@ -14,7 +14,7 @@
 #include "core/base/json_text.h"
 #include "net/http/client.h"
 #include "net/http/server.h"
-#include "tests/integration/cluster.h"
+#include "net/tls/certificates.h"
 
 namespace integration {
 namespace {
@@ -55,7 +55,7 @@ class SecretKeeper {
     if (path == "/v1/sys/leases/renew")
       return ++renewals_, last_["renewals"] = std::to_string(renewals_),
                           said(R"({"lease_id":"l","lease_duration":2,"renewable":true})");
-    return secret(path.substr(4));
+    return request.query.has("list") ? names(path.substr(4)) : secret(path.substr(4));
   }
 
  private:
@@ -80,6 +80,14 @@ class SecretKeeper {
     tokens_.insert(token);
     return auth(token);
   }
+  Response names(const std::string& path) const {
+    const auto folder = (path.starts_with("secret/metadata/") ? "secret/" + path.substr(16) : path) + "/";
+    std::string keys;
+    for (const auto& [name, _] : data_)
+      if (name.starts_with(folder))
+        keys += (keys.empty() ? "" : ",") + core::json::quoted(name.substr(folder.size()));
+    return keys.empty() ? refused(404, "") : said(R"({"data":{"keys":[)" + keys + "]}}");
+  }
   Response secret(const std::string& path) {
     const std::string mounts = "sys/internal/ui/mounts/";
     if (path.starts_with(mounts + "secret/"))
@@ -103,13 +111,18 @@ class SecretKeeper {
   int made_ = 0, lease_ = 3600, renewals_ = 0;
 };
 
-[[noreturn]] void serve_vault(int port) {
+[[noreturn]] void serve_vault(int port, const std::string& files) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   net::uv::Loop loop;
   SecretKeeper keeper;
-  net::http::Server server(loop, [&](const Request& request, const net::http::Responder& responder) {
+  const auto answer = [&](const Request& request, const net::http::Responder& responder) {
     responder.send(keeper.answer(request));
-  });
+  };
+  const auto tls = net::tls::Context::of_server(
+      {.cert_file = files + "/vault.pem", .key_file = files + "/vault-key.pem", .ca_file = {}});
+  if (!tls.ok()) ::_exit(1);
+  net::http::Server server(loop, answer), encrypted(loop, answer, {.tls = *tls});
+  if (!encrypted.listen({"127.0.0.1", static_cast<std::uint16_t>(port + 1)}).ok()) ::_exit(1);
   if (!server.listen({"127.0.0.1", static_cast<std::uint16_t>(port)}).ok()) ::_exit(1);
   loop.run();
   ::_exit(0);
@@ -124,12 +137,19 @@ std::string ask_vault(int port, const std::string& target, const std::string& bo
 
 }  // namespace
 
-FakeVault::FakeVault() : port_(free_ports().http) {}
+FakeVault::FakeVault() : port_(free_ports().http) {
+  const auto authority = net::tls::make_authority({.name = "Vault CA", .days = 2});
+  const auto own =
+      net::tls::make_certificate({.name = "vault", .names = {"vault.example"}, .days = 2}, *authority);
+  files_.file("ca.pem", authority->certificate);
+  files_.file("vault.pem", own->certificate);
+  files_.file("vault-key.pem", own->key);
+}
 
 void FakeVault::start() {
   stop();
   pid_ = ::fork();
-  if (pid_ == 0) serve_vault(port_);
+  if (pid_ == 0) serve_vault(port_, files_.path());
   await([this] { return !ask_vault(port_, "/v1/sys/health").empty(); });
 }
 
@@ -142,6 +162,10 @@ void FakeVault::stop() {
 std::string FakeVault::config(const std::string& more) const {
   return "vault {\n  enabled = true\n  address = \"http://127.0.0.1:" + std::to_string(port_) + "\"\n" +
          more + "}\n";
+}
+std::string FakeVault::https_config(const std::string& more) const {
+  return "vault {\n  enabled = true\n  address = \"https://127.0.0.1:" + std::to_string(port_ + 1) +
+         "\"\n  ca_file = \"" + files_.path() + "/ca.pem\"\n" + more + "}\n";
 }
 void FakeVault::put(const std::string& path, const std::string& data) const {
   ask_vault(port_, "/put?path=" + path, data);

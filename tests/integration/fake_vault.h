@@ -8,6 +8,8 @@
 
 #include <string>
 
+#include "tests/integration/cluster.h"
+
 namespace integration {
 
 class FakeVault {
@@ -21,6 +23,9 @@ class FakeVault {
   void stop();
   // HCL for an agent that uses it; `more` is added to the vault block.
   std::string config(const std::string& more) const;
+  // The same for its port with TLS. Its certificate is for "vault.example" and signed by an authority of its
+  // own.
+  std::string https_config(const std::string& more) const;
   // `path`: "secret/shop" or "kv/shop"; `data`: a JSON object.
   void put(const std::string& path, const std::string& data) const;
   // Revokes the tokens of all tasks. Tokens created later have this lease.
@@ -31,7 +36,8 @@ class FakeVault {
   static constexpr const char* kServerToken = "s.of-the-servers";
 
  private:
-  int port_;
+  int port_;  // the next one has TLS
+  Directory files_;
   pid_t pid_ = -1;
 };
 
