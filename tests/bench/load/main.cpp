@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
 // With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks commits three
-// failover handover form leave crowd jobs log state. BENCH_ROUNDS sets how often each is measured, every time
-// with new agents (default 3; the last two scenarios run once).
+// failover handover form leave crowd services dns templates jobs log state. BENCH_ROUNDS sets how often each
+// is measured, every time with new agents (default 3; the last two scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -16,6 +16,7 @@
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/recovery.h"
+#include "tests/bench/load/services.h"
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
 
@@ -259,6 +260,9 @@ int main(int argc, char** argv) {
                                                                   {"form", form},
                                                                   {"leave", leave_of_leader},
                                                                   {"crowd", crowd},
+                                                                  {"services", services},
+                                                                  {"dns", dns},
+                                                                  {"templates", idle_templates},
                                                                   {"jobs", many_jobs},
                                                                   {"log", long_log},
                                                                   {"state", large_state}};
