@@ -2,7 +2,7 @@
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
 // With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks commits three
 // failover handover form leave crowd place-100k place-10k place-rate place-small lost system reconnect
-// place-1m jobs log state. BENCH_ROUNDS sets how often each is measured, every time with new agents (default
+// place-1m services dns templates jobs log state. BENCH_ROUNDS sets how often each is measured, every time with new agents (default
 // 3; the last two scenarios run once).
 #include <algorithm>
 #include <cstdio>
@@ -18,6 +18,7 @@
 #include "tests/bench/load/placing.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/recovery.h"
+#include "tests/bench/load/services.h"
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/secluded.h"
@@ -288,6 +289,9 @@ int main(int argc, char** argv) {
                                                                   {"system", system_job},
                                                                   {"reconnect", reconnect},
                                                                   {"place-1m", million},
+                                                                  {"services", services},
+                                                                  {"dns", dns},
+                                                                  {"templates", idle_templates},
                                                                   {"jobs", many_jobs},
                                                                   {"log", long_log},
                                                                   {"state", large_state}};
