@@ -309,8 +309,8 @@ void ContainerTask::on_running(const Inspection& found) {
   engine_left_ = false;
   stop_signal_ = found.config.stop_signal;
   networks_ = found.network.networks;
-  if (first && hub_.settings.collect_logs && !options_.logging.given()) {
-    const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
+  const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
+  if (first && hub_.settings.collect_logs && !options_.logging.given() && !limits.disabled.value_or(false)) {
     logs_.emplace(
         hub_.loop, hub_.engine, hub_.files,
         LogStream::Options{
