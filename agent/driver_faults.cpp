@@ -5,6 +5,7 @@
 
 #include "agent/client/drivers/docker/options.h"
 #include "agent/client/drivers/option_names.h"
+#include "agent/client/drivers/option_values.h"
 #include "core/jobspec/diagnostics.h"
 
 namespace agent {
@@ -25,16 +26,41 @@ core::Status check_config(const core::model::Task& task) {
   return core::ok_status();
 }
 
+core::Status check_config_and_values(const core::model::Task& task) {
+  TRY(check_config(task));
+  return client::check_option_values(task);
+}
+
+// Errors about options quote the option before anything else: "args", or "logging.type" inside a block.
+std::string option_in(const std::string& error) {
+  const auto begin = error.find('"') + 1;
+  return error.substr(begin, error.find_first_of("\".", begin) - begin);
+}
+
+std::vector<StartFault> faults_by(core::Status (*check)(const core::model::Task&),
+                                  const core::model::Job& job) {
+  std::vector<StartFault> out;
+  for (std::size_t group = 0; group < job.groups.size(); ++group)
+    for (const auto& task : job.groups[group].tasks)
+      if (const auto status = check(task); !status.ok())
+        out.push_back({.group = group,
+                       .task = task.name,
+                       .option = option_in(status.error().detail),
+                       .sentence = "Task group " + job.groups[group].name + ": Task " + task.name + ": " +
+                                   task.driver + " config: " + status.error().detail});
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::string> driver_faults(const core::model::Job& job) {
   std::vector<std::string> out;
-  for (const auto& group : job.groups)
-    for (const auto& task : group.tasks)
-      if (const auto status = check_config(task); !status.ok())
-        out.push_back("Task group " + group.name + ": Task " + task.name + ": " + task.driver +
-                      " config: " + status.error().detail);
+  for (auto& fault : faults_by(check_config, job)) out.push_back(std::move(fault.sentence));
   return out;
+}
+
+std::vector<StartFault> start_faults(const core::model::Job& job) {
+  return faults_by(check_config_and_values, job);
 }
 
 }  // namespace agent

@@ -9,7 +9,18 @@
 
 namespace agent {
 
-// One sentence for each task whose `config` block its driver could not read.
+// Why servers refuse the job: one sentence for each task with an option that its driver does not know, and
+// for each container with a wrong value.
 std::vector<std::string> driver_faults(const core::model::Job& job);
+
+struct StartFault {
+  std::size_t group = 0;  // an index
+  std::string task;
+  std::string option;  // the name in the `config` block that the sentence is about
+  std::string sentence;
+};
+// The same, and also the tasks that servers accept but no node could start: a value is wrong or missing.
+// Values with ${...} are not judged.
+std::vector<StartFault> start_faults(const core::model::Job& job);
 
 }  // namespace agent

@@ -138,8 +138,8 @@ core::Result<int> validate(Call& call) {
   const auto warnings = warning_text(file);
   core::model::canonicalize(file.job, "global");
   auto errors = core::model::validate(file.job);
-  const auto faults = agent::driver_faults(file.job);
-  errors.insert(errors.end(), faults.begin(), faults.end());
+  for (const auto& fault : agent::start_faults(file.job))
+    errors.push_back(file.config_error(fault.group, fault.task, fault.option, fault.sentence));
   if (!errors.empty())
     return core::Error{core::Errc::invalid,
                        (call.old ? "Error validating job: " : "Job validation errors:\n") +

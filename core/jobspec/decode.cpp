@@ -134,15 +134,15 @@ bool is_api_job(const Body& file) {
   return false;
 }
 
-Result<JobFile> api_job(std::string_view text, std::string_view filename) {
-  const auto document = json::parse(text);
-  if (!document.ok()) return within(filename, document.error());
+Result<JobFile> api_job(const Source& source, const Body& body) {
+  const auto document = json::parse(source.text);
+  if (!document.ok()) return within(source.name, document.error());
   const auto member = document->root().find("Job").value;
   auto job = model::job_from_api(member);
-  if (!job.ok()) return within(filename, std::move(job).error());
+  if (!job.ok()) return within(source.name, std::move(job).error());
   auto judged = model::judge_members(member);
   if (!judged.refused.empty()) return Error{Errc::invalid, model::multi_error(judged.refused)};
-  return JobFile{std::move(*job), std::move(judged.warnings)};
+  return JobFile{std::move(*job), std::move(judged.warnings), source, api_config_places(body)};
 }
 
 // The reason why the text is not UTF-8, as some editors save files; empty if it may be.
@@ -157,7 +157,7 @@ Grammar grammar_of(std::string_view text, bool hcl1) {
 }
 
 void read_file(BodyReader& in, const Options& options, std::deque<Source>& sources, Diagnostics& diagnostics,
-               model::Job& job) {
+               JobFile& out) {
   if (!options.hcl1) read_variables(in, options.inputs, sources, diagnostics);
   std::size_t jobs = 0;
   in.labelled("job", [&](const Label& label, BodyReader& block) {
@@ -165,7 +165,7 @@ void read_file(BodyReader& in, const Options& options, std::deque<Source>& sourc
       (void)block.rest();
       return in.error(label.range, "Duplicate job block", "only one 'job' block allowed");
     }
-    read_job(block, label.text, job);
+    out.configs = read_job(block, label.text, out.job);
   });
   in.finish();
   if (jobs == 0 && diagnostics.ok()) diagnostics.error("Missing job block", "'job' stanza not found");
@@ -173,7 +173,7 @@ void read_file(BodyReader& in, const Options& options, std::deque<Source>& sourc
 
 }  // namespace
 
-void read_job(BodyReader& in, std::string_view name, model::Job& out) {
+ConfigPlaces read_job(BodyReader& in, std::string_view name, model::Job& out) {
   out.id.text = out.name = name;
   in.attribute("id", out.id);
   in.attribute("name", out.name);
@@ -193,6 +193,7 @@ void read_job(BodyReader& in, std::string_view name, model::Job& out) {
   read_spreads(in, out.spreads);
   read_job_stanzas(in, out);
   const auto inherited = read_inherited(in, out);
+  ConfigPlaces places;
   std::set<std::string> names;
   const auto add = [&](BodyReader& block, const Label& label, model::TaskGroup group) {
     if (!names.insert(group.name).second)
@@ -201,15 +202,29 @@ void read_job(BodyReader& in, std::string_view name, model::Job& out) {
   };
   in.labelled("task", [&](const Label& label, BodyReader& block) {
     model::Task task;
-    read_task(block, label.text, task);
+    auto place = read_task(block, label.text, task);
+    places.emplace_back()[task.name] = std::move(place);
     add(block, label, group_of(std::move(task), inherited));
   });
   in.labelled("group", [&](const Label& label, BodyReader& block) {
     model::TaskGroup group;
-    read_group(block, label.text, inherited, group);
+    places.push_back(read_group(block, label.text, inherited, group));
     add(block, label, std::move(group));
   });
   read_later(in, "Job");
+  return places;
+}
+
+std::string JobFile::config_error(std::size_t group, const std::string& task, const std::string& option,
+                                  const std::string& words) const {
+  if (group >= configs.size() || !configs[group].contains(task)) return source.name + ": " + words;
+  const auto& place = configs[group].at(task);
+  const auto written = place.options.find(option);
+  Diagnostics one;
+  one.error(source, written == place.options.end() ? place.block : written->second, words);
+  auto text = one.render();
+  while (text.ends_with('\n')) text.pop_back();
+  return text;
 }
 
 Result<model::Job> parse_job(std::string_view text, std::string_view filename, const Options& options) {
@@ -225,16 +240,18 @@ Result<JobFile> parse_job_file(std::string_view text, std::string_view filename,
   const auto grammar = grammar_of(source.text, options.hcl1);
   Diagnostics diagnostics;
   const auto body = parse_body(source, grammar, diagnostics);
-  if (grammar.json && is_api_job(body)) return api_job(source.text, filename);
+  if (grammar.json && is_api_job(body)) return api_job(source, body);
   if (!diagnostics.ok()) return diagnostics.to_error();
   std::deque<Source> sources;
   Evaluator evaluator(source, grammar, diagnostics, options.outside);
   const Scope scope;
   BodyReader in(evaluator, body, scope);
-  model::Job job;
-  read_file(in, options, sources, diagnostics, job);
+  JobFile file;
+  read_file(in, options, sources, diagnostics, file);
   if (!diagnostics.ok()) return diagnostics.to_error();
-  return JobFile{std::move(job), diagnostics.warnings()};
+  file.warnings = diagnostics.warnings();
+  file.source = std::move(source);
+  return file;
 }
 
 }  // namespace core::jobspec

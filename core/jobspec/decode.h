@@ -6,6 +6,7 @@
 // Every error is "file:line,col-col: summary; detail" with the source line under it.
 #pragma once
 
+#include "core/jobspec/config_places.h"
 #include "core/jobspec/variables.h"
 #include "core/model/job.h"
 
@@ -20,6 +21,13 @@ struct Options {
 struct JobFile {
   model::Job job;
   std::vector<std::string> warnings;  // about keys without effect; model::warnings has more
+  Source source = {};
+  ConfigPlaces configs = {};
+
+  // Formats an error about an option in a task's `config` block like all other errors of the file. If the
+  // option is not written there, the place is the block's. `group` is an index.
+  std::string config_error(std::size_t group, const std::string& task, const std::string& option,
+                           const std::string& words) const;
 };
 
 Result<JobFile> parse_job_file(std::string_view text, std::string_view filename, const Options& options = {});

@@ -63,20 +63,24 @@ void read_disconnect(BodyReader& in, model::TaskGroup& out) {
   });
 }
 
-void read_tasks(BodyReader& in, const json::Raw& vault, model::TaskGroup& out) {
+GroupPlaces read_tasks(BodyReader& in, const json::Raw& vault, model::TaskGroup& out) {
+  GroupPlaces places;
   std::set<std::string> names;
   in.labelled("task", [&](const Label& label, BodyReader& block) {
     if (!names.insert(label.text).second)
       block.error(label.range, "Duplicate task", "task '" + label.text + "' defined more than once");
     auto& task = out.tasks.emplace_back();
-    read_task(block, label.text, task);
+    auto place = read_task(block, label.text, task);
+    places[task.name] = std::move(place);
     if (task.vault.text.empty()) task.vault = vault;
   });
+  return places;
 }
 
 }  // namespace
 
-void read_group(BodyReader& in, std::string_view name, const Inherited& inherited, model::TaskGroup& out) {
+GroupPlaces read_group(BodyReader& in, std::string_view name, const Inherited& inherited,
+                       model::TaskGroup& out) {
   out.name = name;
   in.attribute("name", out.name);
   in.attribute("count", out.count);
@@ -98,8 +102,9 @@ void read_group(BodyReader& in, std::string_view name, const Inherited& inherite
   });
   auto vault = inherited.vault;
   in.block("vault", [&](BodyReader& block) { vault = raw(read_vault(block)); });
-  read_tasks(in, vault, out);
+  auto places = read_tasks(in, vault, out);
   read_later(in, "TaskGroup");
+  return places;
 }
 
 model::TaskGroup group_of(model::Task task, const Inherited& inherited) {

@@ -3,6 +3,7 @@
 // in the API's names.
 #pragma once
 
+#include "core/jobspec/config_places.h"
 #include "core/jobspec/reader.h"
 #include "core/model/usual_update.h"
 
@@ -70,7 +71,7 @@ Value read_scaling(BodyReader& in, std::string_view type);
 void read_network(BodyReader& in, std::vector<model::NetworkResource>& out);
 void read_resources(BodyReader& in, model::Resources& out, std::string_view task);
 void read_service(BodyReader& in, std::vector<model::Service>& out);
-void read_task(BodyReader& in, std::string_view name, model::Task& out);
+ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out);
 
 // Blocks of the job that apply to all its groups.
 struct Inherited {
@@ -79,10 +80,11 @@ struct Inherited {
   std::optional<model::ReschedulePolicy> reschedule;
   json::Raw vault;
 };
-void read_group(BodyReader& in, std::string_view name, const Inherited& inherited, model::TaskGroup& out);
+GroupPlaces read_group(BodyReader& in, std::string_view name, const Inherited& inherited,
+                       model::TaskGroup& out);
 // Makes a group for a task that is directly in the job.
 model::TaskGroup group_of(model::Task task, const Inherited& inherited);
-void read_job(BodyReader& in, std::string_view name, model::Job& out);
+ConfigPlaces read_job(BodyReader& in, std::string_view name, model::Job& out);
 // Reports the keys that this release does not support, by core/model/later.h; `owner` is the block's name in
 // that table. Call it after reading all other keys of the block.
 void read_later(BodyReader& in, std::string_view owner);

@@ -101,7 +101,7 @@ void read_stanzas(BodyReader& in, model::Task& out) {
 
 }  // namespace
 
-void read_task(BodyReader& in, std::string_view name, model::Task& out) {
+ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
   out.name = name;
   in.attribute("name", out.name);
   in.attribute("driver", out.driver);
@@ -139,6 +139,7 @@ void read_task(BodyReader& in, std::string_view name, model::Task& out) {
   });
   read_stanzas(in, out);
   read_later(in, "Task");
+  return {.block = in.range_of("config"), .options = in.names_in("config")};
 }
 
 }  // namespace core::jobspec

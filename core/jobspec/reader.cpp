@@ -14,6 +14,20 @@ const std::string* constant_key(const ObjectItem& item) {
   return literal == nullptr ? nullptr : literal->value.text();
 }
 
+void add_names(const Body& body, std::map<std::string, Range>& out) {
+  for (const auto& attribute : body.attributes) out[attribute.name] = attribute.name_range;
+  for (const auto& block : body.blocks) out.emplace(block.type, block.type_range);
+}
+
+// An object, or a list of objects.
+void add_names(const Expr& value, std::map<std::string, Range>& out) {
+  if (const auto* list = value.as<ListExpr>())
+    for (const auto& item : list->items) add_names(*item, out);
+  if (const auto* object = value.as<ObjectExpr>())
+    for (const auto& item : object->items)
+      if (const auto* name = constant_key(item)) out[*name] = item.key->range;
+}
+
 }  // namespace
 
 BodyReader::BodyReader(Evaluator& evaluator, const Body& body, const Scope& scope)
@@ -87,6 +101,18 @@ Range BodyReader::range_of(std::string_view name) const {
       std::find_if(entries_.begin(), entries_.end(), [&](const Entry& e) { return matches(e, name); });
   if (found == entries_.end()) return range_;
   return found->value != nullptr ? found->value->range : found->name_range;
+}
+
+std::map<std::string, Range> BodyReader::names_in(std::string_view name) const {
+  std::map<std::string, Range> out;
+  for (const auto& entry : entries_) {
+    if (!matches(entry, name) || entry.dynamic) continue;
+    if (entry.block != nullptr)
+      add_names(entry.block->body, out);
+    else
+      add_names(*entry.value, out);
+  }
+  return out;
 }
 
 void BodyReader::error(std::string_view name, std::string summary, std::string detail) {

@@ -99,6 +99,8 @@ class BodyReader {
   Range range() const { return range_; }
   // The place of the attribute's value or the block's name; if there is none, that of the body.
   Range range_of(std::string_view name) const;
+  // The places of the names that are written inside the blocks or objects of that name.
+  std::map<std::string, Range> names_in(std::string_view name) const;
   Evaluator& evaluator() { return evaluator_; }
 
  private:

@@ -24,9 +24,10 @@ constexpr const char* kChroot[] = {
     "/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf", "/run/systemd/resolve", "/sbin", "/usr"};
 constexpr const char* kUser = "nobody";
 
-// The option is "private" or "host".
+// The option is "private" or "host"; empty is the same as not given.
 Result<bool> is_private(const TaskConfig& config, const std::string& key, bool fallback) {
-  TRY(const auto mode, config.text(key, fallback ? "private" : "host"));
+  TRY(const auto mode, config.text(key));
+  if (mode.empty()) return fallback;
   if (mode == "private" || mode == "host") return mode == "private";
   return Error{Errc::invalid, key + " must be \"private\" or \"host\", got \"" + mode + "\""};
 }

@@ -7,14 +7,18 @@
 
 namespace {
 
-std::vector<std::string> faults_of(const std::string& driver, const std::string& config) {
+core::model::Job job_with(const std::string& driver, const std::string& config) {
   core::model::Job job;
   job.groups.emplace_back().name = "g";
   auto& task = job.groups[0].tasks.emplace_back();
   task.name = "t";
   task.driver = driver;
   task.config = *core::from_json<std::map<std::string, core::json::Raw>>(config);
-  return agent::driver_faults(job);
+  return job;
+}
+
+std::vector<std::string> faults_of(const std::string& driver, const std::string& config) {
+  return agent::driver_faults(job_with(driver, config));
 }
 
 }  // namespace
@@ -32,4 +36,44 @@ TEST_CASE("an option that a task's driver does not know is found before the job 
   CHECK(faults_of("qemu", R"({"image_path":"a","port_map":{"ssh":22}})").empty());
   CHECK(faults_of("qemu", R"({"image":"a"})").size() == 1);
   CHECK(faults_of("somebody-elses", R"({"anything":"a"})").empty());
+}
+
+TEST_CASE("a value that no node could start a task with is found, although servers accept the job",
+          "[driver]") {
+  const auto [driver, config, option, why] =
+      GENERATE(table<std::string, std::string, std::string, std::string>(
+          {{"raw_exec", R"({"args":["a"]})", "command", "is missing"},
+           {"exec", R"({"command":""})", "command", "is missing"},
+           {"exec", R"({"command":["a"]})", "command", "must be text"},
+           {"exec", R"({"command":"a","args":[{"b":1}]})", "args", "must be a list of texts"},
+           {"exec", R"({"command":"a","args":"'b"})", "args", "a quote is not closed"},
+           {"exec", R"({"command":"a","work_dir":"local"})", "work_dir", "must be an absolute path"},
+           {"exec", R"({"command":"a","ipc_mode":"shared"})", "ipc_mode", "must be \"private\" or \"host\""},
+           {"exec", R"({"command":"a","cap_drop":["fly"]})", "cap_drop", "unknown capability \"fly\""},
+           {"raw_exec", R"({"command":"a","oom_score_adj":1001})", "oom_score_adj", "from 0 to 1000"},
+           {"java", R"({"class_path":"a"})", "jar_path", "or \"class\" must be given"},
+           {"java", R"({"class":"a","class_path":["b"]})", "class_path", "must be text"},
+           {"qemu", R"({})", "image_path", "is missing"},
+           {"qemu", R"({"image_path":"a","graceful_shutdown":"yes"})", "graceful_shutdown", "true or false"},
+           {"qemu", R"({"image_path":"a","port_map":[{"ssh":"any"}]})", "port_map", "is no port"}}));
+  CAPTURE(config);
+  const auto faults = agent::start_faults(job_with(driver, config));
+  REQUIRE(faults.size() == 1);
+  CHECK(faults[0].option == option);
+  CHECK_THAT(faults[0].sentence, Catch::Contains(why));
+  CHECK(faults_of(driver, config).empty());
+}
+
+TEST_CASE("values of process drivers may be weakly typed, or be known only on the node", "[driver]") {
+  const auto [driver, config] = GENERATE(table<std::string, std::string>(
+      {{"raw_exec", R"({"command":"sleep","args":[5,true,1.5],"oom_score_adj":"10","work_dir":null})"},
+       {"raw_exec", R"({"command":"${meta.x}","args":"-c 'a b'","oom_score_adj":"${meta.y}"})"},
+       {"exec", R"({"command":7,"args":[],"work_dir":"${NOMAD_TASK_DIR}/a","pid_mode":"${meta.x}"})"},
+       {"exec", R"({"command":"a","ipc_mode":"","cap_add":["CAP_NET_RAW","${meta.x}"],"cap_drop":"all"})"},
+       {"java", R"({"class":"A","jvm_options":"-Xmx1m -Xms1m"})"},
+       {"qemu", R"({"image_path":"a","graceful_shutdown":"true","guest_agent":0,"port_map":[{"a":"22"}]})"},
+       {"qemu", R"({"image_path":"a","port_map":[]})"},
+       {"somebody-elses", R"({"command":[]})"}}));
+  CAPTURE(config);
+  CHECK(agent::start_faults(job_with(driver, config)).empty());
 }

@@ -143,7 +143,7 @@ void OptionReader::read_words(std::string_view key, std::vector<std::string>& ou
   if (words.ok())
     out = std::move(*words);
   else
-    refuse(key, ": " + words.error().detail);
+    refuse(key, "cannot be split into words: " + words.error().detail);
 }
 
 void OptionReader::read_blocks(std::string_view key, const std::function<void(OptionReader&)>& read_one) {
