@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <vector>
 
+#include "agent/client/artifacts/authorities.h"
 #include "agent/client/artifacts/http.h"
 #include "agent/client/executor/posix.h"
 #include "core/base/base64.h"
@@ -68,6 +69,10 @@ class Git {
                     "GIT_HTTP_LOW_SPEED_LIMIT=1",
                     "GIT_HTTP_LOW_SPEED_TIME=60"};
     if (insecure) environment_.emplace_back("GIT_SSL_NO_VERIFY=1");
+    if (const auto path = authorities(kAuthorityFile); !path.empty())
+      environment_.push_back("GIT_SSL_CAINFO=" + path);
+    if (const auto path = authorities(kAuthorityDirectory); !path.empty())
+      environment_.push_back("GIT_SSL_CAPATH=" + path);
     for (const char* name :
          {"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY", "no_proxy", "NO_PROXY"})
       if (const char* value = ::getenv(name)) environment_.push_back(std::string(name) + "=" + value);

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <memory>
 
+#include "agent/client/artifacts/authorities.h"
 #include "agent/client/executor/posix.h"
 #include "agent/library.h"
 
@@ -22,6 +23,9 @@ using core::Status;
 constexpr long kRedirectsMax = 10;
 constexpr long kConnectSeconds = 30;
 constexpr long kSilentSeconds = 60;  // the connection is considered dead after this time without data
+// S3 refuses signed requests without the hash of their body, and libcurl adds it only since version 8.
+constexpr const char* kEmptyPayload =
+    "x-amz-content-sha256: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
 struct Curl {
   decltype(&curl_easy_init) init;
@@ -116,6 +120,7 @@ Status download(const Download& what, int file) {
   curl_slist* lines = nullptr;
   for (const auto& [name, value] : what.headers)
     lines = curl.append(lines, (name + (value.empty() ? ";" : ": " + value)).c_str());
+  if (!what.s3_key.empty()) lines = curl.append(lines, kEmptyPayload);
   const std::unique_ptr<curl_slist, decltype(curl.free_all)> headers(lines, curl.free_all);
   char words[CURL_ERROR_SIZE] = "";
   Sink sink{file, what.bytes_max};
@@ -134,6 +139,8 @@ Status download(const Download& what, int file) {
   set(CURLOPT_ERRORBUFFER, words);
   set(CURLOPT_WRITEFUNCTION, &take);
   set(CURLOPT_WRITEDATA, &sink);
+  if (const auto path = authorities(kAuthorityFile); !path.empty()) set(CURLOPT_CAINFO, path.c_str());
+  if (const auto path = authorities(kAuthorityDirectory); !path.empty()) set(CURLOPT_CAPATH, path.c_str());
   if (what.insecure) {
     set(CURLOPT_SSL_VERIFYPEER, 0L);
     set(CURLOPT_SSL_VERIFYHOST, 0L);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <climits>
@@ -16,6 +17,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "agent/client/artifacts/authorities.h"
 #include "agent/client/artifacts/fetch.h"
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/inherited.h"
@@ -96,7 +98,8 @@ class Worker {
     const auto done = in_child([&]() -> Status { return work(source, shared); });
     (void)remove_tree(base_ + kWork);
     if (!order_.isolated_root.empty()) (void)remove_tree(order_.isolated_root);
-    if (!done.ok() && std::chrono::steady_clock::now() - begun >= order_.limits.time)
+    const bool limited = order_.limits.time > core::Duration::zero();
+    if (!done.ok() && limited && std::chrono::steady_clock::now() - begun >= order_.limits.time)
       return Error{Errc::timeout, "it was not there within " + core::format_duration(order_.limits.time)};
     return done;
   }
@@ -137,12 +140,21 @@ class Worker {
     return fetch(artifact_, source, place, order_.limits);
   }
 
-  // A repository on this node must be visible in the isolated root under its own path.
+  // Certificate authorities and a repository on this node must be visible in the isolated root under their
+  // own paths.
   Status enter(const std::string& repository) const {
     Isolation isolation{.root = order_.isolated_root, .binds = {}};
     for (const char* each : kSystem) isolation.binds.push_back({each, each, true});
     isolation.binds.push_back({order_.task_dir, kTaskRoot, false});
     isolation.binds.push_back({order_.shared_dir, kSharedRoot, false});
+    for (const char* variable : {kAuthorityDirectory, kAuthorityFile}) {
+      const auto path = authorities(variable);
+      const auto has_it = [&](const Bind& bind) { return is_below(path, bind.to); };
+      char real[PATH_MAX] = "";
+      if (std::none_of(isolation.binds.begin(), isolation.binds.end(), has_it) &&
+          ::realpath(path.c_str(), real) != nullptr)
+        isolation.binds.push_back({real, path, true});
+    }
     if (!repository.empty()) isolation.binds.push_back({repository, repository, true});
     TRY(posix::make_directories(isolation.root, 0755));
     return enter_root(isolation);
