@@ -61,6 +61,25 @@ struct TemplateSettings {
   }
 };
 
+// Limits of each artifact. Unset: the default; 0: no limit.
+struct ArtifactSettings {
+  std::optional<core::Duration> http_read_timeout, git_timeout, s3_timeout;
+  Size http_max_size, decompression_size_limit;
+  std::optional<std::int64_t> decompression_file_count_limit;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("HTTPReadTimeout", &ArtifactSettings::http_read_timeout);
+    visit("HTTPMaxSize", &ArtifactSettings::http_max_size);
+    visit("GitTimeout", &ArtifactSettings::git_timeout);
+    visit("S3Timeout", &ArtifactSettings::s3_timeout);
+    visit("DecompressionFileCountLimit", &ArtifactSettings::decompression_file_count_limit);
+    visit("DecompressionSizeLimit", &ArtifactSettings::decompression_size_limit);
+  }
+};
+
+// The values of `client.cloud`.
+inline constexpr std::string_view kClouds[] = {"aws", "azure", "digitalocean", "gce"};
+
 struct DrainOnShutdown {                            // before a client leaves
   core::Duration deadline = std::chrono::hours(1);  // 0: no limit
   bool force = false;                               // stop allocations at once
@@ -90,6 +109,8 @@ struct Client {
   Switch no_host_uuid;
   bool disable_remote_exec = false;
   TemplateSettings templates;
+  ArtifactSettings artifact;
+  std::string cloud, cloud_metadata_address;  // not in Nomad, which asks the addresses of all clouds
   ServerJoin join;
   std::optional<DrainOnShutdown> drain_on_shutdown;
   std::vector<HostVolume> host_volumes;
@@ -130,6 +151,9 @@ struct Client {
     visit("NoHostUUID", &Client::no_host_uuid);
     visit("DisableRemoteExec", &Client::disable_remote_exec);
     visit("TemplateConfig", &Client::templates);
+    visit("Artifact", &Client::artifact);
+    visit("Cloud", &Client::cloud);
+    visit("CloudMetadataAddress", &Client::cloud_metadata_address);
     visit("ServerJoin", &Client::join);
     visit("HostVolumes", &Client::host_volumes);
     visit("HostNetworks", &Client::host_networks);

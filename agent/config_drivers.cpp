@@ -41,9 +41,9 @@ constexpr std::array kOptions{
 // Drivers of all releases, and others that are often installed with them: lists may name these.
 const Names kDrivers{"raw_exec", "exec", "mock_driver", "docker", "java",
                      "qemu",     "lxc",  "rkt",         "podman", "containerd-driver"};
-const Names kFingerprints{"arch",   "cpu",     "memory",  "storage",   "host",  "network",
-                          "cgroup", "bridge",  "cni",     "consul",    "nomad", "signal",
-                          "vault",  "env_aws", "env_gce", "env_azure", "gpu"};
+const Names kFingerprints{
+    "arch",   "cpu",   "memory", "storage", "host",    "network", "cgroup",    "bridge",           "cni",
+    "consul", "nomad", "signal", "vault",   "env_aws", "env_gce", "env_azure", "env_digitalocean", "gpu"};
 
 // The name of Podman's plugin in configurations of Nomad.
 constexpr std::string_view kPodmanPlugin = "nomad-driver-podman";

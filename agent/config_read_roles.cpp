@@ -83,6 +83,16 @@ void read_templates(BodyReader& in, TemplateSettings& out, Texts& notes) {
   read_later(in, "client.template", notes);
 }
 
+void read_artifact_limits(BodyReader& in, ArtifactSettings& out, Texts& notes) {
+  in.attribute("http_read_timeout", out.http_read_timeout);
+  in.attribute("http_max_size", out.http_max_size);
+  in.attribute("git_timeout", out.git_timeout);
+  in.attribute("s3_timeout", out.s3_timeout);
+  in.attribute("decompression_file_count_limit", out.decompression_file_count_limit);
+  in.attribute("decompression_size_limit", out.decompression_size_limit);
+  read_later(in, "client.artifact", notes);
+}
+
 void read_reserved(BodyReader& in, Reserved& out, Texts& notes) {
   in.attribute("cpu", out.cpu);
   in.attribute("memory", out.memory_mb);
@@ -194,6 +204,9 @@ void read_client(BodyReader& in, Client& out, Texts& notes) {
   in.attribute("disable_remote_exec", out.disable_remote_exec);
   in.block("template", [&](BodyReader& block) { read_templates(block, out.templates, notes); });
   in.block("server_join", [&](BodyReader& block) { read_join(block, out.join); });
+  in.block("artifact", [&](BodyReader& block) { read_artifact_limits(block, out.artifact, notes); });
+  in.attribute("cloud", out.cloud);
+  in.attribute("cloud_metadata_address", out.cloud_metadata_address);
   read_ignored(in, "stats", "client.stats", notes);
   read_limits_of_node(in, out, notes);
   read_host(in, out);

@@ -198,7 +198,36 @@ Status check_cores(const Client& c) {
   return check("client.reserved.cores", c.reserved.cores);
 }
 
+Status check_artifact_limits(const ArtifactSettings& a) {
+  const core::Duration none{};
+  for (const auto& [name, value] :
+       {std::pair{"http_read_timeout", a.http_read_timeout.value_or(none).count()},
+        {"git_timeout", a.git_timeout.value_or(none).count()},
+        {"s3_timeout", a.s3_timeout.value_or(none).count()},
+        {"decompression_file_count_limit", a.decompression_file_count_limit.value_or(0)}})
+    if (value < 0) return broken("client.artifact." + std::string(name) + " must not be negative");
+  for (const auto& [name, size] : {std::pair{"http_max_size", a.http_max_size},
+                                   {"decompression_size_limit", a.decompression_size_limit}})
+    if (const auto bytes = size.bytes(); !size.empty() && !bytes.ok())
+      return core::within("client.artifact." + std::string(name), bytes.error());
+  return Unit{};
+}
+
+Status check_cloud(const Client& c) {
+  if (!c.cloud.empty() && std::find(std::begin(kClouds), std::end(kClouds), c.cloud) == std::end(kClouds)) {
+    std::string known;
+    for (const auto name : kClouds) known += (known.empty() ? "" : ", ") + std::string(name);
+    return broken("client.cloud must be one of " + known + ", not " + core::quoted(c.cloud));
+  }
+  if (c.cloud_metadata_address.empty()) return Unit{};
+  if (c.cloud.empty()) return broken("client.cloud_metadata_address needs client.cloud");
+  const auto url = net::http::parse_url(c.cloud_metadata_address, 80);
+  return url.ok() ? Status(Unit{}) : core::within("client.cloud_metadata_address", url.error());
+}
+
 Status check_client(const Client& c) {
+  TRY(check_artifact_limits(c.artifact));
+  TRY(check_cloud(c));
   TRY(check_reserved_ports(c));
   TRY(check_cores(c));
   if (!c.join.start_join.empty()) return broken("start_join is not supported for Nomad clients");

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 
-#include "core/base/integer.h"
 #include "core/jobspec/reader.h"
 
 namespace agent::config {
@@ -24,24 +24,22 @@ core::Status assign(const core::jobspec::Value& value, Secrets& out) {
 }
 
 core::Result<std::size_t> Size::bytes() const {
-  struct Unit {
-    std::string_view name;
-    std::size_t bytes;
-  };
-  constexpr Unit kUnits[] = {{"", 1},          {"b", 1},        {"k", 1'000},         {"kb", 1'000},
-                             {"kib", 1 << 10}, {"ki", 1 << 10}, {"m", 1'000'000},     {"mb", 1'000'000},
-                             {"mib", 1 << 20}, {"mi", 1 << 20}, {"g", 1'000'000'000}, {"gb", 1'000'000'000},
-                             {"gib", 1 << 30}, {"gi", 1 << 30}};
-  const auto end = std::min(text.find_first_not_of("0123456789"), text.size());
-  const auto number = core::parse_integer<std::uint32_t>(std::string_view(text).substr(0, end));
-  auto name = text.substr(std::min(text.find_first_not_of(' ', end), text.size()));
-  std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
-  const auto unit =
-      std::find_if(std::begin(kUnits), std::end(kUnits), [&](const Unit& one) { return one.name == name; });
-  if (!number || unit == std::end(kUnits))
+  constexpr std::string_view kPrefixes = "kmgtp";
+  const auto end = std::min(text.find_first_not_of("0123456789."), text.size());
+  double number = 0;
+  const auto read = std::from_chars(text.data(), text.data() + end, number);
+  auto unit = text.substr(std::min(text.find_first_not_of(' ', end), text.size()));
+  std::transform(unit.begin(), unit.end(), unit.begin(), [](unsigned char c) { return std::tolower(c); });
+  if (unit.ends_with('b')) unit.pop_back();
+  if (const auto prefix = unit.empty() ? kPrefixes.npos : kPrefixes.find(unit[0]); prefix != kPrefixes.npos) {
+    const bool binary = unit.substr(1) == "i";
+    for (std::size_t i = 0; i <= prefix; ++i) number *= binary ? 1024 : 1000;
+    unit.erase(0, binary ? 2 : 1);
+  }
+  if (read.ec != std::errc() || read.ptr != text.data() + end || !unit.empty() || number >= 0x1p63)
     return core::invalid(core::quoted(text) +
                          " is no size: expected a number of bytes, or one like 1M or 64KiB");
-  return std::size_t{*number} * unit->bytes;
+  return static_cast<std::size_t>(number + 0.5);
 }
 
 void encode(core::json::Writer& w, const Size& v) { w.string(v.text); }

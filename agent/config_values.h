@@ -29,7 +29,7 @@ struct Secrets {  // one such text, or a list of them
 void encode(core::json::Writer& w, const Secrets& v);
 core::Status assign(const core::jobspec::Value& value, Secrets& out);
 
-// A number of bytes as people write it: "1M", "64 KiB", "5000".
+// A number of bytes as people write it: "1M", "64 KiB", "1.5TB", "5000".
 struct Size {
   std::string text;
   core::Result<std::size_t> bytes() const;

@@ -17,6 +17,7 @@
 #include "agent/client/drivers/raw_exec.h"
 #include "agent/client/fingerprint.h"
 #include "agent/client/fingerprint_chosen.h"
+#include "agent/client/fingerprint_cloud.h"
 #include "agent/client/fingerprint_consul.h"
 #include "agent/client/fingerprint_network.h"
 #include "agent/client/node_cores.h"
@@ -145,7 +146,8 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
 
 std::vector<MakeStep> ClientRole::make_steps(const config::Config& config) {
   std::vector<MakeStep> steps;
-  steps.push_back(fetch_artifacts(loop_, {.hidden = {config.client.state_dir, config.client.alloc_dir},
+  steps.push_back(fetch_artifacts(loop_, {.limits = config.client.artifact,
+                                          .hidden = {config.client.state_dir, config.client.alloc_dir},
                                           .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()}));
   steps.push_back(services::set_up_proxies(loop_, services::proxy_setup_options(config.consul)));
   return steps;
@@ -185,6 +187,10 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
     found.attributes.merge(networks_->attributes());
     node.attributes = core::model::StringMap(found.attributes);
   }
+  if (!client.cloud.empty() && settings.fingerprints.has("env_" + client.cloud))
+    if (const auto asked = fingerprint_cloud(client.cloud, client.cloud_metadata_address, node); !asked.ok())
+      LOG(log_, warn, "this node lacks the attributes of its cloud", {"cloud", client.cloud},
+          {"error", asked.error()});
   TRY(node.host_volumes, host_volumes(client.host_volumes));
   node.reserved.cpu = client.reserved.cpu;
   node.reserved.memory_mb = client.reserved.memory_mb;

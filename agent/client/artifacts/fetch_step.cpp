@@ -55,6 +55,23 @@ Result<std::optional<Identity>> owner_of(const TaskSpec& spec, const core::model
   return std::optional(std::move(identity));
 }
 
+// REQUIRES: the settings were validated.
+FetchLimits limits_for(core::model::Getter getter, const config::ArtifactSettings& settings) {
+  using core::model::Getter;
+  const auto limit = [](std::uint64_t given) { return given == 0 ? UINT64_MAX : given; };
+  FetchLimits out;
+  if (getter == Getter::http) out.time = settings.http_read_timeout.value_or(out.time);
+  if (getter == Getter::git) out.time = settings.git_timeout.value_or(out.time);
+  if (getter == Getter::s3) out.time = settings.s3_timeout.value_or(out.time);
+  if (getter == Getter::http && !settings.http_max_size.empty())
+    out.bytes = limit(settings.http_max_size.bytes().value());
+  if (!settings.decompression_size_limit.empty())
+    out.unpacked_bytes = limit(settings.decompression_size_limit.bytes().value());
+  if (settings.decompression_file_count_limit)
+    out.files = limit(static_cast<std::uint64_t>(*settings.decompression_file_count_limit));
+  return out;
+}
+
 std::string mark_of(const core::model::Artifact& artifact) {
   return core::to_hex(core::digest({core::to_json(artifact)}));
 }
@@ -114,7 +131,7 @@ class FetchStep final : public SetupStep {
                        .hidden = options_.hidden,
                        .uid = {},
                        .gid = {},
-                       .limits = options_.limits};
+                       .limits = limits_for(source.getter, options_.limits)};
       if (options_.isolate) order.isolated_root = control_dir_ + "/root";
       if (owner) order.uid = owner->uid, order.gid = owner->gid;
       orders_.push_back({std::move(order), std::move(mark), source.file_name()});

@@ -10,11 +10,12 @@
 
 #include "agent/client/artifacts/order.h"
 #include "agent/client/task_start.h"
+#include "agent/config_client.h"
 
 namespace agent::client {
 
 struct FetchOptions {
-  FetchLimits limits = {};
+  config::ArtifactSettings limits = {};
   std::vector<std::string> hidden = {};  // directories of the agent; nothing is fetched from them
   bool isolate = false;                  // this host allows processes with a root of their own
   std::string file = "/proc/self/exe";

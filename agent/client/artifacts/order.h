@@ -17,13 +17,15 @@ inline constexpr const char* kTaskRoot = "/task";     // the task's directory in
 inline constexpr const char* kSharedRoot = "/alloc";  // the group's shared directory there
 
 struct FetchLimits {
-  core::Duration time = std::chrono::minutes(30);  // for each artifact
-  std::uint64_t bytes = 100'000'000'000;           // downloaded size, and separately the unpacked size
-  std::uint64_t files = 100'000;                   // in an archive
+  core::Duration time = std::chrono::minutes(30);  // for each artifact; 0: no limit
+  std::uint64_t bytes = 100'000'000'000;           // downloaded or copied
+  std::uint64_t unpacked_bytes = 100'000'000'000;
+  std::uint64_t files = 100'000;  // in an archive or a copied directory
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Time", &FetchLimits::time);
     visit("Bytes", &FetchLimits::bytes);
+    visit("UnpackedBytes", &FetchLimits::unpacked_bytes);
     visit("Files", &FetchLimits::files);
   }
 };

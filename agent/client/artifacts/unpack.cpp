@@ -177,9 +177,9 @@ class Unpacking {
       if (next == ARCHIVE_EOF) return core::ok_status();
       TRY(check(in_, next, "it is damaged"));
       bytes_ += size;
-      if (bytes_ > limits_.bytes)
+      if (bytes_ > limits_.unpacked_bytes)
         return Error{Errc::too_large,
-                     "it is larger than " + std::to_string(limits_.bytes) + " bytes when unpacked"};
+                     "it is larger than " + std::to_string(limits_.unpacked_bytes) + " bytes when unpacked"};
       const auto written = api_.write_data_block(out_.get(), data, size, offset);
       if (written < 0) return check(out_, static_cast<int>(written), "an entry cannot be unpacked");
     }

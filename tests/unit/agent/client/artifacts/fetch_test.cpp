@@ -272,13 +272,13 @@ TEST_CASE("a link in the way of an artifact is not followed", "[artifacts]") {
 
 TEST_CASE("an artifact that is too large is given up", "[artifacts]") {
   FetchRig rig;
-  rig.options.limits.bytes = 1000;
-  rig.options.limits.files = 3;
+  rig.options.limits.http_max_size = {"1000"};
+  rig.options.limits.decompression_file_count_limit = 3;
   rig.pages["/big"] = std::string(1001, 'x');
   rig.pages["/many.tar"] = "";
   SECTION("in bytes") { rig.want(rig.url + "/big"); }
   SECTION("in files") {
-    rig.options.limits.bytes = 100'000;
+    rig.options.limits.http_max_size = {"100KB"};
     Tar tar;
     for (const char* name : {"a", "b", "c", "d"}) tar.add(name, '0', "x");
     rig.pages["/many.tar"] = tar.bytes();
