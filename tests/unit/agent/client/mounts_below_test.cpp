@@ -6,6 +6,8 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
+#include <iostream>
+
 #include "agent/client/executor/posix.h"
 #include "agent/client/remove_tree.h"
 #include "tests/support/temp_dir.h"
@@ -13,7 +15,10 @@
 using namespace agent::client;
 
 TEST_CASE("What is mounted in a directory outlives it, also if it is of the same file system") {
-  if (::geteuid() != 0) return;
+  if (::geteuid() != 0) {
+    std::cout << "skipped: mounts need root\n";
+    return;
+  }
   test::TempDir dir;
   const auto storage = dir / "storage", tree = dir / "tree", where = dir / "tree/a volume";
   REQUIRE(posix::make_directories(storage, 0755).ok());

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include <iostream>
 #include <optional>
 
 #include "core/model/job.h"
@@ -55,7 +56,10 @@ TEST_CASE("a node that makes no networks says so", "[networks]") {
 }
 
 TEST_CASE("a group has its network until it is released", "[networks]") {
-  if (::geteuid() != 0) return;
+  if (::geteuid() != 0) {
+    std::cout << "skipped: network namespaces need root\n";
+    return;
+  }
   Rig rig;
   {
     NetworkKeeper keeper(rig.t.loop, rig.networks, core::Logger());

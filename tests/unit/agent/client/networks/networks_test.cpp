@@ -3,6 +3,8 @@
 
 #include <unistd.h>
 
+#include <iostream>
+
 #include "agent/client/executor/posix.h"
 #include "agent/client/networks/group_networks.h"
 #include "agent/client/networks/name_space.h"
@@ -54,7 +56,10 @@ TEST_CASE("a hostname is one", "[networks]") {
 }
 
 TEST_CASE("a name space stays until it is removed", "[networks]") {
-  if (::geteuid() != 0) return;
+  if (::geteuid() != 0) {
+    std::cout << "skipped: network namespaces need root\n";
+    return;
+  }
   test::TempDir dir;
   const auto path = dir / "spaces/a";
   REQUIRE(make_name_space(path).ok());
@@ -65,7 +70,10 @@ TEST_CASE("a name space stays until it is removed", "[networks]") {
 }
 
 TEST_CASE("a group without a network has 127.0.0.1, is found again and taken down", "[networks]") {
-  if (::geteuid() != 0) return;
+  if (::geteuid() != 0) {
+    std::cout << "skipped: network namespaces need root\n";
+    return;
+  }
   test::TempDir dir;
   const GroupNetworks networks({.records = dir / "records", .name_spaces = dir / "spaces"});
   core::model::Allocation alloc;
