@@ -95,6 +95,12 @@ void ContainerEngine::stop() {
   engine_ = -1;
 }
 
+void ContainerEngine::crash() {
+  ::kill(engine_, SIGKILL);
+  ::waitpid(engine_, nullptr, 0);
+  engine_ = -1;
+}
+
 std::string ContainerEngine::docker(std::vector<std::string> arguments) const {
   arguments.insert(arguments.begin(), {"/usr/bin/docker", "-H", endpoint()});
   auto out = run(arguments).out;
@@ -177,6 +183,11 @@ void ContainerEngine::start_registry(int port, bool closed) {
     return within({"curl", "-s", "-o", "/dev/null", "http://127.0.0.1:" + std::to_string(port) + "/v2/"})
                .code == 0;
   });
+}
+
+ContainerEngine& shared_engine() {
+  static ContainerEngine one;
+  return one;
 }
 
 }  // namespace integration

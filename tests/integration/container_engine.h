@@ -27,6 +27,8 @@ class ContainerEngine {
   std::string config(const std::string& more = "") const;
   void start();
   void stop();
+  // Kills the daemon with SIGKILL; its containers keep running.
+  void crash();
   // Runs `docker <arguments>`; returns its output without the final newline.
   std::string docker(std::vector<std::string> arguments) const;
   // Starts Podman with the same image; returns its Docker-compatible endpoint, or an empty string if it is
@@ -48,5 +50,8 @@ class ContainerEngine {
   pid_t engine_ = -1, network_ = -1;
   std::vector<pid_t> others_;  // registries, Podman
 };
+
+// One engine for all tests of a process, started when the first one needs it.
+ContainerEngine& shared_engine();
 
 }  // namespace integration

@@ -9,6 +9,7 @@
 #include "tests/integration/container_engine.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/network.h"
+#include "tests/integration/work.h"
 
 using namespace integration;
 using namespace std::chrono_literals;
@@ -53,11 +54,8 @@ bool driver_is_healthy(const Agent& agent) {
   return node->root().find("Drivers").value.find("docker").value.find("Healthy").value.boolean();
 }
 
-// One engine for all tests in this file; each test has its own agents.
-ContainerEngine& engine() {
-  static ContainerEngine one;
-  return one;
-}
+// The tests share the engine; each has its own agents.
+ContainerEngine& engine() { return shared_engine(); }
 
 struct Node {
   Directory data;
@@ -101,6 +99,32 @@ TEST_CASE("what a container prints and how it ends is told", "[integration][dock
   CHECK(logs(node.agent, "once") == "out\nout\n");  // the task ran twice
   CHECK(node.agent.cli({"alloc", "logs", "-stderr", newest_alloc(node.agent, "once")}).out == "err\nerr\n");
   CHECK(story(node.agent, "once").find("Exit Code: 3") != std::string::npos);
+}
+
+TEST_CASE("the output of a container is discarded if its logs are disabled", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  DevNode node("", engine().endpoint());
+  const auto script = "echo out; echo err >&2";
+  run_job(node.agent, group_job("two", "batch",
+                                shell_task("kept", "docker", script) +
+                                    shell_task("quiet", "docker", script, "logs { disabled = true }")));
+  REQUIRE(reaches(node.agent, "two", "complete"));
+  const auto files = node.dir(newest_alloc(node.agent, "two")) + "/alloc/logs/";
+  CHECK(text_of_file(files + "kept.stdout.0") == "out\n");
+  CHECK(text_of_file(files + "quiet.stdout.0") == "");
+  CHECK(text_of_file(files + "quiet.stderr.0") == "");
+}
+
+TEST_CASE("the container of the README's tour serves its page", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  engine().docker({"tag", "busy:1", "busybox:1.36"});  // so that nothing is pulled
+  DevNode node("", engine().endpoint());
+  run_job(node.agent, text_of_file("tests/demo/container.nomad"));
+  REQUIRE(reaches(node.agent, "container", "running"));
+  CHECK(await([&] {
+    return engine().within({"curl", "-s", "http://127.0.0.1:8080"}).out == "hello from container.site[0]\n";
+  }));
+  CHECK(node.agent.cli({"alloc", "exec", "-job", "container", "ls", "/local"}).out == "index.html\n");
 }
 
 TEST_CASE("a container outlives its agent, and not a line of its output is lost or told twice",
@@ -253,6 +277,30 @@ TEST_CASE("an engine that goes away takes the node's health with it, and finds i
   CHECK(story(node.agent, "stays").find("Total Restarts = 1") != std::string::npos);
   CHECK(await([&] { return logs(node.agent, "stays") == "began\nbegan\n"; }, 60s));
   CHECK(engine().running() == "t-" + newest_alloc(node.agent, "stays"));
+}
+
+TEST_CASE("a task runs exactly once after its engine was killed and started again", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  DevNode node("", engine().endpoint());
+  const auto marker = "crash-" + std::to_string(node.agent.ports().http);
+  run_job(node.agent,
+          group_job(
+              "stays", "service",
+              shell_task("t", "docker", "trap 'exit 143' TERM; echo began; sleep 1000 & wait # " + marker)));
+  REQUIRE(await([&] { return logs(node.agent, "stays") == "began\n"; }));
+  const auto alloc = newest_alloc(node.agent, "stays");
+  const auto before = task_pid(marker);
+  engine().crash();
+  CHECK(task_pid(marker) == before);
+  engine().start();  // it stops the containers that it finds
+  REQUIRE(engine().missing() == "");
+  const bool again = await([&] { return logs(node.agent, "stays") == "began\nbegan\n"; }, 60s);
+  INFO(story(node.agent, "stays"));
+  CHECK(again);
+  CHECK(reaches(node.agent, "stays", "running"));  // although its policy allows no restart
+  CHECK(newest_alloc(node.agent, "stays") == alloc);
+  CHECK(engine().docker({"ps", "-a", "--format", "{{.Names}}", "--filter", "name=" + alloc}) == "t-" + alloc);
+  CHECK(run({"pgrep", "-c", "-f", "^/bin/sh -c .*" + marker}).out == "1\n");
 }
 
 TEST_CASE("a container that needs more memory than it has is told to have been killed for it",
