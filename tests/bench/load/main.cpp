@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
-// With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks commits three
-// failover handover form leave crowd jobs log state. BENCH_ROUNDS sets how often each is measured, every time
-// with new agents (default 3; the last two scenarios run once).
+// With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks logs exec attach
+// containers artifact commits three failover handover form leave crowd jobs log state. BENCH_ROUNDS sets how
+// often each is measured, every time with new agents (default 3; the last two scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -16,6 +16,7 @@
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/recovery.h"
+#include "tests/bench/load/workloads.h"
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
 
@@ -252,6 +253,11 @@ int main(int argc, char** argv) {
                                                                   {"nodes", connected_nodes},
                                                                   {"read", reads},
                                                                   {"tasks", tasks},
+                                                                  {"logs", log_capture},
+                                                                  {"exec", exec_echo},
+                                                                  {"attach", reattach},
+                                                                  {"containers", containers},
+                                                                  {"artifact", large_artifact},
                                                                   {"commits", commits},
                                                                   {"three", commits_of_three},
                                                                   {"failover", failover},

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/bench/load/workloads.h"
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <stdexcept>
+
+#include "core/base/base64.h"
+#include "tests/bench/load/measure.h"
+#include "tests/integration/container_engine.h"
+#include "tests/integration/jobs.h"
+#include "tests/integration/other_process.h"
+#include "tests/integration/sockets.h"
+#include "tests/integration/work.h"
+
+namespace bench {
+namespace {
+
+using integration::Agent;
+using integration::await;
+using integration::DevNode;
+using integration::group_job;
+using integration::run_job;
+using integration::shell_task;
+using namespace std::chrono_literals;
+
+constexpr const char* kLargeNode =
+    "cpu_total_compute = 100000\nmemory_total_mb = 100000\ngc_max_allocs = 1000";
+constexpr const char* kIdle = "trap exit INT TERM; sleep 100000 & wait";
+
+// A figure must not come from work that failed.
+void require(bool holds, const std::string& what) {
+  if (!holds) throw std::runtime_error("cannot measure: " + what);
+}
+
+double seconds_of(const std::function<void()>& work) {
+  const auto begun = Clock::now();
+  work();
+  return Seconds(Clock::now() - begun).count();
+}
+
+// Starts idle tasks as a job that is named like their driver, and waits until all run.
+void run_many(const Agent& agent, const std::string& driver, int count) {
+  const auto task = shell_task("t", driver, kIdle, "logs {\n max_files = 1\n max_file_size = 1\n}");
+  run_job(agent, group_job(driver, "batch",
+                           "count = " + std::to_string(count) + "\nephemeral_disk { size = 10 }\n" + task));
+  const auto all_run = [&] {
+    const auto summary = agent.get("/v1/job/" + driver + "/summary").body;
+    return summary.find("\"Running\":" + std::to_string(count) + ",") != std::string::npos;
+  };
+  require(await(all_run, 5min), "tasks of " + driver + " do not run");
+}
+
+// The proportional memory of the agent and of its own child processes, without the tasks.
+double own_memory_mb(const Agent& agent) {
+  double sum = memory_of(agent.pid()).proportional_mb;
+  for (const auto pid : descendants(agent.pid()))
+    if (command_of(pid).find("nomad executor") != std::string::npos) sum += memory_of(pid).proportional_mb;
+  return sum;
+}
+
+// A WebSocket text frame of less than 126 bytes, with a mask that changes nothing.
+std::string text_frame(const std::string& text) {
+  return std::string{'\x81', static_cast<char>(0x80 | text.size()), 0, 0, 0, 0} + text;
+}
+
+}  // namespace
+
+void log_capture() {
+  const DevNode node;
+  std::string lines;
+  while (lines.size() < 10'000'000) lines += std::string(99, 'x') + "\n";
+  const auto file = node.data.file("lines", lines);
+  // The task ends only when all but the content of one pipe is written.
+  const double took = seconds_of([&] {
+    run_job(node.agent,
+            group_job("loud", "batch", shell_task("t", "raw_exec", "cat $(yes " + file + " | head -100)")));
+    require(integration::reaches(node.agent, "loud", "complete"), "the task that writes logs failed");
+  });
+  row("log capture, 1 GB in lines of 100 bytes", 1000 / took, "MB/s");
+}
+
+void exec_echo() {
+  const DevNode server;
+  const integration::ExtraClient client(server);
+  const auto there = "constraint {\n attribute = \"${node.unique.id}\"\n value = \"" +
+                     integration::node_id_of(client.agent) + "\"\n}\n";
+  run_job(server.agent, group_job("box", "service", there + shell_task("t", "raw_exec", kIdle)));
+  require(integration::reaches(server.agent, "box", "running"), "the task does not run");
+  // The command line would connect to the node itself.
+  integration::Socket socket(server.agent.ports().http);
+  socket.send("GET /v1/client/allocation/" + integration::newest_alloc(server.agent, "box") +
+              "/exec?task=t&tty=false&command=%5B%22cat%22%5D HTTP/1.1\r\nHost: 127.0.0.1\r\n"
+              "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+              "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
+  require(socket.read_until("\r\n\r\n").starts_with("HTTP/1.1 101"), "the server refuses alloc exec");
+  std::vector<double> samples;
+  for (int i = 0; i < 1000; ++i) {
+    const auto line = "\"" + core::to_base64(std::to_string(i) + "\n") + "\"";
+    samples.push_back(1000 * seconds_of([&] {
+                        socket.send(text_frame("{\"stdin\":{\"data\":" + line + "}}"));
+                        require(socket.read_until(line).find(line) != std::string::npos, "there is no echo");
+                      }));
+  }
+  row("alloc exec echo through a server, p50", percentile(samples, 50), "ms");
+  row("alloc exec echo through a server, p99", percentile(samples, 99), "ms");
+}
+
+void reattach() {
+  const auto& engine = integration::shared_engine();
+  DevNode node(kLargeNode, engine.missing().empty() ? engine.endpoint() : "");
+  const int contained = engine.missing().empty() ? 20 : 0;
+  const int isolated = integration::isolation_missing(node.agent).empty() ? 180 : 0;
+  if (contained > 0) run_many(node.agent, "docker", contained);
+  if (isolated > 0) run_many(node.agent, "exec", isolated);
+  run_many(node.agent, "raw_exec", 500 - contained - isolated);
+  std::vector<std::string> allocs;
+  const auto listed = core::json::parse(node.agent.get("/v1/allocations").body);
+  for (std::size_t i = 0; i < listed.value().root().size(); ++i)
+    allocs.emplace_back(listed->root().element(i).find("ID").value.string());
+  // Only a task that is attached has statistics.
+  const auto ask_all = [&] {
+    for (const auto& alloc : allocs) {
+      const auto attached = [&] {
+        return node.agent.get("/v1/client/allocation/" + alloc + "/stats").body.find("\"t\":") !=
+               std::string::npos;
+      };
+      require(await(attached), "a task was not attached again");
+    }
+  };
+  node.agent.signal(SIGKILL);
+  node.agent.wait();
+  const double took = seconds_of([&] {
+    node.agent.start();
+    ask_all();
+  });
+  const auto note = std::to_string(isolated) + " exec, " + std::to_string(contained) + " docker";
+  row("restart with 500 tasks until each has answered", took, "s", note);
+  row("of that, asking each of them", seconds_of(ask_all), "s");
+}
+
+void containers() {
+  constexpr int kCount = 50;
+  const auto& engine = integration::shared_engine();
+  if (integration::skipped(engine.missing())) return;
+  std::vector<std::string> remove = {"rm", "-f"};
+  const double theirs = seconds_of([&] {
+    for (int i = 0; i < kCount; ++i) {
+      remove.push_back(engine.docker({"run", "-d", "-m", "32m", "busy:1", "/bin/sh", "-c", kIdle}));
+      require(!remove.back().empty(), "docker run failed");
+    }
+  });
+  engine.docker(remove);
+  const DevNode node(kLargeNode, engine.endpoint());
+  const auto before = own_memory_mb(node.agent);
+  const double ours = seconds_of([&] { run_many(node.agent, "docker", kCount); });
+  row("50 docker tasks submitted until all run", ours, "s");
+  row("50 times docker run -d", theirs, "s");
+  row("beside each docker task, proportional", (own_memory_mb(node.agent) - before) / kCount, "MB");
+  node.agent.remove("/v1/job/docker");
+  await([&] { return engine.docker({"ps", "-aq"}).empty(); }, 2min);
+}
+
+void large_artifact() {
+  const integration::Directory site;
+  std::filesystem::resize_file(site.file("large", ""), 1'000'000'000);
+  const auto address = "127.0.0.1:" + std::to_string(integration::free_ports().http);
+  const integration::OtherProcess server({"/bin/busybox", "httpd", "-f", "-p", address, "-h", site.path()});
+  const auto url = "http://" + address + "/large";
+  const auto curl = [&](const std::string& flag) {
+    return integration::run({"curl", flag, "-o", site.path() + "/copy", url}).code == 0;
+  };
+  require(await([&] { return curl("-sfI"); }) && curl("-sf"),
+          "the server does not answer");  // fills the cache
+  std::filesystem::remove(site.path() + "/copy");
+  const double theirs = seconds_of([&] { require(curl("-sf"), "curl failed"); });
+  std::filesystem::remove(site.path() + "/copy");
+  const DevNode node;
+  double peak_mb = 0;
+  const auto fetched = [&] {
+    double sum = 0;
+    for (const auto pid : descendants(node.agent.pid()))
+      if (command_of(pid).starts_with("nomad artifacts")) sum += memory_of(pid).peak_mb;
+    peak_mb = std::max(peak_mb, sum);
+    return integration::client_status(node.agent, "large") == "complete";
+  };
+  const double ours = seconds_of([&] {
+    run_job(node.agent,
+            group_job("large", "batch",
+                      shell_task("t", "raw_exec", "true", "artifact { source = \"" + url + "\" }")));
+    require(await(fetched, 2min), "the artifact was not fetched");
+  });
+  row("artifact of 1 GB, job submitted until its task has run", 1000 / ours, "MB/s");
+  row("the same file with curl", 1000 / theirs, "MB/s");
+  row("processes that fetch it, resident (peak)", peak_mb, "MB");
+}
+
+}  // namespace bench
