@@ -276,7 +276,8 @@ std::optional<model::TaskEvent> AllocRunner::reason_to_stop(Now now) const {
   return std::nullopt;
 }
 
-// Stops the leader and waits for its end, then stops all others except the poststop tasks.
+// Stops the leader, then the other tasks, then the sidecars, each when those before have ended. Poststop
+// tasks are left to run.
 void AllocRunner::stop_members(Now now, std::vector<Action>& then) {
   if (stop_from_ && now.at < *stop_from_) return;
   stop_from_.reset();
@@ -289,7 +290,14 @@ void AllocRunner::stop_members(Now now, std::vector<Action>& then) {
   const bool clean_up =
       !remove_wanted_ && !ran_out_ && any([](const Member& m) { return m.runner.ever_started(); });
   for (auto& [name, member] : tasks_)
-    if (member.role != Role::poststop || !clean_up) member.runner.stop(now, then, stop_why_);
+    if (!is_sidecar(member.role) && (member.role != Role::poststop || !clean_up))
+      member.runner.stop(now, then, stop_why_);
+  if (any([](const Member& m) {
+        return !m.runner.dead() && !is_sidecar(m.role) && m.role != Role::poststop;
+      }))
+    return;
+  for (auto& [name, member] : tasks_)
+    if (is_sidecar(member.role)) member.runner.stop(now, then, stop_why_);
 }
 
 bool AllocRunner::may_start(Role role) const {
