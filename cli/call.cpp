@@ -64,7 +64,7 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
     if (!flag.unused.empty() && has(flag.name))
       err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
                  context.columns));
-  if (spec.asks == Asks::nobody) return core::ok_status();
+  if (spec.asks == Asks::no_agent) return core::ok_status();
   return api.connect(context, {.address = text("address"),
                                .region = text("region"),
                                .ns = text("namespace"),

@@ -61,7 +61,7 @@ Commands agent_commands() {
             "Each flag stands for a setting of the configuration and wins over it.",
             {},
             {},
-            Asks::nobody},
+            Asks::no_agent},
            agent},
           {{"agent-info", "Shows what an agent counts about itself", {}, {kJson, kTemplate}}, info}};
 }

@@ -93,7 +93,7 @@ Commands fmt_commands() {
             "standard input and prints it.",
             {},
             {},
-            Asks::nobody},
+            Asks::no_agent},
            format_files}};
 }
 

@@ -175,7 +175,7 @@ Commands job_file_commands() {
             "Reads a job file and checks it by the rules that servers apply.",
             {"validate"},
             {},
-            Asks::nobody},
+            Asks::no_agent},
            validate}};
 }
 

@@ -110,7 +110,7 @@ Commands monitor_commands() {
         "Reads files and directories as an agent would, and says what is wrong with them.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        check_config},
       {{"monitor",
         "Shows what an agent logs",

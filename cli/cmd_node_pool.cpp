@@ -215,7 +215,7 @@ Commands node_pool_commands() {
         {},
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        init_pool},
       {{"node pool jobs", "Lists the jobs of a node pool", {"pool"}, paged({kJson, kTemplate})},
        jobs_of_pool},

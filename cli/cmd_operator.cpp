@@ -98,7 +98,7 @@ Commands operator_commands() {
         "stopped.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        salvage},
       {{"system gc", "Forgets what is finished", {}, {}, "Forgets everything that is finished, however new."},
        collect_garbage}};

@@ -82,7 +82,7 @@ Commands operator_keyring_commands() {
             "keyring -install'.",
             {},
             {"keygen", "operator gossip keyring generate"},
-            Asks::nobody},
+            Asks::no_agent},
            keygen},
           {{"operator keyring",
             "Shows or changes the keys of gossip",

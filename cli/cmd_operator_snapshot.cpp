@@ -126,7 +126,7 @@ Commands operator_snapshot_commands() {
         "Checks all of a snapshot and shows what it is. No agent is needed.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        inspect_saved},
       {{"operator snapshot redact",
         "Tells that a snapshot has no keys",
@@ -135,7 +135,7 @@ Commands operator_snapshot_commands() {
         "Checks a snapshot, and leaves it as it is: the root keys that encrypt variables are never in one.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        redact_snapshot},
       {{"operator snapshot restore",
         "Brings a snapshot's state back",
@@ -164,7 +164,7 @@ Commands operator_snapshot_commands() {
         "Prints the state in a snapshot as JSON: nodes, jobs, evaluations, allocations. No agent is needed.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        snapshot_state}};
 }
 

@@ -53,7 +53,7 @@ Commands stopped_commands() {
         "stopped.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        client_state},
       {{"operator raft info",
         "Sums up the log of a stopped server",
@@ -62,7 +62,7 @@ Commands stopped_commands() {
         "Checks a server's log and shows which entries it has. The agent must be stopped.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        log_info},
       {{"operator raft logs",
         "Prints the log of a stopped server",
@@ -72,7 +72,7 @@ Commands stopped_commands() {
         "one. The agent must be stopped.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        log_entries},
       {{"operator raft state",
         "Prints the state of a stopped server",
@@ -82,7 +82,7 @@ Commands stopped_commands() {
         "The agent must be stopped.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        server_state}};
 }
 

@@ -42,7 +42,7 @@ Commands template_commands() {
             "is named instead. docs/templates.md has the functions, and an example of the data.",
             {},
             {},
-            Asks::nobody},
+            Asks::no_agent},
            render}};
 }
 

@@ -121,7 +121,7 @@ core::Result<int> show_certificate(Call& call) {
 }
 
 Command info(std::string_view name, std::string_view synopsis) {
-  return {{name, synopsis, {"file"}, {}, {}, {}, {}, Asks::nobody}, show_certificate};
+  return {{name, synopsis, {"file"}, {}, {}, {}, {}, Asks::no_agent}, show_certificate};
 }
 
 }  // namespace
@@ -146,7 +146,7 @@ Commands tls_commands() {
         "certificates are signed: keep this one where no stranger gets it. Existing files stay as they are.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        create_authority},
       info("tls ca info", "Shows an authority's certificate"),
       {{"tls cert create",
@@ -165,7 +165,7 @@ Commands tls_commands() {
         "server.global.nomad and localhost, and 127.0.0.1.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        create_certificate},
       info("tls cert info", "Shows a certificate")};
 }

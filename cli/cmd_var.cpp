@@ -320,7 +320,7 @@ Commands var_commands() {
             {},
             {},
             {},
-            Asks::nobody},
+            Asks::no_agent},
            init_variable}};
 }
 

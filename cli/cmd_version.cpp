@@ -31,7 +31,7 @@ Commands version_commands() {
             "below it the program's own.",
             {},
             {},
-            Asks::nobody},
+            Asks::no_agent},
            version}};
 }
 

@@ -403,7 +403,7 @@ Commands volume_commands() {
         "Writes an example of a volume specification, volume.hcl unless another name is given.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        init_volume},
       {{"volume register",
         "Registers a volume that exists",

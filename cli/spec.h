@@ -37,7 +37,7 @@ inline constexpr Flag kPerPage = number("per-page", "At most so many.");
 inline constexpr Flag kPageToken = option("page-token", "token", "Begin there, as the page before says.");
 inline constexpr Flag kTemplate = option("t", "template", "Print that answer through a Go template.");
 
-enum class Asks { agent, nobody };  // `nobody`: the command does not use the API, and has no -address etc.
+enum class Asks { agent, no_agent };  // `no_agent`: does not use the API, and has no -address etc.
 
 struct Spec {
   std::string_view name;                // "eval status"
