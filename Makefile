@@ -132,10 +132,11 @@ $(OUT)/cli/commit.cpp: FORCE
 $(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp
 	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
 # The digest beside it lets ccache compare 16 bytes instead of 60 MB, and the same ones in every checkout.
+# All objects depend on these, so changed flags reach them too.
 $(PRECOMPILED): FLAGS := -fno-exceptions
 $(PRECOMPILED_SMALL): FLAGS := -Os -fno-exceptions
 $(PRECOMPILED_TESTS): FLAGS := -O1 -include catch2/catch.hpp
-$(PRECOMPILED) $(PRECOMPILED_SMALL) $(PRECOMPILED_TESTS) $(PRECOMPILED_CATCHING): core/base/precompiled.h | $(DEPS)
+$(PRECOMPILED) $(PRECOMPILED_SMALL) $(PRECOMPILED_TESTS) $(PRECOMPILED_CATCHING): core/base/precompiled.h Makefile | $(DEPS)
 	@mkdir -p $(@D)
 	@cp $< $(@:%.gch=%)
 	@(cat $<; echo $(CXXFLAGS) $(FLAGS)) | sha256sum >$@.sum
