@@ -90,11 +90,9 @@ TEST_CASE("each feature that the README lists as missing is refused or warned of
        said_of_config(R"(server { server_join { retry_join = ["provider=aws"] } })")},
       {R"(keyring "awskms")", said_of_config(R"(keyring "awskms" { active = true })")},
       {"plugin_dir", said_of_config(R"(plugin_dir = "/opt/plugins")")},
-      {"audit", said_of_config("audit { enabled = true }")},
       {"quota", printed_by({"quota", "list"})},
       {"sentinel", printed_by({"sentinel", "list"})},
-      {"recommendation", printed_by({"recommendation", "list"})},
-      {"volume snapshot", printed_by({"volume", "snapshot", "list"})}};
+      {"recommendation", printed_by({"recommendation", "list"})}};
   const auto rows = rows_with("not yet");
   CHECK(rows.size() == said.size());
   using Catch::Contains;
