@@ -194,6 +194,7 @@ std::optional<model::AllocMetric> Selector::update_in_place(const model::Allocat
   occupancy_.take(*host, candidates.amount(*host), networks_of(alloc), *alloc.held);
   model::AllocMetric metrics;
   metrics.nodes_evaluated = 1;
+  metrics.nodes_available = candidates.filtered().nodes_available;
   metrics.score_meta.push_back(
       score_meta(node.id, {.fit = judged.fit, .anti_affinity = judged.anti_affinity}));
   return metrics;

@@ -141,6 +141,7 @@ TEST_CASE("a change that does not touch the tasks is made in place", "[sched][up
   CHECK(ids(world.live(*job)) == ids(old));
   for (const auto& alloc : world.live(*job)) {
     CHECK(alloc->job_version == 1);
+    CHECK(alloc->metrics.value().nodes_available.at("dc1") == 2);
     const auto same = std::find_if(old.begin(), old.end(), [&](const auto& a) { return a->id == alloc->id; });
     CHECK(alloc->shared.networks == (*same)->shared.networks);
     CHECK(alloc->node_id == (*same)->node_id);
