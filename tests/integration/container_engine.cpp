@@ -45,6 +45,11 @@ void end(pid_t pid) {
 
 ContainerEngine::ContainerEngine() : missing_(hindrance()) {
   if (!missing_.empty()) return;
+  // The engine must see the namespaces of groups, which agents mount in /run/netns later. `ip netns add`
+  // makes that a shared mount, which it is not yet on a machine without systemd that has just started.
+  const auto first = "nomad-engine-" + std::to_string(::getpid());
+  run({"ip", "netns", "add", first});
+  run({"ip", "netns", "delete", first});
   // A process that keeps the network namespace alive while the engine is stopped.
   network_ = launch({"unshare", "-mn", "--propagation", "slave", "sh", "-c",
                      "ip link set lo up && echo up && exec sleep infinity"},
