@@ -135,7 +135,7 @@ TEST_CASE("the usual commands fit a terminal of 80 columns", "[integration][cli]
   fits(agent, {"job", "history", job}, "Version");
   fits(agent, {"job", "deployments", job}, deployment);
   fits(agent, {"deployment", "status", deployment}, "Canaries");
-  fits(agent, {"alloc-status", alloc}, "administration: ");
+  fits(agent, {"alloc-status", alloc}, "administration:");
   fits(agent, {"alloc", "status", "-short", alloc}, "Last Event");
   fits(agent, {"alloc", "status", "-stats", alloc}, "Recent Events");
   fits(agent, {"alloc", "fs", alloc}, "webserver-for-the-customers");

@@ -36,6 +36,13 @@ bool shows(const Agent& agent, const std::string& target, const std::string& tex
   return await([&] { return agent.get(target).body.find(text) != std::string::npos; });
 }
 
+// The API's path of the only node.
+std::string node_path(const Agent& agent) {
+  const auto nodes = core::json::parse(agent.get("/v1/nodes").body);
+  REQUIRE(nodes.ok());
+  return "/v1/node/" + std::string(nodes->root().element(0).find("ID").value.string());
+}
+
 bool has_ipv6() {
   net::uv::Loop loop;
   return net::uv::UdpSocket::bind(loop, {"::1", 0}, [](core::ByteView, const net::uv::Address&) {}).ok();
@@ -84,15 +91,13 @@ TEST_CASE("an agent that starts before its network takes the address when it com
   network.on_host(0, [&] {
     run({"ip", "addr", "flush", "dev", "eth0"});
     agent.start();
-    on_loopback = ready(agent) && shows(agent, "/v1/nodes?resources=true", "\"IP\":\"127.0.0.1\"");
+    on_loopback = ready(agent) && shows(agent, node_path(agent), "\"IP\":\"127.0.0.1\"");
   });
   REQUIRE(on_loopback);
   network.readdress(0);
   const auto ip = network.address(0);
   agent.move(ip);
-  const auto nodes = core::json::parse(agent.get("/v1/nodes").body);
-  REQUIRE(nodes.ok());
-  const auto node = "/v1/node/" + std::string(nodes->root().element(0).find("ID").value.string());
+  const auto node = node_path(agent);
   CHECK(shows(agent, node, "\"unique.network.ip-address\":\"" + ip + "\""));
   CHECK(shows(agent, node, "\"IP\":\"" + ip + "\""));
   CHECK(shows(agent, node, "\"HTTPAddr\":\"" + ip + ":"));
@@ -157,7 +162,7 @@ TEST_CASE("without a cpu or memory controller exec says why it is unhealthy and 
                   : "no controller of cgroups v1 can be unmounted"))
     return;
   REQUIRE(ready(agent));
-  CHECK_THAT(agent.get("/v1/nodes").body,
+  CHECK_THAT(agent.get(node_path(agent)).body,
              Contains("Tasks cannot be limited: there is no " + controller + " controller"));
   REQUIRE(agent.put("/v1/jobs", api_job("plain", "exit 0")).status == 200);
   CHECK(await([&] { return client_status(agent, "plain") == "complete"; }));
