@@ -17,8 +17,10 @@
 #include "agent/client/drivers/raw_exec.h"
 #include "agent/client/fingerprint.h"
 #include "agent/client/fingerprint_chosen.h"
+#include "agent/client/fingerprint_cloud.h"
 #include "agent/client/fingerprint_consul.h"
 #include "agent/client/fingerprint_network.h"
+#include "agent/client/identities/secrets_dir.h"
 #include "agent/client/node_cores.h"
 #include "agent/client/node_ports.h"
 #include "agent/client/orphans.h"
@@ -145,7 +147,8 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
 
 std::vector<MakeStep> ClientRole::make_steps(const config::Config& config) {
   std::vector<MakeStep> steps;
-  steps.push_back(fetch_artifacts(loop_, {.hidden = {config.client.state_dir, config.client.alloc_dir},
+  steps.push_back(fetch_artifacts(loop_, {.limits = config.client.artifact,
+                                          .hidden = {config.client.state_dir, config.client.alloc_dir},
                                           .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()}));
   steps.push_back(services::set_up_proxies(loop_, services::proxy_setup_options(config.consul)));
   return steps;
@@ -185,6 +188,10 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
     found.attributes.merge(networks_->attributes());
     node.attributes = core::model::StringMap(found.attributes);
   }
+  if (!client.cloud.empty() && settings.fingerprints.has("env_" + client.cloud))
+    if (const auto asked = fingerprint_cloud(client.cloud, client.cloud_metadata_address, node); !asked.ok())
+      LOG(log_, warn, "this node lacks the attributes of its cloud", {"cloud", client.cloud},
+          {"error", asked.error()});
   TRY(node.host_volumes, host_volumes(client.host_volumes));
   node.reserved.cpu = client.reserved.cpu;
   node.reserved.memory_mb = client.reserved.memory_mb;
@@ -250,8 +257,8 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
       log);
   role->configured_ = configured_servers(config);
   TRY(role->link_->set_servers(role->configured_));
-  role->gateway_ =
-      std::make_unique<RemoteGateway>(role->link_->pool(), [self] { return self->link_->servers(); });
+  role->gateway_ = std::make_unique<RemoteGateway>(
+      role->link_->pool(), [self] { return self->link_->servers(); }, node.id, node.secret_id);
   role->made_volumes_ = std::make_unique<HostVolumeRole>(
       loop,
       VolumePlaces{.volumes = config.client.host_volumes_dir,
@@ -277,6 +284,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   TRY(auto vault, vault::Api::open(loop, config.vault));
   role->vault_ = std::make_unique<VaultRole>(loop, std::move(vault), *role->link_, logger);
   role->sockets_ = std::make_unique<TaskSockets>(loop, logger);
+  options.steps.push_back(close_secrets(loop, config.client.alloc_dir));
   options.steps.push_back(role->identities_->step());
   options.steps.push_back(role->sockets_->step());
   options.steps.push_back(role->vault_->step());
@@ -299,6 +307,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->csi_->serve(*role->driver_);
   role->services_ =
       std::make_unique<services::ServiceRole>(loop, config.consul, *role->driver_, *role->gateway_, logger);
+  role->services_->follow_consul([self](bool there) { self->templates_->consul_is(there); });
   const auto consul = config::consul_url(config.consul);
   role->mesh_ = std::make_unique<services::MeshSockets>(
       loop, config.consul.grpc_address,

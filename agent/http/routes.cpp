@@ -62,6 +62,7 @@ void enterprise(const Call& call) { call.fail(501, "Nomad Enterprise only endpoi
 void no_licence(const Call& call) { call.send(Response::empty(204)); }
 
 constexpr std::string_view kChosen = "filter reverse per_page next_token prefix";
+constexpr std::string_view kFiltered = "filter reverse per_page next_token";
 constexpr std::string_view kPages = "reverse per_page next_token prefix";
 
 constexpr Route kRoutes[] = {
@@ -81,20 +82,21 @@ constexpr Route kRoutes[] = {
     {"/v1/job/:job/evaluations", kGet, Right::read_job, list<Ask::job_evals>, "filter reverse"},
     {"/v1/job/:job/summary", kGet, Right::read_job, job<Ask::job_summary>},
     {"/v1/job/:job/versions", kGet, Right::read_job, job_versions, "diffs diff_tag diff_version"},
-    {"/v1/job/:job/versions/:tag/tag", kWrite, Right::tag_version, tag_version},
-    {"/v1/job/:job/versions/:tag/tag", kDelete, Right::tag_version, untag_version},
-    {"/v1/job/:job/deployments", kGet, Right::read_job, list<Ask::job_deployments>, "all"},
+    {"/v1/job/:job/versions/:tag/tag", kWrite, Right::tag_version, tag_version, "", For::server},
+    {"/v1/job/:job/versions/:tag/tag", kDelete, Right::tag_version, untag_version, "", For::server},
+    {"/v1/job/:job/deployments", kGet, Right::read_job, list<Ask::job_deployments>,
+     "all filter reverse per_page next_token"},
     {"/v1/job/:job/deployment", kGet, Right::read_job, list<Ask::job_deployment>},
     {"/v1/job/:job/plan", kWrite, Right::plan_job, plan_job, "", For::itself},
-    {"/v1/job/:job/dispatch", kWrite, Right::dispatch_job, dispatch_job},
-    {"/v1/job/:job/dispatch/payload", kWrite, Right::dispatch_job, dispatch_payload},
-    {"/v1/job/:job/periodic/force", kWrite, Right::force_periodic, force_periodic},
+    {"/v1/job/:job/dispatch", kWrite, Right::dispatch_job, dispatch_job, "", For::server},
+    {"/v1/job/:job/dispatch/payload", kWrite, Right::dispatch_job, dispatch_payload, "", For::server},
+    {"/v1/job/:job/periodic/force", kWrite, Right::force_periodic, force_periodic, "", For::server},
     {"/v1/job/:job/revert", kWrite, Right::revert_job, revert_job},
-    {"/v1/job/:job/stable", kWrite, Right::stable_job, set_job_stability},
+    {"/v1/job/:job/stable", kWrite, Right::stable_job, set_job_stability, "", For::server},
     {"/v1/job/:job/scale", kGet, Right::read_scaling, job<Ask::job_scale>},
-    {"/v1/job/:job/scale", kWrite, Right::scale_job, scale_job},
+    {"/v1/job/:job/scale", kWrite, Right::scale_job, scale_job, "", For::server},
     {"/v1/job/:job/submission", kGet, Right::read_job, job_submission, "version"},
-    {"/v1/job/:job/services", kGet, Right::read_job, job<Ask::job_services>},
+    {"/v1/job/:job/services", kGet, Right::read_job, job<Ask::job_services>, kFiltered},
     {"/v1/job/:job/actions", kGet, Right::read_job, job_actions},
     {"/v1/job/:job/action", kGet, Right::alloc_exec, run_action,
      "action task allocID group command tty ws_handshake", For::node},
@@ -102,11 +104,14 @@ constexpr Route kRoutes[] = {
     {"/v1/deployment/:deployment", kGet, Right::read_job, deployment},
     {"/v1/deployment/allocations/:deployment", kGet, Right::read_job, list<Ask::deployment_allocs>,
      "filter reverse resources task_states"},
-    {"/v1/deployment/fail/:deployment", kWrite, Right::submit_job, fail_deployment},
-    {"/v1/deployment/pause/:deployment", kWrite, Right::submit_job, pause_deployment},
-    {"/v1/deployment/promote/:deployment", kWrite, Right::submit_job, promote_deployment},
-    {"/v1/deployment/unblock/:deployment", kWrite, Right::submit_job, unblock_deployment},
-    {"/v1/deployment/allocation-health/:deployment", kWrite, Right::submit_job, set_alloc_health},
+    {"/v1/deployment/fail/:deployment", kWrite, Right::fail_deployment, fail_deployment, "", For::server},
+    {"/v1/deployment/pause/:deployment", kWrite, Right::pause_deployment, pause_deployment, "", For::server},
+    {"/v1/deployment/promote/:deployment", kWrite, Right::promote_deployment, promote_deployment, "",
+     For::server},
+    {"/v1/deployment/unblock/:deployment", kWrite, Right::unblock_deployment, unblock_deployment, "",
+     For::server},
+    {"/v1/deployment/allocation-health/:deployment", kWrite, Right::set_alloc_health, set_alloc_health, "",
+     For::server},
 
     {"/v1/namespaces", kGet, Right::own, list_namespaces, kChosen, For::server},
     {"/v1/namespace", kWrite, Right::management, set_namespace, "", For::server},
@@ -126,7 +131,7 @@ constexpr Route kRoutes[] = {
     {"/v1/nodes", kGet, Right::node_read, list_nodes,
      "filter reverse per_page next_token prefix resources os"},
     {"/v1/node/:node", kGet, Right::node_read, node},
-    {"/v1/node/:node/allocations", kGet, Right::node_read, node_allocations},
+    {"/v1/node/:node/allocations", kGet, Right::node_read, node_allocations, kFiltered},
     {"/v1/node/:node/evaluate", kWrite, Right::node_write, evaluate_node},
     {"/v1/node/:node/drain", kWrite, Right::node_write, drain_node, "enable"},
     {"/v1/node/:node/eligibility", kWrite, Right::node_write, set_eligibility},
@@ -137,7 +142,7 @@ constexpr Route kRoutes[] = {
     {"/v1/allocation/:alloc", kGet, Right::read_job, alloc},
     {"/v1/allocation/:alloc/stop", kWrite, Right::alloc_lifecycle, stop_allocation,
      "no_shutdown_delay reschedule"},
-    {"/v1/allocation/:alloc/services", kGet, Right::read_job, alloc_services},
+    {"/v1/allocation/:alloc/services", kGet, Right::read_job, alloc_services, kFiltered},
     {"/v1/allocation/:alloc/checks", kGet, Right::read_job, allocation_checks, "", For::node},
     {"/v1/evaluations", kGet, Right::read_job, list<Ask::evals>,
      "filter reverse per_page next_token prefix job status"},
@@ -149,7 +154,8 @@ constexpr Route kRoutes[] = {
     {"/v1/services", kGet, Right::read_job, list<Ask::services>, "filter per_page next_token prefix"},
     {"/v1/service/:service", kGet, Right::read_job, service, "choose filter reverse per_page next_token"},
     {"/v1/service/:service", kDelete, Right::delete_service, delete_service},
-    {"/v1/scaling/policies", kGet, Right::read_scaling, scaling_policies, "job type prefix", For::server},
+    {"/v1/scaling/policies", kGet, Right::read_scaling, scaling_policies,
+     "job type filter reverse per_page next_token prefix", For::server},
     {"/v1/scaling/policy/:policy", kGet, Right::read_scaling, scaling_policy, "", For::server},
     {"/v1/vars", kGet, Right::variables_read, variables, kChosen, For::server},
     {"/v1/var/:path", kGet, Right::variables_read, variable, "", For::server},
@@ -178,9 +184,10 @@ constexpr Route kRoutes[] = {
     {"/v1/volume/host/register", kWrite, Right::host_volume_register, register_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kGet, Right::host_volume_read, read_host_volume, "", For::server},
     {"/v1/volume/host/:volume", kDelete, Right::host_volume_delete, delete_host_volume, "force", For::server},
-    {"/v1/plugins", kGet, Right::plugin_list, list_plugins, "type prefix", For::server},
+    {"/v1/plugins", kGet, Right::plugin_list, list_plugins, "type filter reverse per_page next_token prefix",
+     For::server},
     {"/v1/plugin/csi/:plugin", kGet, Right::plugin_read, read_plugin, "", For::server},
-    {"/v1/search", kWrite, Right::list_jobs, search},
+    {"/v1/search", kWrite, Right::list_jobs, search, "", For::server},
     {"/v1/search/fuzzy", kWrite, Right::list_jobs, search_fuzzy, "", For::server},
 
     {"/v1/client/fs/:alloc", kAny, Right::read_fs, no_such_file_call, "", For::node},
@@ -299,25 +306,27 @@ constexpr Route kRoutes[] = {
     {"/v1/recommendation/:recommendation", kAny, Right::none, enterprise},
     {"/v1/operator/upgrade-check/vault-workload-identity", kGet, Right::operator_read,
      check_vault_identities},
-    {"/v1/operator/raft/configuration", kGet, Right::operator_read, raft_configuration},
-    {"/v1/operator/raft/peer", kDelete, Right::operator_write, remove_raft_peer, "id address"},
-    {"/v1/operator/raft/transfer-leadership", kWrite, Right::operator_write, transfer_leadership,
-     "id address"},
-    {"/v1/operator/scheduler/configuration", kGet, Right::operator_read, get_scheduler_config},
-    {"/v1/operator/scheduler/configuration", kWrite, Right::operator_write, set_scheduler_config, "cas"},
+    {"/v1/operator/raft/configuration", kGet, Right::management, raft_configuration},
+    {"/v1/operator/raft/peer", kDelete, Right::management, remove_raft_peer, "id address"},
+    {"/v1/operator/raft/transfer-leadership", kWrite, Right::management, transfer_leadership, "id address"},
+    {"/v1/operator/scheduler/configuration", kGet, Right::operator_read, get_scheduler_config, "",
+     For::server},
+    {"/v1/operator/scheduler/configuration", kWrite, Right::operator_write, set_scheduler_config, "cas",
+     For::server},
     {"/v1/operator/keyring/keys", kGet, Right::operator_read, list<Ask::root_keys>},
     {"/v1/operator/keyring/rotate", kWrite, Right::operator_write, rotate_root_key, "full publish_time"},
     {"/v1/operator/keyring/key/:key", kDelete, Right::operator_write, remove_root_key, "force"},
     {"/.well-known/jwks.json", kGet, Right::none, public_keys},
     {"/.well-known/openid-configuration", kGet, Right::none, openid_configuration, "", For::itself},
-    {"/v1/operator/log", kGet, Right::operator_read, operator_log, "from follow type"},
-    {"/v1/operator/snapshot", kGet, Right::operator_read, save_snapshot},
-    {"/v1/operator/snapshot", kWrite, Right::operator_write, restore_snapshot},
+    {"/v1/operator/log", kGet, Right::management, operator_log, "from follow type"},
+    {"/v1/operator/snapshot", kGet, Right::management, save_snapshot},
+    {"/v1/operator/snapshot", kWrite, Right::management, restore_snapshot},
+    {"/v1/operator/sql", kWrite, Right::management, operator_sql, "timeout", For::server},
     {"/v1/operator/simulate", kWrite, Right::operator_read, simulate},
     {"/v1/system/rebalance", kGet, Right::operator_read, plan_rebalance, "max"},
-    {"/v1/system/rebalance", kWrite, Right::operator_write, apply_rebalance, "max"},
-    {"/v1/system/gc", kPut, Right::operator_write, system_gc},
-    {"/v1/system/reconcile/summaries", kPut, Right::operator_write, reconcile_summaries},
+    {"/v1/system/rebalance", kWrite, Right::operator_write, apply_rebalance, "max", For::server},
+    {"/v1/system/gc", kPut, Right::management, system_gc},
+    {"/v1/system/reconcile/summaries", kPut, Right::management, reconcile_summaries},
 
     {discovery::kRendezvousPath, kWrite, Right::none, visit_rendezvous, "", For::agent},
     {discovery::kRendezvousPath, kDelete, Right::none, leave_rendezvous, "infrastructure address",
@@ -408,7 +417,10 @@ void answer(const Call& call, const Route& route) {
   const auto& api = call.api();
   const bool direct = call.request().passed == net::http::Passed::no;
   const bool here = route.answers == For::agent || route.answers == For::itself;
-  if (route.answers == For::agent && !direct) return call.fail(403, "not through another agent");
+  const bool names_server = route.parameters.find("server_id") != std::string_view::npos &&
+                            !call.request().query.get("server_id").value_or("").empty();
+  if (route.answers == For::agent && !direct && !names_server)
+    return call.fail(403, "not through another agent");
   if (direct && harmful(route.right))
     if (const auto why =
             foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or("")))
@@ -428,10 +440,17 @@ void answer(const Call& call, const Route& route) {
                  [&route](const Call& known) { carry_out(known, route); });
 }
 
+// A page of another origin may read an answer only if it had to know a token for it. Otherwise every page
+// that a user visits could read the files and logs of tasks. A preflight has no token, and reveals nothing.
+bool is_safe_from_pages(const Call& call) {
+  return call.api().acl && (!call.asker().token.empty() || call.is(net::http::Method::options));
+}
+
 // Answers the CORS preflight that browsers send before a page of another origin may read an answer.
 void preflight(const Call& call) {
   auto allowed = Response::empty(200);
   allowed.headers.set("Access-Control-Allow-Methods", "GET");
+  allowed.headers.set("Access-Control-Allow-Headers", "X-Nomad-Token, Authorization");
   call.send(std::move(allowed));
 }
 
@@ -446,7 +465,7 @@ net::http::Router routes(const Api& api) {
     const bool by_all = route.answers == For::node;
     const auto call_of = [&api, by_all](Request request, Responder responder) {
       const Call call(api, std::move(request), std::move(responder));
-      return by_all ? call.for_any_origin() : call;
+      return by_all && is_safe_from_pages(call) ? call.for_any_origin() : call;
     };
     router.add(route.path,
                by_all ? route.methods & ~net::http::bit(net::http::Method::options) : route.methods,
