@@ -29,7 +29,7 @@ TEST_CASE("SIGSTOP pauses a task and SIGCONT resumes it", "[integration][tasks]"
   agent.start();
   REQUIRE(ready(agent));
   const auto id = "paused-" + std::to_string(::getpid());
-  auto job = api_job(id, "while :; do sleep 1000; done");
+  auto job = api_job(id, "trap exit INT TERM; sleep 1000 & wait");
   job.replace(job.find("raw_exec"), std::string_view("raw_exec").size(), driver);
   REQUIRE(agent.put("/v1/jobs", job).status == 200);
   pid_t pid = 0;

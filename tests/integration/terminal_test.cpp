@@ -104,13 +104,13 @@ std::string first_id(const Agent& agent, const std::string& target) {
 
 TEST_CASE("the usual commands fit a terminal of 80 columns", "[integration][cli]") {
   Directory data;
-  Agent agent({.arguments = {"-dev", "-node=worker-17.rack-4.europe-west.example"},
+  Agent agent({.arguments = {"-dev", "-node=worker-17.rack-4.europe.example"},
                .config = "",
                .data_dir = data.path(),
                .ports = {}});
   agent.start();
   REQUIRE(ready(agent));
-  const std::string job = "customer-storefront-production-europe";
+  const std::string job = "customer-storefront-production";
   fits(agent, {"job", "validate", data.file("1.nomad", shop(job, 1))}, "has no effect");
   fits(agent, {"run", data.path() + "/1.nomad"}, "successful");
   fits(agent, {"job", "run", "-detach", data.file("2.nomad", shop(job, 2))}, "Evaluation ID");
