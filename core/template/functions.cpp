@@ -12,14 +12,21 @@ const Function* find(std::span<const Function> table, std::string_view name) {
   return found == table.end() ? nullptr : &*found;
 }
 
-}  // namespace
-
-const Function* find_function(std::string_view name) {
+std::map<std::string_view, const Function*> functions_by_name() {
+  std::map<std::string_view, const Function*> out;
   for (const auto table : {basic_functions(), comparing_functions(), text_functions(), number_functions(),
                            parsing_functions(), encoding_functions(), collection_functions(),
                            source_functions(), nomad_functions(), service_functions(), sprig_functions()})
-    if (const auto* found = find(table, name)) return found;
-  return nullptr;
+    for (const auto& function : table) out.emplace(function.name, &function);
+  return out;
+}
+
+}  // namespace
+
+const Function* find_function(std::string_view name) {
+  static const auto kAll = functions_by_name();
+  const auto found = kAll.find(name);
+  return found == kAll.end() ? nullptr : found->second;
 }
 
 const Function* find_method(std::string_view type, std::string_view name) {

@@ -280,8 +280,8 @@ class Run final : public Context {
       if (settings_.error_on_missing_key) return wrong("nil data; no entry for key " + quoted_as_go(name));
       return Value();
     }
-    const auto shown = std::string(of.is_held() ? type::kAny : of.type());
-    if (of.is_nil() && of.type().empty()) return wrong("nil pointer evaluating " + shown + "." + name);
+    const auto shown = [&] { return std::string(of.is_held() ? type::kAny : of.type()); };
+    if (of.is_nil() && of.type().empty()) return wrong("nil pointer evaluating " + shown() + "." + name);
     if (const auto* method = of.is_nil() ? nullptr : find_method(of.type(), name))
       return call(*method, node, node, args, dot, last, &of);
     const bool has_args = !args.empty() || last != nullptr;
@@ -296,9 +296,9 @@ class Run final : public Context {
       if (settings_.error_on_missing_key) return wrong("map has no entry for key " + quoted_as_go(name));
       return missing_member(of);
     } else if (of.is_nil()) {
-      return wrong("nil pointer evaluating " + shown + "." + name);
+      return wrong("nil pointer evaluating " + shown() + "." + name);
     }
-    return wrong("can't evaluate field " + name + " in type " + shown);
+    return wrong("can't evaluate field " + name + " in type " + shown());
   }
 
   static Value missing_member(const Value& map) {
@@ -367,6 +367,7 @@ class Run final : public Context {
                    std::to_string(function.fixed()) + " got " +
                    std::to_string(function.open() ? args.size() : given));
     std::vector<Value> values;
+    values.reserve(given + 1);
     if (self != nullptr) values.push_back(*self);
     std::size_t size = 0;
     for (std::size_t i = 0; i < args.size(); ++i) {
