@@ -178,9 +178,9 @@ class WatchingClients {
   std::vector<std::unique_ptr<net::rpc::ClientPool>> pools_;  // the last one sends the changes
 };
 
-// Keeps `in_flight` questions open for two seconds. A question's id is its place among them.
-Rate dns_load(int port, std::size_t in_flight, const std::vector<core::Bytes>& questions) {
-  constexpr auto kTime = 2s;
+// Keeps `in_flight` questions open for some time. A question's id is its place among them.
+Rate dns_load(int port, std::size_t in_flight, const std::vector<core::Bytes>& questions,
+              core::Duration time) {
   net::uv::Loop loop;
   std::vector<Clock::time_point> sent(in_flight);
   std::vector<double> samples;
@@ -200,9 +200,9 @@ Rate dns_load(int port, std::size_t in_flight, const std::vector<core::Bytes>& q
                  }).value());
   for (std::size_t place = 0; place < in_flight; ++place) ask(static_cast<unsigned char>(place));
   net::uv::Timer end(loop, [&] { loop.stop(); });
-  end.arm(loop.now() + kTime);
+  end.arm(loop.now() + time);
   loop.run();
-  return {static_cast<double>(samples.size()) / Seconds(kTime).count(), percentile(samples, 50),
+  return {static_cast<double>(samples.size()) / Seconds(time).count(), percentile(samples, 50),
           percentile(samples, 99), failed};
 }
 
@@ -258,13 +258,16 @@ void dns() {
   std::vector<core::Bytes> questions;
   for (std::uint64_t i = 0; i < kServices; ++i)
     questions.push_back(test::dns_question("s" + std::to_string(i) + ".service.nomad", ns_t_a));
+  constexpr auto kTime = 4s;
+  dns_load(port, 16, questions, 2s);  // the first question about a service reads the database
   const auto before = cpu_of(catalogue.agent.pid());
-  const auto rate = dns_load(port, 16, questions);
+  const auto rate = dns_load(port, 16, questions, kTime);
   const auto used = cpu_of(catalogue.agent.pid()) - before;
   row("DNS answers of 10 addresses, 16 in flight", rate.per_second, "/s",
       "failed " + std::to_string(rate.failed));
   row("DNS answers of 10 addresses, 16 in flight, p99", rate.p99_ms, "ms");
-  row("DNS answers of 10 addresses, agent CPU each", used.count() / (rate.per_second * 2) * 1e6, "us");
+  row("DNS answers of 10 addresses, agent CPU each", used.count() / (rate.per_second * kTime.count()) * 1e6,
+      "us");
 }
 
 void idle_templates() {
@@ -278,6 +281,7 @@ void idle_templates() {
     return states.find("\"running\"") != states.npos && states.find("\"State\":\"pending\"") == states.npos;
   });
   if (!runs) std::printf("the tasks did not start:\n%s%s\n", ran.err.c_str(), agent.log().c_str());
+  std::this_thread::sleep_for(2s);  // until the start of the tasks is stored
   const auto before = cpu_of(agent.pid());
   std::this_thread::sleep_for(10s);
   row("idle CPU of a core with 200 templates", (cpu_of(agent.pid()) - before).count() / 10 * 100, "%");
