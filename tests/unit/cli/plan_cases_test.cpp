@@ -60,12 +60,13 @@ struct Case {
 
 struct Cases {
   std::string base;
-  std::vector<std::string> later_fields;  // that 1.1.0 does not have
+  // Fields that 1.1.0 does not have; and OnUpdate, which stays empty here unless the job sets it.
+  std::vector<std::string> ignored_fields;
   std::vector<Case> cases;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("base", &Cases::base);
-    visit("later_fields", &Cases::later_fields);
+    visit("ignored_fields", &Cases::ignored_fields);
     visit("cases", &Cases::cases);
   }
 };
@@ -83,11 +84,16 @@ std::string edited(std::string text, const Edits& edits) {
 
 std::string trimmed(const std::string& text) { return text.substr(0, text.find_last_not_of('\n') + 1); }
 
-Job job_in(const std::string& name, const std::string& body) {
-  auto job = jobspec::parse_job("job \"" + name + "\" {\n" + body + "}\n", name);
-  INFO((job.ok() ? "" : job.error().detail));
-  REQUIRE(job.ok());
-  return std::move(job).value();
+Result<Job> job_in(const std::string& name, const std::string& body) {
+  TRY(auto job, jobspec::parse_job("job \"" + name + "\" {\n" + body + "}\n", name));
+  job.region = "global";
+  return job;
+}
+
+Result<server::DryRunAnswer> planned(const StateView& state, const std::string& name,
+                                     const std::string& body) {
+  TRY(auto job, job_in(name, body));
+  return server::dry_run(state, {.job = std::move(job), .diff = true, .warnings = {}}, Rng(1), {1});
 }
 
 test::MemoryState five_nodes() {
@@ -104,7 +110,7 @@ test::MemoryState five_nodes() {
 }
 
 void run(test::MemoryState& state, Job written) {
-  Rng rng(1);
+  Rng rng(2);  // not the seed of the plan, which would draw the same ids
   const auto job = server::as_registered(state, std::move(written), "global", rng, {1}).value();
   state.put(job);
   if (job->starts_others()) return;
@@ -132,9 +138,8 @@ void leave_out(const std::vector<std::string>& names, Diff& diff) {
 void check_case(const Cases& all, const Case& c) {
   auto state = five_nodes();
   const auto old = edited(all.base, c.old.value_or(Edits{}));
-  if (c.old) run(state, job_in(c.name, old));
-  const auto answer = server::dry_run(
-      state, {.job = job_in(c.name, edited(old, c.now)), .diff = true, .warnings = {}}, Rng(1), {1});
+  if (c.old) run(state, job_in(c.name, old).value());
+  const auto answer = planned(state, c.name, edited(old, c.now));
   if (!answer.ok() || !c.error.empty()) {
     CHECK((answer.ok() ? "" : trimmed(answer.error().detail)) == c.error);
     return;
@@ -143,7 +148,7 @@ void check_case(const Cases& all, const Case& c) {
   CHECK(document.root().find("FailedTGAllocs").value.is_null() == c.placed);
   JobDiff diff;
   REQUIRE(decode(document.root().find("Diff").value, diff).ok());
-  leave_out(all.later_fields, diff);
+  leave_out(all.ignored_fields, diff);
   const auto plan = edited(c.plan, c.here);
   CHECK(trimmed(cli::diff_text(diff, false).text(false)) == trimmed(plan));
   CHECK(trimmed(cli::diff_text(diff, true).text(false)) ==
