@@ -111,7 +111,8 @@ class Site {
                                       "  rpc_max_conns_per_client = 0\n  http_max_conns_per_client = 0\n}\n"
                                       "log_level = \"WARN\"\n",
                             .data_dir = data.path(),
-                            .ports = {}}};
+                            .ports = {},
+                            .patience = kPatience}};
   std::optional<Clients> clients;
 
  private:
