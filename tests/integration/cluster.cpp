@@ -197,7 +197,13 @@ void Agent::start() {
   auto command = nomad({"agent", "-config", config});
   if (!options_.data_dir.empty()) command.insert(command.end(), {"-data-dir", options_.data_dir});
   command.insert(command.end(), options_.arguments.begin(), options_.arguments.end());
-  pid_ = spawn(std::move(command), {}, "/dev/null", directory_.path() + "/log", directory_.path() + "/log");
+  // Unless its configuration names them, the agent must not find the host's own Consul and container engines.
+  const auto nowhere = "=unix://" + directory_.path() + "/nothing.sock";
+  std::vector<std::string> environment{"DOCKER_HOST" + nowhere, "CONTAINER_HOST" + nowhere};
+  const char* const consul = std::getenv("CONSUL_HTTP_ADDR");  // empty: a test of the default address
+  if (consul == nullptr || *consul != '\0') environment.push_back("CONSUL_HTTP_ADDR" + nowhere);
+  pid_ = spawn(std::move(command), std::move(environment), "/dev/null", directory_.path() + "/log",
+               directory_.path() + "/log");
 }
 
 void Agent::signal(int number) { ::kill(pid_, number); }

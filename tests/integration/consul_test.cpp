@@ -5,10 +5,13 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <memory>
+#include <optional>
 
 #include "tests/integration/fake_consul.h"
 #include "tests/integration/gossip.h"
+#include "tests/integration/network.h"
 #include "tests/integration/servers.h"
 #include "tests/integration/sockets.h"
 
@@ -158,11 +161,16 @@ TEST_CASE("a Consul that is configured and not there is warned of once, one that
           "[integration][consul]") {
   FakeConsul never("sesame");
   Machine told(alone("told", "  bootstrap_expect = 2\n") + never.config());
-  Machine untold("log_level = \"DEBUG\"\n" + alone("untold", "  bootstrap_expect = 2\n"));
   CHECK(told.agent.says("Consul does not do as it is asked"));
-  if (Socket(8500).connected()) return;  // this host runs a real Consul
+  Network network(1);  // where the default address is not that of this host's Consul
+  if (skipped(network.missing())) return;
+  std::optional<Machine> untold;
+  ::setenv("CONSUL_HTTP_ADDR", "", 1);
+  network.on_host(
+      0, [&] { untold.emplace("log_level = \"DEBUG\"\n" + alone("untold", "  bootstrap_expect = 2\n")); });
+  ::unsetenv("CONSUL_HTTP_ADDR");
   // The agent must have searched for servers several times by now.
-  CHECK(await([&] { return untold.agent.said("no servers could be asked for") >= 2; }, 60s));
+  CHECK(await([&] { return untold->agent.said("no servers could be asked for") >= 2; }, 60s));
   CHECK(told.agent.said("Consul does not do as it is asked") == 1);
-  CHECK(untold.agent.said("[WARN]  consul") == 0);
+  CHECK(untold->agent.said("[WARN]  consul") == 0);
 }
