@@ -17,7 +17,7 @@ using core::Errc;
 using net::http::Method;
 
 constexpr core::Duration kNextLook = std::chrono::milliseconds(50);
-constexpr int kSizeTries = 20;
+constexpr int kSizeTries = 20, kPidTries = 200;
 constexpr std::size_t kUntakenMax = 256 * core::limits::kKiB;
 constexpr std::int64_t kKilled = 128 + SIGKILL;
 
@@ -62,6 +62,17 @@ void kill_in(const std::string& container, std::int64_t pid) {
   ::kill(::getpgid(process) == process ? -process : process, SIGKILL);
 }
 
+// The engine counts a command as running a moment before it has a process id.
+void kill_command(Engine& engine, const std::string& container, const std::string& id, int tries) {
+  engine.ask({.target = "/exec/" + id + "/json"},
+             [&engine, container, id, tries](const core::Result<core::Bytes>& answer) {
+               const auto state = core::from_json<CommandState>(answer.ok() ? *answer : "{}");
+               if (!state.ok() || !state->running) return;
+               if (state->pid == 0 && tries > 1) return kill_command(engine, container, id, tries - 1);
+               kill_in(container, state->pid);
+             });
+}
+
 }  // namespace
 
 ContainerSession::ContainerSession(net::uv::Loop& loop, Engine& engine, Options options,
@@ -78,11 +89,7 @@ ContainerSession::~ContainerSession() {
   if (call_) engine_.cancel(*call_);
   if (size_call_) engine_.cancel(*size_call_);
   if (over_ || id_.empty() || !engine_.endpoint().is_socket()) return;
-  engine_.ask({.target = "/exec/" + id_ + "/json"},
-              [container = options_.container](const core::Result<core::Bytes>& answer) {
-                const auto state = core::from_json<CommandState>(answer.ok() ? *answer : "{}");
-                if (state.ok() && state->running) kill_in(container, state->pid);
-              });
+  kill_command(engine_, options_.container, id_, kPidTries);
 }
 
 void ContainerSession::create() {
