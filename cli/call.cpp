@@ -62,8 +62,9 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
   TRY(check_words());
   for (const auto& flag : flags_)
     if (!flag.unused.empty() && has(flag.name))
-      err("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused));
-  if (spec.asks == Asks::nobody) return core::ok_status();
+      err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
+                 context.columns));
+  if (spec.asks == Asks::no_agent) return core::ok_status();
   return api.connect(context, {.address = text("address"),
                                .region = text("region"),
                                .ns = text("namespace"),
@@ -166,8 +167,7 @@ std::string Call::time(core::WallTime at) const {
 
 std::string Call::table(std::vector<Row> rows, std::vector<std::string_view> may_go,
                         std::string_view empty) const {
-  if (whole_ids()) return cli::table(std::move(rows), empty);
-  return cli::table(std::move(rows), empty, {.columns = context.columns, .may_go = std::move(may_go)});
+  return cli::table(std::move(rows), empty, {.columns = columns(), .may_go = std::move(may_go)});
 }
 
 core::Result<Reply> Call::get(std::string_view failing, std::string_view path,
@@ -209,16 +209,17 @@ core::Result<std::string> Call::node(std::string_view failing) const {
 core::Result<int> Call::show_data(core::json::Value value) const {
   if (has("json") && has("t"))
     return Error{Errc::invalid, "Both json and template formatting are not allowed"};
-  if (has("t")) {
-    constexpr std::string_view kWhere = "Error in template";
-    const auto parsed = core::tmpl::Template::parse(text("t"), {.error_on_missing_key = true});
-    if (!parsed.ok()) return core::within(kWhere, parsed.error());
-    const auto shown = parsed->render({}, {}, core::tmpl::from_json(value, {.api = true}));
-    if (!shown.ok()) return core::within(kWhere, shown.error());
-    out(shown->text);
-    return 0;
-  }
-  return show_json(value);
+  return has("t") ? show_template(value) : show_json(value);
+}
+
+core::Result<int> Call::show_template(core::json::Value value) const {
+  constexpr std::string_view kWhere = "Error in template";
+  const auto parsed = core::tmpl::Template::parse(text("t"), {.error_on_missing_key = true});
+  if (!parsed.ok()) return core::within(kWhere, parsed.error());
+  const auto shown = parsed->render({}, {}, core::tmpl::from_json(value, {.api = true}));
+  if (!shown.ok()) return core::within(kWhere, shown.error());
+  out(shown->text);
+  return 0;
 }
 
 core::Result<int> Call::show_json(core::json::Value value) const {

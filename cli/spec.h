@@ -37,7 +37,7 @@ inline constexpr Flag kPerPage = number("per-page", "At most so many.");
 inline constexpr Flag kPageToken = option("page-token", "token", "Begin there, as the page before says.");
 inline constexpr Flag kTemplate = option("t", "template", "Print that answer through a Go template.");
 
-enum class Asks { agent, nobody };  // `nobody`: the command does not use the API, and has no -address etc.
+enum class Asks { agent, no_agent };  // `no_agent`: does not use the API, and has no -address etc.
 
 struct Spec {
   std::string_view name;                // "eval status"
@@ -53,8 +53,9 @@ struct Spec {
 class Call;
 struct Command {
   Spec spec;
-  // Returns the exit code. An error is printed, and gives the exit code 1.
+  // Returns the exit code. An error is printed, and gives the exit code `failed`, as wrong arguments do.
   core::Result<int> (*run)(Call& call);
+  int failed = 1;
 };
 using Commands = std::vector<Command>;
 
