@@ -64,7 +64,7 @@ class Selection {
     if (result != SQLITE_OK) return core::within(path, error());
     set_limits();
     // Large sorts go to a temporary file, not to memory. Copies and statement see the same state.
-    TRY(execute("PRAGMA temp_store = FILE; PRAGMA trusted_schema = OFF; BEGIN"));
+    TRY(execute("PRAGMA temp_store = FILE; BEGIN"));
     TRY(const auto id, texts("PRAGMA application_id"));
     if (id != Texts{std::to_string(options_.application_id)})
       return core::Error{core::Errc::corrupt, path + ": not a database of this kind"};
@@ -104,19 +104,23 @@ class Selection {
   }
 
   void guard(bool on) {
-    const auto ask = [](void*, int action, const char* first, const char* second, const char*,
+    const auto ask = [](void* self, int action, const char* first, const char* second, const char*,
                         const char*) noexcept {
-      return only_reads(action, first, second) ? SQLITE_OK : SQLITE_DENY;
+      return static_cast<Selection*>(self)->authorize(action, first, second);
     };
-    sqlite3_set_authorizer(db_.get(), on ? +ask : nullptr, nullptr);
+    sqlite3_set_authorizer(db_.get(), on ? +ask : nullptr, this);
+  }
+  int authorize(int action, const char* first, const char* second) {
+    if (only_reads(action, first, second)) return SQLITE_OK;
+    refused_ = true;
+    return SQLITE_DENY;
   }
 
   static core::Error more_than_reads() { return core::invalid("only statements that read are allowed"); }
   core::Error error() const {
+    if (refused_) return more_than_reads();
     const std::string why = sqlite3_errmsg(db_.get());
     switch (sqlite3_errcode(db_.get())) {
-      case SQLITE_AUTH:
-        return more_than_reads();
       case SQLITE_INTERRUPT:
         return {core::Errc::timeout, why};
       case SQLITE_ERROR:
@@ -270,6 +274,7 @@ class Selection {
   }
 
   const SelectOptions& options_;
+  bool refused_ = false;  // SQLite does not report all refusals as SQLITE_AUTH
   std::unique_ptr<sqlite3, decltype(&sqlite3_close)> db_{nullptr, sqlite3_close};
 };
 
