@@ -27,8 +27,8 @@ struct Vars : HttpRig {
   template <class Command>
   Command asked() {
     REQUIRE(gateway.commands.size() == 1);
-    REQUIRE(std::holds_alternative<Command>(gateway.commands.front()));
-    return std::get<Command>(std::exchange(gateway.commands, {}).front());
+    REQUIRE(gateway.commands.front().is<Command>());
+    return std::exchange(gateway.commands, {}).front().as<Command>();
   }
 };
 
