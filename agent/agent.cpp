@@ -215,7 +215,7 @@ void Agent::start_relay() {
   if (!server_) return;
   api_->pass_to = [this](const std::string& server, const net::http::Request& request,
                          const net::http::Responder& responder, net::relay::Hooks hooks) {
-    server_->regions().pass_to(server, request, responder, std::move(hooks));
+    server_->pass_to(server, request, responder, std::move(hooks));
   };
   answerer_ = std::make_unique<net::relay::Answerer>(
       audited([this](net::http::Request request, net::http::Responder responder) {

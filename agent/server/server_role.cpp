@@ -339,6 +339,15 @@ void ServerRole::move(const config::Config& config) {
   gossip_->move(std::move(gossip->gossip));
 }
 
+void ServerRole::pass_to(const std::string& server, const net::http::Request& request,
+                         const net::http::Responder& responder, net::relay::Hooks hooks) {
+  const auto status = driver_->status();
+  std::optional<net::uv::Address> in_raft;
+  for (const auto& peer : status.configuration.peers)
+    if (peer.id.text == server) in_raft = wire_->find(peer.id);
+  regions_->pass_to(server, std::move(in_raft), request, responder, std::move(hooks));
+}
+
 void ServerRole::serve_passed(net::rpc::Dispatcher& dispatcher) {
   dispatcher.on_request(core::server::kHttpRequest, net::rpc::kClients | net::rpc::kNeighbours,
                         [this](net::rpc::Inbound inbound) {

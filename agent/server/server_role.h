@@ -79,6 +79,9 @@ class ServerRole {
   }
   SqlQueries& sql() { return *sql_; }
   Regions& regions() { return *regions_; }
+  // Has another server of this region answer the request; `server` is its id or name.
+  void pass_to(const std::string& server, const net::http::Request& request,
+               const net::http::Responder& responder, net::relay::Hooks hooks);
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
   std::shared_ptr<const net::secure::Credentials> credentials() const { return credentials_; }

@@ -55,8 +55,9 @@ void Regions::pass_on(const std::string& region, const net::http::Request& reque
       reads ? std::make_shared<const net::http::Request>(request) : nullptr);
 }
 
-void Regions::pass_to(const std::string& server, const net::http::Request& request,
-                      const net::http::Responder& responder, net::relay::Hooks hooks) {
+void Regions::pass_to(const std::string& server, std::optional<net::uv::Address> in_raft,
+                      const net::http::Request& request, const net::http::Responder& responder,
+                      net::relay::Hooks hooks) {
   std::vector<net::uv::Address> found;
   gossip_.members().for_each([&](const Member& member) {
     const auto tags = server_in(member);
@@ -64,6 +65,7 @@ void Regions::pass_to(const std::string& server, const net::http::Request& reque
     if (tags->id.text == server || member.name == server || member.name == server + "." + own_)
       found.push_back(address_of(*tags, member));
   });
+  if (found.empty() && in_raft) found.push_back(std::move(*in_raft));
   if (found.empty())
     return hooks.on_failed({Errc::not_found, "unknown Nomad server " + core::quoted(server)});
   net::relay::ask(pool_, core::server::kHttpRequest, std::move(found), request, responder, std::move(hooks));

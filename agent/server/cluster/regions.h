@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,9 +31,11 @@ class Regions {
   // Errors in Nomad's words if it has any: "No path to region".
   void pass_on(const std::string& region, const net::http::Request& request,
                const net::http::Responder& responder, net::relay::Hooks hooks);
-  // The same for one server of this region, given by its id or name. Errc::not_found if none of them lives.
-  void pass_to(const std::string& server, const net::http::Request& request,
-               const net::http::Responder& responder, net::relay::Hooks hooks);
+  // The same for one server of this region, given by its id or name. `in_raft`: its address in Raft, for
+  // servers that do not gossip. Errc::not_found if neither knows it.
+  void pass_to(const std::string& server, std::optional<net::uv::Address> in_raft,
+               const net::http::Request& request, const net::http::Responder& responder,
+               net::relay::Hooks hooks);
   // When a server failed or left: repeats the requests that wait for it at another server, if they are reads.
   void heard(const core::gossip::MemberEvent& event);
 
