@@ -54,7 +54,7 @@ class LogStream : public std::enable_shared_from_this<LogStream> {
     if (!text.ok()) return started_ ? call_.responder().finish() : call_.fail(text.error());
     if (!std::exchange(started_, true)) start();
     const bool room = text->empty() || call_.responder().write(std::move(*text));
-    const bool end = wanted_.from > page->committed;
+    const bool end = page->entries.empty() || wanted_.from > page->committed;
     if (end && !wanted_.follow) return call_.responder().finish();
     if (!room) return call_.responder().on_drained([this] { read(); });
     if (!end) return read();
