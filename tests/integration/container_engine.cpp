@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 
 namespace integration {
 namespace {
@@ -99,6 +100,13 @@ void ContainerEngine::crash() {
   ::kill(engine_, SIGKILL);
   ::waitpid(engine_, nullptr, 0);
   engine_ = -1;
+  // Its containerd dies with it, but the next daemon would wait for that one while it is a zombie.
+  const auto file = directory_.path() + "/exec/containerd/containerd.pid";
+  std::string pid;
+  std::ifstream(file) >> pid;
+  std::error_code gone;
+  await([&] { return !std::filesystem::exists("/proc/" + pid + "/exe", gone); });
+  std::filesystem::remove(file, gone);
 }
 
 std::string ContainerEngine::docker(std::vector<std::string> arguments) const {

@@ -15,7 +15,9 @@ namespace {
 // Notes its start and, a moment after the signal, its end in both directories that are kept.
 std::string diary(const std::string& id, const std::string& disk, const std::string& word) {
   return group_job(id, "service",
-                   "ephemeral_disk {\n" + disk + "\n}\nupdate { min_healthy_time = \"10ms\" }\n" +
+                   "ephemeral_disk {\n" + disk +
+                       "\n}\nupdate { min_healthy_time = \"10ms\" }\n"
+                       "migrate { min_healthy_time = \"10ms\" }\n" +
                        shell_task("t", "raw_exec",
                                   "note() { echo $1 | tee -a local/diary >>$NOMAD_ALLOC_DIR/data/diary; }; "
                                   "trap 'sleep 0.2; note ended; exit' INT TERM; note " +
