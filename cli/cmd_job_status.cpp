@@ -85,9 +85,13 @@ void show_job(const Call& call, const Job& job) {
   if (!old)
     lines.insert(lines.end(), {{"Periodic", job.periodic ? "true" : "false"},
                                {"Parameterized", parameterized ? "true" : "false"}});
-  if (job.periodic && !parameterized)
-    lines.emplace_back("Next Periodic Launch", next_launch_text(job, call.context.now()));
-  call.out(key_values(lines));
+  if (job.periodic && !parameterized) {
+    const auto now = call.context.now();
+    lines.emplace_back("Next Periodic Launch", next_launch_text(job, now));
+    if (const auto later = later_launches_text(job, now); !later.empty())
+      lines.emplace_back("Later Launches", later);
+  }
+  call.out(call.key_values(lines));
 }
 
 struct Summary {
@@ -104,9 +108,9 @@ core::Result<int> show_children(const Call& call, const Job& job) {
   const bool dispatched = job.parameterized.has_value() && !job.dispatched;
   if (dispatched) {
     const auto& asked = *job.parameterized;
-    call.out("\nParameterized Job\n" + key_values({{"Payload", asked.payload},
-                                                   {"Required Metadata", joined(asked.meta_required)},
-                                                   {"Optional Metadata", joined(asked.meta_optional)}}));
+    call.out("\nParameterized Job\n" + call.key_values({{"Payload", asked.payload},
+                                                        {"Required Metadata", joined(asked.meta_required)},
+                                                        {"Optional Metadata", joined(asked.meta_optional)}}));
   }
   TRY(auto summary, call.read<Summary>("Error querying job", "/v1/job/" + path_id(job.id.text) + "/summary"));
   Row counts;
@@ -165,7 +169,7 @@ void show_waiting(const Call& call, const std::string& ns, const std::vector<Eva
   if (waiting == evals.end()) return;
   std::string text = "\nWaiting";
   for (const auto& line : waiting_lines(call.api, ns, waiting->waits_for)) text += "\n" + line;
-  call.out(text);
+  call.say(text);
 }
 
 void show_failures(const Call& call, const std::vector<Evaluation>& evals) {
@@ -184,7 +188,7 @@ void show_failures(const Call& call, const std::vector<Evaluation>& evals) {
     text += "\nTask Group \"" + group + "\":";
     for (const auto& line : metric_lines(metric, "  ")) text += "\n" + line;
   }
-  call.out(text);
+  call.say(text);
 }
 
 void show_allocs_old(const Call& call, const std::vector<AllocStub>& allocs) {
@@ -284,36 +288,57 @@ core::Result<int> show_job(const Call& call) {
   show_failures(call, evals);
   TRY(const auto latest,
       call.read<core::model::Deployment>("Error querying latest job deployment", path + "/deployment"));
-  if (!latest.id.empty())
-    call.out("\nLatest Deployment\n" + deployment_text(latest, call.has("verbose"), true));
+  if (!latest.id.empty()) call.out("\nLatest Deployment\n" + deployment_text(call, latest, true));
   show_actions(call, job);
   call.out("\nAllocations\n" + alloc_table(call, allocs));
   return 0;
 }
 
-// As in Nomad 1.x, `nomad status` takes any id: if it is not a job's, tries allocations, evaluations and
-// nodes.
-std::optional<int> show_other(const Call& call) {
-  struct Other {
-    const Kind& kind;
-    std::string command;
+// Runs `nomad <topic> status <id>` with the flags of this call.
+int status_by(const Call& call, const std::string& topic, const std::string& id) {
+  const auto& all = commands();
+  const auto other = std::find_if(all.begin(), all.end(),
+                                  [&](const Command& one) { return one.spec.name == topic + " status"; });
+  ASSERT(other != all.end());
+  std::vector<std::string> arguments{topic, "status"};
+  const auto hand_on = [&](const Flag& flag) {
+    const auto word = "-" + std::string(flag.name);
+    arguments.push_back(flag.value.empty() ? word : word + "=" + call.text(flag.name));
   };
-  for (const auto& [kind, command] :
-       {Other{kAllocs, "alloc"}, Other{kEvals, "eval"}, Other{kNodes, "node"}}) {
-    const auto id = resolve(call.api, kind, call.word(0));
-    if (id.ok() && call.api.get(std::string(kind.one) + path_id(*id)).ok())
-      return dispatch(call.context, {command, "status", "-address=" + call.api.address(), *id});
+  for (const auto& flag : Api::flags())
+    if (flag.unused.empty() && call.has(flag.name)) hand_on(flag);
+  for (const auto& flag : call.spec.flags) {
+    if (!call.has(flag.name)) continue;
+    const auto& known = other->spec.flags;
+    if (std::any_of(known.begin(), known.end(), [&](const Flag& one) { return one.name == flag.name; }))
+      hand_on(flag);
+    else
+      call.err("Warning: -" + std::string(flag.name) + " changes nothing: this is no job");
   }
-  return std::nullopt;
+  arguments.insert(arguments.end(), {"--", id});
+  return dispatch(call.context, arguments);
+}
+
+// As in Nomad 1.x, `nomad status` takes any id. `no_job` is the error if it is of nothing else either.
+core::Result<int> show_other(const Call& call, const core::Error& no_job) {
+  const std::pair<const Kind*, const char*> others[] = {
+      {&kAllocs, "alloc"}, {&kEvals, "eval"}, {&kDeployments, "deployment"}, {&kNodes, "node"}};
+  for (const auto& [kind, topic] : others) {
+    const auto id = resolve(call.api, *kind, call.word(0));
+    if (!id.ok() && id.error().code == core::Errc::conflict) return id.error();
+    if (id.ok() && call.api.get(std::string(kind->one) + path_id(*id)).ok())
+      return status_by(call, topic, *id);
+  }
+  return no_job;
 }
 
 core::Result<int> job_status(Call& call) {
   if (call.words.empty()) return offer_page(call, "jobs"), list_jobs(call);
   auto shown = show_job(call);
-  if (shown.ok() || shown.error().code != core::Errc::not_found || call.old || call.spelling != "status")
-    return shown;
-  if (const auto other = show_other(call)) return *other;
-  return shown;
+  // Scripts for v0.1.2 learn from the exit code whether a job exists. They know none of these flags.
+  const bool only_jobs = call.spelling != "status" || (call.old && !call.as_data() && !call.has("verbose"));
+  if (shown.ok() || shown.error().code != core::Errc::not_found || only_jobs) return shown;
+  return show_other(call, shown.error());
 }
 
 // Prints a version of the job as it was written, with -with-vars also the values of its variables.
@@ -380,8 +405,8 @@ Commands job_status_commands() {
              kTemplate},
             "Lists the jobs, or shows one with its allocations. A job may be named by the beginning of its "
             "id; then -json and -t print its allocations, evaluations, latest deployment and summary. 'nomad "
-            "status' takes the id of "
-            "an allocation, evaluation or node as well, on a terminal.",
+            "status' takes the id of an allocation, evaluation, deployment or node as well, on a terminal or "
+            "with -verbose, -json or -t.",
             {"status"}},
            job_status}};
 }

@@ -7,6 +7,7 @@
 #include "cli/host_volume.h"
 #include "cli/job_file.h"
 #include "cli/volume_file.h"
+#include "cli/volume_secrets.h"
 
 namespace cli {
 namespace {
@@ -194,21 +195,6 @@ core::Result<int> deregister_volume(Call& call) {
   return 0;
 }
 
-// The API takes secrets as one header: "a=1,b=2".
-core::Result<Api::HeaderLines> secrets_header(const Call& call) {
-  std::string all;
-  for (const auto& secret : call.all("secret")) {
-    const auto equals = secret.find('=');
-    if (equals == secret.npos || equals == 0) return core::invalid("-secret must be KEY=VALUE");
-    if (secret.find_first_of(",\r\n") != secret.npos)
-      return core::invalid(
-          "-secret " + secret.substr(0, equals) +
-          ": a comma or line break cannot be sent; use `nomad var put` (see docs/volumes.md)");
-    all += (all.empty() ? "" : ",") + secret;
-  }
-  return all.empty() ? Api::HeaderLines{} : Api::HeaderLines{{"X-Nomad-CSI-Secrets", std::move(all)}};
-}
-
 core::Result<int> delete_volume(Call& call) {
   TRY(check_type(call));
   if (call.text("type") == "host") {
@@ -300,7 +286,7 @@ core::Result<int> show_volume(const Call& call, const std::string& id, const std
       {"Attachment Mode", volume.attachment_mode.empty() ? "<none>" : volume.attachment_mode},
       {"Mount Options", mount_text(volume.mount_options)}};
   if (!volume.failure.empty()) lines.emplace_back("Failure", volume.failure);
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   if (!call.has("short")) show_allocations(call, volume.allocations, &volume.writers);
   return 0;
 }
@@ -362,13 +348,13 @@ core::Result<int> show_plugin(const Call& call, const std::string& id) {
   TRY(const auto reply, call.get(kFailing, "/v1/plugin/csi/" + path_id(id)));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto plugin, call.shown<ShownPlugin>(kFailing, reply.body.root()));
-  call.out(key_values({{"ID", plugin.id},
-                       {"Provider", plugin.provider},
-                       {"Version", plugin.version},
-                       {"Controllers Healthy", std::to_string(plugin.controllers_healthy)},
-                       {"Controllers Expected", std::to_string(plugin.controllers_expected)},
-                       {"Nodes Healthy", std::to_string(plugin.nodes_healthy)},
-                       {"Nodes Expected", std::to_string(plugin.nodes_expected)}}));
+  call.out(call.key_values({{"ID", plugin.id},
+                            {"Provider", plugin.provider},
+                            {"Version", plugin.version},
+                            {"Controllers Healthy", std::to_string(plugin.controllers_healthy)},
+                            {"Controllers Expected", std::to_string(plugin.controllers_expected)},
+                            {"Nodes Healthy", std::to_string(plugin.nodes_healthy)},
+                            {"Nodes Expected", std::to_string(plugin.nodes_expected)}}));
   if (!call.has("short")) show_allocations(call, plugin.allocations, nullptr);
   return 0;
 }
@@ -417,7 +403,7 @@ Commands volume_commands() {
         "Writes an example of a volume specification, volume.hcl unless another name is given.",
         {},
         {},
-        Asks::nobody},
+        Asks::no_agent},
        init_volume},
       {{"volume register",
         "Registers a volume that exists",
@@ -445,8 +431,7 @@ Commands volume_commands() {
       {{"volume delete",
         "Deletes a volume",
         {"volume"},
-        {option("type", "type", "\"csi\", as without this flag, or \"host\"."),
-         option("secret", "key=value", "A secret for the storage plugin; may be repeated."),
+        {option("type", "type", "\"csi\", as without this flag, or \"host\"."), kVolumeSecret,
          flag("force", "Even if the node of the host volume is down. Its data stays there.")},
         "Deletes an unused volume with its data, and from the cluster."},
        delete_volume},

@@ -14,8 +14,8 @@ namespace agent::http {
 enum class For {
   region,  // any agent of the region that the request names
   server,  // a server of that region
-  node,    // as `region`; web pages of any origin may read the answer
-  agent,   // this agent, and only to direct requests
+  node,    // as `region`; web pages of any origin that have a token may read the answer
+  agent,   // this agent, and only to direct requests or those with a server_id
   itself,  // the handler decides
 };
 
@@ -38,6 +38,8 @@ net::http::Router routes(const Api& api);
 // parameters.cpp: refuses parameters that the route ignores. Otherwise a client with a misspelt filter would
 // take the full list for a filtered one.
 core::Status check_parameters(const Request& request, std::string_view known);
+// Whether any route has a query parameter of this name.
+bool is_parameter(std::string_view name);
 // resolve.cpp: replaces the beginning of an id, or a node's name, by the full id. If nothing matches, it
 // stays as it is.
 void resolve(const Call& call, core::server::Ask object, std::function<void(const Call&)> then);
@@ -230,10 +232,11 @@ void transfer_leadership(const Call& call);
 // scheduler_config.cpp
 void get_scheduler_config(const Call& call);
 void set_scheduler_config(const Call& call);
-// operator.cpp, operator_log.cpp
+// operator.cpp, operator_log.cpp, operator_sql.cpp
 void save_snapshot(const Call& call);
 void restore_snapshot(const Call& call);
 void operator_log(const Call& call);
+void operator_sql(const Call& call);
 // rendezvous.cpp
 void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/service.h"
+#include "core/model/warnings_unfit.h"
 
 namespace core::model {
 namespace {
@@ -33,20 +34,18 @@ void check_services(const std::vector<Service>& services, Notes notes) {
               "service " + name +
                   " names no provider: it is registered in Consul where its node has that, "
                   "else natively (nomad service list)");
-    if (service.provider != kNative) continue;
+    if (service.provider == kConsul) continue;
+    const auto no_effect = " of service " + name + " has no effect" +
+                           (service.provider.empty() ? " on nodes without Consul" : "");
     notes.add(!service.meta.empty() || !service.canary_meta.empty(),
-              "meta of service " + name + " has no effect: only Consul keeps it");
-    notes.add(!service.tagged_addresses.empty(),
-              "tagged_addresses of service " + name + " has no effect: only Consul keeps them");
-    notes.add(service.weights.has_value(),
-              "weights of service " + name + " has no effect: only Consul keeps them");
+              "meta" + no_effect + ": only Consul keeps it");
+    notes.add(!service.tagged_addresses.empty(), "tagged_addresses" + no_effect + ": only Consul keeps them");
+    notes.add(service.weights.has_value(), "weights" + no_effect + ": only Consul keeps them");
     const auto& checks = service.checks;
-    notes.add(
-        std::any_of(checks.begin(), checks.end(),
-                    [](const auto& c) { return c.failures_before_warning > 0; }),
-        "failures_before_warning in checks of service " + name + " has no effect: only Consul counts so");
-    notes.add(service.enable_tag_override,
-              "enable_tag_override of service " + name + " has no effect: only Consul knows it");
+    notes.add(std::any_of(checks.begin(), checks.end(),
+                          [](const auto& c) { return c.failures_before_warning > 0; }),
+              "failures_before_warning in checks" + no_effect + ": only Consul counts so");
+    notes.add(service.enable_tag_override, "enable_tag_override" + no_effect + ": only Consul knows it");
   }
 }
 
@@ -102,6 +101,15 @@ void check_consul(const json::Raw& consul, Notes notes) {
   }
 }
 
+void check_time_zone(const Periodic& periodic, Notes notes) {
+  const auto is_interval = [](const std::string& spec) { return spec.find("@every") != std::string::npos; };
+  const auto& specs = periodic.specs;
+  const bool intervals =
+      specs.empty() ? is_interval(periodic.spec) : std::all_of(specs.begin(), specs.end(), is_interval);
+  notes.add(intervals && !periodic.time_zone.empty() && periodic.time_zone != "UTC",
+            "periodic time_zone has no effect: @every counts from 1970 in UTC");
+}
+
 void check_task(const Task& task, const Job& job, Notes notes) {
   check_services(task.services, notes);
   notes.add(task.dispatch_payload && !job.parameterized,
@@ -128,6 +136,7 @@ void check_group(const TaskGroup& group, const Job& job, Notes notes) {
   check_services(group.services, notes);
   check_group_network(group, notes);
   check_consul(group.consul, notes);
+  for (const auto& words : unfit_settings(group)) notes.add(true, words);
   notes.add(
       group.scaling.filled(),
       "scaling has no effect by itself but for the count it begins with: it is for a program that reads "
@@ -142,6 +151,7 @@ std::vector<std::string> warnings(const Job& job) {
   Notes notes(out, "");
   notes.add(!job.consul_token.empty(), "consul_token has no effect");
   notes.add(!job.vault_token.empty(), "vault_token has no effect");
+  if (job.periodic) check_time_zone(*job.periodic, notes);
   for (const auto& group : job.groups) check_group(group, job, notes.inside("Task group " + group.name));
   return out;
 }

@@ -8,8 +8,11 @@
 #include <thread>
 
 #include "net/http/client.h"
+#include "net/http/server.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/servers.h"
+#include "tests/integration/sockets.h"
+#include "tests/support/test_loop.h"
 
 using namespace integration;
 
@@ -34,7 +37,8 @@ struct Guarded {
                .data_dir = data.path(),
                .ports = {}}};
 
-  Guarded() {
+  explicit Guarded(const std::string& more = "") {
+    if (!more.empty()) agent.configure("acl {\n  enabled = true\n}\n" + more);
     agent.start();
     REQUIRE(await([&] { return agent.get("/v1/status/leader").body.size() > 4; }));
     const auto first = agent.cli({"acl", "bootstrap", "-"}, kSecret);
@@ -185,7 +189,23 @@ TEST_CASE("a token holds on every server, and on a client", "[integration][acces
   REQUIRE(await([&] { return client_status(client, "told") == "running"; }));
   const auto logs = "/v1/client/fs/logs/" + newest_alloc(client, "told") + "?task=t&type=stdout&plain=true";
   CHECK(await([&] { return holds(client.get(logs).body, "hello"); }));
+  // Any agent passes a request on to the server that it names. Their command lines differ.
+  const std::string about = "/v1/agent/pprof/cmdline";
+  const auto leads = [&](const Agent& server) {
+    return holds(client.get("/v1/status/leader").body, rpc_of(server.ports()));
+  };
+  for (const auto& server : servers) {
+    const auto own = server->get(about).body;
+    const auto id = text_member(server->get("/v1/agent/schedulers").body, "server_id");
+    for (const Agent* asked : {&client, servers[0].get()}) {
+      CHECK(await([&] { return asked->get(about + "?server_id=" + id).body == own; }));
+      CHECK(await([&] { return (asked->get(about + "?server_id=leader").body == own) == leads(*server); }));
+    }
+  }
+  CHECK(holds(client.get("/v1/agent/host?server_id=leader").body, "HostData"));
+  CHECK(client.get("/v1/agent/monitor?server_id=absent").status == 404);
   client.ask_with("");
+  CHECK(client.get("/v1/agent/host?server_id=leader").status == 403);
   CHECK(client.get(logs).status == 403);
   CHECK(client.get("/v1/client/stats").status == 403);
   CHECK(client.get("/v1/agent/self").status == 403);
@@ -264,4 +284,232 @@ TEST_CASE("who listens hears what happens, in the order in which it does", "[int
   CHECK(planned != std::string::npos);
   CHECK(heard.find("\"Type\":\"AllocationUpdated\"") != std::string::npos);
   CHECK_FALSE(holds(heard, "\"other\""));
+}
+
+TEST_CASE("status finds objects of every kind and keeps its flags", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  REQUIRE(agent.cli({"namespace", "apply", "apps"}).code == 0);
+  REQUIRE(agent.put("/v1/jobs?namespace=apps", api_job("sought", "sleep 600")).status == 200);
+  for (const std::string list : {"allocations", "evaluations", "deployments", "nodes"}) {
+    std::string id;
+    agent.ask_with(kSecret);
+    REQUIRE(await([&] {
+      id = text_member(agent.get("/v1/" + list + "?namespace=apps").body, "ID");
+      return !id.empty();
+    }));
+    agent.ask_with("");
+    const auto shown =
+        agent.cli({"status", std::string("-token=") + kSecret, "-namespace=apps", "-json", id.substr(0, 8)});
+    CAPTURE(list, shown.err);
+    CHECK(holds(shown.out, "\"ID\": \"" + id + "\""));
+  }
+}
+
+namespace {
+
+// Two services and a scaling policy in each of two groups.
+constexpr const char* kTwoGroups = R"(job "listed" {
+  dynamic "group" {
+    for_each = ["a", "b"]
+    labels   = [group.value]
+    content {
+      scaling { max = 3 }
+      service {
+        name     = "z-${group.value}"
+        provider = "nomad"
+      }
+      service {
+        name     = "y-${group.value}"
+        provider = "nomad"
+      }
+      task "t" {
+        driver = "raw_exec"
+        config {
+          command = "/bin/sleep"
+          args    = ["600"]
+        }
+        resources {
+          cpu    = 20
+          memory = 16
+        }
+      }
+    }
+  }
+})";
+
+std::vector<std::string> ids_in(const HttpAnswer& answer) {
+  INFO(answer.body);
+  const auto list = core::json::parse(answer.body);
+  REQUIRE(list.ok());
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < list->root().size(); ++i)
+    out.emplace_back(list->root().element(i).find("ID").value.string());
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("the lists below jobs and nodes and allocations take filters and pages", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  const auto ran = agent.cli({"job", "run", "-detach", "-"}, kTwoGroups);
+  INFO(ran.err);
+  REQUIRE(ran.code == 0);
+  REQUIRE(await([&] { return ids_in(agent.get("/v1/job/listed/services")).size() == 4; }));
+  const auto node = "/v1/node/" + ids_in(agent.get("/v1/nodes")).front() + "/allocations?";
+  const auto check = [&](const std::string& list, std::size_t count) {
+    CAPTURE(list);
+    const auto all = ids_in(agent.get(list));
+    REQUIRE(all.size() == count);
+    using Ids = std::vector<std::string>;
+    CHECK(ids_in(agent.get(list + "filter=ID==%22" + all[1] + "%22")) == Ids{all[1]});
+    CHECK(ids_in(agent.get(list + "reverse=true")) == Ids(all.rbegin(), all.rend()));
+    const auto first = agent.get(list + "per_page=1");
+    CHECK(ids_in(first) == Ids{all[0]});
+    CHECK(holds(first.headers, all[1]));
+    CHECK(ids_in(agent.get(list + "next_token=" + all[1])) == Ids(all.begin() + 1, all.end()));
+    CHECK(agent.get(list + "filter=Nothing==1").status == 400);
+  };
+  check("/v1/job/listed/services?", 4);
+  check("/v1/allocation/" + newest_alloc(agent, "listed") + "/services?", 2);
+  check("/v1/scaling/policies?", 2);
+  check(node, 2);
+  std::string changed = kTwoGroups;
+  REQUIRE(agent.cli({"job", "run", "-detach", "-"}, changed.replace(changed.find("600"), 3, "601")).code ==
+          0);
+  REQUIRE(await([&] { return ids_in(agent.get("/v1/job/listed/deployments")).size() == 2; }));
+  check("/v1/job/listed/deployments?", 2);
+
+  g.policy("nodes", R"(node { policy = "read" })");
+  g.policy("both", R"(node { policy = "read" } namespace "default" { policy = "read" })");
+  const auto nodes = g.token("nodes"), both = g.token("both");
+  agent.ask_with(nodes);
+  CHECK(agent.get(node + "per_page=1&filter=Job.Meta.absent==1").body == "[]");
+  agent.ask_with(both);
+  CHECK(ids_in(agent.get(node + "per_page=1")).size() == 1);
+  CHECK(ids_in(agent.get("/v1/scaling/policies?namespace=*")).size() == 2);
+}
+
+TEST_CASE("a search finds scaling policies and deployments but nothing that the token may not see",
+          "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  REQUIRE(agent.cli({"namespace", "apply", "hidden"}).code == 0);
+  REQUIRE(agent.cli({"job", "run", "-detach", "-"}, kTwoGroups).code == 0);
+  REQUIRE(await([&] { return !newest_alloc(agent, "listed").empty(); }));
+  const auto policy = ids_in(agent.get("/v1/scaling/policies")).front(),
+             alloc = newest_alloc(agent, "listed"), deployment = ids_in(agent.get("/v1/deployments")).front();
+  const auto finds = [&](const std::string& text, const std::string& what) {
+    const bool by_prefix =
+        holds(agent.put("/v1/search?namespace=*", R"({"Prefix":")" + text + "\"}").body, what);
+    const bool fuzzy =
+        holds(agent.put("/v1/search/fuzzy?namespace=*", R"({"Text":")" + text + "\"}").body, what);
+    return std::string(by_prefix ? "prefix " : "") + (fuzzy ? "fuzzy" : "");
+  };
+  CHECK(finds(policy.substr(0, 8), policy) == "prefix fuzzy");
+  CHECK(finds(deployment.substr(0, 8), deployment) == "prefix fuzzy");
+  CHECK(finds("hid", "hidden") == "prefix fuzzy");
+  CHECK(finds("listed", alloc) == "fuzzy");
+  g.policy("lister",
+           R"(namespace "default" { capabilities = ["list-jobs"] } namespace "other" { policy = "read" })");
+  agent.ask_with(g.token("lister"));
+  CHECK(finds("lis", "listed") == "prefix fuzzy");
+  CHECK(finds("def", R"("namespaces":[)") == "prefix fuzzy");
+  CHECK(finds(policy.substr(0, 8), policy) == "");
+  CHECK(finds(deployment.substr(0, 8), deployment) == "");
+  CHECK(finds("hid", "hidden") == "");
+  CHECK(finds("listed", alloc) == "");
+  CHECK(finds("al", R"("node_pools":[)") == "");
+}
+
+TEST_CASE("the identity of a node is shown by a command", "[integration][access]") {
+  Guarded g;
+  const auto node = ids_in(g.agent.get("/v1/nodes")).front();
+  const auto shown = g.agent.cli({"node", "identity", "get", node.substr(0, 8)});
+  CHECK(shown.out.starts_with("Claim Key "));
+  CHECK(holds(shown.out, "  " + node + "\n"));
+  CHECK(holds(g.agent.cli({"node", "identity", "renew", node}).out, "does not expire"));
+  CHECK(g.agent.cli({"node", "identity", "renew", "absent"}).code == 1);
+}
+
+TEST_CASE("commands send NOMAD_HTTP_AUTH beside their token", "[integration][access]") {
+  support::TestLoop t;
+  net::http::Headers seen;
+  std::jthread command;  // ends once the proxy has closed its connection
+  net::http::Server proxy(t.loop,
+                          [&](net::http::Request request, net::http::Responder) {
+                            seen = std::move(request.headers);
+                            t.stop();
+                          },
+                          {});
+  const auto address = proxy.listen(support::kLoopback);
+  REQUIRE(address.ok());
+  command = std::jthread([url = "http://" + net::uv::to_string(*address)] {
+    run(nomad({"job", "status"}), {"NOMAD_ADDR=" + url, "NOMAD_TOKEN=t", "NOMAD_HTTP_AUTH=ann:pass"});
+  });
+  t.run();
+  CHECK(seen.find("Authorization") == "Basic YW5uOnBhc3M=");
+  CHECK(seen.find("X-Nomad-Token") == "t");
+}
+
+namespace {
+
+// The head and events of a stream, up to `last`.
+std::string events_until(const Agent& agent, const std::string& token, const std::string& query,
+                         const std::string& last) {
+  Socket socket(agent.ports().http);
+  socket.send("GET /v1/event/stream?" + query + " HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Nomad-Token: " + token +
+              "\r\n\r\n");
+  return socket.read_until(last);
+}
+
+}  // namespace
+
+TEST_CASE("an event stream has only what its token may read", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  REQUIRE(agent.cli({"namespace", "apply", "apps"}).code == 0);
+  g.policy("team", R"(namespace "apps" { policy = "read" })");
+  const auto team = g.token("team");
+  REQUIRE(agent.put("/v1/jobs", api_job("theirs", "exit 0")).status == 200);
+  REQUIRE(agent.put("/v1/jobs?namespace=apps", api_job("ours", "exit 0")).status == 200);
+  const std::string all = "namespace=*&topic=Job&topic=Evaluation&topic=Allocation";
+  CHECK(holds(events_until(agent, kSecret, all, "ours"), "theirs"));
+  CHECK_THAT(events_until(agent, team, all, "ours"), Catch::Contains("ours") && !Catch::Contains("theirs"));
+  for (const auto* query :
+       {"topic=Job", "namespace=apps", "namespace=apps&topic=Node", "namespace=apps&topic=ACLToken"})
+    CHECK(events_until(agent, team, query, "\r\n").starts_with("HTTP/1.1 403"));
+}
+
+TEST_CASE("an event stream says when writes from its index on are no longer kept", "[integration][access]") {
+  Guarded g("server {\n  event_buffer_size = 3\n}\n");
+  std::vector<std::uint64_t> written;
+  for (int i = 0; i < 5; ++i) {
+    const auto name = "pool-" + std::to_string(i);
+    written.push_back(g.agent.put("/v1/node/pools", R"({"Name":")" + name + "\"}").index);
+  }
+  const auto from = [&](std::uint64_t index) {
+    return events_until(g.agent, kSecret, "index=" + std::to_string(index), "pool-4");
+  };
+  CHECK_THAT(from(written[1]), Catch::Contains("X-Nomad-Events-Missed: true") && Catch::Contains("pool-4"));
+  CHECK_THAT(from(written[4]), !Catch::Contains("Missed") && Catch::Contains("pool-4"));
+  CHECK_THAT(from(0), !Catch::Contains("Missed"));
+}
+
+TEST_CASE("a namespace refuses jobs with a driver that it bars", "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  const auto register_with = [&](const std::string& capabilities) {
+    REQUIRE(
+        agent.put("/v1/namespace/apps", R"({"Name":"apps","Capabilities":)" + capabilities + "}").status ==
+        200);
+    return agent.put("/v1/jobs?namespace=apps", api_job("barred", "exit 0"));
+  };
+  for (const auto* barring :
+       {R"({"DisabledTaskDrivers":["raw_exec"]})", R"({"EnabledTaskDrivers":["docker"]})"}) {
+    CHECK_THAT(register_with(barring).body, Catch::Contains("raw_exec") && Catch::Contains("not allowed"));
+    CHECK(agent.get("/v1/job/barred?namespace=apps").status == 404);
+  }
+  CHECK(register_with(R"({"EnabledTaskDrivers":["raw_exec"]})").status == 200);
 }

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "agent/http/event_hub.h"
 #include "core/acl/policy.h"
 #include "tests/unit/agent/http/rig.h"
 
@@ -167,4 +168,90 @@ TEST_CASE("host volumes have rights of their own, of which the larger include th
   CHECK(api.status("maker", Method::delete_, "/v1/volume/host/v" + here) == 403);
   CHECK(api.status("maker", Method::delete_, "/v1/volumes/claim/c" + here) == 403);
   CHECK(api.status("keeper", Method::delete_, "/v1/volumes/claim/c" + here) == 200);
+}
+
+TEST_CASE("what shows or replaces the whole state, or changes who votes, needs a management token",
+          "[http][acl]") {
+  GuardedApi api;
+  api.api.self.raft_json = [] { return std::string("{}"); };
+  api.gateway.people["all"] = person("all", R"(namespace "*" { policy = "write" } node { policy = "write" }
+                                               operator { policy = "write" } agent { policy = "write" })");
+  const std::pair<Method, const char*> requests[] = {
+      {Method::get, "/v1/operator/snapshot"},
+      {Method::put, "/v1/operator/snapshot"},
+      {Method::get, "/v1/operator/log"},
+      {Method::put, "/v1/operator/sql"},
+      {Method::get, "/v1/operator/raft/configuration"},
+      {Method::delete_, "/v1/operator/raft/peer?id=b"},
+      {Method::put, "/v1/operator/raft/transfer-leadership?id=b"},
+      {Method::put, "/v1/system/gc"},
+      {Method::put, "/v1/system/reconcile/summaries"}};
+  for (const auto& [method, target] : requests) {
+    CAPTURE(target);
+    CHECK(api.status("all", method, target) == 403);
+    CHECK(api.status("boss", method, target) != 403);
+  }
+}
+
+TEST_CASE("a fine capability allows its own action and no other", "[http][acl]") {
+  GuardedApi api;
+  const std::string id = "a1b2c3d4-0000-0000-0000-000000000000";
+  api.gateway.answers[Ask::deployment] = R"({"Namespace":"default"})";
+  const std::map<std::string, std::pair<Method, std::string>> actions{
+      {"fail-deployment", {Method::put, "/v1/deployment/fail/" + id}},
+      {"pause-deployment", {Method::put, "/v1/deployment/pause/" + id}},
+      {"promote-deployment", {Method::put, "/v1/deployment/promote/" + id}},
+      {"unblock-deployment", {Method::put, "/v1/deployment/unblock/" + id}},
+      {"set-alloc-health-deployment", {Method::put, "/v1/deployment/allocation-health/" + id}},
+      {"dispatch-job", {Method::put, "/v1/job/web/periodic/force"}},
+      {"purge-job", {Method::delete_, "/v1/job/web?purge=true"}}};
+  const auto holder = [](const std::string& capability) {
+    return person("one", R"(namespace "default" { capabilities = [")" + capability + "\"] }");
+  };
+  for (const auto& held : actions) {
+    api.gateway.people["one"] = holder(held.first);
+    for (const auto& action : actions) {
+      CAPTURE(held.first, action.first);
+      CHECK((api.status("one", action.second.first, action.second.second) != 403) ==
+            (held.first == action.first));
+    }
+  }
+  api.gateway.people["one"] = holder("deregister-job");
+  CHECK(api.status("one", Method::delete_, "/v1/job/web") == 200);
+  CHECK(api.status("one", Method::delete_, "/v1/job/web?purge=true") == 403);
+}
+
+TEST_CASE("an event stream ends when its token expires", "[http][acl]") {
+  GuardedApi api;
+  auto& loop = api.http.t.loop;
+  cs::EventRing ring(10);
+  agent::http::EventHub hub(loop, ring);
+  api.api.events = &hub;
+  const auto begun = loop.now();
+  auto brief = std::make_shared<core::acl::Identity>(*api.gateway.people["reader"]);
+  brief->expires.at = loop.wall() + std::chrono::milliseconds(300);
+  api.gateway.people["brief"] = brief;
+  CHECK(api.status("brief", Method::get, "/v1/event/stream?topic=Job") == 200);
+  CHECK(loop.now() - begun >= std::chrono::milliseconds(200));
+  CHECK(hub.listeners() == 0);
+}
+
+TEST_CASE("pages of other origins read the files of tasks only with a token", "[http][acl]") {
+  GuardedApi api;
+  api.gateway.people[""] = person("", R"(namespace "default" { policy = "write" })");
+  const std::string files = "/v1/client/fs/ls/a1";
+  const auto origin = [&](const std::string& token, Method method) {
+    const auto answer = api.ask(token, method, files);
+    return std::string(answer.headers.find("Access-Control-Allow-Origin").value_or("none"));
+  };
+  CHECK(origin("boss", Method::get) == "*");
+  CHECK(origin("", Method::get) == "none");
+  CHECK(origin("", Method::options) == "*");
+  const auto preflight = api.ask("", Method::options, files);
+  CHECK(preflight.headers.find("Access-Control-Allow-Headers") == "X-Nomad-Token, Authorization");
+  api.api.acl = false;
+  CHECK(origin("boss", Method::get) == "none");
+  CHECK(origin("", Method::options) == "none");
+  api.api.extra_headers.set("Access-Control-Allow-Origin", "https://tools.example.com");
+  CHECK(origin("", Method::get) == "https://tools.example.com");
 }
