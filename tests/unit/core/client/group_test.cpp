@@ -123,8 +123,9 @@ TEST_CASE("lifecycle tasks start in their order", "[client]") {
 
   SECTION("cleaning up comes last, when the allocation is stopped") {
     node.assign({stopped(spec)}, 30);
-    CHECK(killed(node) == Names{"main", "proxy"});
+    CHECK(killed(node) == Names{"main"});
     node.exit(130, "main");
+    CHECK(killed(node) == Names{"proxy"});  // a sidecar outlasts the tasks that it serves
     CHECK(started(node).empty());
     node.exit(130, "proxy");
     CHECK(started(node) == Names{"clean"});
