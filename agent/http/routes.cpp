@@ -440,10 +440,14 @@ void answer(const Call& call, const Route& route) {
                  [&route](const Call& known) { carry_out(known, route); });
 }
 
-// A page of another origin may read an answer only if it had to know a token for it. Otherwise every page
-// that a user visits could read the files and logs of tasks. A preflight has no token, and reveals nothing.
-bool is_safe_from_pages(const Call& call) {
-  return call.api().acl && (!call.asker().token.empty() || call.is(net::http::Method::options));
+// A page of another origin may read an answer only if it had to know a secret for it: a token, or the whole
+// id of an allocation, which it cannot list or guess. Otherwise every page that a user visits could read the
+// files and logs of tasks. A preflight and the host's use of resources reveal nothing of them.
+bool is_safe_from_pages(const Call& call, const Route& route) {
+  constexpr std::size_t kUuidCharacters = 36;
+  if (call.is(net::http::Method::options) || route.path == "/v1/client/stats") return true;
+  if (call.api().acl && !call.asker().token.empty()) return true;
+  return resolved(route.path) == Ask::alloc && call.id().size() == kUuidCharacters;
 }
 
 // Answers the CORS preflight that browsers send before a page of another origin may read an answer.
@@ -463,9 +467,9 @@ net::http::Router routes(const Api& api) {
   std::set<std::string_view> readable;
   for (const auto& route : kRoutes) {
     const bool by_all = route.answers == For::node;
-    const auto call_of = [&api, by_all](Request request, Responder responder) {
+    const auto call_of = [&api, &route, by_all](Request request, Responder responder) {
       const Call call(api, std::move(request), std::move(responder));
-      return by_all && is_safe_from_pages(call) ? call.for_any_origin() : call;
+      return by_all && is_safe_from_pages(call, route) ? call.for_any_origin() : call;
     };
     router.add(route.path,
                by_all ? route.methods & ~net::http::bit(net::http::Method::options) : route.methods,

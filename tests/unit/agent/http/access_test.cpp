@@ -236,7 +236,7 @@ TEST_CASE("an event stream ends when its token expires", "[http][acl]") {
   CHECK(hub.listeners() == 0);
 }
 
-TEST_CASE("pages of other origins read the files of tasks only with a token", "[http][acl]") {
+TEST_CASE("pages of other origins read the files of tasks only with a token or a whole id", "[http][acl]") {
   GuardedApi api;
   api.gateway.people[""] = person("", R"(namespace "default" { policy = "write" })");
   const std::string files = "/v1/client/fs/ls/a1";
@@ -251,7 +251,9 @@ TEST_CASE("pages of other origins read the files of tasks only with a token", "[
   CHECK(preflight.headers.find("Access-Control-Allow-Headers") == "X-Nomad-Token, Authorization");
   api.api.acl = false;
   CHECK(origin("boss", Method::get) == "none");
-  CHECK(origin("", Method::options) == "none");
+  const auto whole = api.ask("", Method::get, "/v1/client/fs/ls/6dbc18c1-188b-4c0c-b97f-6615f61eb65d");
+  CHECK(whole.headers.find("Access-Control-Allow-Origin") == "*");
+  CHECK(api.ask("", Method::get, "/v1/client/stats").headers.find("Access-Control-Allow-Origin") == "*");
   api.api.extra_headers.set("Access-Control-Allow-Origin", "https://tools.example.com");
   CHECK(origin("", Method::get) == "https://tools.example.com");
 }
