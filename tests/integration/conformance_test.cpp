@@ -86,6 +86,7 @@ class Cluster {
     put("/v1/job/web/scale", R"({"Count":2,"Target":{"Group":"g"},"Message":"more","Meta":{"a":1}})");
     REQUIRE(await([&] { return agent_.get("/v1/service/site").body.find("},{") != std::string::npos; }));
     REQUIRE(await(done));
+    REQUIRE(await([&] { return agent_.get("/v1/metrics").body.find("\"Gauges\":[{") != std::string::npos; }));
     ids_ = {{"ALLOC", id_in("/v1/job/web/allocations", "\"running\"")},
             {"NODE", id_in("/v1/nodes")},
             {"EVAL", id_in("/v1/job/huge/evaluations", "FailedTGAllocs")},
