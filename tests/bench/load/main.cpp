@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
-// With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks logs exec attach
+// With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks logs exec
 // containers artifact commits three failover handover form leave crowd place-100k place-10k place-rate
 // place-small lost system reconnect place-1m services dns templates jobs log state. BENCH_ROUNDS sets how
 // often each is measured, every time with new agents (default 3; the last two scenarios run once).
@@ -277,7 +277,6 @@ int main(int argc, char** argv) {
                                                                   {"tasks", tasks},
                                                                   {"logs", log_capture},
                                                                   {"exec", exec_echo},
-                                                                  {"attach", reattach},
                                                                   {"containers", containers},
                                                                   {"artifact", large_artifact},
                                                                   {"commits", commits},

@@ -2,7 +2,6 @@
 #include "tests/bench/load/workloads.h"
 
 #include <algorithm>
-#include <csignal>
 #include <filesystem>
 #include <stdexcept>
 
@@ -105,39 +104,6 @@ void exec_echo() {
   }
   row("alloc exec echo through a server, p50", percentile(samples, 50), "ms");
   row("alloc exec echo through a server, p99", percentile(samples, 99), "ms");
-}
-
-void reattach() {
-  const auto& engine = integration::shared_engine();
-  DevNode node(kLargeNode, engine.missing().empty() ? engine.endpoint() : "");
-  const int contained = engine.missing().empty() ? 20 : 0;
-  const int isolated = integration::isolation_missing(node.agent).empty() ? 180 : 0;
-  if (contained > 0) run_many(node.agent, "docker", contained);
-  if (isolated > 0) run_many(node.agent, "exec", isolated);
-  run_many(node.agent, "raw_exec", 500 - contained - isolated);
-  std::vector<std::string> allocs;
-  const auto listed = core::json::parse(node.agent.get("/v1/allocations").body);
-  for (std::size_t i = 0; i < listed.value().root().size(); ++i)
-    allocs.emplace_back(listed->root().element(i).find("ID").value.string());
-  // Only a task that is attached has statistics.
-  const auto ask_all = [&] {
-    for (const auto& alloc : allocs) {
-      const auto attached = [&] {
-        return node.agent.get("/v1/client/allocation/" + alloc + "/stats").body.find("\"t\":") !=
-               std::string::npos;
-      };
-      require(await(attached), "a task was not attached again");
-    }
-  };
-  node.agent.signal(SIGKILL);
-  node.agent.wait();
-  const double took = seconds_of([&] {
-    node.agent.start();
-    ask_all();
-  });
-  const auto note = std::to_string(isolated) + " exec, " + std::to_string(contained) + " docker";
-  row("restart with 500 tasks until each has answered", took, "s", note);
-  row("of that, asking each of them", seconds_of(ask_all), "s");
 }
 
 void containers() {

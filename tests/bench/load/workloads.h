@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What tasks cost beyond their start: logs, commands inside them, restarts of the agent, containers,
+// What tasks cost beyond their start: logs, commands inside them, containers,
 // artifacts.
 #pragma once
 
@@ -9,8 +9,6 @@ namespace bench {
 void log_capture();
 // Lines go through a server to `cat` in a task on another node, and back.
 void exec_echo();
-// An agent with 500 tasks of all drivers that work here is killed and started again.
-void reattach();
 // 50 containers, against `docker run -d` in a loop. Needs root.
 void containers();
 // A file of 1 GB from a server on loopback, against curl.
