@@ -190,7 +190,7 @@ $(OUT)/sim: LIBS := $(if $(SAN),,$(wildcard /usr/lib/*/libmimalloc.so.2)) $(LIBS
 $(eval $(call program,integration,net core,build/catch/main.o))
 # Micro-benchmarks stand beside the load generator, which drives real agents.
 BENCH_MICRO := $(patsubst %.cpp,$(OUT)/%.o,$(wildcard tests/bench/*.cpp))
-LOAD := $(call objects,tests/bench/load) $(patsubst %,$(OUT)/tests/integration/%.o,cluster gossip jobs servers)
+LOAD := $(call objects,tests/bench/load) $(patsubst %,$(OUT)/tests/integration/%.o,cluster container_engine gossip jobs other_process servers sockets work)
 $(OUT)/bench: $(BENCH_MICRO) $(SUPPORT) $(call libs,agent net store core)
 	$(Q)$(CXX) $(LDFLAGS) $^ $(LIBS) -o $@
 $(OUT)/nomad-load: $(LOAD) $(call libs,net core)
