@@ -133,12 +133,14 @@ std::int64_t Deploying::place_canaries(GroupWork& work, std::int64_t wanted) con
   auto missing = wanted - static_cast<std::int64_t>(work.canaries.size());
   const auto choose = [&](Place& place) {
     place.canary = true;
+    place.job = nullptr;  // the pass over the nodes has planned the version that the node had
     --missing;
   };
+  const bool running = !current_ || current_->status == model::DeploymentStatus::running;
   for (auto& place : work.place) {
     if (!place.previous) continue;
     const bool current = is_current(*place.previous, *job_);
-    if (missing > 0 && (!current || place.previous->is_canary()))
+    if (missing > 0 && (current ? place.previous->is_canary() : running))
       choose(place);
     else if (!current)
       place.job = place.previous->job;
