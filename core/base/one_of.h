@@ -162,7 +162,7 @@ OneOf<List>::OneOf(OneOf&& other) noexcept {
 }
 template <class List>
 OneOf<List>& OneOf<List>::operator=(const OneOf& other) {
-  return *this = OneOf(other);
+  return *this = OneOf(other);  // NOLINT(misc-unconventional-assign-operator): that is *this
 }
 template <class List>
 OneOf<List>& OneOf<List>::operator=(OneOf&& other) noexcept {

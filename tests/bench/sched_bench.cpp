@@ -96,7 +96,8 @@ class Obedient {
       if (amount != Amount{}) ++used;
     });
     const auto nodes = [](std::int64_t all, std::int64_t each) {
-      return static_cast<double>((all + each - 1) / each);
+      const auto whole = (all + each - 1) / each;
+      return static_cast<double>(whole);
     };
     return used / std::max(nodes(sum.cpu, size.cpu), nodes(sum.memory_mb, size.memory_mb));
   }
