@@ -83,13 +83,15 @@ model::JobPtr without_pauses(const model::Job& job) {
 }
 
 Result<model::NodePtr> find_node(const StateView& view, const std::string& text) {
-  std::vector<model::NodePtr> found;
+  std::vector<model::NodePtr> found, named;
   model::NodePtr exact;
   view.each_node([&](const model::NodePtr& node) {
     if (node->id.text == text) exact = node;
-    if (node->id.text.starts_with(text) || node->name == text) found.push_back(node);
+    if (node->name == text) named.push_back(node);
+    if (node->id.text.starts_with(text)) found.push_back(node);
   });
   if (exact) return exact;
+  if (!named.empty()) found = std::move(named);  // a name such as "db" may also begin another node's id
   if (text.empty() || found.empty()) return Error{Errc::not_found, "there is no node " + quoted(text)};
   if (found.size() > 1)
     return Error{Errc::conflict, quoted(text) + " may be any of " + std::to_string(found.size()) + " nodes"};
