@@ -198,7 +198,9 @@ TEST_CASE("without Consul, templates find services that name no provider, at the
        .data_dir = data.path(),
        .ports = {4646, 4647, 4648},
        .host = network.address(0)});
+  ::setenv("CONSUL_HTTP_ADDR", "", 1);  // a node with an address of Consul would wait for it
   network.on_host(0, [&] { agent.start(); });
+  ::unsetenv("CONSUL_HTTP_ADDR");
   REQUIRE(ready(agent));
   submit(agent, {.id = "app",
                  .in_task = file(
