@@ -78,7 +78,7 @@ class OneOf {
   }
   OneOf(const OneOf& other);
   OneOf(OneOf&& other) noexcept;
-  OneOf& operator=(const OneOf& other);
+  OneOf& operator=(const OneOf& other);  // NOLINT(bugprone-unhandled-self-assignment): copies first
   OneOf& operator=(OneOf&& other) noexcept;
   ~OneOf();
 
