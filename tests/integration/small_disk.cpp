@@ -8,23 +8,42 @@
 
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <vector>
 
 namespace integration {
+namespace {
+
+// The mount namespace that the test was in, while it has small disks. It must return there: a container
+// engine that was started earlier sees only the mounts that agents make in that one.
+int home_mounts = -1;
+int disks = 0;
+
+bool enter_own_mounts() {
+  if (disks++ > 0) return true;
+  home_mounts = ::open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC);
+  return ::unshare(CLONE_NEWNS) == 0 && ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
+}
+
+void leave_own_mounts() {
+  if (--disks > 0) return;
+  const auto here = std::filesystem::current_path();  // setns() changes it
+  if (::unshare(CLONE_FS) == 0 && ::setns(home_mounts, CLONE_NEWNS) == 0) std::filesystem::current_path(here);
+  ::close(home_mounts);
+}
+
+}  // namespace
 
 SmallDisk::SmallDisk(int mebibytes) {
   const auto options = "mode=700,size=" + std::to_string(mebibytes) + "m";
-  const bool mounted = ::unshare(CLONE_NEWNS) == 0 &&
-                       ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-                       // Shared again, so that containers started in later tests see the mounts that agents
-                       // make.
-                       ::mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr) == 0 &&
-                       ::mount("tmpfs", directory_.path().c_str(), "tmpfs", 0, options.c_str()) == 0;
+  const bool mounted =
+      enter_own_mounts() && ::mount("tmpfs", directory_.path().c_str(), "tmpfs", 0, options.c_str()) == 0;
   if (!mounted) missing_ = std::string("no file system of its own can be mounted: ") + std::strerror(errno);
 }
 
 SmallDisk::~SmallDisk() {
   if (missing_.empty()) ::umount2(directory_.path().c_str(), MNT_DETACH);
+  leave_own_mounts();
 }
 
 void SmallDisk::fill() const {
