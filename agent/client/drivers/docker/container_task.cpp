@@ -51,6 +51,33 @@ struct Created {
   }
 };
 
+// The container is removed before its end is reported, and with it the engine's record of how it ended. If
+// the agent is killed in between, the next one reads this instead of taking the task for lost and running it
+// again.
+struct ContainerEnd {
+  std::uint64_t run = 0;
+  cc::ExitResult result;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Run", &ContainerEnd::run);
+    visit("Result", &ContainerEnd::result);
+  }
+};
+constexpr const char* kEndFile = "container_end";
+
+core::Status keep_end(const TaskSpec& spec, const cc::ExitResult& result) {
+  TRY(posix::make_directories(spec.dirs.control, 0700));
+  return posix::replace_file(spec.dirs.control, kEndFile, core::to_json(ContainerEnd{spec.run, result}),
+                             false);
+}
+
+std::optional<cc::ExitResult> kept_end(const TaskSpec& spec) {
+  const auto text = posix::read_file(spec.dirs.control + "/" + kEndFile);
+  if (!text.ok()) return std::nullopt;
+  const auto end = core::from_json<ContainerEnd>(*text);
+  return end.ok() && end->run == spec.run ? std::optional(end->result) : std::nullopt;
+}
+
 // Errors that only say that the container has ended are not logged.
 bool worth_telling(const Error& error) {
   return error.code != Errc::not_found && error.code != Errc::conflict && error.code != Errc::invalid;
@@ -349,6 +376,7 @@ void ContainerTask::on_gone() {
                 .error = "somebody removed the container",
                 .interrupted = !force_at_});
   if (starting_) return fail({Errc::unavailable, "the container vanished before it began"});
+  if (auto result = kept_end(spec_)) return end(std::move(*result));
   over_ = true;
   if (!was_started_) return say(cc::TaskNeverStarted{spec_.id, spec_.run});
   hub_.images.release(id_);
@@ -361,6 +389,8 @@ void ContainerTask::on_gone() {
 void ContainerTask::end(cc::ExitResult result) {
   over_ = true;
   kill_timer_.reset();
+  if (const auto kept = keep_end(spec_, result); !kept.ok())
+    LOG(hub_.log, warn, "cannot record how a container ended", {"container", id_}, {"error", kept.error()});
   const auto leave = [this, result = std::move(result)] {
     logs_.reset();
     last_words_.reset();
