@@ -36,7 +36,7 @@ await() {
 # Runs a command and shows it as it would be typed.
 show() { echo; echo "\$ build/nomad $*"; "$nomad" "$@"; }
 say() { echo; echo "== $*"; }
-status_of() { "$nomad" job status -t "{{.Status}}" "$1"; }
+status_of() { "$nomad" job inspect -t "{{.Status}}" "$1"; }
 alloc_of() { "$nomad" alloc status -t "{{range .}}{{if eq .JobID \"$1\"}}{{.ID}}{{end}}{{end}}" | cut -c 1-8; }
 address() { "$nomad" alloc status "$(alloc_of web)" | grep -o '127\.0\.0\.1:[0-9]*' | head -n 1; }
 hello() { curl -sf "http://$(address)/" | grep -q hello; }
