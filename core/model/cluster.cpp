@@ -28,6 +28,8 @@ class ClusterView final : public StateView {
   Deployments::View deployments_;
   DeploymentsByJob::View deployments_by_job_;
   Services::View services_;
+  ServicesByName::View services_by_name_;
+  Index services_index_;
   Records::View records_;
   Index records_index_;
   Variables::View variables_;
@@ -75,6 +77,13 @@ class ClusterView final : public StateView {
     return while_true(services_, {alloc.text, {}},
                       [&](const ServiceRegistration& s) { return s.alloc_id == alloc; });
   }
+  std::vector<RegistrationPtr> services_named(std::string_view ns, std::string_view name) const override {
+    const bool everywhere = ns == "*";
+    return while_true(
+        services_by_name_, {name, everywhere ? std::string_view() : ns, std::string_view()},
+        [&](const ServiceRegistration& s) { return s.service_name == name && (everywhere || s.ns == ns); });
+  }
+  Index services_index() const override { return services_index_; }
   RecordPtr record(const RecordKey& key) const override {
     return records_.find({to_word(key.kind), key.name});
   }
@@ -219,6 +228,8 @@ struct Cluster::Tables {
   Deployments deployments;
   DeploymentsByJob deployments_by_job;
   Services services;
+  ServicesByName services_by_name;
+  Index services_index;
   Records records;
   Index records_index;
   Variables variables;
@@ -311,8 +322,17 @@ struct Cluster::Tables {
     deployments.erase(c.deployment->id.text);
     deployments_by_job.erase(ByJob<Deployment>::key(*c.deployment));
   }
-  void operator()(const ServiceChanged& c) { services.put(c.service); }
-  void operator()(const ServiceRemoved& c) { services.erase(ServiceByAlloc::key(*c.service)); }
+  void operator()(const ServiceChanged& c) {
+    const auto before = services.now().find(ServiceByAlloc::key(*c.service));
+    if (before && ServiceByName::key(*before) != ServiceByName::key(*c.service))
+      services_by_name.erase(ServiceByName::key(*before));
+    services.put(c.service);
+    services_by_name.put(c.service);
+  }
+  void operator()(const ServiceRemoved& c) {
+    services.erase(ServiceByAlloc::key(*c.service));
+    services_by_name.erase(ServiceByName::key(*c.service));
+  }
   void operator()(const RecordChanged& c) { records.put(c.record); }
   void operator()(const RecordRemoved& c) { records.erase(RecordByName::key(*c.record)); }
   void operator()(const VariableChanged& c) {
@@ -363,6 +383,7 @@ void Cluster::apply(const std::vector<Change>& changes) {
     change.fact.visit(*tables_);
     const bool of_record = change.fact.is<RecordChanged>() || change.fact.is<RecordRemoved>();
     if (of_record) tables_->records_index = std::max(tables_->records_index, change.index);
+    if (change.fact.is<ServiceChanged>() || change.fact.is<ServiceRemoved>()) advance_services(change.index);
     advance(change.index);
   }
 }
@@ -384,6 +405,12 @@ void Cluster::advance(Index index) {
   tables_->index = index;
 }
 
+void Cluster::advance_services(Index index) {
+  if (index <= tables_->services_index) return;
+  tables_->newest.reset();
+  tables_->services_index = index;
+}
+
 Index Cluster::index() const { return tables_->index; }
 
 std::shared_ptr<const StateView> Cluster::snapshot() {
@@ -403,6 +430,8 @@ std::shared_ptr<const StateView> Cluster::snapshot() {
   view->deployments_ = t.deployments.snapshot();
   view->deployments_by_job_ = t.deployments_by_job.snapshot();
   view->services_ = t.services.snapshot();
+  view->services_by_name_ = t.services_by_name.snapshot();
+  view->services_index_ = t.services_index;
   view->records_ = t.records.snapshot();
   view->records_index_ = t.records_index;
   view->variables_ = t.variables.snapshot();

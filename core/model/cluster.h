@@ -32,6 +32,9 @@ class Cluster {
   void fill(std::vector<AllocPtr> allocs, const Together& together = one_by_one);
   // Raises the index, also when no object changed. A lower index is ignored.
   void advance(Index index);
+  // Raises StateView::services_index(): the last change may have removed an instance, which loading does not
+  // see.
+  void advance_services(Index index);
   Index index() const;
   // The current cluster. Returns the same object until the next change.
   std::shared_ptr<const StateView> snapshot();

@@ -58,6 +58,13 @@ struct ServiceByAlloc {
   static Key key(const ServiceRegistration& service) { return {service.alloc_id.text, service.id}; }
   static Text head(const Key& key) { return key.first; }
 };
+struct ServiceByName {
+  using Key = std::tuple<Text, Text, Text>;
+  static Key key(const ServiceRegistration& service) {
+    return {service.service_name, service.ns, service.id};
+  }
+  static Text head(const Key& key) { return std::get<0>(key); }
+};
 struct RecordByName {
   using Key = std::pair<Text, Text>;
   static Key key(const Record& record) { return {to_word(record.kind), record.name}; }
@@ -95,6 +102,7 @@ using AllocsByEval = CowSet<Allocation, ByEval>;
 using Deployments = CowSet<Deployment, DeploymentById>;
 using DeploymentsByJob = CowSet<Deployment, ByJob<Deployment>>;
 using Services = CowSet<ServiceRegistration, ServiceByAlloc>;
+using ServicesByName = CowSet<ServiceRegistration, ServiceByName>;
 using Records = CowSet<Record, RecordByName>;
 using Variables = CowSet<Variable, VariableByPath>;
 using RootKeys = CowSet<RootKey, RootKeyById>;

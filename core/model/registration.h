@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,6 +22,7 @@ struct ServiceRegistration {
   JobId job_id;
   AllocId alloc_id;
   std::vector<std::string> tags;
+  std::map<std::string, std::string> meta = {};
   std::string address;
   std::int64_t port = 0;
   Index create_index, modify_index;
@@ -34,6 +36,7 @@ struct ServiceRegistration {
     visit("JobID", &ServiceRegistration::job_id);
     visit("AllocID", &ServiceRegistration::alloc_id);
     visit("Tags", &ServiceRegistration::tags);
+    visit("Meta", &ServiceRegistration::meta);
     visit("Address", &ServiceRegistration::address);
     visit("Port", &ServiceRegistration::port);
     visit("CreateIndex", &ServiceRegistration::create_index);

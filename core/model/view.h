@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <string_view>
 #include <vector>
 
 #include "core/model/alloc.h"
@@ -46,6 +47,13 @@ class StateView {
   virtual void each_deployment(const std::function<void(const DeploymentPtr&)>& visit) const = 0;
   virtual std::vector<RegistrationPtr> services_of(
       const AllocId& alloc) const = 0;  // only those in the cluster's own catalogue
+  // The instances of a service, by namespace and id (`ns` "*": of all namespaces), and the index of the last
+  // change to any instance of any service. Only the view of the state itself has them.
+  virtual std::vector<RegistrationPtr> services_named(std::string_view /*ns*/,
+                                                      std::string_view /*name*/) const {
+    return {};
+  }
+  virtual Index services_index() const { return {}; }
   virtual RecordPtr record(const RecordKey& key) const = 0;
   virtual void each_record(RecordKind kind, const std::function<void(const RecordPtr&)>& visit) const = 0;
   // The index of the last change to any record that this process saw.
