@@ -51,6 +51,7 @@ class Migration {
   Done done_;
   core::server::DataSource source_;
   net::http::Url server_;
+  bool through_servers_ = false;  // the other node's port did not answer
   std::vector<DataEntry> entries_;
   std::size_t at_ = 0;        // position in entries_
   std::uint64_t offset_ = 0;  // position in that file

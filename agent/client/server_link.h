@@ -61,6 +61,11 @@ class ServerLink {
   void follow_volumes(std::function<void(const std::string& stamp)> changed) {
     volumes_changed_ = std::move(changed);
   }
+  // Connects to the HTTP API of another node, through the servers.
+  void tunnel(const core::NodeId& to, net::uv::Done<net::uv::Stream> done);
+  // Sets who gets the tunnels that servers open to this node. REQUIRES: called once.
+  using OnTunnel = std::function<void(net::uv::Stream, const net::uv::Address& server)>;
+  void on_tunnel(OnTunnel serve);
   // Marks this node down, for a graceful shutdown.
   void mark_down(net::uv::Done<core::Unit> done);
 

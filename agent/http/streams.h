@@ -4,13 +4,16 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
 
+#include "core/base/id.h"
 #include "core/base/time.h"
 #include "net/tls/context.h"
 #include "net/uv/loop.h"
+#include "net/uv/stream.h"
 #include "net/uv/worker.h"
 
 namespace agent::http {
@@ -21,6 +24,10 @@ struct Streams {
   net::uv::Loop& loop;
   net::uv::Worker worker, compressor;
   net::tls::ContextPtr other_agents;  // for requests to those that speak https; null: none are known
+  // Connects to the HTTP API of a node over that node's connection to a server. Unset: there is no such way.
+  std::function<void(const core::NodeId&, net::uv::Done<net::uv::Stream>)> tunnel;
+  // How often the token of a running stream is checked again.
+  core::Duration token_interval = std::chrono::seconds(2);
   // How long another agent may take to answer a client that has closed its sending side.
   core::Duration patience = std::chrono::minutes(1);
 

@@ -16,12 +16,14 @@ struct DataSource {
   AllocId alloc, previous;
   std::string address;  // HTTP address of the agent that has the data
   std::string token;    // for that agent
+  NodeId node = {};     // of that agent; empty from servers that open no tunnels
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AllocID", &DataSource::alloc);
     visit("PreviousID", &DataSource::previous);
     visit("Address", &DataSource::address);
     visit("Token", &DataSource::token);
+    visit("NodeID", &DataSource::node);
   }
 };
 struct DataSources {

@@ -80,6 +80,8 @@ inline constexpr std::uint16_t kServersNotice = 24;
 // An HTTP request forwarded by another agent (net/relay): a client of this region, or a server of another
 // one.
 inline constexpr std::uint16_t kHttpRequest = 30;
+// A tunnel to the HTTP API of a node (tunnel_api.h).
+inline constexpr std::uint16_t kOpenTunnel = 31;
 // Between servers.
 template <>
 inline constexpr std::uint16_t kMethodOf<Greeting> = 40;

@@ -19,8 +19,12 @@
 #include "net/uv/address.h"
 #include "net/uv/done.h"
 #include "net/uv/loop.h"
+#include "net/uv/stream.h"
 
 namespace net::http {
+
+// Another way to a server than its port, such as a tunnel.
+using Detour = std::function<void(uv::Done<uv::Stream>)>;
 
 struct Outgoing {
   Method method = Method::get;
@@ -32,6 +36,7 @@ struct Outgoing {
   std::function<core::Bytes()> more = {};
   std::size_t more_bytes = 0;
   tls::ContextPtr tls = {};  // null: the request is sent without encryption
+  Detour detour = {};        // tried first; if it gives no connection, the server is dialed
   // Do not reuse an idle connection: for requests that also test whether the server accepts new ones.
   bool connect_anew = false;
   // Covers the call from its start to the last byte; zero: no limit.

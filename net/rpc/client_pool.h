@@ -55,6 +55,9 @@ class ClientPool {
   // another server.
   CallId open(std::vector<uv::Address> servers, Method method, core::Bytes body, CallOptions options,
               Connection::OnItem on_item, uv::Done<core::Unit> done);
+  // A tunnel (Connection::tunnel) to the first server that can be reached.
+  CallId tunnel(std::vector<uv::Address> servers, Method method, core::Bytes body, CallOptions options,
+                uv::Done<uv::Stream> done);
   void cancel(CallId call);
   // Stop and resume granting credit to a stream's sender (see Connection::pause).
   void pause(CallId call);

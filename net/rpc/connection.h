@@ -47,6 +47,9 @@ class Connection {
   // A stream: items as they arrive, then `done`. The timeout covers the whole stream.
   CallId open(Method method, core::ByteView body, core::Duration timeout, OnItem on_item,
               uv::Done<core::Unit> done);
+  // A stream of bytes in both directions, if the peer's handler answers with Reply::tunnel(). The timeout
+  // ends when `done` is called; so does the use of the id.
+  CallId tunnel(Method method, core::ByteView body, core::Duration timeout, uv::Done<uv::Stream> done);
   // No more callbacks for this call; the peer is told to stop. Unknown ids are ignored.
   void cancel(CallId call);
   // Stops granting credit to the sender; items already granted (up to kStreamWindowBytes) still arrive.

@@ -11,6 +11,7 @@
 #include "core/base/time.h"
 #include "net/rpc/envelope.h"
 #include "net/uv/address.h"
+#include "net/uv/stream.h"
 
 namespace net::rpc {
 
@@ -30,6 +31,10 @@ class Reply {
   bool item(core::ByteView piece) const;
   void end() const;
   void on_drained(std::function<void()> fn) const;
+
+  // Or this side's end of the tunnel that Connection::tunnel() asks for. Errc::unavailable: the request was
+  // cancelled.
+  core::Result<uv::Stream> tunnel() const;
 
   // Called once if the request is cancelled, or the peer disconnects, before the response is complete.
   void on_cancelled(std::function<void()> fn) const;
