@@ -91,7 +91,8 @@ struct Server {
   std::string gossip_profile;       // "lan" or "wan"
   Secrets rpc_key;                  // for RPC; the first proves who we are. Not given: the keys of gossip
   Switch require_encryption;        // do not start without a cluster key
-  core::Duration log_retention{};   // has no effect in this release
+  core::Duration log_retention{};   // how long the history reaches back
+  Size log_retention_size;          // of what is kept for the history
   std::int64_t trailing_logs = 0;   // entries kept behind the newest snapshot
   std::int64_t snapshot_every = 0;  // entries between two snapshots
   template <class Visit>
@@ -137,6 +138,7 @@ struct Server {
     visit("RPCKey", &Server::rpc_key);
     visit("RequireEncryption", &Server::require_encryption);
     visit("LogRetention", &Server::log_retention);
+    visit("LogRetentionSize", &Server::log_retention_size);
     visit("TrailingLogs", &Server::trailing_logs);
     visit("SnapshotEvery", &Server::snapshot_every);
   }

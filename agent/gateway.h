@@ -37,6 +37,11 @@ class Gateway {
   virtual ~Gateway() = default;
 
   virtual void command(core::server::Command command, net::uv::Done<core::server::Answer> done) = 0;
+  // The same for somebody who is to be named in the log.
+  virtual void command_from(const core::model::Origin&, core::server::Command asked,
+                            net::uv::Done<core::server::Answer> done) {
+    command(std::move(asked), std::move(done));
+  }
   virtual void query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) = 0;
   // "host:port" of the leader's RPC; empty while there is none.
   virtual void leader(bool stale, net::uv::Done<std::string> done) = 0;

@@ -143,6 +143,7 @@ Api Api::at(std::string address) const {
 // A request with the parameters and headers common to all requests of this command.
 net::http::Outgoing Api::request(Method method, std::string_view path, Parameters parameters) const {
   if (!region_.empty()) parameters.emplace_back("region", region_);
+  if (!moment_.empty()) parameters.emplace_back("at", moment_);
   const bool named = std::any_of(parameters.begin(), parameters.end(),
                                  [](const auto& parameter) { return parameter.first == "namespace"; });
   if (!namespace_.empty() && !named) parameters.emplace_back("namespace", namespace_);

@@ -80,6 +80,8 @@ class Api {
   const net::tls::ContextPtr& tls() const { return tls_; }
   // Overrides the region of the flags for all further requests.
   void use_region(std::string region) { region_ = std::move(region); }
+  // All further requests are about the state at this index or time.
+  void use_moment(std::string moment) { moment_ = std::move(moment); }
   // The same settings with another agent's address. With https, any certificate of the authority that the
   // user has named will do, since agents are reached by address.
   Api at(std::string address) const;
@@ -96,7 +98,7 @@ class Api {
 
   core::Status use_tls();
 
-  std::string address_, region_, namespace_, token_;
+  std::string address_, region_, namespace_, token_, moment_;
   std::size_t columns_ = 0;
   std::string basic_;  // "user:password" for a proxy before the agent; empty: none
   net::tls::ClientOptions tls_options_;

@@ -202,6 +202,12 @@ Call Call::with_id(std::string id) const {
   return call;
 }
 
+Call Call::in_past(std::shared_ptr<Gateway> past) const {
+  auto call = *this;
+  call.past_ = std::move(past);
+  return call;
+}
+
 std::string Call::region() const {
   const auto asked = request_.query.get("region");
   return asked && !asked->empty() ? std::string(*asked) : api_->self.region;
@@ -342,6 +348,12 @@ void Call::read(core::server::Query query, std::string_view missing, Wrap wrap) 
     if (!answer->next_token.empty()) response.headers.set("X-Nomad-NextToken", answer->next_token);
     call.send(std::move(response));
   });
+}
+
+void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {
+  const core::model::Origin origin{.accessor = asker_.identity ? asker_.identity->accessor : std::string(),
+                                   .address = request_.peer.ip};
+  gateway().command_from(origin, std::move(command), std::move(done));
 }
 
 void Call::write(core::server::Command command,

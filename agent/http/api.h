@@ -20,6 +20,9 @@
 #include "net/relay/asker.h"
 #include "net/uv/loop.h"
 
+namespace agent {
+class History;
+}
 namespace agent::sign_in {
 class SignIn;
 }
@@ -119,6 +122,7 @@ struct Api {
   EventHub* events = nullptr;          // null: there are no events on this agent
   sign_in::SignIn* sign_in = nullptr;  // null: no server here
   net::http::Headers extra_headers;    // http_api_response_headers
+  History* history = nullptr;          // null: no server here
 };
 
 // The common query parameters as a Query; Errc::invalid "Invalid index", "Invalid wait time".
@@ -130,7 +134,7 @@ class Call {
   Call(const Api& api, Request request, Responder responder);
 
   const Api& api() const { return *api_; }
-  Gateway& gateway() const { return api_->gateway; }
+  Gateway& gateway() const { return past_ ? *past_ : api_->gateway; }
   const Request& request() const { return request_; }
   // For answers in several pieces. All others use the functions below.
   const Responder& responder() const { return responder_; }
@@ -138,6 +142,8 @@ class Call {
   // The id in the request's path.
   const std::string& id() const { return id_; }
   Call with_id(std::string id) const;
+  // The same call, answered from an earlier state.
+  Call in_past(std::shared_ptr<Gateway> past) const;
   bool is(net::http::Method method) const { return request_.method == method; }
   bool writes() const { return is(net::http::Method::put) || is(net::http::Method::post); }
   // The region that the request names; by default this agent's.
@@ -180,6 +186,8 @@ class Call {
   void authorize(Right right, const std::string& where, std::function<void(const Call&)> then) const;
   // The namespace that the request names.
   std::string ns() const;
+  // Runs the command in the asker's name.
+  void submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const;
   // Runs the command. `render` makes the answer's JSON.
   void write(core::server::Command command,
              std::function<std::string(const core::server::Answer&)> render) const;
@@ -197,6 +205,7 @@ class Call {
   std::string id_;
   Responder responder_;
   bool any_origin_ = false;
+  std::shared_ptr<Gateway> past_;  // shared by the copies of the call; null: it is about the present
 };
 
 // The secret that the request shows; empty: none.

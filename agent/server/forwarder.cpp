@@ -32,23 +32,25 @@ Forwarder::Forwarder(net::uv::Loop& loop, ServerDriver& driver, net::rpc::Client
       }) {}
 Forwarder::~Forwarder() = default;
 
-void Forwarder::submit(Command command, ServerDriver::AnswerDone done) {
-  if (!has_secrets(command)) return submit_complete(std::move(command), std::move(done));
+void Forwarder::submit(Command command, ServerDriver::AnswerDone done, core::model::Origin origin) {
+  if (!has_secrets(command)) return submit_complete(std::move(command), std::move(done), std::move(origin));
   if (!complete_) return done(Error{Errc::unavailable, "this server has no keys yet"});
   complete_(std::move(command),
-            lifetime_.guard([this, done = std::move(done)](core::Result<Command> completed) {
+            lifetime_.guard([this, origin, done = std::move(done)](core::Result<Command> completed) {
               if (completed.ok())
-                submit_complete(std::move(*completed), done);
+                submit_complete(std::move(*completed), done, origin);
               else
                 done(completed.error());
             }));
 }
 
-void Forwarder::submit_complete(Command command, ServerDriver::AnswerDone done) {
+void Forwarder::submit_complete(Command command, ServerDriver::AnswerDone done, core::model::Origin origin) {
   const auto seen = driver_.leadership();
-  if (!Forwarding::needed(seen, false)) return driver_.submit(std::move(command), {}, std::move(done));
+  if (!Forwarding::needed(seen, false))
+    return driver_.submit(std::move(command), {}, std::move(done), std::move(origin));
   const auto ticket = ++last_ticket_;
-  const auto& asked = open_.try_emplace(ticket, Asked{std::move(command), std::move(done)}).first->second;
+  const auto& asked =
+      open_.try_emplace(ticket, Asked{std::move(command), std::move(done), std::move(origin)}).first->second;
   act(ticket, forwarding_.submit(ticket, asked.command, seen, loop_.now()));
 }
 
@@ -58,7 +60,8 @@ void Forwarder::act(Ticket ticket, Forwarding::Move move) {
   if (const auto* here = std::get_if<Forwarding::CarryOut>(&move)) {
     driver_.submit(asked.command, here->id, lifetime_.guard([this, ticket](core::Result<Answer> answer) {
       settle(ticket, std::move(answer));
-    }));
+    }),
+                   asked.origin);
   } else if (const auto* away = std::get_if<Forwarding::Send>(&move)) {
     send(ticket, asked, *away);
   } else if (auto* over = std::get_if<Forwarding::GiveUp>(&move)) {

@@ -27,6 +27,10 @@ class LocalGateway final : public Gateway {
         identities_(identities) {}
 
   void command(core::server::Command command, net::uv::Done<core::server::Answer> done) override;
+  void command_from(const core::model::Origin& origin, core::server::Command command,
+                    net::uv::Done<core::server::Answer> done) override {
+    forwarder_.submit(std::move(command), std::move(done), origin);
+  }
   void query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override;
   void leader(bool stale, net::uv::Done<std::string> done) override;
   void save_state(bool stale, net::uv::Done<SavedState> done) override;

@@ -56,6 +56,7 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
           {.on_applied =
                [this](core::server::Applied applied) {
                  if (events_.add(applied) && on_events_) on_events_();
+                 if (on_applied_) on_applied_(applied);
                  feed(std::move(applied));
                },
            .on_failed =
@@ -97,10 +98,12 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
 
 ServerDriver::~ServerDriver() = default;
 
-void ServerDriver::submit(core::server::Command command, core::RequestId id, AnswerDone done) {
+void ServerDriver::submit(core::server::Command command, core::RequestId id, AnswerDone done,
+                          core::model::Origin origin) {
   const auto ticket = next_ticket_++;
   waiting_.emplace(ticket, Waiting{std::move(done), meters().of(command), loop_.now()});
-  requests_.push_back({.ticket = ticket, .command = std::move(command), .id = id});
+  requests_.push_back(
+      {.ticket = ticket, .command = std::move(command), .id = id, .origin = std::move(origin)});
   flush_.schedule();
 }
 

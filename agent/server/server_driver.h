@@ -63,7 +63,8 @@ class ServerDriver {
 
   // Answered once the change is committed and applied, or refused. Errc::no_leader if this server does
   // not lead.
-  void submit(core::server::Command command, core::RequestId id, AnswerDone done);
+  void submit(core::server::Command command, core::RequestId id, AnswerDone done,
+              core::model::Origin origin = {});
   // Answered when this server has applied every write that was acknowledged before the call.
   void barrier(AnswerDone done);
   // Calls `wake` once: at the next change of the key, or when `wait` has passed.
@@ -108,6 +109,8 @@ class ServerDriver {
   // The newest writes. `tell` is called when there are more.
   core::server::EventRing& events() { return events_; }
   void on_events(std::function<void()> tell) { on_events_ = std::move(tell); }
+  // `tell` is called with each applied batch, while view() is still the state before it.
+  void on_applied(std::function<void(const core::server::Applied&)> tell) { on_applied_ = std::move(tell); }
   // Ends this server. The next start rebuilds the damaged state.
   void state_damaged(const core::Error& error);
 
@@ -185,6 +188,7 @@ class ServerDriver {
   core::raft::Role role_ = core::raft::Role::follower;
   bool led_ = false, had_leader_ = false;  // before the current step
   std::function<void()> on_leader_, on_write_, on_events_;
+  std::function<void(const core::server::Applied&)> on_applied_;
   core::server::EventRing events_;
   RaftTimes raft_times_;
   std::optional<core::Error> log_full_, state_full_;

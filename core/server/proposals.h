@@ -37,6 +37,7 @@ class Proposals {
     std::optional<LeaseRef> lease;
     RequestId request = {};  // unset: the caller will not repeat it
     model::JobPtr job = {};  // see each_job()
+    model::Origin origin = {};
   };
 
   // Queues an event for the next raft::Proposed. Errc::busy when too many are in flight.

@@ -15,6 +15,7 @@
 #include "core/base/one_of.h"
 #include "core/model/change.h"
 #include "core/model/event.h"
+#include "core/model/origin.h"
 #include "core/model/request.h"
 #include "core/model/view.h"
 #include "core/raft/io.h"
@@ -284,6 +285,7 @@ struct Request {
   Ticket ticket = 0;
   Command command;
   RequestId id;  // unset: the caller will not repeat it
+  model::Origin origin = {};
 };
 struct Requested {
   std::vector<Request> requests;
@@ -344,6 +346,8 @@ struct AppliedEntry {
   Answer answer;              // indexes and evaluation of what was written
   model::RequestPtr repeats;  // not null: a repeated request, which an earlier entry has settled
   std::uint16_t type = 0;     // of the event; 0: there was none
+  WallTime time = {};
+  std::shared_ptr<const Bytes> payload = {};
 };
 // The state machine applied a batch. `view` is the state right after it.
 struct Applied {

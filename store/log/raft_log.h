@@ -57,6 +57,8 @@ class RaftLog {
   // if more segments can be removed. It removes only one per call, so that a save does not wait long:
   // removing a hundred takes a third of a second on a disk.
   Result<bool> drop_before(Index index);
+  // From now on drop_before() moves segments into this directory.
+  void retire_to(std::string directory) { retired_ = std::move(directory); }
 
   // Prepares a part of the next segment file, so that a later save does not have to. Call it after a save
   // until it returns false. The prepared part grows in step with the newest segment. Errc::no_space is
@@ -92,6 +94,7 @@ class RaftLog {
 
   Env& env_;
   std::string directory_;  // of the segments
+  std::string retired_;    // empty: dropped segments are removed
   LogOptions options_;
   HardStateFile hard_state_;
   std::vector<Segment> segments_;

@@ -52,6 +52,8 @@ class Snapshots {
   Result<Snapshot> create(const Write& write);
   // Removes all but the newest `count`. REQUIRES: count > 0.
   Status keep(std::size_t count);
+  // From now on keep() moves snapshots into this directory.
+  void retire_to(std::string directory) { retired_ = std::move(directory); }
 
   // Reads a piece to send to another server. Errc::not_found if there is no such snapshot.
   Result<core::raft::SnapshotPiece> read(const EntryId& snapshot, std::uint64_t offset,
@@ -75,6 +77,7 @@ class Snapshots {
 
   Env* env_;
   std::string directory_;
+  std::string retired_;  // empty: old snapshots are removed
   Check check_;
   std::vector<Snapshot> snapshots_;  // newest first
   std::vector<std::string> damaged_;

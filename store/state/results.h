@@ -18,6 +18,7 @@ inline core::Result<core::server::Applied> advance(StateMachine& machine,
   core::server::Applied out;
   out.entries.reserve(batch.applied.size());
   for (auto& applied : batch.applied) {
+    const auto& entry = entries[out.entries.size()];
     core::server::Answer answer;
     answer.set_indexes(applied);
     answer.job_id = std::move(applied.found);
@@ -27,7 +28,9 @@ inline core::Result<core::server::Applied> advance(StateMachine& machine,
                            .outcome = std::move(applied.outcome),
                            .answer = std::move(answer),
                            .repeats = std::move(applied.repeats),
-                           .type = applied.type});
+                           .type = applied.type,
+                           .time = entry.time,
+                           .payload = entry.payload});
   }
   out.changes = std::move(batch.changes);
   out.view = machine.view();
