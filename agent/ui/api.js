@@ -5,8 +5,11 @@ const kTokenKey = 'nomad-token';
 
 export const token = {
   get: () => sessionStorage.getItem(kTokenKey) || '',
-  set: (secret) =>
-      (secret ? sessionStorage.setItem(kTokenKey, secret) : sessionStorage.removeItem(kTokenKey)),
+  changes: 0,
+  set(secret) {
+    secret ? sessionStorage.setItem(kTokenKey, secret) : sessionStorage.removeItem(kTokenKey);
+    ++token.changes;
+  },
 };
 
 export class Refusal extends Error {

@@ -47,10 +47,7 @@ const kSections =
 
 const sectionOf = (route) => (route.startsWith('/allocations') ? '/jobs' : '/' + route.split('/')[1]);
 
-function forget() {
-  token.set('');
-  location.reload();
-}
+
 
 const frame = (route, page) =>
     [m('header',
@@ -61,7 +58,7 @@ const frame = (route, page) =>
                            'aria-current': sectionOf(route) === path ? 'page' : undefined
                          }))),
          m(SearchField),
-         token.get() && m('button', {type: 'button', onclick: forget}, 'Forget token'),
+         token.get() && m('button', {type: 'button', onclick: () => token.set('')}, 'Forget token'),
        ]),
      m('main#page', page),
 ];
@@ -78,15 +75,20 @@ const takeFocus = ({dom}) => {
 };
 
 const resolver = ([page, name], route) => ({
-  // The key makes a new page for another object of the same kind.
+  // The key makes a new page for another object of the same kind, and for another token.
   render: ({attrs}) => {
     announce(name, attrs.id);
     return m(
         '#frame',
         frame(
             route,
-            m('.page',
-              {key: attrs.id || route, tabindex: -1, role: 'region', 'aria-label': name, oncreate: takeFocus},
+            m('.page', {
+              key: `${token.changes} ${attrs.id || route}`,
+              tabindex: -1,
+              role: 'region',
+              'aria-label': name,
+              oncreate: takeFocus
+            },
               m(page, attrs))));
   },
 });

@@ -44,6 +44,7 @@ export class Live {
     this.data = {};
     this.errors = {};
     this.ready = false;
+    this.asked = this.answered = 0;
     this.connected = true;
     this.seen = () => (document.hidden ? this.rest() : this.begin());
     document.addEventListener('visibilitychange', this.seen);
@@ -133,7 +134,7 @@ export class Live {
   reload() { return this.stopping && this.load(this.stopping.signal); }
 
   async load(signal) {
-    const begun = performance.now();
+    const begun = performance.now(), turn = ++this.asked;
     const data = {}, errors = {};
     let index = 0;
     await Promise.all(
@@ -153,6 +154,8 @@ export class Live {
     this.took = performance.now() - begun;
     const lost = errors[this.main];
     if (lost && !lost.status) throw lost;  // the page keeps what it has
+    if (turn < this.answered) return;      // a later reading has overtaken this one
+    this.answered = turn;
     this.show(signal, {data, errors, index, ready: true, connected: true});
   }
 

@@ -79,7 +79,6 @@ export const TokenForm = {
     const use = (event) => {
       event.preventDefault();
       token.set((state.secret || '').trim());
-      location.reload();
     };
     return m('form.token', {onsubmit: use}, [
       title('Access token'),

@@ -35,14 +35,17 @@ class Session {
         new Terminal({...kLetter, cols, rows, screenReaderMode: true, theme: {background: '#10151a'}});
     this.terminal.open(dom);
     this.terminal.focus();
+    dom.scrollIntoView({block: 'nearest'});
     this.terminal.on('data', (text) => this.send({stdin: {data: toBase64(text)}}));
     this.ended = ended;
     const place = address`/v1/client/allocation/${alloc}/exec?task=${task}&command=${JSON.stringify(words)}`;
     this.socket =
         new WebSocket(`${location.origin.replace(/^http/, 'ws')}${place}&tty=true&ws_handshake=true`);
+    this.early = [];
     this.socket.onopen = () => {
       this.send({version: 1, auth_token: token.get()});
       this.send({tty_size: {width: cols, height: rows}});
+      this.early.splice(0).forEach((message) => this.send(message));
       this.beat = setInterval(() => this.send({}), kHeartbeat);
     };
     this.decoder = new TextDecoder();
@@ -52,7 +55,9 @@ class Session {
     this.fit.observe(dom);
   }
 
+  // What is typed before the connection stands is sent then.
   send(message) {
+    if (this.socket.readyState === WebSocket.CONNECTING) this.early.push(message);
     if (this.socket.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(message));
   }
   hear({stdout, stderr, exited, result}) {
@@ -91,6 +96,7 @@ export const Shell = {
       event.preventDefault();
       state.session?.stop();
       const dom = event.target.parentElement.querySelector('.terminal-place');
+      dom.classList.add('open');  // now, because the terminal measures its room
       Object.assign(state, {running: true, why: ''});
       state.session = new Session(dom, {alloc, task: state.task, words}, (why) => {
         Object.assign(state, {running: false, why});

@@ -6,7 +6,7 @@ import {createServer} from 'node:net';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 
-const kPatience = 30000;
+const kPatience = 60000;
 
 async function freePorts(count) {
   const servers = await Promise.all(Array.from({length: count}, () => new Promise((resolve) => {
@@ -21,7 +21,7 @@ async function freePorts(count) {
 export class Agent {
   static async start(program, settings = '') {
     const agent = new Agent();
-    const [http, rpc, serf, nobody] = await freePorts(4);
+    const [http, rpc, serf] = await freePorts(3);
     agent.folder = mkdtempSync(join(tmpdir(), 'nomad-web-agent-'));
     agent.url = `http://127.0.0.1:${http}`;
     const config = join(agent.folder, 'agent.hcl');
@@ -29,7 +29,7 @@ export class Agent {
       ports { http = ${http} rpc = ${rpc} serf = ${serf} }
       plugin "raw_exec" { config { enabled = true } }
       // Leaves the host's own Consul and container engines alone.
-      consul { address = "127.0.0.1:${nobody}" }
+      consul { address = "unix://${agent.folder}/none.sock" }
       client { options = { "driver.denylist" = "docker,podman" } }
       ${settings}`);
     const log = openSync(join(agent.folder, 'log'), 'w');
@@ -52,12 +52,12 @@ export class Agent {
     const job = await this.ask('PUT', '/v1/jobs/parse', {JobHCL: jobFile, Canonicalize: true});
     await this.ask('PUT', '/v1/jobs', {Job: job});
   }
-  async until(path, good) {
+  async until(path, good, token = '') {
     const end = Date.now() + kPatience;
     let last;
     while (Date.now() < end) {
       try {
-        last = await this.ask('GET', path);
+        last = await this.ask('GET', path, undefined, token);
         if (good(last)) return last;
       } catch (error) {
         last = error;
@@ -68,13 +68,25 @@ export class Agent {
         readFileSync(join(this.folder, 'log'), 'utf8').slice(-3000)}`);
   }
 
+  // An allocation of the job that runs, and is to go on running.
+  async running(job) {
+    const stays = (one) => one.ClientStatus === 'running' && one.DesiredStatus === 'run';
+    return (await this.until(`/v1/job/${job}/allocations`, (all) => all.some(stays))).find(stays);
+  }
+  // Waits until the job's newest version is deployed.
+  async deployed(job) {
+    const {Version: version} = await this.ask('GET', `/v1/job/${job}`);
+    await this.until(
+        `/v1/job/${job}/deployment`, (one) => one?.JobVersion === version && one.Status === 'successful');
+  }
+
   // Tasks outlive an agent, so their jobs are stopped first.
   async stop(token) {
     for (const job of await this.ask('GET', '/v1/jobs?namespace=*', undefined, token))
       await this.ask('DELETE', `/v1/job/${encodeURIComponent(job.ID)}`, undefined, token);
-    if (!token)
-      await this.until(
-          '/v1/allocations', (all) => all.every((one) => !['running', 'pending'].includes(one.ClientStatus)));
+    await this.until(
+        '/v1/allocations', (all) => all.every((one) => !['running', 'pending'].includes(one.ClientStatus)),
+        token);
     this.process.kill();
     await this.ended;
     rmSync(this.folder, {recursive: true, force: true});

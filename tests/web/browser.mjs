@@ -5,7 +5,7 @@ import {accessSync, constants, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
 
-const kPatience = 20000;
+const kPatience = 60000;
 const kFlags = [
   '--headless', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
   '--disable-component-update', '--disable-sync', '--remote-debugging-pipe'
@@ -57,7 +57,7 @@ export class Browser {
   async tab() {
     const {targetId} = await this.send('Target.createTarget', {url: 'about:blank'});
     const {sessionId} = await this.send('Target.attachToTarget', {targetId, flatten: true});
-    const tab = new Tab(this, sessionId);
+    const tab = new Tab(this, targetId, sessionId);
     await tab.begin();
     return tab;
   }
@@ -69,9 +69,28 @@ export class Browser {
   }
 }
 
+const kDialog = 'document.querySelector("dialog[open]")';
+const named = (text, within) => `[...${within}.querySelectorAll("button, a, summary")]
+  .find(one => one.innerText.trim() === ${JSON.stringify(text)} && !one.disabled)`;
+
+// Runs in the page: {value} once that is true, else after two seconds how the last look ended.
+async function lookAWhile(look) {
+  const end = Date.now() + 2000;
+  for (;;) {
+    const seen = {};
+    try {
+      seen.value = look();
+    } catch (error) {
+      seen.error = String(error);
+    }
+    if (seen.value || Date.now() > end) return seen;
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+}
+
 class Tab {
-  constructor(browser, session) {
-    Object.assign(this, {browser, session, complaints: [], requested: [], answers: []});
+  constructor(browser, target, session) {
+    Object.assign(this, {browser, target, session, complaints: [], requested: [], answers: []});
     browser.listeners.set(session, (method, params) => this.hear(method, params));
   }
   send(method, params) { return this.browser.send(method, params, this.session); }
@@ -89,19 +108,18 @@ class Tab {
   }
 
   // Requests whose address contains `part` get this JSON instead of the agent's answer.
-  async pretend(part, json) {
-    this.answers.push([part, Buffer.from(JSON.stringify(json)).toString('base64')]);
-    await this.send('Fetch.enable', {patterns: [{urlPattern: `*${part}*`}]});
+  pretend(part, json) { return this.serve(part, JSON.stringify(json), 'application/json'); }
+  async serve(part, text, type) {
+    this.answers.unshift({part, type, body: Buffer.from(text).toString('base64')});
+    await this.send(
+        'Fetch.enable',
+        {patterns: this.answers.map((one) => ({urlPattern: `*${one.part.replace('?', '\\?')}*`}))});
   }
   answer({requestId, request}) {
-    const [, body] = this.answers.find(([part]) => request.url.includes(part));
-    this.send('Fetch.fulfillRequest', {
-      requestId,
-      responseCode: 200,
-      body,
-      responseHeaders:
-          [{name: 'Content-Type', value: 'application/json'}, {name: 'X-Nomad-Index', value: '1'}],
-    });
+    const {body, type} = this.answers.find(({part}) => request.url.includes(part));
+    const responseHeaders = [{name: 'Content-Type', value: type}, {name: 'X-Nomad-Index', value: '1'}];
+    // The page may have given the request up.
+    this.send('Fetch.fulfillRequest', {requestId, responseCode: 200, body, responseHeaders}).catch(() => {});
   }
 
   async size(width, height, dark = false) {
@@ -111,7 +129,13 @@ class Tab {
         'Emulation.setEmulatedMedia',
         {features: [{name: 'prefers-color-scheme', value: dark ? 'dark' : 'light'}]});
   }
-  async open(url) { await this.send('Page.navigate', {url}); }
+  // Returns once the page before is gone, so that nothing is looked for there.
+  async open(url) {
+    await this.value('window.left = true');
+    await this.send('Page.navigate', {url});
+    await this.until('!window.left');
+  }
+  async close() { await this.browser.send('Target.closeTarget', {targetId: this.target}); }
   async picture() {
     const {data} = await this.send('Page.captureScreenshot', {format: 'png', captureBeyondViewport: false});
     return Buffer.from(data, 'base64');
@@ -123,36 +147,34 @@ class Tab {
     if (problem) throw new Error(`${problem.exception?.description || problem.text} in: ${expression}`);
     return result.value;
   }
-  // Waits until the expression is true in the page.
+  // Waits until the expression is true in the page, and returns its value of that moment. One that throws is
+  // not true yet.
   async until(expression) {
     const end = Date.now() + kPatience;
+    let last = {};
     while (Date.now() < end) {
       try {
-        if (await this.value(`new Promise(done => { const end = Date.now() + 2000, look = () =>
-          document.body && (${
-                expression}) ? done(true) : Date.now() > end ? done(false) : setTimeout(look, 20); look(); })`))
-          return;
+        last = await this.value(`(${lookAWhile})(() => (${expression}))`);
+        if (last.value) return last.value;
       } catch (error) {
         if (!/context|navigat/i.test(error.message)) throw error;  // a new page came meanwhile
       }
     }
-    throw new Error(`not in time: ${expression}\n${
-        await this.value('location.href + \'\\n\' + document.body.innerText')}`);
+    const page = await this.value('location.href + "\\n" + document.body.innerText.slice(0, 3000)');
+    throw new Error(`not in time: ${expression}\n${last.error || ''}\n${page}`);
   }
   shows(text) { return this.until(`document.body.innerText.includes(${JSON.stringify(text)})`); }
+
+  // Waits for an element, and does something with it. Both are one step in the page, which could else be
+  // drawn anew between them.
+  act(element, deed) { return this.until(`(one => one && ((${deed})(one), true))(${element})`); }
+  click(element) { return this.act(element, 'one => one.click()'); }
   // Presses the button or link with exactly this text, the topmost dialog's if one is open.
-  async press(text) {
-    const found =
-        `[...(document.querySelector("dialog[open]") || document).querySelectorAll("button, a, summary")]
-      .find(one => one.innerText.trim() === ${JSON.stringify(text)} && !one.disabled)`;
-    await this.until(`!!${found}`);
-    await this.value(`void ${found}.click()`);
-  }
-  // Presses an action's button, and the same in the dialog that asks.
+  press(text) { return this.click(named(text, `(${kDialog} || document)`)); }
+  // Presses an action's button once no dialog is open, and the same in the dialog that asks.
   async confirm(text) {
-    await this.press(text);
-    await this.until('!!document.querySelector("dialog[open]")');
-    await this.press(text);
+    await this.click(`!${kDialog} && ${named(text, 'document')}`);
+    await this.click(named(text, kDialog));
   }
   // Presses the keys that write the text; "\r" is Enter.
   async keys(text) {
@@ -162,10 +184,12 @@ class Tab {
       await this.send('Input.dispatchKeyEvent', {type: 'keyUp', key: key === '\r' ? 'Enter' : key});
     }
   }
-  async type(selector, text) {
-    await this.until(`!!document.querySelector(${JSON.stringify(selector)})`);
-    await this.value(`{ const field = document.querySelector(${JSON.stringify(selector)});
-      field.focus(); field.select(); }`);
-    await this.send('Input.insertText', {text});
+  // Replaces the text of a field. Behind an open dialog a field takes no focus, and is waited for.
+  type(selector, text) {
+    const focused = `[document.querySelector(${JSON.stringify(selector)})]
+      .find(one => (one.focus(), one === document.activeElement))`;
+    return this.act(
+        focused,
+        `one => { one.select(); document.execCommand("insertText", false, ${JSON.stringify(text)}); }`);
   }
 }

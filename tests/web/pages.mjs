@@ -59,9 +59,11 @@ const tests = {
     await tab.confirm('Start again');
     await agent.until('/v1/job/web', (job) => !job.Stop);
     await tab.shows('2 of 2');
+    await agent.deployed('web');
     // A change that the page did not make.
     await agent.ask('PUT', '/v1/job/web/scale', {Count: 3, Target: {Group: 'site'}});
     await tab.shows('3 of 3');
+    await agent.deployed('web');
   },
 
   async 'a job file is planned, run, and its canary promoted'({tab, url, agent}) {
@@ -81,24 +83,19 @@ const tests = {
     await tab.confirm('Promote');
     await agent.until('/v1/job/web/deployment', (one) => one.Status === 'successful');
     await tab.until(`!document.body.innerText.includes("Deployment in progress")`);
-    await tab.press(await tab.value(
-        `[...document.querySelectorAll("summary")].find(one => one.innerText.startsWith("Version ${
-            before + 1}")).innerText.trim()`));
+    await tab.click(`[...document.querySelectorAll("summary")]
+      .find(one => one.innerText.startsWith("Version ${before + 1},"))`);
     await tab.shows('tock');
   },
 
   async 'an allocation shows its address, events, output and files; what users wrote is text'(
       {tab, url, agent}) {
-    const [alloc] =
-        await agent
-            .until('/v1/job/web/allocations', (all) => all.some((one) => one.ClientStatus === 'running'))
-            .then((all) => all.filter((one) => one.ClientStatus === 'running'));
+    const alloc = await agent.running('web');
     await tab.open(`${url}/ui/allocations/${alloc.ID}`);
     await tab.shows(kBold);
     await tab.shows('Task started by client');
     const last = `Number(document.querySelector(".log").innerText.trim().split("\\n").pop().split(" ")[0])`;
-    await tab.until(`${last} > 0`);
-    const seen = await tab.value(last);
+    const seen = await tab.until(last);
     await tab.until(`${last} > ${seen} + 3`);
     assert.equal(await tab.value(`document.querySelectorAll("main b").length`), 0);
     assert.match(
@@ -110,19 +107,26 @@ const tests = {
     await tab.shows('restarted 1 time');
   },
 
-  async 'a node takes no new work, is drained, and comes back'({tab, url, agent}) {
-    const [node] = await agent.ask('GET', '/v1/nodes');
-    await tab.open(`${url}/ui/clients`);
-    await tab.press(node.Name);
-    await tab.confirm('Take no new work');
-    await tab.shows('ineligible');
-    await tab.confirm('Take new work again');
-    await tab.until(`!document.querySelector("h1").innerText.includes("ineligible")`);
-    await tab.confirm('Drain');
-    await tab.shows('still here');
-    await tab.confirm('End the drain');
-    await tab.until(`!document.body.innerText.includes("still here")`);
-    assert.equal((await agent.ask('GET', `/v1/node/${node.ID}`)).SchedulingEligibility, 'eligible');
+  // On an agent of its own, because a drain stops what other tests look at.
+  async 'a node takes no new work, is drained, and comes back'({tab, program}) {
+    const agent = await Agent.start(program);
+    try {
+      await agent.run(job('stays', `type = "batch"\n${group('g')}`));  // until the drain's deadline
+      const {NodeID: id, NodeName: name} = await agent.running('stays');
+      await tab.open(`${agent.url}/ui/clients`);
+      await tab.press(name);
+      await tab.confirm('Take no new work');
+      await tab.until(`document.querySelector("h1").innerText.includes("ineligible")`);
+      await tab.confirm('Take new work again');
+      await tab.until(`!document.querySelector("h1").innerText.includes("ineligible")`);
+      await tab.confirm('Drain');
+      await tab.shows('still here');
+      await tab.confirm('End the drain');
+      await tab.until(`!document.body.innerText.includes("still here")`);
+      assert.equal((await agent.ask('GET', `/v1/node/${id}`)).SchedulingEligibility, 'eligible');
+    } finally {
+      await agent.stop();
+    }
   },
 
   async 'servers, services, and that access control is disabled'({tab, url}) {
@@ -139,11 +143,8 @@ const tests = {
 
   async 'an evaluation says why it was made, and what it could not place'({tab, url}) {
     await tab.open(`${url}/ui/evaluations`);
-    await tab.type('main .search', 'huge');
-    await tab.until(
-        `[...document.querySelectorAll("tbody tr")].every((row) => row.innerText.includes("huge"))`);
-    await tab.shows('too little memory left');
-    await tab.value(`document.querySelector("tbody a").click()`);
+    await tab.click(`[...document.querySelectorAll("tbody tr")]
+      .find(row => /huge.*too little memory left/s.test(row.innerText)).querySelector("a")`);
     await tab.shows('It placed none.');
     await tab.shows('nomad eval status');
   },
@@ -156,7 +157,8 @@ const tests = {
     await tab.type('input[placeholder=name]', 'password');
     await tab.type('textarea[placeholder=value]', kBold);
     await tab.press('Save');
-    await tab.until(`location.pathname === "/ui/variables/var/app/db@default"`);
+    await tab.until(`document.querySelector("h1").innerText.trim() === "app/db"`);
+    assert.equal(await tab.value('location.pathname'), '/ui/variables/var/app/db@default');
     assert.deepEqual(await stored(), {password: kBold});
     await tab.until(`document.querySelector("[placeholder=value]")?.type === "password"`);
     await tab.type('input[placeholder=value]', 'second');
@@ -188,21 +190,17 @@ const tests = {
   },
 
   async 'a shell runs in a task'({tab, url, agent}) {
-    const allocs = await agent.until(
-        '/v1/job/web/allocations', (all) => all.some((one) => one.ClientStatus === 'running'));
-    await tab.open(`${url}/ui/allocations/${allocs.find((one) => one.ClientStatus === 'running').ID}`);
+    await tab.open(`${url}/ui/allocations/${(await agent.running('web')).ID}`);
     await tab.press('Open a shell');
     // The terminal draws pixels; what it says is also there for people who hear it.
-    await tab.until(`!!document.querySelector(".terminal textarea")`);
-    await tab.value('document.querySelector(".terminal textarea").focus()');
+    await tab.act('document.querySelector(".terminal textarea")', 'one => one.focus()');
     await tab.keys('echo $((6 * 7)) $NOMAD_JOB_NAME\r');
-    await tab.until(`document.querySelector(".terminal").innerText.includes("42 web")`);
+    await tab.until(`/42\\sweb/.test(document.querySelector(".terminal").innerText)`);
     await tab.keys('exit 3\r');
     await tab.shows('It ended with exit code 3.');
   },
 
-  async 'of 10,000 allocations a page draws fifty, and finds any'({browser, url}) {
-    const tab = await browser.tab();
+  async 'of 10,000 allocations a page draws fifty, and finds any'({tab, url}) {
     await tab.pretend(
         '/v1/job/web/allocations',
         Array.from({length: 10000}, (_, i) => ({
@@ -227,16 +225,17 @@ const tests = {
     await tab.until(`${rows}.length === 1 && ${rows}[0].innerText.includes("00001234")`);
   },
 
-  async 'a token is asked for, and kept by the tab only'({browser, program}) {
+  async 'a token is asked for, and kept by the tab only'({tab, program}) {
     const agent =
         await Agent.start(program, 'acl { enabled = true }\n server { enable_event_broker = false }');
     const {SecretID: secret} = await agent.ask('PUT', '/v1/acl/bootstrap');
     try {
-      const tab = await browser.tab();
       await tab.open(`${agent.url}/ui/jobs`);
       await tab.type('input[type=password]', secret);
+      await tab.value('window.stayed = true');
       await tab.press('Use this token');
       await tab.shows('No job yet.');
+      assert.ok(await tab.value('window.stayed'), 'the page was loaded anew');
       assert.deepEqual(
           await tab.value(`[Object.values(sessionStorage), localStorage.length, document.cookie]`),
           [[secret], 0, '']);
@@ -251,7 +250,7 @@ const tests = {
       await tab.press('Create a policy');
       await tab.type('form label input', 'watcher');
       await tab.press('Save');
-      await tab.shows('watcher');
+      await tab.until(`document.querySelector("[aria-label=policies]").innerText.includes("watcher")`);
       await tab.press('Create a token');
       await tab.type('dialog input[required]', 'wall');
       await tab.type('dialog input[placeholder="reader deployer"]', 'watcher');
@@ -281,9 +280,9 @@ const tests = {
     }
   },
 
-  async 'all pages fit their screens, complain of nothing, and ask only their agent'({browser, url, agent}) {
+  async 'all pages fit their screens, complain of nothing, and ask only their agent'({tab, url, agent}) {
     const [node] = await agent.ask('GET', '/v1/nodes');
-    const [alloc] = await agent.ask('GET', '/v1/job/web/allocations');
+    const alloc = await agent.running('web');
     const pages = {
       overview: '',
       jobs: 'jobs',
@@ -301,7 +300,6 @@ const tests = {
       access: 'access-control',
       search: 'search/site'
     };
-    const tab = await browser.tab();
     for (const [name, path] of Object.entries(pages)) {
       await tab.open(`${url}/ui/${path}`);
       await tab.until(`!!document.querySelector("h1") && location.pathname === "/ui/${path}"`);
@@ -338,19 +336,20 @@ try {
             more: 'restart { attempts = 0 mode = "fail" }\n reschedule { attempts = 0 unlimited = false }'
           })}`));
   await agent.until('/v1/allocations', (all) => all.some((one) => one.ClientStatus === 'failed'));
-  const tab = await browser.tab();
+  await agent.deployed('web');
   for (const [name, test] of Object.entries(tests)) {
     if (process.argv[2] && !name.includes(process.argv[2])) continue;
+    const tab = await browser.tab();
     try {
-      await test({agent, browser, program, tab, url: agent.url});
+      await test({agent, program, tab, url: agent.url});
       // The browser also logs refusals that a page shows.
-      assert.deepEqual(
-          tab.complaints.splice(0).filter((text) => !text.startsWith('Failed to load resource')), []);
+      assert.deepEqual(tab.complaints.filter((text) => !text.startsWith('Failed to load resource')), []);
       ++passed;
     } catch (error) {
       console.log(`failed: ${name}\n${error.stack}`);
       ++failed;
     }
+    await tab.close();
   }
 } finally {
   await browser.close();
