@@ -12,6 +12,10 @@
 #include "agent/http/use_rates.h"
 #include "net/uv/worker.h"
 
+namespace agent::client {
+class UseHistory;
+}
+
 namespace agent::http {
 
 struct OwnNode {
@@ -23,6 +27,7 @@ struct OwnNode {
   client::LocalNode& node;
   net::uv::Worker& files;  // the thread that reads from disks
   UseRates rates;
+  const client::UseHistory* history = nullptr;  // null: none is kept
   std::shared_ptr<client::HostUse> host =
       std::make_shared<client::HostUse>();  // only used by jobs on `files`
 };

@@ -62,7 +62,8 @@ enum class Ask {
   volume_claims,
   simulation,
   rebalancing,
-  vault_check
+  vault_check,
+  node_use
 };
 
 // What belongs to each kind of query: its name on the wire, its metric, and the changes that wake a blocking
@@ -73,7 +74,7 @@ struct Question {
   Topic topic;
   About about;
 };
-inline constexpr std::array<Question, 47> kQuestions{{
+inline constexpr std::array<Question, 48> kQuestions{{
     {"jobs", "nomad.nomad.job.list", Topic::jobs, Question::About::all},
     {"job", "nomad.nomad.job.get_job", Topic::job, Question::About::job},
     {"job-versions", "nomad.nomad.job.get_job_versions", Topic::job, Question::About::job},
@@ -122,6 +123,7 @@ inline constexpr std::array<Question, 47> kQuestions{{
     {"simulation", "nomad.nomad.operator.simulate", Topic::allocs, Question::About::all},
     {"rebalancing", "nomad.nomad.system.rebalance", Topic::allocs, Question::About::all},
     {"vault-check", "nomad.nomad.operator.upgrade_check", Topic::jobs, Question::About::all},
+    {"node-use", "nomad.nomad.client.list_use", Topic::allocs, Question::About::all},
 }};
 constexpr const Question& about(Ask ask) { return kQuestions[static_cast<std::size_t>(ask)]; }
 constexpr std::array<std::string_view, kQuestions.size()> words(Ask) {

@@ -53,6 +53,8 @@ Result<QueryAnswer> job_scale(const model::StateView& view, const Query& query);
 Result<QueryAnswer> scaling_policies(const model::StateView& view, const Query& query);
 // Ask::vault_check: the jobs with tasks that use Vault but have no identity for it.
 Result<QueryAnswer> vault_check(const model::StateView& view, const Query& query);
+// Ask::node_use: each node with its capacity, and what its allocations have reserved of that.
+Result<QueryAnswer> node_use(const model::StateView& view, const Query& query);
 bool is_fuzzy_context(std::string_view name);
 
 // Query::wish of Ask::csi_volumes: only volumes of that plugin, only volumes claimed on that node.

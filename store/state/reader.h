@@ -211,6 +211,7 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
     case Ask::simulation:
     case Ask::rebalancing:
     case Ask::vault_check:
+    case Ask::node_use:
       break;  // answered from the state in memory: core/server/view_answers
     case Ask::identity:
       break;  // looked up by the digest of a secret: agent/server/keys/identities
