@@ -174,18 +174,25 @@ std::vector<std::string> cgroup_names(const CgroupTree& tree) {
   return names;
 }
 
-Cgroup::Cgroup(CgroupTree tree, std::string name) : tree_(std::move(tree)), name_(std::move(name)) {}
+Cgroup::Cgroup(CgroupTree tree, const std::string& name)
+    : tree_(std::move(tree)), path_(kParent + ("/" + name)) {}
+
+Cgroup Cgroup::at(CgroupTree tree, std::string path) {
+  Cgroup group(std::move(tree), "");
+  group.path_ = std::move(path);
+  return group;
+}
 
 std::string Cgroup::directory(const std::string& controller) const {
-  if (tree_.v2()) return tree_.unified + kParent + "/" + name_;
+  if (tree_.v2()) return tree_.unified + path_;
   const auto it = tree_.legacy.find(controller);
-  return it == tree_.legacy.end() ? "" : it->second + kParent + "/" + name_;
+  return it == tree_.legacy.end() ? "" : it->second + path_;
 }
 
 std::vector<std::string> Cgroup::directories() const {
   if (tree_.v2()) return {directory("")};
   std::vector<std::string> all;
-  for (const auto& [controller, mount] : tree_.legacy) all.push_back(mount + kParent + "/" + name_);
+  for (const auto& [controller, mount] : tree_.legacy) all.push_back(mount + path_);
   std::sort(all.begin(), all.end());  // cpu and cpuacct are often the same hierarchy
   all.erase(std::unique(all.begin(), all.end()), all.end());
   return all;

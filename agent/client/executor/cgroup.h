@@ -49,7 +49,9 @@ class Cgroup {
  public:
   // `name` is relative to "nomad/". Creates nothing yet. The group may exist already, made by an earlier
   // process.
-  Cgroup(CgroupTree tree, std::string name);
+  Cgroup(CgroupTree tree, const std::string& name);
+  // A group that another program has made, by its path from the root: "/docker/<id>".
+  static Cgroup at(CgroupTree tree, std::string path);
 
   // Creates the group. Setting limits requires can_limit().
   core::Status create(const std::optional<CgroupLimits>& limits);
@@ -73,7 +75,7 @@ class Cgroup {
   core::Status limit(const CgroupLimits& limits);
 
   CgroupTree tree_;
-  std::string name_;
+  std::string path_;
 };
 
 }  // namespace agent::client
