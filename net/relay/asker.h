@@ -20,6 +20,9 @@ struct Hooks {
   std::function<void(http::Response&)> on_head;  // before it goes to the client
   std::function<void(const core::Error&)>
       on_failed;  // nothing was sent to the client yet: the callback responds
+  // The agent has accepted the request for a WebSocket, which continues on this stream: the callback responds
+  // with `head`. Unset: such requests are forwarded like others, and refused there.
+  std::function<void(http::Response head, uv::Stream)> on_switched = {};
 };
 
 // `agents` in order of preference. `pool` must outlive the connection behind `responder`.
