@@ -15,9 +15,9 @@ for program in "$@"; do
   esac
   code=$?
   cat "$out"
-  grep -E '^(skipped|failed): ' "$out" >>"$notes"
-  line=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$out" | tail -n 1)
-  if [ -z "$line" ] || { [ "$line" = "0 passed, 0 failed" ] && ! grep -q '^skipped: ' "$out"; }; then
+  grep -aE '^(skipped|failed): ' "$out" >>"$notes"
+  line=$(grep -aE '^[0-9]+ passed, [0-9]+ failed$' "$out" | tail -n 1)
+  if [ -z "$line" ] || { [ "$line" = "0 passed, 0 failed" ] && ! grep -aq '^skipped: ' "$out"; }; then
     echo "$(basename "$program") ended with status $code and ran no test"
     failed=$((failed + 1))
     continue

@@ -78,7 +78,7 @@ class OneOf {
   }
   OneOf(const OneOf& other);
   OneOf(OneOf&& other) noexcept;
-  OneOf& operator=(const OneOf& other);  // NOLINT(bugprone-unhandled-self-assignment): copies first
+  OneOf& operator=(const OneOf& other);
   OneOf& operator=(OneOf&& other) noexcept;
   ~OneOf();
 
@@ -162,7 +162,8 @@ OneOf<List>::OneOf(OneOf&& other) noexcept {
 }
 template <class List>
 OneOf<List>& OneOf<List>::operator=(const OneOf& other) {
-  return *this = OneOf(other);  // NOLINT(misc-unconventional-assign-operator): that is *this
+  if (this != &other) *this = OneOf(other);
+  return *this;
 }
 template <class List>
 OneOf<List>& OneOf<List>::operator=(OneOf&& other) noexcept {

@@ -13,7 +13,11 @@ struct Timer::State {
   std::function<void()> on_fire;
 
   void fire() {
-    if (!detached) on_fire();
+    if (detached) return;
+    auto& in_timer = loop_of(reinterpret_cast<uv_handle_t*>(&handle)).in_timer;
+    in_timer = true;
+    on_fire();
+    in_timer = false;
   }
 };
 
@@ -34,7 +38,10 @@ void Timer::arm(core::Instant at) {
   // libuv's timers count from uv_now(), the loop's cached time in milliseconds, which comes from the same
   // clock.
   const auto base = static_cast<std::int64_t>(uv_now(state_->handle.loop));
-  const auto wait = std::clamp<std::int64_t>(at_ms - base, 0, kFarMs);
+  // libuv before 1.45 runs timers until none is due, also those that their callbacks start. One that keeps
+  // arming itself for a past deadline would stop all I/O, including that which it waits for.
+  const std::int64_t least = loop_of(reinterpret_cast<uv_handle_t*>(&state_->handle)).in_timer ? 1 : 0;
+  const auto wait = std::clamp<std::int64_t>(at_ms - base, least, kFarMs);
   uv_timer_start(
       &state_->handle, [](uv_timer_t* h) { static_cast<State*>(h->data)->fire(); },
       static_cast<std::uint64_t>(wait), 0);

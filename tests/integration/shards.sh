@@ -15,5 +15,5 @@ for names in "$work"/names.*; do
 done
 wait
 cat "$work"/*.out
-grep -hE '^[0-9]+ passed, [0-9]+ failed$' "$work"/*.out | awk -v expected=$shards '
+grep -ahE '^[0-9]+ passed, [0-9]+ failed$' "$work"/*.out | awk -v expected=$shards '
   { passed += $1; failed += $3 } END { if (NR != expected) ++failed; print passed " passed, " failed " failed"; exit failed != 0 }'

@@ -62,9 +62,9 @@ void TaskTemplates::answer(core::Result<Environment> result) {
 }
 
 void TaskTemplates::render() {
+  quiet_.rendered();
   again_ = rendering_;
   if (rendering_) return;
-  quiet_.rendered();
   const auto submitted = lent_.worker.submit(
       [job = job_, known = lent_.sources.known_to(id_),
        now = lent_.loop.wall()]() -> core::Result<RenderedFiles> {

@@ -101,6 +101,20 @@ TEST_CASE("a timer may destroy itself when it fires", "[uv][timer]") {
   CHECK_FALSE(timer.has_value());
 }
 
+TEST_CASE("a timer that arms itself for a past deadline lets the rest of the loop run", "[uv][timer]") {
+  TestLoop t;
+  const auto past = t.loop.now() - std::chrono::seconds(1);
+  int fired = 0, fired_before_deferred = 0;
+  std::optional<Timer> timer;
+  timer.emplace(t.loop, [&] {
+    if (++fired == 1) t.loop.defer([&] { fired_before_deferred = fired; });
+    fired < 3 ? timer->arm(past) : t.stop();
+  });
+  timer->arm(past);
+  t.run();
+  CHECK(fired_before_deferred == 1);
+}
+
 TEST_CASE("a guarded function does nothing once its lifetime has ended", "[uv][lifetime]") {
   int calls = 0;
   std::function<void(int)> kept;
