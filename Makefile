@@ -7,17 +7,19 @@
 #   make fuzz FUZZ=job-file         looks for input that a parser fails on
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := all
-# All processors, as far as the memory reaches (a compiler takes up to 700 MB); -j says otherwise.
+# All processors, as far as the memory reaches (a compiler takes up to 2 GB); -j says otherwise.
 ifeq ($(MAKELEVEL),0)
-MAKEFLAGS += -j$(shell awk -v all=$$(nproc) '/MemTotal/ { fit = int($$2 / 700000); print fit < 1 ? 1 : fit < all ? fit : all }' /proc/meminfo)
+MAKEFLAGS += -j$(shell awk -v all=$$(nproc) '/MemTotal/ { fit = int($$2 / 1900000); print fit < 1 ? 1 : fit < all ? fit : all }' /proc/meminfo)
 endif
 SAN ?=
 V ?=
+# DEBUG=-g, after `make clean`: with what a debugger needs.
+DEBUG ?=
 Q := $(if $(V),,@)
 comma := ,
-# So many files of a folder are compiled as one: most of a file's time goes into headers that its neighbours need too.
-# Names in their unnamed namespaces must differ, but for those of tests. 1: each by itself.
-TOGETHER ?= 12
+# So many files of a folder and those below it are compiled as one: most of a file's time goes into templates that its
+# neighbours need too. Names in their unnamed namespaces must differ, but for those of tests. 1: each by itself.
+TOGETHER ?= 96
 VARIANT := $(if $(SAN),$(subst $(comma),-,$(SAN)),release)$(if $(filter 1,$(TOGETHER)),-apart)
 OUT := build/$(VARIANT)
 DEPS := build/.deps$(if $(SAN),-clang)
@@ -46,7 +48,7 @@ export CCACHE_NOHASHDIR := true
 # gcc 12 at -O2 sees overlaps in std::string and unset std::optional members that are not there (GCC bugs
 # 105329, 105593); in precompiled headers it no longer knows that they are the system's, and warns of more.
 WARN := $(if $(SAN),-w,-Wall -Wextra -Werror -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-restrict -Wno-maybe-uninitialized $(if $(filter 1,$(TOGETHER)),,-Wno-subobject-linkage) -Wnon-virtual-dtor -Wshadow=compatible-local)
-OPT := $(if $(SAN),-O0,-O2 -fno-plt) -g1
+OPT := $(if $(SAN),-O0 -g1,-O2 -fno-plt) $(DEBUG)
 SANFLAGS := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer -fsanitize-ignorelist=tests/sanitizers.ignore -DSANITIZED)
 CXXFLAGS := -std=c++20 $(OPT) $(SANFLAGS) $(WARN) -I. -isystem /usr/share/include/llhttp -DSPDLOG_COMPILED_LIB -DSPDLOG_FMT_EXTERNAL -ffunction-sections -fdata-sections
 # Counts what an input reaches, and shows with what it is compared: tests/fuzz finds new inputs by it.
@@ -60,8 +62,11 @@ LIBS := -luv -lssl -lcrypto -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 -lspdlog
 
 PARTS := core store net agent cli
 sources = $(shell find $(1) -name '*.cpp' 2>/dev/null | LC_ALL=C sort)
+# A file that somebody edits leaves its group until `make clean`, so that the next edit compiles only that file.
+EDITED := $(shell mkdir -p $(OUT); { cat $(OUT)/edited; git diff --name-only HEAD -- '*.cpp'; } 2>/dev/null | awk '!seen[$$0]++' | tail -n 60 >$(OUT)/edited.$$$$; mv $(OUT)/edited.$$$$ $(OUT)/edited; cat $(OUT)/edited)
+MUTATED := $(if $(filter mutants,$(MAKECMDGOALS)),$(shell sed -n 's,^+++ b/,,p' tests/mutants/*.patch))
 # object:file:file:... for every object that is linked whole.
-OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | awk -v most=$(TOGETHER) -v apart='$(CATCHING)' -v out=$(OUT) -f tests/together.awk)
+OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | awk -v most=$(TOGETHER) -v most_tests=12 -v apart='$(CATCHING) $(EDITED) $(MUTATED)' -v out=$(OUT) -f tests/together.awk)
 objects = $(addprefix $(OUT)/,$(foreach object,$(filter $(addsuffix /%,$(1)),$(OBJECTS)),$(firstword $(subst :, ,$(object)))))
 LLHTTP_OBJECTS := $(patsubst %,$(OUT)/llhttp/%.o,api http llhttp)
 NOMAD_MAIN := $(OUT)/cli/main.o
@@ -109,11 +114,11 @@ compile = $(CXX) $(CXXFLAGS) $(if $(call catches,$(2)),,-fno-exceptions) $(if $(
 # $(call together,object,files)
 define together
 $(OUT)/$(1): $(2) $(OUT)/$(1:.o=.files) $(call precompiled,$(1)) | $(DEPS)
-	@echo "  $$(step)$(VARIANT) $(dir $(1)): $(basename $(notdir $(2)))"
+	@echo "  $$(step)$(VARIANT) $(dir $(1)): $(words $(2)) files"
 	@$(if $(filter tests/%,$(1)),tests/together.sh,printf '#include "%s"\n') $(2) >$$(@:.o=.cpp)
 	$(Q)$(call compile,$$(@:.o=.cpp),$(1))
 endef
-$(foreach object,$(OBJECTS),$(if $(findstring /together-,$(object)),$(eval $(call together,$(firstword $(subst :, ,$(object))),$(wordlist 2,99,$(subst :, ,$(object)))))))
+$(foreach object,$(OBJECTS),$(if $(findstring /together-,$(object)),$(eval $(call together,$(firstword $(subst :, ,$(object))),$(wordlist 2,999,$(subst :, ,$(object)))))))
 # One file by itself. $(call apart,folder/)
 define apart
 $(OUT)/$(1)%.o: $(1)%.cpp $(call precompiled,$(1)x) | $(DEPS)

@@ -9,7 +9,7 @@
 namespace agent::client {
 namespace {
 
-enum Place : std::size_t {
+enum Gauged : std::size_t {
   cpu_allocated,
   cpu_user,
   cpu_system,
@@ -25,9 +25,9 @@ enum Place : std::size_t {
   memory_max_usage,
   memory_kernel,
   memory_max_kernel,
-  kPlaces
+  kGauges
 };
-constexpr std::array<const char*, kPlaces> kNames{"cpu.allocated",
+constexpr std::array<const char*, kGauges> kNames{"cpu.allocated",
                                                   "cpu.user",
                                                   "cpu.system",
                                                   "cpu.total_percent",
@@ -69,7 +69,7 @@ TaskGauges::Known& TaskGauges::known(const core::model::Allocation& alloc, const
   auto& found = tasks_[{alloc.id, task}];
   if (!found.gauges.empty()) return found;
   const auto labels = task_labels(labels_, alloc, task);
-  const auto count = by_cgroup ? kPlaces : kOfCgroups;
+  const auto count = by_cgroup ? kGauges : kOfCgroups;
   for (std::size_t i = 0; i < count; ++i)
     found.gauges.push_back(registry_.gauge(std::string("nomad.client.allocs.") + kNames[i], labels));
   return found;
@@ -99,7 +99,7 @@ void TaskGauges::set(const core::model::Allocation& alloc, const std::string& ta
     gauges[cpu_allocated].set(static_cast<double>(given->second.cpu));
     gauges[memory_allocated].set(static_cast<double>(given->second.memory_mb) * 1024 * 1024);
   }
-  if (!use.by_cgroup || gauges.size() < kPlaces) return;
+  if (!use.by_cgroup || gauges.size() < kGauges) return;
   gauges[throttled_periods].set(as_number(use.throttled_periods));
   gauges[throttled_time].set(as_number(use.throttled_ns));
   gauges[memory_cache].set(as_number(use.cache_bytes));

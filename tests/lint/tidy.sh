@@ -7,7 +7,7 @@ command -v clang-tidy >/dev/null || { echo "skipped: clang-tidy is not installed
 units=$(mktemp -d)
 trap 'rm -rf "$units"' EXIT
 number=0
-find ${FILES:-core store net agent cli tests} -name '*.cpp' | LC_ALL=C sort | awk -v most=99 -v out="$units" -f tests/together.awk |
+find ${FILES:-core store net agent cli tests} -name '*.cpp' | LC_ALL=C sort | awk -v most=96 -v most_tests=99 -v out="$units" -f tests/together.awk |
   while IFS= read -r unit; do
     number=$((number + 1))
     # shellcheck disable=SC2046  # no file here has a space in its name

@@ -9,27 +9,18 @@ jobs=${JOBS:-$(nproc)}
 passed=0
 failed=0
 
-# A file is compiled with the group that it is in (see the Makefile), and -iquote has the group include the patched
-# copy. The new objects stand before the archives, which then need not give theirs.
+# No patched file is in a group (see the Makefile). The new objects stand before the archives, which then need not
+# give theirs.
 build() {
+  files=$(sed -n 's,^+++ b/,,p' "$patch")
+  # shellcheck disable=SC2086  # no file here has a space in its name
+  cp --parents $files "$dir" && patch -s -F0 -p1 -d "$dir" <"$patch" || return 1
   objects=$OBJECTS
-  units=
-  for file in $(sed -n 's,^+++ b/,,p' "$patch"); do
-    mkdir -p "$dir/$(dirname "$file")"
-    cp "$file" "$dir/$file" || return 1
-    group=$(grep -ls ":$file\(:\|$\)" "$OUT/$(dirname "$file")"/together-*.files)
-    case $objects in *"$OUT/${file%.cpp}.o"*) group= ;; esac
-    objects=$(echo " $objects " | sed "s, $OUT/${file%.cpp}.o , ,")
-    if [ -n "$group" ]; then units="$units ${group%.files}.cpp"; else units="$units $dir/$file"; fi
+  for file in $files; do
+    objects="$dir/${file%.cpp}.o $(echo " $objects " | sed "s, $OUT/${file%.cpp}.o , ,")"
+    $CXX $CXXFLAGS -Wno-error -c "$dir/$file" -o "$dir/${file%.cpp}.o" || return 1
   done
-  patch -s -F0 -p1 -d "$dir" <"$patch" || return 1
-  new=
-  for unit in $(printf '%s\n' $units | sort -u); do
-    object=$dir/$(echo "${unit%.cpp}" | tr / -).o
-    new="$new $object"
-    $CXX -iquote "$dir" $CXXFLAGS -Wno-error -c "$unit" -o "$object" || return 1
-  done
-  $CXX $LDFLAGS $new $objects $LIBS -o "$dir/sim"
+  $CXX $LDFLAGS $objects $LIBS -o "$dir/sim"
 }
 
 # What the first failing seed said, as table cells "seed | words".

@@ -18,7 +18,7 @@ using core::Status;
 std::string place() { return posix::exists("/tmp") ? "/tmp" : "/run"; }
 
 // In a new mount namespace, so nothing remains.
-Status mount_memory() {
+Status mount_tmpfs() {
   if (::unshare(CLONE_NEWNS) != 0) return posix::failure("unshare mounts");
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
     return posix::failure("make mounts private");
@@ -28,7 +28,7 @@ Status mount_memory() {
 }
 
 Status take_root() {
-  TRY(mount_memory());
+  TRY(mount_tmpfs());
   const Isolation isolation{.root = place(), .binds = {}};
   TRY(separate_children(isolation));
   return in_child([&]() -> Status {
@@ -61,7 +61,7 @@ Trial try_host() {
     (void)group.remove();
   }
   if (trial.limit.empty()) trial.limit = trial.gather;
-  trial.mount = why_not(in_child(mount_memory));
+  trial.mount = why_not(in_child(mount_tmpfs));
   trial.isolate = why_not(in_child(take_root));
   return trial;
 }
