@@ -29,7 +29,7 @@ void show_token_block(const Call& call, const ShownToken& token) {
       {"Modify Index", std::to_string(token.modify_index)},
       {"Policies", policies_text(token)}};
   lines.insert(lines.end(), more.begin(), more.end());
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   std::vector<Row> roles{{"ID", "Name"}};
   for (const auto& role : token.roles) roles.push_back({role.id, role.name});
   if (token.type != core::model::kManagementToken)

@@ -32,7 +32,7 @@ std::string on_one_line(const core::model::DurationText& time) {
 }
 
 // Without the settings that are not set.
-std::string config_text(const AuthConfig& config) {
+std::string config_text(const Call& call, const AuthConfig& config) {
   Settings lines{{"JWT Validation Public Keys", on_one_line(config.public_keys)},
                  {"JWKS URL", config.jwks_url},
                  {"JWKS CA Cert", config.jwks_ca},
@@ -54,21 +54,21 @@ std::string config_text(const AuthConfig& config) {
                  {"Claim Mappings", on_one_line(config.claims)},
                  {"List Claim Mappings", on_one_line(config.list_claims)}};
   std::erase_if(lines, [](const auto& line) { return line.second.empty(); });
-  return key_values(lines);
+  return call.key_values(lines);
 }
 
 core::Result<int> show_method(const Call& call, std::string_view failing, const core::json::Value& answer) {
   if (call.as_data()) return call.show_data(answer);
   TRY(const auto method, call.shown<Indexed<AuthMethod>>(failing, answer));
-  call.out(key_values({{"Name", method.name},
-                       {"Type", method.type},
-                       {"Locality", method.token_locality},
-                       {"Token Name Format", method.token_name_format},
-                       {"Max Token TTL", core::format_duration(method.max_token_ttl.value)},
-                       {"Default", method.is_default ? "true" : "false"},
-                       {"Create Index", std::to_string(method.create_index)},
-                       {"Modify Index", std::to_string(method.modify_index)}}));
-  if (method.config) call.out("\nAuth Method Config\n\n" + config_text(*method.config));
+  call.out(call.key_values({{"Name", method.name},
+                            {"Type", method.type},
+                            {"Locality", method.token_locality},
+                            {"Token Name Format", method.token_name_format},
+                            {"Max Token TTL", core::format_duration(method.max_token_ttl.value)},
+                            {"Default", method.is_default ? "true" : "false"},
+                            {"Create Index", std::to_string(method.create_index)},
+                            {"Modify Index", std::to_string(method.modify_index)}}));
+  if (method.config) call.out("\nAuth Method Config\n\n" + config_text(call, *method.config));
   return 0;
 }
 
@@ -158,16 +158,16 @@ core::Result<int> delete_method(Call& call) {
 core::Result<int> show_rule(const Call& call, std::string_view failing, const core::json::Value& answer) {
   if (call.as_data()) return call.show_data(answer);
   TRY(const auto rule, call.shown<Indexed<BindingRule>>(failing, answer));
-  call.out(key_values({{"ID", rule.id},
-                       {"Description", rule.description},
-                       {"Auth Method", rule.method},
-                       {"Selector", core::quoted(rule.selector)},
-                       {"Bind Type", rule.bind_type},
-                       {"Bind Name", core::quoted(rule.bind_name)},
-                       {"Create Time", go_time(rule.create_time)},
-                       {"Modify Time", go_time(rule.modify_time)},
-                       {"Create Index", std::to_string(rule.create_index)},
-                       {"Modify Index", std::to_string(rule.modify_index)}}));
+  call.out(call.key_values({{"ID", rule.id},
+                            {"Description", rule.description},
+                            {"Auth Method", rule.method},
+                            {"Selector", core::quoted(rule.selector)},
+                            {"Bind Type", rule.bind_type},
+                            {"Bind Name", core::quoted(rule.bind_name)},
+                            {"Create Time", go_time(rule.create_time)},
+                            {"Modify Time", go_time(rule.modify_time)},
+                            {"Create Index", std::to_string(rule.create_index)},
+                            {"Modify Index", std::to_string(rule.modify_index)}}));
   return 0;
 }
 

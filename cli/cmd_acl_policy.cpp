@@ -51,10 +51,10 @@ core::Result<int> show_policy(Call& call) {
   TRY(const auto reply, call.get(kFailing, "/v1/acl/policy/" + path_id(call.word(0))));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto policy, call.shown<Indexed<AclPolicy>>(kFailing, reply.body.root()));
-  call.out(key_values({{"Name", policy.name},
-                       {"Description", policy.description},
-                       {"CreateIndex", std::to_string(policy.create_index)},
-                       {"ModifyIndex", std::to_string(policy.modify_index)}}));
+  call.out(call.key_values({{"Name", policy.name},
+                            {"Description", policy.description},
+                            {"CreateIndex", std::to_string(policy.create_index)},
+                            {"ModifyIndex", std::to_string(policy.modify_index)}}));
   // Decode again without escaping, so that the line breaks of the rules are kept.
   AclPolicy written;
   TRY(core::decode(reply.body.root(), written));
@@ -62,21 +62,21 @@ core::Result<int> show_policy(Call& call) {
   return 0;
 }
 
-std::string role_text(const Indexed<AclRole>& role) {
+std::string role_text(const Call& call, const Indexed<AclRole>& role) {
   std::string policies;
   for (const auto& policy : role.policies) policies += (policies.empty() ? "" : ",") + policy.name;
-  return key_values({{"ID", role.id},
-                     {"Name", role.name},
-                     {"Description", role.description},
-                     {"Policies", policies},
-                     {"Create Index", std::to_string(role.create_index)},
-                     {"Modify Index", std::to_string(role.modify_index)}});
+  return call.key_values({{"ID", role.id},
+                          {"Name", role.name},
+                          {"Description", role.description},
+                          {"Policies", policies},
+                          {"Create Index", std::to_string(role.create_index)},
+                          {"Modify Index", std::to_string(role.modify_index)}});
 }
 
 core::Result<int> show_role(const Call& call, std::string_view failing, const core::json::Value& answer) {
   if (call.as_data()) return call.show_data(answer);
   TRY(const auto role, call.shown<Indexed<AclRole>>(failing, answer));
-  call.out(role_text(role));
+  call.out(role_text(call, role));
   return 0;
 }
 

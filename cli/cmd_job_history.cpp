@@ -25,7 +25,7 @@ core::Result<int> show_version(const Call& call, core::json::Value value,
     if (!job.version_tag->description.empty())
       lines.emplace_back("Tag Description", job.version_tag->description);
   }
-  call.out(key_values(lines));
+  call.out(call.key_values(lines));
   if (diff) {
     const auto changes = diff_text(*diff, false);
     if (!changes.ok()) return core::within(kNoVersions, changes.error());

@@ -119,12 +119,12 @@ std::string names_text(const std::vector<std::string>& names, const char* none) 
   return out.empty() ? none : out;
 }
 
-core::Result<std::string> pools_text(const Namespace& ns) {
+core::Result<std::string> pools_text(const Call& call, const Namespace& ns) {
   TRY(const auto pools, core::model::pools_of(ns));
   std::vector<std::pair<std::string, std::string>> lines{{"Default", pools.default_pool}};
   if (pools.allowed) lines.emplace_back("Allowed", names_text(*pools.allowed, "<none>"));
   if (!pools.denied.empty()) lines.emplace_back("Denied", names_text(pools.denied, ""));
-  return key_values(lines);
+  return call.key_values(lines);
 }
 
 core::Result<int> show_namespace(Call& call) {
@@ -132,19 +132,19 @@ core::Result<int> show_namespace(Call& call) {
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto ns, call.shown<Namespace>(kNamespaces, reply.body.root()));
   const auto may = ns.capabilities.value_or(NamespaceCapabilities{});
-  call.out(key_values({{"Name", ns.name},
-                       {"Description", ns.description},
-                       {"Quota", ns.quota},
-                       {"EnabledDrivers", names_text(may.enabled_drivers, "*")},
-                       {"DisabledDrivers", names_text(may.disabled_drivers, "")},
-                       {"EnabledNetworkModes", names_text(may.enabled_network_modes, "*")},
-                       {"DisabledNetworkModes", names_text(may.disabled_network_modes, "")}}));
+  call.out(call.key_values({{"Name", ns.name},
+                            {"Description", ns.description},
+                            {"Quota", ns.quota},
+                            {"EnabledDrivers", names_text(may.enabled_drivers, "*")},
+                            {"DisabledDrivers", names_text(may.disabled_drivers, "")},
+                            {"EnabledNetworkModes", names_text(may.enabled_network_modes, "*")},
+                            {"DisabledNetworkModes", names_text(may.disabled_network_modes, "")}}));
   if (!ns.meta.empty()) {
     const std::vector<std::pair<std::string, std::string>> lines(ns.meta.begin(), ns.meta.end());
-    call.out("\nMetadata\n" + key_values(lines));
+    call.out("\nMetadata\n" + call.key_values(lines));
   }
   if (!ns.node_pools.filled()) return 0;
-  TRY(const auto pools, pools_text(ns));
+  TRY(const auto pools, pools_text(call, ns));
   call.out("\nNode Pool Configuration\n" + pools);
   return 0;
 }

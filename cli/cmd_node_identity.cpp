@@ -22,7 +22,7 @@ core::Result<int> get_node_identity(Call& call) {
   TRY(const auto identity, call.shown<NodeClaims>(kFailing, reply.body.root()));
   std::vector<Row> rows{{"Claim Key", "Claim Value"}};
   for (const auto& [key, value] : identity.claims) rows.push_back({key, value});
-  call.out(table(std::move(rows)));
+  call.out(call.table(std::move(rows)));
   return 0;
 }
 

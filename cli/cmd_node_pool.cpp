@@ -66,13 +66,13 @@ core::Result<int> list_pools(Call& call) {
   return 0;
 }
 
-core::Result<std::string> scheduling_text(const NodePool& pool) {
+core::Result<std::string> scheduling_text(const Call& call, const NodePool& pool) {
   TRY(const auto own, core::model::scheduling_of(pool));
   std::vector<std::pair<std::string, std::string>> lines;
   if (!own.algorithm.empty()) lines.emplace_back("Scheduler Algorithm", own.algorithm);
   if (own.memory_oversubscription)
     lines.emplace_back("Memory Oversubscription Enabled", *own.memory_oversubscription ? "true" : "false");
-  return lines.empty() ? std::string("No scheduler configuration") : key_values(lines);
+  return lines.empty() ? std::string("No scheduler configuration") : call.key_values(lines);
 }
 
 core::Result<int> show_pool(Call& call) {
@@ -80,9 +80,9 @@ core::Result<int> show_pool(Call& call) {
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto pool, call.shown<NodePool>(kPools, reply.body.root()));
   std::vector<std::pair<std::string, std::string>> lines(pool.meta.begin(), pool.meta.end());
-  call.out(key_values({{"Name", pool.name}, {"Description", pool.description}}));
-  call.out("\nMetadata\n" + (lines.empty() ? "No metadata" : key_values(lines)));
-  TRY(const auto scheduling, scheduling_text(pool));
+  call.out(call.key_values({{"Name", pool.name}, {"Description", pool.description}}));
+  call.out("\nMetadata\n" + (lines.empty() ? "No metadata" : call.key_values(lines)));
+  TRY(const auto scheduling, scheduling_text(call, pool));
   call.out("\nScheduler Configuration\n" + scheduling);
   return 0;
 }

@@ -91,8 +91,8 @@ core::Result<int> show_health(Call& call) {
   if (call.as_data()) return call.show_data(body.root());
   TRY(const auto health, call.shown<core::server::ClusterHealth>(kFailing, body.root()));
   const auto word = [](bool value) { return value ? "true" : "false"; };
-  call.out(key_values({{"Healthy", word(health.healthy)},
-                       {"FailureTolerance", std::to_string(health.failure_tolerance)}}) +
+  call.out(call.key_values({{"Healthy", word(health.healthy)},
+                            {"FailureTolerance", std::to_string(health.failure_tolerance)}}) +
            "\n");
   std::vector<Row> rows{{"ID", "Name", "Address", "SerfStatus", "Version", "Leader", "Voter", "Healthy",
                          "LastContact", "LastTerm", "LastIndex", "StableSince"}};

@@ -131,9 +131,9 @@ core::Result<int> gather_debug(Call& call) {
   TRY(auto archive, Archive::create(path));
   Bundle bundle(call, std::move(archive), folder);
   call.out("Starting debugger...\n");
-  call.out(key_values({{"Agent", call.api.address()},
-                       {"Interval", core::format_duration(interval)},
-                       {"Duration", core::format_duration(duration)}}) +
+  call.out(call.key_values({{"Agent", call.api.address()},
+                            {"Interval", core::format_duration(interval)},
+                            {"Duration", core::format_duration(duration)}}) +
            "\n");
   call.out("Capturing cluster data...");
   TRY(bundle.gather("agent", kOfAgent));

@@ -22,7 +22,7 @@ core::Result<int> list(const Call& call) {
   TRY(const auto installed, call.read<Installed>(kFailing, "/v1/agent/keyring/list"));
   std::vector<Row> rows{{"Key"}};
   for (const auto& [key, servers] : installed.keys) rows.push_back({key});
-  call.out(table(rows));
+  call.out(call.table(rows));
   return 0;
 }
 

@@ -42,15 +42,15 @@ core::Result<int> get_config(Call& call) {
   TRY(const auto stored, settings_in(call, reply));
   const auto& [config, modify_index] = stored;
   const auto on = [](bool value) { return std::string(value ? "true" : "false"); };
-  call.out(key_values({{"Scheduler Algorithm", config.algorithm},
-                       {"Memory Oversubscription", on(config.memory_oversubscription)},
-                       {"Reject Job Registration", on(config.reject_job_registration)},
-                       {"Pause Eval Broker", on(config.pause_eval_broker)},
-                       {"Preemption System Scheduler", on(config.preemption.system)},
-                       {"Preemption Service Scheduler", on(config.preemption.service)},
-                       {"Preemption Batch Scheduler", on(config.preemption.batch)},
-                       {"Preemption SysBatch Scheduler", on(config.preemption.sysbatch)},
-                       {"Modify Index", core::to_string(modify_index)}}));
+  call.out(call.key_values({{"Scheduler Algorithm", config.algorithm},
+                            {"Memory Oversubscription", on(config.memory_oversubscription)},
+                            {"Reject Job Registration", on(config.reject_job_registration)},
+                            {"Pause Eval Broker", on(config.pause_eval_broker)},
+                            {"Preemption System Scheduler", on(config.preemption.system)},
+                            {"Preemption Service Scheduler", on(config.preemption.service)},
+                            {"Preemption Batch Scheduler", on(config.preemption.batch)},
+                            {"Preemption SysBatch Scheduler", on(config.preemption.sysbatch)},
+                            {"Modify Index", core::to_string(modify_index)}}));
   return 0;
 }
 

@@ -79,7 +79,7 @@ core::Result<int> operator_sql(Call& call) {
   } else {
     std::vector<Row> cells{sql_cells(columns)};
     for (std::size_t i = 0; i < rows.size(); ++i) cells.push_back(sql_cells(rows.element(i)));
-    call.out(table(std::move(cells), ""));
+    call.out(call.table(std::move(cells), {}, ""));
   }
   if (!root.find("Truncated").value.boolean()) return 0;
   call.err("The answer was cut off after " + std::to_string(rows.size()) +

@@ -74,15 +74,15 @@ core::Result<int> service_info(Call& call) {
   }
   std::string text;
   for (const auto& s : all)
-    text += (text.empty() ? "" : "\n\n") + key_values({{"ID", s.id},
-                                                       {"Service Name", s.service_name},
-                                                       {"Namespace", s.ns},
-                                                       {"Job ID", s.job_id.text},
-                                                       {"Alloc ID", s.alloc_id.text},
-                                                       {"Node ID", s.node_id.text},
-                                                       {"Datacenter", s.datacenter},
-                                                       {"Address", address_text(s)},
-                                                       {"Tags", tags_text(s.tags)}});
+    text += (text.empty() ? "" : "\n\n") + call.key_values({{"ID", s.id},
+                                                            {"Service Name", s.service_name},
+                                                            {"Namespace", s.ns},
+                                                            {"Job ID", s.job_id.text},
+                                                            {"Alloc ID", s.alloc_id.text},
+                                                            {"Node ID", s.node_id.text},
+                                                            {"Datacenter", s.datacenter},
+                                                            {"Address", address_text(s)},
+                                                            {"Tags", tags_text(s.tags)}});
   call.out(text);
   return 0;
 }

@@ -12,12 +12,12 @@ using Print = core::Status (*)(const std::string& data_dir, const std::function<
 core::Result<int> log_info(Call& call) {
   const auto log = ::agent::summarize_log(call.word(0));
   if (!log.ok()) return core::within("Error reading the log", log.error());
-  call.out(key_values({{"Path", log->path},
-                       {"Files", std::to_string(log->segments)},
-                       {"Entries", std::to_string(log->entries)},
-                       {"First Index", core::to_string(log->first)},
-                       {"Last Index", core::to_string(log->last)},
-                       {"Last Term", core::to_string(log->last_term)}}));
+  call.out(call.key_values({{"Path", log->path},
+                            {"Files", std::to_string(log->segments)},
+                            {"Entries", std::to_string(log->entries)},
+                            {"First Index", core::to_string(log->first)},
+                            {"Last Index", core::to_string(log->last)},
+                            {"Last Term", core::to_string(log->last_term)}}));
   return 0;
 }
 

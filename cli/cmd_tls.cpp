@@ -111,12 +111,12 @@ core::Result<int> show_certificate(Call& call) {
     for (const auto& word : words) out += (out.empty() ? "" : ", ") + word;
     return out.empty() ? "<none>" : out;
   };
-  call.out(key_values({{"Serial Number", facts->serial_number},
-                       {"Issuer CN", facts->issuer},
-                       {"Common Name", facts->subject},
-                       {"Expiry Date", facts->expires},
-                       {"DNS Names", list(facts->names)},
-                       {"IP Addresses", list(facts->addresses)}}));
+  call.out(call.key_values({{"Serial Number", facts->serial_number},
+                            {"Issuer CN", facts->issuer},
+                            {"Common Name", facts->subject},
+                            {"Expiry Date", facts->expires},
+                            {"DNS Names", list(facts->names)},
+                            {"IP Addresses", list(facts->addresses)}}));
   return 0;
 }
 

@@ -74,7 +74,9 @@ core::Result<int> show(const Call& call, const std::string& format, core::json::
     head.emplace_back("Lock TTL", lock->ttl);
     head.emplace_back("Lock Delay", lock->delay);
   }
-  call.out(key_values(head) + "\n\nItems\n" + key_values({variable.items.begin(), variable.items.end()}));
+  // Items are not wrapped: people copy them.
+  call.out(call.key_values(head) + "\n\nItems\n" +
+           key_values({variable.items.begin(), variable.items.end()}));
   return 0;
 }
 

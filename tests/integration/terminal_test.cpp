@@ -148,6 +148,13 @@ TEST_CASE("the usual commands fit a terminal of 80 columns", "[integration][cli]
   fits(agent, {"operator", "raft", "list-peers"}, "leader");
   fits(agent, {"service", "list"}, "storefront");
   fits(agent, {"service", "info", "storefront"}, job);
+  const std::string words =
+      "what the people who sell to our customers in the shops of all of Europe run by day and night";
+  REQUIRE(agent.cli({"namespace", "apply", "-description=" + words, "shops"}).code == 0);
+  fits(agent, {"namespace", "status", "shops"}, "Europe");
+  fits(agent, {"namespace", "list"}, "Europe");
+  fits(agent, {"node", "pool", "info", "all"}, "Description");
+  fits(agent, {"operator", "sql", "select id, node_id, eval_id from allocations"}, alloc);
   fits(agent, {"node", "eligibility", "-disable", node}, "ineligible");
   fits(agent, {"deployment", "promote", "-detach", deployment}, "Evaluation ID");
 
