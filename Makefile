@@ -31,6 +31,8 @@ LLHTTP := /usr/share/llhttp
 PRECOMPILED := $(if $(SAN),,$(OUT)/core/base/precompiled.h.gch)
 # What waits for people, files or other processes is compiled for size: half as large as for speed.
 FOR_SIZE := $(if $(SAN),,cli agent core/jobspec core/client core/cron net/grpc net/relay)
+# These passes take a quarter of the compiler's time for such code, and make it only 4 % smaller.
+SMALL := -Os $(addprefix -fno-,code-hoisting devirtualize expensive-optimizations gcse ipa-bit-cp ipa-cp ipa-icf ipa-modref ipa-sra ipa-vrp partial-inlining schedule-insns2 thread-jumps tree-pre tree-pta tree-vectorize tree-vrp)
 FOR_SPEED := agent/server agent/dns
 PRECOMPILED_SMALL := $(if $(FOR_SIZE),$(OUT)/small/precompiled.h.gch)
 # These use libraries that throw. The rest of the product is compiled without exceptions, in a fifth less time.
@@ -48,7 +50,8 @@ export CCACHE_NOHASHDIR := true
 # gcc 12 at -O2 sees overlaps in std::string and unset std::optional members that are not there (GCC bugs
 # 105329, 105593); in precompiled headers it no longer knows that they are the system's, and warns of more.
 WARN := $(if $(SAN),-w,-Wall -Wextra -Werror -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-restrict -Wno-maybe-uninitialized $(if $(filter 1,$(TOGETHER)),,-Wno-subobject-linkage) -Wnon-virtual-dtor -Wshadow=compatible-local)
-OPT := $(if $(SAN),-O0 -g1,-O2 -fno-plt) $(DEBUG)
+# The compiler collects no garbage in its first gigabyte, which saves a tenth of its time.
+OPT := $(if $(SAN),-O0 -g1,-O2 -fno-plt --param=ggc-min-heapsize=500000) $(DEBUG)
 SANFLAGS := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer -fsanitize-ignorelist=tests/sanitizers.ignore -DSANITIZED)
 CXXFLAGS := -std=c++20 $(OPT) $(SANFLAGS) $(WARN) -I. -isystem /usr/share/include/llhttp -DSPDLOG_COMPILED_LIB -DSPDLOG_FMT_EXTERNAL -ffunction-sections -fdata-sections
 # Counts what an input reaches, and shows with what it is compared: tests/fuzz finds new inputs by it.
@@ -66,7 +69,7 @@ sources = $(shell find $(1) -name '*.cpp' 2>/dev/null | LC_ALL=C sort)
 EDITED := $(shell mkdir -p $(OUT); { cat $(OUT)/edited; git diff --name-only HEAD -- '*.cpp'; } 2>/dev/null | awk '!seen[$$0]++' | tail -n 60 >$(OUT)/edited.$$$$; mv $(OUT)/edited.$$$$ $(OUT)/edited; cat $(OUT)/edited)
 MUTATED := $(if $(filter mutants,$(MAKECMDGOALS)),$(shell sed -n 's,^+++ b/,,p' tests/mutants/*.patch))
 # object:file:file:... for every object that is linked whole.
-OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | awk -v most=$(TOGETHER) -v most_tests=12 -v apart='$(CATCHING) $(EDITED) $(MUTATED)' -v out=$(OUT) -f tests/together.awk)
+OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | awk -v most=$(TOGETHER) -v most_tests=32 -v apart='$(CATCHING) $(EDITED) $(MUTATED)' -v out=$(OUT) -f tests/together.awk)
 objects = $(addprefix $(OUT)/,$(foreach object,$(filter $(addsuffix /%,$(1)),$(OBJECTS)),$(firstword $(subst :, ,$(object)))))
 LLHTTP_OBJECTS := $(patsubst %,$(OUT)/llhttp/%.o,api http llhttp)
 NOMAD_MAIN := $(OUT)/cli/main.o
@@ -75,15 +78,16 @@ libs = $(patsubst %,$(OUT)/lib%.a,$(1))
 all: build/nomad
 
 # Each step says which it is of how many, "[331/438]". The first counts them and says how long they may take.
-SECONDS_PER_STEP := 7 # of one processor
+SECONDS_PER_STEP := 14 # of one processor
 TOTAL = $(eval TOTAL := $(shell $(MAKE) -n TOTAL=0 $(MAKECMDGOALS) 2>/dev/null | grep -c '^echo "  '))$(if $(filter 0 1 2 3 4 5 6 7 8 9,$(TOTAL)),,$(info compiling $(TOTAL) groups of files: about $(shell echo $$((($(TOTAL) * $(SECONDS_PER_STEP) / $$(nproc) + 59) / 60))) minutes the first time))$(TOTAL)
 STEPS :=
 step = $(if $(filter 0,$(TOTAL)),,$(eval STEPS += x)[$(words $(STEPS))/$(TOTAL)] )
 
 # The stripped binary. Never sanitized, whatever this make was called with.
 ifeq ($(SAN),)
-build/nomad: $(OUT)/nomad
-	@cp -f $<.stripped $@
+# The small groups of net come last, so that no processor waits long for another at the end.
+build/nomad: $(call libs,core agent cli store net) $(OUT)/nomad
+	@cp -f $(OUT)/nomad.stripped $@
 else
 build/nomad: FORCE
 	@$(MAKE) --no-print-directory SAN= $@
@@ -109,11 +113,11 @@ precompiled = $(if $(call catches,$(1)),$(if $(call quick,$(1)),$(PRECOMPILED_TE
 # Sanitized code is compiled fast, but for what tests run millions of times.
 busy = $(and $(SAN),$(filter core/% store/% tests/support/% tests/unit/core/gossip/% tests/unit/core/raft/%,$(1)))
 fuzzed = $(filter core/% store/% net/% agent/%,$(1))
-compile = $(CXX) $(CXXFLAGS) $(if $(call catches,$(2)),,-fno-exceptions) $(if $(call small,$(2)),-Os) $(if $(call quick,$(2)),-O1) $(if $(call busy,$(2)),-O1) $(if $(call fuzzed,$(2)),$(COVERAGE)) $(patsubst %.gch,-include %,$(call precompiled,$(2))) -MMD -MP -c $(1) -o $(OUT)/$(2)
+compile = $(CXX) $(CXXFLAGS) $(if $(call catches,$(2)),,-fno-exceptions) $(if $(call small,$(2)),$(SMALL)) $(if $(call quick,$(2)),-O1) $(if $(call busy,$(2)),-O1) $(if $(call fuzzed,$(2)),$(COVERAGE)) $(patsubst %.gch,-include %,$(call precompiled,$(2))) -MMD -MP -c $(1) -o $(OUT)/$(2)
 
 # $(call together,object,files)
 define together
-$(OUT)/$(1): $(2) $(OUT)/$(1:.o=.files) $(call precompiled,$(1)) | $(DEPS)
+$(OUT)/$(1): $(2) $(OUT)/$(1:.o=.files) $(call precompiled,$(1)) | $(DEPS) $(PRECOMPILED) $(PRECOMPILED_SMALL)
 	@echo "  $$(step)$(VARIANT) $(dir $(1)): $(words $(2)) files"
 	@$(if $(filter tests/%,$(1)),tests/together.sh,printf '#include "%s"\n') $(2) >$$(@:.o=.cpp)
 	$(Q)$(call compile,$$(@:.o=.cpp),$(1))
@@ -139,7 +143,7 @@ $(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp
 # The digest beside it lets ccache compare 16 bytes instead of 60 MB, and the same ones in every checkout.
 # All objects depend on these, so changed flags reach them too.
 $(PRECOMPILED): FLAGS := -fno-exceptions
-$(PRECOMPILED_SMALL): FLAGS := -Os -fno-exceptions
+$(PRECOMPILED_SMALL): FLAGS := $(SMALL) -fno-exceptions
 $(PRECOMPILED_TESTS): FLAGS := -O1 -include catch2/catch.hpp
 $(PRECOMPILED) $(PRECOMPILED_SMALL) $(PRECOMPILED_TESTS) $(PRECOMPILED_CATCHING): core/base/precompiled.h Makefile | $(DEPS)
 	@mkdir -p $(@D)
