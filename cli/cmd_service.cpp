@@ -43,6 +43,20 @@ std::string address_text(const ServiceRegistration& service) {
   return service.port == 0 ? service.address : host + ":" + std::to_string(service.port);
 }
 
+std::string instance_text(const ServiceRegistration& s) {
+  std::vector<std::pair<std::string, std::string>> lines{{"ID", s.id},
+                                                         {"Service Name", s.service_name},
+                                                         {"Namespace", s.ns},
+                                                         {"Job ID", s.job_id.text},
+                                                         {"Alloc ID", s.alloc_id.text},
+                                                         {"Node ID", s.node_id.text},
+                                                         {"Datacenter", s.datacenter},
+                                                         {"Address", address_text(s)},
+                                                         {"Tags", tags_text(s.tags)}};
+  for (const auto& [key, value] : s.meta) lines.emplace_back("Meta " + key, value);
+  return key_values(lines);
+}
+
 core::Result<int> service_list(Call& call) {
   constexpr auto kFailing = "Error listing service registrations";
   TRY(const auto reply, call.get(kFailing, "/v1/services"));
@@ -73,16 +87,7 @@ core::Result<int> service_info(Call& call) {
     return 0;
   }
   std::string text;
-  for (const auto& s : all)
-    text += (text.empty() ? "" : "\n\n") + key_values({{"ID", s.id},
-                                                       {"Service Name", s.service_name},
-                                                       {"Namespace", s.ns},
-                                                       {"Job ID", s.job_id.text},
-                                                       {"Alloc ID", s.alloc_id.text},
-                                                       {"Node ID", s.node_id.text},
-                                                       {"Datacenter", s.datacenter},
-                                                       {"Address", address_text(s)},
-                                                       {"Tags", tags_text(s.tags)}});
+  for (const auto& s : all) text += (text.empty() ? "" : "\n\n") + instance_text(s);
   call.out(text);
   return 0;
 }

@@ -37,8 +37,6 @@ void check_services(const std::vector<Service>& services, Notes notes) {
     if (service.provider == kConsul) continue;
     const auto no_effect = " of service " + name + " has no effect" +
                            (service.provider.empty() ? " on nodes without Consul" : "");
-    notes.add(!service.meta.empty() || !service.canary_meta.empty(),
-              "meta" + no_effect + ": only Consul keeps it");
     notes.add(!service.tagged_addresses.empty(), "tagged_addresses" + no_effect + ": only Consul keeps them");
     notes.add(service.weights.has_value(), "weights" + no_effect + ": only Consul keeps them");
     const auto& checks = service.checks;

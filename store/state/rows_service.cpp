@@ -20,7 +20,8 @@ Status write_service(RowWriter& rows, const std::string& id, const Dirty::Servic
                                   .address = service.address,
                                   .port = service.port,
                                   .create_index = service.create_index.value,
-                                  .modify_index = service.modify_index.value}));
+                                  .modify_index = service.modify_index.value,
+                                  .meta = json_if(!service.meta.empty(), service.meta)}));
   return core::ok_status();
 }
 
@@ -38,6 +39,7 @@ Result<model::ServiceRegistration> read_service(const ServiceRow& row) {
                                  .create_index = {row.create_index},
                                  .modify_index = {row.modify_index}};
   TRY(read_json(row.tags, out.tags));
+  if (row.meta) TRY(read_json(*row.meta, out.meta));
   return out;
 }
 

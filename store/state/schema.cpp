@@ -43,7 +43,7 @@ CREATE INDEX service_by_job ON service (namespace, job_id);
 constexpr const char* kServiceView = R"sql(
 CREATE VIEW services AS
 SELECT namespace, name, address || CASE port WHEN 0 THEN '' ELSE ':' || port END AS address, tags, job_id, alloc_id, node_id, id,
-       create_index, modify_index
+       create_index, modify_index, ifnull(meta, '{}') AS meta
 FROM service ORDER BY namespace, name, id;
 )sql";
 
@@ -217,7 +217,12 @@ CREATE TABLE service (
 ) WITHOUT ROWID;
 )sql"));
   TRY(db.execute(kServiceIndexes));
-  return db.execute(kServiceView);
+  return db.execute(R"sql(
+CREATE VIEW services AS
+SELECT namespace, name, address || CASE port WHEN 0 THEN '' ELSE ':' || port END AS address, tags, job_id, alloc_id, node_id, id,
+       create_index, modify_index
+FROM service ORDER BY namespace, name, id;
+)sql");
 }
 
 // Version 7: records, the objects that operators set by name. Namespaces that existing jobs use are created.
@@ -336,12 +341,18 @@ Status add_locks(Connection& db) { return db.execute("ALTER TABLE variable ADD C
 // Version 14: host volumes that are made by command.
 Status add_host_volumes(Connection& db) { return db.execute(kHostVolumeView); }
 
+// Version 15: metadata of services.
+Status add_service_meta(Connection& db) {
+  TRY(db.execute("ALTER TABLE service ADD COLUMN meta TEXT; DROP VIEW IF EXISTS services"));
+  return db.execute(kServiceView);
+}
+
 // kMigrations[n - 1] brings version n to n + 1.
 using Migration = Status (*)(Connection&);
 constexpr std::array<Migration, kSchemaVersion - 1> kMigrations = {
-    add_requests,    add_restore,     add_digests,     add_launched,    add_services,
-    add_records,     add_deployments, add_variables,   add_csi_volumes, add_preemption,
-    add_submissions, add_locks,       add_host_volumes};
+    add_requests,    add_restore,     add_digests,      add_launched,    add_services,
+    add_records,     add_deployments, add_variables,    add_csi_volumes, add_preemption,
+    add_submissions, add_locks,       add_host_volumes, add_service_meta};
 
 }  // namespace
 

@@ -10,7 +10,7 @@
 namespace store::state {
 
 inline constexpr std::int32_t kApplicationId = 0x6e6d7374;  // "nmst"
-inline constexpr std::int32_t kSchemaVersion = 14;
+inline constexpr std::int32_t kSchemaVersion = 15;
 
 // Brings the schema of an open database to kSchemaVersion, in one transaction. An empty database gets the
 // current tables directly; one of an older release goes through all migrations in between. Errc::unsupported

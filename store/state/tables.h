@@ -302,6 +302,7 @@ struct ServiceRow {
   Text id, ns, name, node_id, datacenter, job_id, alloc_id, tags, address;
   std::int64_t port = 0;
   std::uint64_t create_index = 0, modify_index = 0;
+  MaybeText meta;
 };
 inline constexpr store::Table kServiceTable{"service",
                                             Rows::by_key,
@@ -316,7 +317,8 @@ inline constexpr store::Table kServiceTable{"service",
                                             column("address", &ServiceRow::address),
                                             column("port", &ServiceRow::port),
                                             column("create_index", &ServiceRow::create_index),
-                                            column("modify_index", &ServiceRow::modify_index)};
+                                            column("modify_index", &ServiceRow::modify_index),
+                                            column("meta", &ServiceRow::meta, Is::kept, 15)};
 
 // An object that operators set by name.
 struct RecordRow {

@@ -252,6 +252,44 @@ TEST_CASE("a deployment waits for an http check of the node, and a service can b
   CHECK(agent.get("/v1/service/web").body == "[]");
 }
 
+TEST_CASE(
+    "a service's metadata reaches the API, SQL and templates; a canary has its own until it is promoted",
+    "[integration][services][template][deployment]") {
+  Single single(absent_consul());
+  auto& agent = single.agent;
+  REQUIRE(ready(agent));
+  const auto web = [](const std::string& version) {
+    return Job{.id = "web",
+               .in_group = "update {\n canary = 1\n min_healthy_time = \"1ms\"\n }\n" +
+                           native("web", "192.0.2." + version,
+                                  "tags = [\"live\"]\n canary_tags = [\"trial\"]\n"
+                                  " meta { stage = \"${NOMAD_JOB_NAME}-" +
+                                      version + "\" }\n canary_meta { stage = \"canary\" }"),
+               .command = "exec sleep 10000" + version};
+  };
+  const auto shows = [&](const std::string& line) { CHECK(line_in(agent, "app", "local/x", line) == line); };
+  const auto first = agent.cli({"job", "run", "-detach", "-"}, web("1").text());
+  REQUIRE(first.code == 0);
+  CHECK_THAT(first.out + first.err, !Catch::Contains("no effect"));
+  submit(agent, {.id = "app",
+                 .in_task = file(
+                     "local/x", R"({{ range nomadService "live.web" }}{{ .ServiceMeta.stage }}{{ end }}/)"
+                                R"({{ range nomadService "trial.web" }}{{ .ServiceMeta.stage }}{{ end }})")});
+  shows("web-1/");
+  CHECK(await([&] { return agent.sql("SELECT json_extract(meta, '$.stage') FROM services") == "web-1\n"; }));
+  CHECK_THAT(agent.cli({"service", "info", "-verbose", "web"}).out, Catch::Contains("Meta stage   = web-1"));
+  REQUIRE(has(agent, "/v1/job/web/deployment", R"("Status":"successful")"));
+
+  submit(agent, web("2"));
+  shows("web-1/canary");
+  CHECK_THAT(
+      agent.get("/v1/service/web?filter=Meta.stage%3D%3Dcanary").body,
+      Catch::Contains(R"("Meta":{"stage":"canary"},"Address":"192.0.2.2")") && !Catch::Contains("192.0.2.1"));
+  REQUIRE(has(agent, "/v1/job/web/deployment", R"("HealthyAllocs":1)"));
+  REQUIRE(agent.cli({"job", "promote", "-detach", "web"}).code == 0);
+  shows("web-2/");
+}
+
 TEST_CASE("templates go on after Consul has lost its keys, except those that are rendered once",
           "[integration][template][consul]") {
   FakeKeys keys;

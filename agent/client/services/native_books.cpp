@@ -17,6 +17,7 @@ core::model::ServiceRegistration registration(const Instance& instance) {
   out.service_name = instance.name;
   out.alloc_id = instance.alloc;
   out.tags = instance.tags;
+  out.meta = instance.meta;
   out.address = instance.address;
   out.port = instance.port;
   return out;

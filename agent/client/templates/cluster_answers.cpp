@@ -101,6 +101,7 @@ core::Result<Value> cluster_answer(const Need& need, const std::string* answered
                                           .datacenter = std::move(one.datacenter),
                                           .port = one.port,
                                           .tags = std::move(one.tags),
+                                          .meta = std::move(one.meta),
                                           .job = one.job_id.text,
                                           .alloc = one.alloc_id.text}));
     return Value(std::move(out), core::tmpl::type::kServices);

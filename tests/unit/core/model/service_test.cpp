@@ -148,14 +148,17 @@ TEST_CASE("the same service twice at one port is refused", "[model][service]") {
   CHECK(shop.faulty("service \"shop\" is duplicate"));
 }
 
-TEST_CASE("meta of a service is warned of wherever Consul may not get it", "[model][service]") {
+TEST_CASE("what only Consul keeps is warned of wherever Consul may not get it", "[model][service]") {
   Shop shop;
-  (GENERATE(true, false) ? shop.service.meta : shop.service.canary_meta)["version"] = "2";
-  CHECK(warnings(shop.job).empty());
+  shop.service.meta = shop.service.canary_meta = {{"version", "2"}};
   shop.service.provider = "nomad";
+  CHECK(warnings(shop.job).empty());
+  shop.service.tagged_addresses["wan"] = "192.0.2.1";
   CHECK_THAT(warning_text(warnings(shop.job)),
-             Catch::Contains("meta of service \"shop\" has no effect: only"));
+             Catch::Contains("tagged_addresses of service \"shop\" has no effect: only"));
   shop.service.provider = "";
   CHECK_THAT(warning_text(warnings(shop.job)),
-             Catch::Contains("meta of service \"shop\" has no effect on nodes without Consul"));
+             Catch::Contains("tagged_addresses of service \"shop\" has no effect on nodes without Consul"));
+  shop.service.provider = "consul";
+  CHECK(warnings(shop.job).empty());
 }

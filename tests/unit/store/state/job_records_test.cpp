@@ -184,7 +184,8 @@ TEST_CASE("a database of the release before submissions opens as it was", "[stat
   {
     auto db = store::Connection::open(path, {});
     REQUIRE(db.ok());
-    REQUIRE(db->execute("DROP VIEW host_volumes; ALTER TABLE variable DROP COLUMN lock; ALTER TABLE "
+    REQUIRE(db->execute("DROP VIEW services; ALTER TABLE service DROP COLUMN meta; "
+                        "DROP VIEW host_volumes; ALTER TABLE variable DROP COLUMN lock; ALTER TABLE "
                         "job_version DROP COLUMN submission; "
                         "ALTER TABLE job_version DROP COLUMN tag; PRAGMA user_version = 11")
                 .ok());

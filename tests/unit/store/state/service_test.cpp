@@ -9,28 +9,28 @@ using test::Json;
 
 namespace {
 
+ServiceRegistration instance_on(const core::model::Allocation& alloc, const std::string& name,
+                                std::vector<std::string> tags = {}) {
+  ServiceRegistration out;
+  out.id = core::model::services_prefix(alloc.id) + "main-" + name + "-http";
+  out.service_name = name;
+  out.ns = alloc.ns;
+  out.node_id = alloc.node_id;
+  out.job_id = alloc.job_id;
+  out.alloc_id = alloc.id;
+  out.tags = std::move(tags);
+  out.address = "10.0.0.5";
+  out.port = 80;
+  return out;
+}
+
 // Allocations 1 to 3 are placed.
 struct Catalogue : test::Reading {
   Catalogue() { scene.done(scene.placing(1, 3)); }
 
-  ServiceRegistration registration(std::uint64_t n, const std::string& name,
-                                   std::vector<std::string> tags = {}) const {
-    const auto alloc = scene.alloc(n);
-    ServiceRegistration out;
-    out.id = core::model::services_prefix(alloc->id) + "main-" + name + "-http";
-    out.service_name = name;
-    out.ns = alloc->ns;
-    out.node_id = alloc->node_id;
-    out.job_id = alloc->job_id;
-    out.alloc_id = alloc->id;
-    out.tags = std::move(tags);
-    out.address = "10.0.0.5";
-    out.port = 80;
-    return out;
-  }
   core::Index enter(std::uint64_t n, const std::string& name, std::vector<std::string> tags = {}) {
-    return scene.done(
-        core::model::ServicesChanged{.services = {registration(n, name, std::move(tags))}, .removed = {}});
+    return scene.done(core::model::ServicesChanged{
+        .services = {instance_on(*scene.alloc(n), name, std::move(tags))}, .removed = {}});
   }
   store::state::Answer answer(Ask ask, const std::string& id = "", const std::string& choose = "") {
     core::server::Query query;
@@ -108,6 +108,35 @@ TEST_CASE("the catalogue is read again as it was written", "[state][services]") 
   const auto id = c.scene.alloc(1)->id;
   REQUIRE(again->view()->services_of(id).size() == 1);
   CHECK(*again->view()->services_of(id)[0] == *c.scene.view().services_of(id)[0]);
+}
+
+TEST_CASE("metadata of a service is stored, and services of a release without it have none",
+          "[state][services]") {
+  const test::TempDir directory;
+  const auto path = directory / "state.db";
+  const std::map<std::string, std::string> meta{{"version", "2"}};
+  const auto stored = [&] {
+    const auto all = test::Scene(path).view().services_named("default", "web");
+    REQUIRE(all.size() == 1);
+    return all[0];
+  };
+  {
+    test::Scene scene(path);
+    scene.done(scene.placing(1, 1));
+    auto service = instance_on(*scene.alloc(1), "web");
+    service.meta = meta;
+    scene.done(core::model::ServicesChanged{.services = {service}, .removed = {}});
+  }
+  CHECK(stored()->meta == meta);
+  {
+    auto db = store::Connection::open(path, {});
+    REQUIRE(db.ok());
+    REQUIRE(db->execute("DROP VIEW services; ALTER TABLE service DROP COLUMN meta; "
+                        "CREATE VIEW services AS SELECT id FROM service; PRAGMA user_version = 14")
+                .ok());
+  }
+  CHECK(stored()->meta.empty());
+  CHECK(stored()->address == "10.0.0.5");
 }
 
 TEST_CASE("the version of a service changes with its instances, and with no others", "[state][services]") {

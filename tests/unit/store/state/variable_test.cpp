@@ -213,7 +213,8 @@ TEST_CASE("locks are there again after a restart, and variables of a release wit
     auto db = store::Connection::open(path, {});
     REQUIRE(db.ok());
     REQUIRE(
-        db->execute("DROP VIEW host_volumes; ALTER TABLE variable DROP COLUMN lock; PRAGMA user_version = 12")
+        db->execute("DROP VIEW services; ALTER TABLE service DROP COLUMN meta; "
+                    "DROP VIEW host_volumes; ALTER TABLE variable DROP COLUMN lock; PRAGMA user_version = 12")
             .ok());
   }
   const test::Scene scene(path);

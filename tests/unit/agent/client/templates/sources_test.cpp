@@ -115,13 +115,14 @@ TEST_CASE("Consul is asked for keys and services, and its answers read", "[clien
 
 TEST_CASE("the cluster's own services are read", "[client][template]") {
   const std::string instances =
-      R"([{"ID":"_nomad-task-a1-x","ServiceName":"db","Address":"192.0.2.1","Port":5432,"Tags":["b"],"JobID":"shop","AllocID":"a1"}])";
+      R"([{"ID":"_nomad-task-a1-x","ServiceName":"db","Address":"192.0.2.1","Port":5432,"Tags":["b"],"Meta":{"v":"2"},"JobID":"shop","AllocID":"a1"}])";
   const auto one = cluster_answer({.source = Need::Source::nomad_service, .path = "db"}, &instances);
   REQUIRE(one.ok());
   const auto* db = one->list()->at(0).record();
   CHECK(*db->find("Address")->text() == "192.0.2.1");
   CHECK(*db->find("Port")->whole() == 5432);
   CHECK(*db->find("JobID")->text() == "shop");
+  CHECK(*db->find("ServiceMeta")->map()->at("v").text() == "2");
   const std::string names =
       R"([{"Namespace":"default","Services":[{"ServiceName":"db","Tags":["b","a"]},{"ServiceName":"web","Tags":[]}]}])";
   const auto all = cluster_answer({.source = Need::Source::nomad_services}, &names);
