@@ -61,7 +61,9 @@ struct Touch {
     return {{Topic::records, ""}, {Topic::node_allocs, model::from_record<model::MadeVolume>(r).node.text}};
   }
   static std::vector<WatchKey> service(const model::ServiceRegistration& s) {
-    return {{Topic::services, ""}, {Topic::service, watch_id({s.ns, JobId{s.service_name}})}};
+    return {{Topic::services, ""},
+            {Topic::service, watch_id({s.ns, JobId{s.service_name}})},
+            {Topic::service, watch_id({"*", JobId{s.service_name}})}};
   }
   // Ask::job_scale tells the wanted counts beside the allocations.
   static std::vector<WatchKey> job(const model::JobKey& k) {

@@ -91,13 +91,6 @@ core::Result<Answer> list_services(Connection& db, const ListOptions& options);
 // Each service of all namespaces with its number of instances and their highest modify index. Every change of
 // its instances changes one of the two.
 core::Result<Answer> list_service_versions(Connection& db);
-// Instances sorted by id; see Query::choose for `choice`. Empty if there are none.
-core::Result<Answer> get_service(Connection& db, const std::string& name, const std::string& choice,
-                                 const ListOptions& options);
-core::Result<Answer> list_alloc_services(Connection& db, const core::AllocId& alloc,
-                                         const ListOptions& options);
-core::Result<Answer> list_job_services(Connection& db, const core::model::JobKey& job,
-                                       const ListOptions& options);
 
 // Records: objects that operators set by name. Sorted by name; documents include the indexes.
 core::Result<Answer> list_records(Connection& db, core::model::RecordKind kind, const ListOptions& options);
@@ -187,11 +180,9 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
     case Ask::services:
       return query.wish == "versions" ? list_service_versions(db) : list_services(db, list);
     case Ask::service:
-      return get_service(db, query.id, query.choose, list);
     case Ask::alloc_services:
-      return list_alloc_services(db, core::AllocId{query.id}, list);
     case Ask::job_services:
-      return list_job_services(db, job, list);
+      break;  // answered from the state in memory: core/server/service_answers
     case Ask::records:
       return list_records(db, query.kind, list);
     case Ask::record:

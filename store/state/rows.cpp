@@ -28,6 +28,7 @@ Status load_rows(Connection& db, model::Cluster& cluster, Books& books) {
   TRY(load_evals(db, cluster, books));
   TRY(load_deployments(db, cluster));
   TRY(load_services(db, cluster));
+  cluster.advance_services(books.table_indexes[static_cast<std::size_t>(Table::services)]);
   TRY(load_records(db, cluster));
   TRY(load_variables(db, cluster));
   return load_allocs(db, cluster, books);

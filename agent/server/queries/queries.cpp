@@ -8,6 +8,7 @@
 #include "core/server/dry_run.h"
 #include "core/server/host_volume_answers.h"
 #include "core/server/rebalancing.h"
+#include "core/server/service_answers.h"
 #include "core/server/simulation.h"
 #include "core/server/view_answers.h"
 
@@ -17,9 +18,9 @@ namespace {
 using core::server::Ask;
 using core::server::Query;
 using core::server::QueryAnswer;
-using RowAnswer = store::state::Answer;
 
-QueryAnswer from_row(RowAnswer answer) {
+core::Result<QueryAnswer> from_rows(store::Connection& db, const Query& query) {
+  TRY(auto answer, store::state::answer(db, query));
   QueryAnswer out;
   if (answer.found)
     out.json = std::make_shared<const std::string>(core::json::with_controls_escaped(std::move(answer.json)));
@@ -27,6 +28,9 @@ QueryAnswer from_row(RowAnswer answer) {
   out.next_token = std::move(answer.next_token);
   return out;
 }
+
+// So many instances of a service are encoded in less time than a round trip to a thread takes.
+constexpr std::size_t kInstancesOnLoopMax = 64;
 
 // A single row with a known key: reading it on the loop costs less than a round trip to a thread.
 bool single(Ask ask) {
@@ -45,6 +49,10 @@ core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::S
       return core::server::job_scale;
     case Ask::scaling:
       return core::server::scaling_policies;
+    case Ask::alloc_services:
+      return core::server::alloc_services;
+    case Ask::job_services:
+      return core::server::job_services;
     case Ask::csi_volumes:
       return core::server::csi_volume_list;
     case Ask::csi_volume:
@@ -185,6 +193,7 @@ void Queries::read(Ticket ticket) {
   if (query.ask == Ask::node && query.shape == core::model::Shape::current)
     if (const auto node = driver_.view()->node(core::NodeId{query.id}))
       return end_read(ticket, kept_.node(*node));
+  if (query.ask == Ask::service) return in_turns_.run([this, ticket] { read_service(ticket); });
   if (query.ask == Ask::job_plan) return plan(ticket, query);
   if (query.ask == Ask::record && query.kind == core::model::RecordKind::scheduler_config)
     return end_read(ticket, settings());
@@ -202,11 +211,19 @@ void Queries::read_stored(Ticket ticket) {
   if (const auto begun = begin_view(); !begun.ok()) return end_read(ticket, begun.error());
   if (const auto* kept = kept_.find(*own_, query)) return end_read(ticket, *kept);
   if (!single(query.ask) && !threads_.empty()) return read_list(ticket, query);
-  auto found = store::state::answer(*own_, query);
-  if (found.ok())
-    end_read(ticket, from_row(std::move(*found)));
-  else
-    end_read(ticket, found.error());
+  end_read(ticket, from_rows(*own_, query));
+}
+
+// Of the many watchers of a large service, only the first ones count its instances: the others find a read
+// that waits for a thread.
+void Queries::read_service(Ticket ticket) {
+  const auto& query = open_.at(ticket).query;
+  const auto& view = *driver_.view();
+  const bool waits = !by_question_.empty() && by_question_.contains(question_of(query));
+  const bool cheap =
+      !waits && query.filter.empty() && view.services_named(query.ns, query.id).size() <= kInstancesOnLoopMax;
+  if (!cheap && !threads_.empty()) return read_list(ticket, query);
+  end_read(ticket, core::server::service_instances(view, query));
 }
 
 void Queries::read_list(Ticket ticket, const Query& query) {
@@ -228,9 +245,12 @@ void Queries::start_list_reads() {
     list_reads_.pop_front();
     by_question_.erase(read->question);
     const auto submitted = thread->worker.submit(
-        [db = thread->db, query = read->query] { return store::state::answer(*db, query); },
-        lifetime_.guard([this, thread = thread.get(), read](core::Result<RowAnswer> found) {
-          end_list_read(*thread, read, std::move(found));
+        [db = thread->db, view = driver_.view(), query = read->query] {
+          return query.ask == Ask::service ? core::server::service_instances(*view, query)
+                                           : from_rows(*db, query);
+        },
+        lifetime_.guard([this, thread = thread.get(), read](const core::Result<QueryAnswer>& answer) {
+          end_list_read(*thread, read, answer);
         }));
     if (!submitted.ok())
       end_list_read(*thread, read, submitted.error());  // its queue is full of the thread's other work
@@ -238,10 +258,8 @@ void Queries::start_list_reads() {
 }
 
 void Queries::end_list_read(ReaderThread& thread, const std::shared_ptr<ListRead>& read,
-                            core::Result<RowAnswer> found) {
+                            const core::Result<QueryAnswer>& answer) {
   thread.reading = false;
-  core::Result<QueryAnswer> answer =
-      found.ok() ? core::Result<QueryAnswer>(from_row(std::move(*found))) : found.error();
   if (answer.ok()) kept_.keep(read->query, *answer);
   start_list_reads();
   for (const auto ticket : read->askers) in_turns_.run([this, ticket, answer] { end_read(ticket, answer); });

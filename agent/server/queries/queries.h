@@ -4,7 +4,8 @@
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
-// the loop. Single nodes, which dashboards and clients request one by one, are answered from memory.
+// the loop. Single nodes, which dashboards and clients request one by one, and the instances of services are
+// answered from memory.
 #pragma once
 
 #include <deque>
@@ -70,10 +71,11 @@ class Queries {
 
   void read(Ticket ticket);
   void read_stored(Ticket ticket);
+  void read_service(Ticket ticket);
   void read_list(Ticket ticket, const core::server::Query& query);
   void start_list_reads();
   void end_list_read(ReaderThread& thread, const std::shared_ptr<ListRead>& read,
-                     core::Result<store::state::Answer> found);
+                     const core::Result<core::server::QueryAnswer>& answer);
   void plan(Ticket ticket, const core::server::Query& query);
   // A function that answers a query from the state in memory.
   using ViewAnswer = core::Result<core::server::QueryAnswer> (*)(const core::model::StateView&,

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 // The cluster's own catalogue of services.
+#include "core/server/reads.h"
+#include "core/server/service_answers.h"
 #include "tests/unit/store/state/reading.h"
 
 using core::model::ClientStatus;
 using core::model::ServiceRegistration;
 using core::server::Ask;
+using core::server::Query;
+using core::server::QueryAnswer;
 using test::Json;
 
 namespace {
@@ -24,6 +28,13 @@ ServiceRegistration instance_on(const core::model::Allocation& alloc, const std:
   return out;
 }
 
+Query about(const std::string& id, Ask ask = Ask::service) {
+  Query query;
+  query.ask = ask;
+  query.id = id;
+  return query;
+}
+
 // Allocations 1 to 3 are placed.
 struct Catalogue : test::Reading {
   Catalogue() { scene.done(scene.placing(1, 3)); }
@@ -32,33 +43,37 @@ struct Catalogue : test::Reading {
     return scene.done(core::model::ServicesChanged{
         .services = {instance_on(*scene.alloc(n), name, std::move(tags))}, .removed = {}});
   }
-  store::state::Answer answer(Ask ask, const std::string& id = "", const std::string& choose = "") {
-    core::server::Query query;
-    query.ask = ask;
-    query.id = id;
-    query.choose = choose;
-    return test::good(store::state::answer(reader, query));
+  store::state::Answer names() { return test::good(store::state::list_services(reader, {})); }
+  QueryAnswer answer(const Query& query) const {
+    const auto answers = query.ask == Ask::service          ? core::server::service_instances
+                         : query.ask == Ask::alloc_services ? core::server::alloc_services
+                                                            : core::server::job_services;
+    auto found = answers(scene.view(), query);
+    REQUIRE(found.ok());
+    return *found;
   }
-  std::size_t instances(const std::string& name) { return Json(answer(Ask::service, name).json).size(); }
+  test::Names ids(const Query& query) const { return Json(*answer(query).json).column("ID"); }
+  std::size_t instances(const std::string& name) const { return ids(about(name)).size(); }
 };
 
 }  // namespace
 
 TEST_CASE("services are listed by name, with the tags of all their instances", "[state][services]") {
   Catalogue c;
-  CHECK(c.answer(Ask::services).json == "[]");
+  CHECK(c.names().json == "[]");
   c.enter(1, "web", {"b"});
   const auto index = c.enter(2, "web", {"a", "b"});
   c.enter(3, "db");
   CHECK(
-      c.answer(Ask::services).json ==
+      c.names().json ==
       R"([{"Namespace":"default","Services":[{"ServiceName":"db","Tags":[]},{"ServiceName":"web","Tags":["a","b"]}]}])");
   CHECK(c.instances("web") == 2);
   CHECK(c.instances("other") == 0);
-  CHECK(c.answer(Ask::services).index > index);
-  CHECK(Json(c.answer(Ask::job_services, "web").json).size() == 3);
-  CHECK(Json(c.answer(Ask::alloc_services, c.scene.alloc(1)->id.text).json).size() == 1);
-  CHECK_FALSE(c.answer(Ask::job_services, "other").found);
+  CHECK(c.names().index > index);
+  CHECK(c.ids(about("web", Ask::job_services)).size() == 3);
+  CHECK(c.ids(about(c.scene.alloc(1)->id.text, Ask::alloc_services)).size() == 1);
+  CHECK(c.answer(about("other", Ask::job_services)).json == nullptr);
+  CHECK(c.answer(about("other", Ask::alloc_services)).json == nullptr);
 }
 
 TEST_CASE("a service goes when its allocation is over, and does not come back", "[state][services]") {
@@ -84,19 +99,84 @@ TEST_CASE("services go with their node", "[state][services]") {
 TEST_CASE("entering a service again as it is changes nothing", "[state][services]") {
   Catalogue c;
   c.enter(1, "web", {"a"});
-  const auto before = c.answer(Ask::service, "web");
+  const auto before = c.answer(about("web"));
   c.enter(1, "web", {"a"});
   CHECK(c.scene.changes.empty());
-  CHECK(c.answer(Ask::service, "web").index == before.index);
+  CHECK(c.answer(about("web")).index == before.index);
 }
 
 TEST_CASE("the same few instances are chosen for the same key", "[state][services]") {
   Catalogue c;
   for (std::uint64_t n = 1; n <= 3; ++n) c.enter(n, "web");
-  const auto chosen = c.answer(Ask::service, "web", "2|key").json;
-  CHECK(Json(chosen).size() == 2);
-  CHECK(c.answer(Ask::service, "web", "2|key").json == chosen);
-  CHECK(c.answer(Ask::service, "web", "9|key").json == c.answer(Ask::service, "web").json);
+  auto query = about("web");
+  query.choose = "2|key";
+  const auto chosen = c.ids(query);
+  CHECK(chosen.size() == 2);
+  CHECK(c.ids(query) == chosen);
+  query.choose = "9|key";
+  CHECK(c.ids(query) == c.ids(about("web")));
+  query.choose = GENERATE("2", "0|key", "2|", "two|key");
+  CHECK_FALSE(core::server::service_instances(c.scene.view(), query).ok());
+}
+
+TEST_CASE("instances are filtered, reversed and paged", "[state][services]") {
+  Catalogue c;
+  for (std::uint64_t n = 1; n <= 3; ++n) c.enter(n, "web", {n == 2 ? "blue" : "green"});
+  auto all = c.ids(about("web"));
+  REQUIRE(std::is_sorted(all.begin(), all.end()));
+  auto query = about("web");
+  query.reverse = GENERATE(false, true);
+  if (query.reverse) std::reverse(all.begin(), all.end());
+  query.per_page = 2;
+  CHECK(c.ids(query) == test::Names{all[0], all[1]});
+  query.next_token = c.answer(query).next_token;
+  CHECK(c.ids(query) == test::Names{all[2]});
+  CHECK(c.answer(query).next_token.empty());
+  query = about("web");
+  query.filter = "blue in Tags";
+  CHECK(Json(*c.answer(query).json).column("Tags") == test::Names{R"(["blue"])"});
+}
+
+TEST_CASE("a service is found and watched in its namespace, or in all", "[state][services]") {
+  Catalogue c;
+  c.enter(1, "web");
+  c.enter(1, "web2");
+  auto other = instance_on(*c.scene.alloc(2), "web");
+  other.ns = "shop";
+  c.scene.done(core::model::ServicesChanged{.services = {other}, .removed = {}});
+  const auto touched = core::server::touched(c.scene.changes.front());
+  const auto [ns, count, woken] = GENERATE(table<std::string, std::size_t, bool>(
+      {{"default", 1, false}, {"shop", 1, true}, {"none", 0, false}, {"*", 2, true}}));
+  auto query = about("web");
+  query.ns = ns;
+  CHECK(c.ids(query).size() == count);
+  CHECK((std::count(touched.begin(), touched.end(), core::server::watch_key(query)) == 1) == woken);
+}
+
+TEST_CASE("an instance that gets another name is found under that one only", "[state][services]") {
+  Catalogue c;
+  c.enter(1, "web");
+  auto renamed = instance_on(*c.scene.alloc(1), "web");
+  renamed.service_name = "site";
+  c.scene.done(core::model::ServicesChanged{.services = {renamed}, .removed = {}});
+  CHECK(c.instances("web") == 0);
+  CHECK(c.instances("site") == 1);
+}
+
+TEST_CASE("the index of services is that of their last change, also of a removal before a restart",
+          "[state][services]") {
+  Catalogue c;
+  CHECK(c.answer(about("web")).index == core::Index{1});
+  c.enter(1, "web");
+  const auto entered = c.enter(2, "web");
+  c.scene.done(c.scene.reporting(3, ClientStatus::running));
+  CHECK(c.answer(about("web")).index == entered);
+  const auto removed = c.scene.done(c.scene.reporting(2, ClientStatus::complete));
+  CHECK(c.answer(about("web")).index == removed);
+  REQUIRE(c.scene.state.commit().ok());
+  const auto again = store::state::StateMachine::open(c.path);
+  REQUIRE(again.ok());
+  CHECK(again->view()->services_index() == removed);
 }
 
 TEST_CASE("the catalogue is read again as it was written", "[state][services]") {
