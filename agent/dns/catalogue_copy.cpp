@@ -56,7 +56,7 @@ core::server::Query query_of(const ServiceName& name) {
 
 core::Result<Instances> instances_in(const core::Result<QueryAnswer>& answer) {
   TRY(auto all, list_in<ServiceRegistration>(answer));
-  // Each question copies the instances to shuffle them; their ids would take most of that time.
+  // The agent keeps a copy of all instances; their ids would take most of its memory.
   std::vector<ServiceRegistration> out(all.size());
   for (std::size_t i = 0; i < all.size(); ++i) {
     out[i].datacenter = std::move(all[i].datacenter);

@@ -55,7 +55,9 @@ void DnsRole::answer(ByteView message, std::size_t room, Reply reply) {
           [this, question = *question, service = *service, room,
            reply = std::move(reply)](const core::Result<Directory::Instances>& found) {
             if (!found.ok()) return reply(refusal(question, Code::server_failure, room));
-            auto instances = **found;
+            std::vector<const core::model::ServiceRegistration*> instances;
+            instances.reserve((*found)->size());
+            for (const auto& one : **found) instances.push_back(&one);
             rng_.shuffle(instances);  // so that clients, which try the first one, are spread over all
             reply(core::dns::write_reply(question, zone_.answer(question, service, instances), room));
           });

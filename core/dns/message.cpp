@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t kHeaderBytes = 12, kOptBytes = 11;
 constexpr std::size_t kRoomMin = 512, kRoomMax = 4096;
 constexpr std::uint16_t kOptType = 41;
+constexpr std::size_t kNameAt = 0xc000;  // with an offset: the name that stands there
 constexpr std::uint16_t kReply = 0x8000, kAuthoritative = 0x0400, kTruncated = 0x0200,
                         kRecursionDesired = 0x0100;
 
@@ -80,8 +81,13 @@ class MessageWriter {
     out_[at_++] = static_cast<char>(value & 0xff);
     return true;
   }
+  // REQUIRES: the header has been written, and nothing else. `text` outlives the writer.
+  void asked_name(const std::string& text) {
+    if (name(text) && !text.empty()) asked_ = &text;
+  }
   // Names that were written before are referred to, which saves most of their bytes.
   bool name(const std::string& text) {
+    if (asked_ != nullptr && text == *asked_) return u16(kNameAt | kHeaderBytes);  // dn_comp() is slow
     const int size = ::dn_comp(text.c_str(), begin() + at_, static_cast<int>(limit_ - at_), names_.data(),
                                names_.data() + names_.size());
     if (size > 0) at_ += static_cast<std::size_t>(size);
@@ -146,6 +152,7 @@ class MessageWriter {
 
   Bytes out_;
   std::size_t limit_, at_ = 0;
+  const std::string* asked_ = nullptr;
   std::array<unsigned char*, 64> names_{};  // where names stand that can be referred to
 };
 
@@ -184,7 +191,7 @@ Bytes write_reply(const Question& question, const Reply& reply, std::size_t room
   for (std::size_t at = 2; at < kHeaderBytes; at += 2) out.u16(0);
   const bool asked = question.fault == Code::ok;
   if (asked) {
-    out.name(question.name);
+    out.asked_name(question.name);
     out.u16(static_cast<std::uint16_t>(question.type));
     out.u16(question.space);
   }

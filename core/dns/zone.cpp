@@ -97,8 +97,12 @@ bool is_chosen(const Service& service, const ServiceRegistration& one) {
 // The records of one type, for addresses that may be IP addresses or names.
 class Answers {
  public:
-  Answers(const Question& question, const std::string& domain) : question_(question), domain_(domain) {}
+  Answers(const Question& question, const std::string& domain, std::size_t instances)
+      : question_(question), domain_(domain) {
+    reply_.answers.reserve(instances);
+  }
 
+  // `one` must outlive the object.
   void add(const ServiceRegistration& one) {
     const auto digits = digits_of(one.address);
     if (digits.empty() && !is_host_name(one.address)) return;
@@ -125,7 +129,8 @@ class Answers {
   const Question& question_;
   const std::string& domain_;
   Reply reply_;
-  std::set<std::string> seen_, targets_;
+  std::set<std::string_view> seen_;
+  std::set<std::string> targets_;
   std::string alias_;
 };
 
@@ -179,13 +184,13 @@ Reply Zone::answer(const Question& question, const Meaning& meaning) const {
 }
 
 Reply Zone::answer(const Question& question, const Service& service,
-                   const std::vector<ServiceRegistration>& instances) const {
-  Answers answers(question, domain_);
+                   const std::vector<const ServiceRegistration*>& instances) const {
+  Answers answers(question, domain_, instances.size());
   bool exists = false;
-  for (const auto& one : instances) {
-    if (!is_chosen(service, one)) continue;
+  for (const auto* one : instances) {
+    if (!is_chosen(service, *one)) continue;
     exists = true;
-    answers.add(one);
+    answers.add(*one);
   }
   return finished(answers.take(), exists);
 }

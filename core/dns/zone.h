@@ -38,7 +38,7 @@ class Zone {
   Reply answer(const Question& question, const Meaning& meaning) const;
   // `instances`: all of the service, in the order in which clients shall try them.
   Reply answer(const Question& question, const Service& service,
-               const std::vector<model::ServiceRegistration>& instances) const;
+               const std::vector<const model::ServiceRegistration*>& instances) const;
 
  private:
   // Without answers: that the name does not exist, or has no records of this type.

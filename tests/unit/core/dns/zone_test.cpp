@@ -31,8 +31,10 @@ test::DnsText asked(const std::string& name, int type, const std::vector<Service
   const Zone zone("nomad");
   const auto meaning = zone.meaning(question->name);
   const auto* service = std::get_if<Service>(&meaning);
+  std::vector<const ServiceRegistration*> in_order;
+  for (const auto& one : instances) in_order.push_back(&one);
   const auto reply =
-      service != nullptr ? zone.answer(*question, *service, instances) : zone.answer(*question, meaning);
+      service != nullptr ? zone.answer(*question, *service, in_order) : zone.answer(*question, meaning);
   const auto message = core::dns::write_reply(*question, reply, question->room);
   CHECK(message.size() <= question->room);
   return test::dns_text(message);
