@@ -6,7 +6,6 @@
 
 #include "agent/client/identities/token_file.h"
 #include "core/client/task_events.h"
-#include "net/http/message.h"
 #include "store/env_posix.h"
 #include "store/replace_file.h"
 
@@ -18,47 +17,13 @@ namespace cs = core::server;
 using core::Errc;
 using core::Error;
 using core::model::VaultAccess;
-using core::tmpl::Need;
 
 constexpr const char* kVaultEvent = "Vault";
-constexpr core::Duration kAroundEvery = std::chrono::seconds(15);
-constexpr unsigned kSilentMax = 4;  // tolerates a restart of Vault
 constexpr core::Duration kObtainAgain = std::chrono::seconds(5), kObtainAgainMax = std::chrono::minutes(3);
 constexpr core::Duration kRenewTokenMin = std::chrono::seconds(1);
-// A missing secret may be created later.
-constexpr core::Duration kMissingAgain = std::chrono::seconds(15);
 
 core::Duration pause_after(unsigned failures) {
   return std::min(kObtainAgain * (std::int64_t{1} << std::min(2 * failures, 10U)), kObtainAgainMax);
-}
-
-struct Health {
-  bool sealed = false;
-  std::string version, cluster_name, cluster_id;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("sealed", &Health::sealed);
-    visit("version", &Health::version);
-    visit("cluster_name", &Health::cluster_name);
-    visit("cluster_id", &Health::cluster_id);
-  }
-};
-
-bool set_vault(const std::optional<Health>& health, core::model::Node& node) {
-  auto attributes = node.attributes.to_map();
-  const auto set = [&](const char* key, const std::string& value) {
-    attributes.erase(key);
-    if (health && !value.empty()) attributes.emplace(key, value);
-  };
-  const auto said = health.value_or(Health{});
-  set("vault.accessible", "true");
-  set("vault.version", said.version);
-  set("vault.cluster_name", said.cluster_name);
-  set("vault.cluster_id", said.cluster_id);
-  const core::model::StringMap fresh(attributes);
-  if (fresh == node.attributes) return false;
-  node.attributes = fresh;
-  return true;
 }
 
 std::string kept_token_path(const TaskDirs& dirs) { return dirs.control + "/vault_token"; }
@@ -68,23 +33,6 @@ core::Result<std::string> read_kept_token(const std::string& path) {
   TRY(auto file, env.open(path, store::Open::read));
   TRY(const auto size, file->size());
   return file->read_exactly(0, static_cast<std::size_t>(std::min<std::uint64_t>(size, 64 * 1024)));
-}
-
-// For secrets, the need's namespace contains the task: "<allocation>/<task>".
-cc::TaskId owner_of_need(const Need& need) {
-  const auto slash = need.space.find('/');
-  return {{need.space.substr(0, slash)}, slash == need.space.npos ? "" : need.space.substr(slash + 1)};
-}
-
-std::string written(const std::vector<std::string>& pairs) {
-  core::json::Writer w;
-  w.begin_object();
-  for (const auto& pair : pairs) {
-    w.key(pair.substr(0, pair.find('=')));
-    w.string(std::string_view(pair).substr(pair.find('=') + 1));
-  }
-  w.end_object();
-  return w.take();
 }
 
 }  // namespace
@@ -153,8 +101,8 @@ VaultRole::VaultRole(net::uv::Loop& loop, std::unique_ptr<vault::Api> api, Serve
       api_(std::move(api)),
       link_(link),
       log_(logger.named("vault")),
-      timer_(loop, [this] { renew_due(); }),
-      around_(loop, [this] { look_around(); }) {}
+      secrets_(loop, api_.get(), [this](const TaskId& task) { return ask_as(task); }),
+      timer_(loop, [this] { renew_due(); }) {}
 VaultRole::~VaultRole() = default;
 
 MakeStep VaultRole::step() {
@@ -177,26 +125,13 @@ void VaultRole::serve(NodeDriver& node) {
   node.follow([this](const std::vector<core::AllocId>& allocs) {
     for (const auto& alloc : allocs) look_at(alloc);
   });
-  around_.arm(loop_.now());
+  health_.emplace(loop_, *api_, node, log_);
 }
 
-void VaultRole::look_around() {
-  api_->ask({.method = "GET", .path = "sys/health?standbyok=true&perfstandbyok=true"},
-            lifetime_.guard([this](const core::Result<std::string>& answer) {
-              around_.arm(loop_.now() + kAroundEvery);
-              const auto health =
-                  answer.ok() ? core::from_json<Health>(*answer) : core::Result<Health>(answer.error());
-              const bool well = health.ok() && !health->sealed && !health->version.empty();
-              if (!well && ++silent_ != kSilentMax) return;
-              if (!well)
-                LOG(log_, warn, "Vault does not answer: tasks that need it are not placed here",
-                    {"error", health.ok() ? Error{Errc::unavailable, "it is sealed"} : health.error()});
-              else
-                silent_ = 0;
-              node_->change_node([&](core::model::Node& node) {
-                return set_vault(well ? std::optional(*health) : std::nullopt, node);
-              });
-            }));
+std::optional<vault::Ask> VaultRole::ask_as(const TaskId& task) const {
+  const auto held = held_.find(task);
+  if (held == held_.end() || held->second.token.empty()) return std::nullopt;
+  return vault::Ask{.path = {}, .token = held->second.token, .ns = held->second.access.ns};
 }
 
 void VaultRole::look_at(const core::AllocId& id) {
@@ -217,7 +152,7 @@ void VaultRole::look_at(const core::AllocId& id) {
                .body = "{}",
                .ns = it->second.access.ns},
               [](const core::Result<std::string>&) {});
-    std::erase_if(leased_, [&](const auto& entry) { return owner_of_need(entry.first) == it->first; });
+    secrets_.forget(it->first);
     it = held_.erase(it);
   }
   if (runner == node_->runners().end()) return;
@@ -254,13 +189,13 @@ void VaultRole::obtain(const TaskId& task, const VaultAccess& access, net::uv::D
                if (!answer.ok()) return done(Error{Errc::unavailable, answer.error().detail});
                const auto& one =
                    answer->identities.empty() ? cs::SignedIdentity{} : answer->identities.front();
-               if (!one.token.empty()) return log_in(task, access, one.token, done);
+               if (!one.token.empty()) return log_in(access, one.token, done);
                if (one.refused != "identity not found") return done(Error{Errc::unavailable, one.refused});
                link_.derive(task, done);
              }));
 }
 
-void VaultRole::log_in(const TaskId&, const VaultAccess& access, const std::string& identity,
+void VaultRole::log_in(const VaultAccess& access, const std::string& identity,
                        net::uv::Done<cs::VaultGrant> done) {
   const auto& config = api_->config();
   const auto& role = access.role.empty() ? config.create_from_role : access.role;
@@ -405,18 +340,17 @@ void VaultRole::replace(const TaskId& task) {
     held->second.token.clear();
     later(task);
   };
-  obtain(
-      task, access, lifetime_.guard([this, task, access, failed](const core::Result<cs::VaultGrant>& grant) {
-        if (!held_.contains(task)) return;
-        if (!grant.ok()) return failed(grant.error());
-        hand_over(
-            task, access, *grant, lifetime_.guard([this, task, access, failed](const core::Status& done) {
-              if (!done.ok()) return failed(done.error());
-              // Leases of the old token ended with it.
-              std::erase_if(leased_, [&](const auto& entry) { return owner_of_need(entry.first) == task; });
-              react(task, access);
-            }));
-      }));
+  obtain(task, access,
+         lifetime_.guard([this, task, access, failed](const core::Result<cs::VaultGrant>& grant) {
+           if (!held_.contains(task)) return;
+           if (!grant.ok()) return failed(grant.error());
+           hand_over(task, access, *grant,
+                     lifetime_.guard([this, task, access, failed](const core::Status& done) {
+                       if (!done.ok()) return failed(done.error());
+                       secrets_.forget(task);
+                       react(task, access);
+                     }));
+         }));
 }
 
 void VaultRole::react(const TaskId& task, const VaultAccess& access) {
@@ -426,85 +360,6 @@ void VaultRole::react(const TaskId& task, const VaultAccess& access) {
   node_->tell(cc::TaskRemark{.task = task, .type = kVaultEvent, .text = reason});
   if (access.change_mode == "signal")
     node_->tell(cc::SignalAsked{.alloc = task.alloc, .task = task.task, .signal = access.change_signal});
-}
-
-// ---- secrets -------------------------------------------------------------------------------------
-
-void VaultRole::read(const Need& need, net::uv::Done<SourceAnswer> done) {
-  const auto held = held_.find(owner_of_need(need));
-  if (held == held_.end() || held->second.token.empty())
-    return loop_.defer([done] {
-      done(Error{Errc::unavailable, "the task has no token of Vault: it needs a vault block"});
-    });
-  const auto& [task, holder] = *held;
-  if (const auto leased = leased_.find(need); leased != leased_.end()) {
-    const auto& lease = leased->second.lease;
-    core::json::Writer w;
-    w.begin_object();
-    w.key("lease_id");
-    w.string(lease.id);
-    w.key("increment");
-    w.int64(lease.seconds);
-    w.end_object();
-    return api_->ask(
-        {.method = "PUT",
-         .path = "sys/leases/renew",
-         .token = holder.token,
-         .body = w.take(),
-         .ns = holder.access.ns},
-        lifetime_.guard([this, need, done](const core::Result<std::string>& answer) {
-          const auto known = leased_.find(need);
-          if (!answer.ok() && answer.error().code == Errc::unavailable) return done(answer.error());
-          if (!answer.ok() && known != leased_.end()) leased_.erase(known);
-          if (!answer.ok() || known == leased_.end()) return read(need, done);
-          done(SourceAnswer{.value = known->second.value, .index = 0, .again = known->second.again});
-        }));
-  }
-  if (!need.data.empty()) return read_secret(holder, need, need.path, std::move(done));
-  api_->ask({.method = "GET",
-             .path = "sys/internal/ui/mounts/" + net::http::percent_encode(need.path, true),
-             .token = holder.token,
-             .body = {},
-             .ns = holder.access.ns},
-            lifetime_.guard([this, need, task = task, done](const core::Result<std::string>& answer) {
-              if (!answer.ok() && answer.error().code == Errc::unavailable) return done(answer.error());
-              const auto holder_now = held_.find(task);
-              if (holder_now == held_.end()) return;
-              // If the token may not read the engine's type, assume KV version 1, as consul-template does.
-              const auto store =
-                  answer.ok() ? store_answer(*answer) : core::Result<SecretStore>(SecretStore{});
-              if (!store.ok()) return done(store.error());
-              read_secret(holder_now->second, need,
-                          stored_at(*store, need.path, need.source == Need::Source::secrets), done);
-            }));
-}
-
-void VaultRole::read_secret(const Held& held, const Need& need, const std::string& path,
-                            net::uv::Done<SourceAnswer> done) {
-  const bool list = need.source == Need::Source::secrets;
-  const auto target = net::http::percent_encode(path, true) + (list ? "?list=true" : "");
-  api_->ask(
-      {.method = need.data.empty() ? "GET" : "PUT",
-       .path = target,
-       .token = held.token,
-       .body = need.data.empty() ? "" : written(need.data),
-       .ns = held.access.ns},
-      lifetime_.guard([this, need, list, done = std::move(done)](const core::Result<std::string>& answer) {
-        if (!answer.ok() && answer.error().code == Errc::not_found)
-          return done(SourceAnswer{.value = {}, .index = 0, .again = kMissingAgain});
-        if (!answer.ok()) return done(answer.error());
-        if (list) {
-          auto names = list_answer(*answer);
-          return names.ok() ? done(SourceAnswer{.value = std::move(*names), .index = 0, .again = {}})
-                            : done(names.error());
-        }
-        auto secret = secret_answer(*answer, loop_.wall());
-        if (!secret.ok()) return done(secret.error());
-        SourceAnswer out{.value = secret->value, .index = 0, .again = secret->again};
-        if (!secret->lease.id.empty() && secret->lease.renewable)
-          leased_.insert_or_assign(need, std::move(*secret));
-        done(std::move(out));
-      }));
 }
 
 }  // namespace agent::client

@@ -9,9 +9,11 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
-#include "agent/client/identities/vault_answers.h"
+#include "agent/client/identities/vault_health.h"
+#include "agent/client/identities/vault_secrets.h"
 #include "agent/client/node_driver.h"
 #include "agent/client/server_link.h"
 #include "agent/client/task_start.h"
@@ -32,7 +34,9 @@ class VaultRole {
   // `node` must outlive the object, and reports changes of allocations from now on.
   void serve(NodeDriver& node);
   // Reads a secret for the templates of the task that `need` names (see TemplateSources::Ask).
-  void read(const core::tmpl::Need& need, net::uv::Done<SourceAnswer> done);
+  void read(const core::tmpl::Need& need, net::uv::Done<SourceAnswer> done) {
+    secrets_.read(need, std::move(done));
+  }
 
  private:
   class Obtaining;
@@ -48,12 +52,12 @@ class VaultRole {
     bool asked = false;
   };
 
-  void look_around();
+  std::optional<vault::Ask> ask_as(const TaskId& task) const;
   void look_at(const core::AllocId& id);
   // Gets a new token for the task, even if it has one.
   void obtain(const TaskId& task, const core::model::VaultAccess& access,
               net::uv::Done<core::server::VaultGrant> done);
-  void log_in(const TaskId& task, const core::model::VaultAccess& access, const std::string& identity,
+  void log_in(const core::model::VaultAccess& access, const std::string& identity,
               net::uv::Done<core::server::VaultGrant> done);
   // Finds the token that an earlier agent gave to the task. Errc::unavailable: Vault cannot say whether it is
   // valid; other errors: there is none, or it is no longer valid.
@@ -71,8 +75,6 @@ class VaultRole {
   void replace(const TaskId& task);
   void react(const TaskId& task, const core::model::VaultAccess& access);
   void arm();
-  void read_secret(const Held& held, const core::tmpl::Need& need, const std::string& path,
-                   net::uv::Done<SourceAnswer> done);
 
   net::uv::Loop& loop_;
   std::unique_ptr<vault::Api> api_;
@@ -81,9 +83,9 @@ class VaultRole {
   NodeDriver* node_ = nullptr;
   std::unique_ptr<net::uv::Worker> worker_;  // created for the first token
   std::map<TaskId, Held> held_;
-  std::map<core::tmpl::Need, LeasedSecret> leased_;  // secrets whose lease can be renewed
-  net::uv::Timer timer_, around_;
-  unsigned silent_ = 0;  // consecutive failed health checks of Vault
+  VaultSecrets secrets_;
+  std::optional<VaultHealth> health_;  // from serve() on
+  net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;
 };
 
