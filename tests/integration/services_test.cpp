@@ -60,6 +60,14 @@ TEST_CASE("a service is in Consul while its tasks run, whoever is restarted",
   consul.start();
   CHECK(await([&] { return consul.registered("shop") == 1; }, 60s));
 
+  const auto alloc = newest_alloc(dev.agent, "shop");
+  dev.agent.signal(SIGKILL);
+  dev.agent.wait();
+  consul.start();
+  dev.agent.start();
+  CHECK(await([&] { return consul.registered("shop") == 1 && has("_nomad-task-" + alloc); }, 60s));
+
+  REQUIRE(ready(dev.agent));
   REQUIRE(dev.agent.remove("/v1/job/shop").status == 200);
   CHECK(await([&] { return consul.registered("shop") == 0; }));
 }

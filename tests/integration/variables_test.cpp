@@ -92,6 +92,17 @@ TEST_CASE("variables are written, shown, listed and deleted by command", "[integ
   CHECK(put({"nomad/mine", "k=v"}).code == 1);
 }
 
+TEST_CASE("the example of a variable's file can be written as it is", "[integration][variables]") {
+  Dev dev;
+  for (const std::string format : {"hcl", "json"}) {
+    const auto path = dev.data.path() + "/spec.nv." + format;
+    REQUIRE(run(nomad({"var", "init", "-out=" + format, path})).code == 0);
+    CHECK(run(nomad({"var", "init", "-out=" + format, path})).code == 1);  // overwrites nothing
+    CHECK(dev.agent.cli({"var", "put", "-out=none", "example/" + format, "@" + path}).err == "");
+  }
+  CHECK(dev.agent.cli({"var", "list", "-out=terse"}).out == "example/hcl\nexample/json\n");
+}
+
 TEST_CASE("over HTTP, who writes too late is told what is there", "[integration][variables]") {
   Dev dev;
   const auto& agent = dev.agent;

@@ -52,6 +52,26 @@ support::GrpcReply health(const std::string& method, const core::Bytes& request)
 
 }  // namespace
 
+TEST_CASE("an http check sends its method, headers and body, and passes below status 400",
+          "[client][services]") {
+  Prober prober("http");
+  const int status = GENERATE(200, 399, 400, 503);
+  std::string heard;
+  net::http::Server server(
+      prober.t.loop, [&](const net::http::Request& request, const net::http::Responder& responder) {
+        heard = std::string(to_string(request.method)) + " " + request.target + " " +
+                std::string(request.headers.find("X-Probe").value_or("")) + " " + request.body;
+        responder.send(net::http::Response::text(status, "so it is"));
+      });
+  prober.check.port = server.listen(support::kLoopback)->port;
+  prober.check.as.method = "post";
+  prober.check.as.path = "/health?deep=1";
+  prober.check.as.body = "ping";
+  prober.check.headers["X-Probe"] = {"nomad"};
+  CHECK(prober.probe().status == (status < 400 ? CheckStatus::success : CheckStatus::failure));
+  CHECK(heard == "POST /health?deep=1 nomad ping");
+}
+
 TEST_CASE("an https check verifies the certificate unless it is told not to", "[client][services]") {
   Prober prober("http");
   const support::Authority authority;
