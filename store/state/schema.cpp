@@ -12,6 +12,9 @@
 #include "store/state/table_sql.h"
 
 namespace store::state {
+
+namespace model = core::model;
+
 namespace {
 
 using core::Errc;
