@@ -117,7 +117,7 @@ TEST_CASE("rendering against Go's engine", "[bench][template]") {
     for (const int count : {10, 1000})
       for (int round = 0; round < bench::rounds(); ++round) {
         const auto theirs = rendered_by_go(text, count), ours = rendered_here(text, count);
-        REQUIRE(ours.text == theirs.text);
+        REQUIRE((ours.text == theirs.text));
         const auto what = "template of " + std::to_string(count) + " " + name;
         bench::row(what + ", rendered by Go", theirs.microseconds, "us");
         bench::row(what + ", rendered here", ours.microseconds, "us");

@@ -343,7 +343,7 @@ TEST_CASE("what only Consul keeps of a service has no effect in the cluster's ow
   auto job = JobBuilder().build();
   auto& service = job.groups[0].services.emplace_back();
   service.name = "shop";
-  service.meta = {{"owner", "core"}};
+  service.tagged_addresses = {{"wan", "192.0.2.1"}};
   service.weights = ServiceWeights{};
   service.checks.emplace_back().failures_before_warning = 2;
   service.provider = "consul";
