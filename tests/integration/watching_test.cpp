@@ -6,91 +6,19 @@
 #include <csignal>
 
 #include "net/http/client.h"
-#include "net/uv/timer.h"
-#include "net/uv/udp.h"
 #include "tests/integration/fake_consul.h"
 #include "tests/integration/fake_keys.h"
 #include "tests/integration/fake_vault.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/network.h"
 #include "tests/integration/servers.h"
-#include "tests/support/dns_text.h"
+#include "tests/integration/watching.h"
 
 using namespace integration;
+using namespace integration::watching;
 using namespace std::chrono_literals;
 
 namespace {
-
-std::string client_block(const std::string& more = "") {
-  return "client {\n  enabled = true\n" + more +
-         "  options = { \"driver.raw_exec.enable\" = \"true\", \"driver.allowlist\" = \"raw_exec\" }\n}\n";
-}
-
-std::string absent_consul() {
-  return "consul {\n  address = \"127.0.0.1:" + std::to_string(free_ports().http) + "\"\n}\n";
-}
-
-struct Job {
-  std::string id;
-  std::string in_group = {}, in_task = {};
-  std::string command = "exec sleep 100000";
-
-  std::string text() const {
-    return "job \"" + id + "\" {\n group \"g\" {\n restart { attempts = 0 }\n" + in_group +
-           "\n task \"main\" {\n driver = \"raw_exec\"\n resources {\n cpu = 20\n memory = 16\n }\n" +
-           in_task + "\n config {\n command = \"/bin/sh\"\n args = [\"-c\", \"" + command +
-           "\"]\n }\n }\n }\n}\n";
-  }
-};
-
-// A template that is rendered again at once.
-std::string file(const std::string& destination, const std::string& data, const std::string& more = "") {
-  return "template {\n destination = \"" + destination + "\"\n data = <<EOT\n" + data +
-         "\nEOT\n change_mode = \"noop\"\n wait { min = \"0s\" }\n" + more + "\n}\n";
-}
-
-std::string native(const std::string& name, const std::string& address, const std::string& more = "") {
-  return "service {\n provider = \"nomad\"\n name = \"" + name + "\"\n address = \"" + address + "\"\n" +
-         more + "\n}\n";
-}
-
-void submit(const Agent& agent, const Job& job) {
-  const auto ran = agent.cli({"job", "run", "-detach", "-"}, job.text());
-  INFO(ran.out << ran.err);
-  REQUIRE(ran.code == 0);
-}
-
-bool has(const Agent& agent, const std::string& target, const std::string& part) {
-  return await([&] { return agent.get(target).body.find(part) != std::string::npos; });
-}
-
-// Waits until a file of the job's task has this line, and returns what it had last.
-std::string line_in(const Agent& agent, const std::string& job, const std::string& path,
-                    const std::string& line) {
-  std::string text;
-  await([&] {
-    text = agent.get("/v1/client/fs/cat/" + newest_alloc(agent, job) + "?path=main/" + path).body;
-    if (text.ends_with('\n')) text.pop_back();
-    return text == line;
-  });
-  return text;
-}
-
-// The answers to one question; empty if there are none within five seconds.
-std::string resolved(int port, const std::string& name, int type = ns_t_a) {
-  net::uv::Loop loop;
-  core::Bytes reply;
-  auto socket = net::uv::UdpSocket::bind(loop, {"127.0.0.1", 0}, [&](core::ByteView bytes, const auto&) {
-    reply = bytes;
-    loop.stop();
-  });
-  REQUIRE(socket.ok());
-  REQUIRE(socket->send({"127.0.0.1", static_cast<std::uint16_t>(port)}, test::dns_question(name, type)).ok());
-  net::uv::Timer limit(loop, [&] { loop.stop(); });
-  limit.arm(loop.now() + 5s);
-  loop.run();
-  return test::dns_text(reply).answers;
-}
 
 struct Single {
   explicit Single(const std::string& config)
@@ -250,6 +178,44 @@ TEST_CASE("a deployment waits for an http check of the node, and a service can b
   const auto id = "_nomad-task-" + alloc + "-group-g-web-" + std::to_string(web.port());
   CHECK(agent.cli({"service", "delete", "web", id}).code == 0);
   CHECK(agent.get("/v1/service/web").body == "[]");
+}
+
+TEST_CASE(
+    "a service's metadata reaches the API, SQL and templates; a canary has its own until it is promoted",
+    "[integration][services][template][deployment]") {
+  Single single(absent_consul());
+  auto& agent = single.agent;
+  REQUIRE(ready(agent));
+  const auto web = [](const std::string& version) {
+    return Job{.id = "web",
+               .in_group = "update {\n canary = 1\n min_healthy_time = \"1ms\"\n }\n" +
+                           native("web", "192.0.2." + version,
+                                  "tags = [\"live\"]\n canary_tags = [\"trial\"]\n"
+                                  " meta { stage = \"${NOMAD_JOB_NAME}-" +
+                                      version + "\" }\n canary_meta { stage = \"canary\" }"),
+               .command = "exec sleep 10000" + version};
+  };
+  const auto shows = [&](const std::string& line) { CHECK(line_in(agent, "app", "local/x", line) == line); };
+  const auto first = agent.cli({"job", "run", "-detach", "-"}, web("1").text());
+  REQUIRE(first.code == 0);
+  CHECK_THAT(first.out + first.err, !Catch::Contains("no effect"));
+  submit(agent, {.id = "app",
+                 .in_task = file(
+                     "local/x", R"({{ range nomadService "live.web" }}{{ .ServiceMeta.stage }}{{ end }}/)"
+                                R"({{ range nomadService "trial.web" }}{{ .ServiceMeta.stage }}{{ end }})")});
+  shows("web-1/");
+  CHECK(await([&] { return agent.sql("SELECT json_extract(meta, '$.stage') FROM services") == "web-1\n"; }));
+  CHECK_THAT(agent.cli({"service", "info", "-verbose", "web"}).out, Catch::Contains("Meta stage   = web-1"));
+  REQUIRE(has(agent, "/v1/job/web/deployment", R"("Status":"successful")"));
+
+  submit(agent, web("2"));
+  shows("web-1/canary");
+  CHECK_THAT(
+      agent.get("/v1/service/web?filter=Meta.stage%3D%3Dcanary").body,
+      Catch::Contains(R"("Meta":{"stage":"canary"},"Address":"192.0.2.2")") && !Catch::Contains("192.0.2.1"));
+  REQUIRE(has(agent, "/v1/job/web/deployment", R"("HealthyAllocs":1)"));
+  REQUIRE(agent.cli({"job", "promote", "-detach", "web"}).code == 0);
+  shows("web-2/");
 }
 
 TEST_CASE("templates go on after Consul has lost its keys, except those that are rendered once",
