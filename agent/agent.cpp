@@ -131,7 +131,10 @@ net::http::Handler Agent::audited(net::http::Handler handler) {
 core::Status Agent::start_http() {
   streams_ = std::make_unique<http::Streams>(loop_);
   streams_->other_agents = certificates_.other_agents;
-  if (client_) own_node_ = std::make_unique<http::OwnNode>(loop_, client_->node(), streams_->worker);
+  if (client_) {
+    own_node_ = std::make_unique<http::OwnNode>(loop_, client_->node(), streams_->worker);
+    own_node_->history = &client_->use_history();
+  }
   auto& gateway = server_ ? server_->gateway() : client_->gateway();
   api_ = std::make_unique<http::Api>(http::Api{.gateway = gateway,
                                                .self = self(),

@@ -327,15 +327,14 @@ void ClientRole::make_gauges(const config::Config& config, core::metrics::Regist
                                                 config.client.alloc_dir);
   const auto mhz = node.attributes.find("cpu.frequency").value_or("0");
   if (!config.telemetry.publish_allocation_metrics) return;
-  use_gauges_ = std::make_unique<UseGauges>(
-      loop_, TaskGauges(metrics, node_labels(node), core::parse_integer<std::uint32_t>(mhz).value_or(0)));
+  use_.publish(TaskGauges(metrics, node_labels(node), core::parse_integer<std::uint32_t>(mhz).value_or(0)));
   task_counters_ = std::make_unique<TaskCounters>(metrics, node_labels(node));
 }
 
 void ClientRole::set_gauges(net::uv::Worker& files) {
   gauges_->set(driver_->node(), driver_->runners());
   if (host_gauges_) host_gauges_->set();
-  if (use_gauges_) use_gauges_->set(*driver_, files);
+  use_.read(*driver_, files);
   if (task_counters_) count_tasks();
 }
 

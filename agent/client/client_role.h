@@ -26,7 +26,7 @@
 #include "agent/client/task_counters.h"
 #include "agent/client/task_sockets.h"
 #include "agent/client/templates/template_role.h"
-#include "agent/client/use_gauges.h"
+#include "agent/client/use_readings.h"
 #include "agent/config.h"
 #include "agent/discovery/consul_messages.h"
 #include "net/relay/asker.h"
@@ -56,6 +56,7 @@ class ClientRole {
   void pass_on(const net::http::Request& request, const net::http::Responder& responder,
                net::relay::Hooks hooks);
   LocalNode& node() { return *driver_; }
+  const UseHistory& use_history() const { return use_.history(); }
   // Who answers when tasks connect to the socket of the task API.
   void on_task_connection(TaskSockets::OnConnection answer) { sockets_->on_connection(std::move(answer)); }
   std::vector<std::string> servers() const;
@@ -124,7 +125,7 @@ class ClientRole {
   std::unique_ptr<HostNetworkWatch> host_networks_;  // null: no host networks are configured
   std::unique_ptr<NodeGauges> gauges_;
   std::unique_ptr<HostGauges> host_gauges_;  // null: host metrics are not published
-  std::unique_ptr<UseGauges> use_gauges_;    // null: metrics of tasks are not published
+  UseReadings use_{loop_};
   std::unique_ptr<TaskCounters> task_counters_;
   std::unique_ptr<services::ServiceRole> services_;
   std::unique_ptr<services::MeshSockets> mesh_;

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "agent/client/drivers/signals.h"
+#include "agent/client/use_history.h"
 #include "agent/http/client_snapshot.h"
 #include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
@@ -134,7 +135,35 @@ void add(ResourceUsage& sum, const ResourceUsage& one) {
 
 using Uses = std::map<std::string, client::TaskUse>;
 
+void write_use_point(json::Writer& w, const client::UseHistory::Point& point, const OwnNode& own) {
+  w.begin_object();
+  w.key("Timestamp");
+  w.int64(own.loop.wall().ns - (own.loop.now() - point.at).count());
+  w.key("TotalTicks");
+  point.processors ? w.number(*point.processors * mhz_of_core(own.node.node())) : w.null();
+  w.key("RSS");
+  w.uint64(point.rss_bytes);
+  w.end_object();
+}
+
+// `wanted`: only that task, if it is not empty.
+void write_use_history(json::Writer& w, const OwnNode& own, const core::AllocId& alloc,
+                       std::string_view wanted) {
+  w.key("History");
+  w.begin_object();
+  for (const auto& [task, points] : own.history->of(alloc)) {
+    if (!wanted.empty() && task != wanted) continue;
+    w.key(task);
+    w.begin_array();
+    for (const auto& point : points) write_use_point(w, point, own);
+    w.end_array();
+  }
+  w.end_object();
+}
+
 void answer_stats(const Call& call, OwnNode& own, const AllocPtr& alloc, const Uses& uses) {
+  const auto history = bool_parameter(call.request(), "history", false);
+  if (!history.ok()) return call.fail(400, history.error().detail);
   const auto mhz = mhz_of_core(own.node.node());
   const auto now = own.loop.wall();
   const auto states = own.node.task_states(alloc->id);
@@ -167,6 +196,8 @@ void answer_stats(const Call& call, OwnNode& own, const AllocPtr& alloc, const U
   w.raw(tasks.view());
   w.key("Timestamp");
   w.int64(now.ns);
+  if (*history && own.history != nullptr)
+    write_use_history(w, own, alloc->id, call.request().query.get("task").value_or(""));
   w.end_object();
   call.ok(w.take());
 }

@@ -44,6 +44,7 @@ void list_nodes(const Call& call) {
   if (*os) query->wish = "os";
   call.read(std::move(*query), "");
 }
+void node_use(const Call& call) { call.read(Ask::node_use, "", ""); }
 void node(const Call& call) { call.read(Ask::node, call.id(), "node not found"); }
 void alloc(const Call& call) { call.read(Ask::alloc, call.id(), "alloc not found"); }
 void alloc_services(const Call& call) { call.read(Ask::alloc_services, call.id(), "allocation not found"); }
@@ -130,6 +131,7 @@ constexpr Route kRoutes[] = {
 
     {"/v1/nodes", kGet, Right::node_read, list_nodes,
      "filter reverse per_page next_token prefix resources os"},
+    {"/v1/nodes/use", kGet, Right::node_read, node_use},
     {"/v1/node/:node", kGet, Right::node_read, node},
     {"/v1/node/:node/allocations", kGet, Right::node_read, node_allocations, kFiltered},
     {"/v1/node/:node/evaluate", kWrite, Right::node_write, evaluate_node},
@@ -201,7 +203,8 @@ constexpr Route kRoutes[] = {
     {"/v1/client/fs/logs/:alloc", kGet, Right::read_logs, task_logs, "task type offset origin follow plain",
      For::node},
     {"/v1/client/allocation/:alloc", kAny, Right::read_job, not_there, "", For::node},
-    {"/v1/client/allocation/:alloc/stats", kGet, Right::read_job, allocation_stats, "task", For::node},
+    {"/v1/client/allocation/:alloc/stats", kGet, Right::read_job, allocation_stats, "task history",
+     For::node},
     {"/v1/client/allocation/:alloc/checks", kGet, Right::read_job, allocation_checks, "", For::node},
     {"/v1/client/allocation/:alloc/restart", kWrite, Right::alloc_lifecycle, restart_tasks, "", For::node},
     {"/v1/client/allocation/:alloc/signal", kWrite, Right::alloc_lifecycle, signal_tasks, "", For::node},

@@ -10,14 +10,21 @@ import {inShell, problem} from './parts.js';
 function dialog(state) {
   const {label, question, shell, more, run} = state.asked;
   const show = ({dom}) => dom.showModal();
-  const close = () => (state.asked = null);
+  // Closed before it goes, so that the focus returns to its button.
+  const hide = ({dom}) => dom.close();
+  const {stopping} = state;
+  const close = () => {
+    stopping.abort();
+    if (state.stopping === stopping) state.asked = null;
+  };
   const confirm = async (event) => {
     event.preventDefault();
     Object.assign(state, {busy: true, error: null});
     try {
-      await run(state.given);
+      await run(state.given, stopping.signal);
       close();
     } catch (error) {
+      if (stopping.signal.aborted) return;
       state.error = error;
     }
     state.busy = false;
@@ -27,22 +34,29 @@ function dialog(state) {
     m('button.main', {disabled: state.busy}, label),
     m('button', {type: 'button', onclick: close}, 'Cancel'),
   ];
-  return m('dialog', {oncreate: show, onclose: close, 'aria-label': label}, m('form', {onsubmit: confirm}, [
-             m('p', question),
-             more && more(state.given),
-             inShell(more ? shell(state.given) : shell),
-             state.error && problem(state.error),
-             m('.buttons', buttons),
-           ]));
+  return m(
+      'dialog', {oncreate: show, onbeforeremove: hide, onclose: close, 'aria-label': label},
+      m('form', {onsubmit: confirm}, [
+        m('h2', label),
+        m('p', question),
+        more && more(state.given),
+        inShell(more ? shell(state.given) : shell),
+        state.error && problem(state.error),
+        m('.buttons', buttons),
+      ]));
 }
 
-// label, question; shell: the command; run: does it, and returns a promise. more: draws fields that change
-// `given`, which run and shell then get.
+// label, question; shell: the command; run: does it, and returns a promise; it also gets a signal that ends
+// with the dialog. more: draws fields that change `given`, which run and shell then get. absent: no button,
+// but an open dialog stays.
 export const Action = {
+  onremove: ({state}) => state.stopping?.abort(),
   view({state, attrs}) {
-    const ask = () => Object.assign(state, {asked: attrs, given: {...attrs.given}, error: null});
+    const ask = () => Object.assign(
+        state,
+        {asked: attrs, given: {...attrs.given}, error: null, busy: false, stopping: new AbortController()});
     return [
-      m('button', {type: 'button', class: attrs.class, onclick: ask}, attrs.label),
+      !attrs.absent && m('button', {type: 'button', class: attrs.class, onclick: ask}, attrs.label),
       state.asked && dialog(state),
     ];
   },

@@ -2,6 +2,7 @@
 // Requests to the agent that served the page. The access token lives as long as the tab, and travels only in
 // a header.
 const kTokenKey = 'nomad-token';
+export const kHealth = '/v1/operator/autopilot/health';
 
 export const token = {
   get: () => sessionStorage.getItem(kTokenKey) || '',
@@ -31,7 +32,9 @@ export async function request(method, path, {body, signal} = {}) {
     if (error.name === 'AbortError') throw error;
     throw new Error('The agent does not answer');
   }
-  if (!answer.ok) throw new Refusal(answer.status, (await answer.text()).trim());
+  // The servers' health has this status when it is bad.
+  const unwell = answer.status === 429 && path.startsWith(kHealth);
+  if (!answer.ok && !unwell) throw new Refusal(answer.status, (await answer.text()).trim());
   return answer;
 }
 

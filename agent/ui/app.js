@@ -27,6 +27,7 @@ const kRoutes = {
   '/jobs': [Jobs, 'Jobs'],
   '/jobs/run': [Run, 'Run a job'],
   '/jobs/:id': [Job, 'Job'],
+  '/jobs/:id/definition': [Run, 'Edit a job'],
   '/allocations/:id': [Allocation, 'Allocation'],
   '/clients': [Nodes, 'Nodes'],
   '/clients/:id': [Node, 'Node'],
@@ -53,6 +54,7 @@ const frame = (route, page) =>
     [m('header',
        [
          m('a.skip', {href: '#page'}, 'To the page'),
+         link('/', [m('img', {src: `${kRoot}/icon.svg`, alt: ''}), 'Nomad'], {class: 'brand', tabindex: -1}),
          m('nav', {'aria-label': 'Pages'},
            kSections.map((path) => link(path, kRoutes[path][1], {
                            'aria-current': sectionOf(route) === path ? 'page' : undefined
@@ -60,7 +62,7 @@ const frame = (route, page) =>
          m(SearchField),
          token.get() && m('button', {type: 'button', onclick: () => token.set('')}, 'Forget token'),
        ]),
-     m('main#page', page),
+     m('main#page', {tabindex: -1}, page),
 ];
 
 // A new page takes the focus, so that people who hear the pages are told its name.
@@ -83,7 +85,7 @@ const resolver = ([page, name], route) => ({
         frame(
             route,
             m('.page', {
-              key: `${token.changes} ${attrs.id || route}`,
+              key: `${token.changes} ${route} ${attrs.id}`,
               tabindex: -1,
               role: 'region',
               'aria-label': name,
@@ -92,6 +94,9 @@ const resolver = ([page, name], route) => ({
               m(page, attrs))));
   },
 });
+
+// "2 min ago" gets older although nothing changes.
+setInterval(() => document.hidden || m.redraw(), 10000);
 
 m.route.prefix(kRoot);
 const start = () => m.route(

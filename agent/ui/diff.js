@@ -8,14 +8,15 @@ const kMarks = {
   Edited: '±'
 };
 const line = (type, text) =>
-    m('li', {class: type.toLowerCase()}, [m('span.mark', {'aria-label': type}, kMarks[type]), ' ', text]);
+    m('li', {class: type.toLowerCase()},
+      [m('span.mark', {role: 'img', 'aria-label': type}, kMarks[type]), ' ', text]);
 const changed = (list) => (list || []).filter((one) => one.Type !== 'None');
 
 function value(field) {
   const show = (text) => (text === '' ? '""' : text);
   if (field.Type === 'Added') return show(field.New);
   if (field.Type === 'Deleted') return show(field.Old);
-  return `${show(field.Old)} → ${show(field.New)}`;
+  return [m('del', show(field.Old)), ' → ', m('ins', show(field.New))];
 }
 
 function lines(part) {
@@ -25,7 +26,7 @@ function lines(part) {
     ...changed(part.Objects).map((object) => ['', object]),
   ];
   return [
-    ...changed(part.Fields).map((field) => line(field.Type, `${field.Name}: ${value(field)}`)),
+    ...changed(part.Fields).map((field) => line(field.Type, [`${field.Name}: `, value(field)])),
     ...parts.map(
         ([kind,
           inner]) => [line(inner.Type, `${kind} ${inner.Name}`.trim()), m('li', m('ul', lines(inner)))]),
@@ -34,5 +35,5 @@ function lines(part) {
 
 export const changes = (diff) => {
   const all = diff && diff.Type !== 'None' ? lines(diff) : [];
-  return all.length ? m('ul.diff', all) : m('p.none', 'No changes to the job.');
+  return all.length ? m('ul.diff.card', all) : m('p.none', 'No changes to the job.');
 };

@@ -4,7 +4,7 @@ import m from 'mithril';
 
 import {token} from './api.js';
 
-import {ago, command, exactly, hostPort, short} from './words.js';
+import {ago, command, exactly, hostPort, percent, short} from './words.js';
 
 export const kRoot = '/ui';
 
@@ -20,9 +20,15 @@ export function link(path, text, attrs = {}) {
 }
 const at = encodeURIComponent;
 export const jobPath = (id, namespace) => `/jobs/${at(id)}@${at(namespace || 'default')}`;
+// "web@default" as name and namespace: names may contain an @ themselves, namespaces cannot.
+export function inSpace(text) {
+  const last = text.lastIndexOf('@');
+  return last < 0 ? [text, 'default'] : [text.slice(0, last), text.slice(last + 1)];
+}
 export const jobLink = (id, namespace) => link(jobPath(id, namespace), id);
+export const nodePath = (id) => `/clients/${at(id)}`;
 export const allocLink = (id) => link(`/allocations/${at(id)}`, short(id), {title: id, class: 'id'});
-export const nodeLink = (id, name) => link(`/clients/${at(id)}`, name || short(id), {title: id});
+export const nodeLink = (id, name) => link(nodePath(id), name || short(id), {title: id});
 
 // The address of a task: most speak HTTP, and a browser says if one does not.
 export function outside(host, port) {
@@ -34,10 +40,10 @@ export const when = (time) => m('time', {title: exactly(time)}, ago(time));
 
 const kColours = {
   good: ['running', 'ready', 'alive', 'successful', 'complete', 'passing', 'eligible', 'healthy', 'leader'],
-  bad: ['failed', 'lost', 'down', 'blocked', 'unhealthy', 'no leader'],
+  bad: ['failed', 'lost', 'down', 'blocked', 'unhealthy', 'no leader', 'behind'],
   odd: [
     'pending', 'starting', 'draining', 'ineligible', 'disconnected', 'unknown', 'paused', 'initializing',
-    'left', 'needs promotion'
+    'left', 'needs promotion', 'deploying', 'disk short'
   ],
 };
 // A state as a word with a colour: the word alone says all.
@@ -46,11 +52,15 @@ export function badge(word) {
   return m('span.badge', {class: colour}, word);
 }
 
-// How much of something is taken.
-export const meter = (name, used, total, say) => [name, [
-  m('progress', {max: total || 1, value: Math.min(used, total), 'aria-label': name}),
-  ` ${say(used)} of ${say(total)}`,
-]];
+// A part of a whole, from 0 to 1.
+export const bar = (name, part, attrs) =>
+    m('progress', {max: 1, value: Math.min(part, 1) || 0, 'aria-label': name, ...attrs});
+const fullness = (name, part) => bar(name, part, {class: part >= 0.9 ? 'full' : ''});
+export const share = (name, part) =>
+    m('.share', [m('span', name), fullness(name, part), m('span', percent(part))]);
+// How much of something is taken, as a pair for facts().
+export const meter =
+    (name, used, total, say) => [name, [fullness(name, used / total), ` ${say(used)} of ${say(total)}`]];
 // Pairs of a name and its value; those without a value are left out.
 export const facts = (pairs) =>
     m('dl.facts', pairs.filter(([, value]) => value || value === 0).map(([name, value]) => m('div', [
@@ -62,9 +72,15 @@ export const section = (name, ...content) => m('section', {'aria-label': name}, 
 
 // What happened, newest first: [when, kind, text].
 export const events = (list) =>
-    m('ul.events',
+    m('ul.events', {tabindex: 0, 'aria-label': 'Events'},
       list.reverse().map(
           ([time, kind, text]) => m('li', [when(time), m('span', [m('strong', kind), ' ', text])])));
+
+// A labelled field that edits given[name].
+export const field = (given, name, label, more, tag = 'input') => m('label', [
+  `${label} `,
+  m(tag, {value: given[name] || '', oninput: ({target}) => (given[name] = target.value), ...more}),
+]);
 
 // What does the same in a shell: a command, or its words.
 export const inShell = (...words) =>

@@ -5,7 +5,7 @@ import {Terminal} from 'xterm';
 
 import {address, token} from './api.js';
 import {inShell} from './parts.js';
-import {command, short} from './words.js';
+import {command, short, toBase64} from './words.js';
 
 const kHeartbeat = 10000;
 const kLetter = {
@@ -13,8 +13,6 @@ const kLetter = {
   fontSize: 14
 };
 
-// Text travels as base64 of its UTF-8.
-const toBase64 = (text) => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
 const fromBase64 = (data) => Uint8Array.from(atob(data), (c) => c.charCodeAt(0));
 
 // How many letters the element has room for.
@@ -103,6 +101,13 @@ export const Shell = {
         m.redraw();
       });
     };
+    // Tab belongs to the shell, so this is the keyboard's way out.
+    const leave = (event) => {
+      if (event.key !== 'Tab' || !event.shiftKey) return;
+      event.preventDefault();
+      event.stopPropagation();
+      event.currentTarget.parentElement.querySelector('input').focus();
+    };
     const option = (task) => m('option', {value: task}, task);
     return m('.shell-page', [
       m('form.buttons', {onsubmit: begin},
@@ -116,9 +121,9 @@ export const Shell = {
                         oninput: ({target}) => (state.line = target.value),
                       })]),
           m('button', {disabled: state.running}, 'Open a shell'),
-          state.why && m('span', {role: 'status'}, state.why),
+          m('span.none', {role: 'status'}, state.running ? 'Shift+Tab leaves the terminal.' : state.why),
         ]),
-      m('.terminal-place', {class: state.session ? 'open' : ''}),
+      m('.terminal-place', {class: state.session ? 'open' : '', oncreate: ({dom}) => dom.addEventListener('keydown', leave, true)}),
       inShell(command('nomad', 'alloc', 'exec', '-task', state.task, short(alloc), ...words)),
     ]);
   },

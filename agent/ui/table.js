@@ -7,16 +7,17 @@ import {count} from './words.js';
 const kRowsDrawn = 50;
 
 // columns: [name, row => content]. text: row => what the search looks at; without it there is no search.
+// most: rows on a page.
 export const Table = {
   oninit({state}) {
     state.from = 0;
     state.sought = '';
   },
-  view({state, attrs: {name, rows, columns, text, key, none}}) {
+  view({state, attrs: {name, rows, columns, text, key, none, most = kRowsDrawn}}) {
     const sought = state.sought.toLowerCase();
     const found = sought ? rows.filter((row) => text(row).toLowerCase().includes(sought)) : rows;
     if (state.from >= found.length) state.from = 0;
-    const shown = found.slice(state.from, state.from + kRowsDrawn);
+    const shown = found.slice(state.from, state.from + most);
     const step = (by) => () => (state.from += by);
     return m(
         '.table', [
@@ -38,14 +39,13 @@ export const Table = {
                                   ([title, content]) => m('td', {'data-name': title}, content(row)))))),
                 ]) :
               m('p.none', sought ? 'Nothing matches.' : none || 'None.'),
-          found.length > kRowsDrawn &&
+          found.length > most &&
               m('nav.pages', {'aria-label': `Pages of ${name}`},
                 [
-                  m('button', {disabled: !state.from, onclick: step(-kRowsDrawn)}, 'Previous'),
+                  m('button', {disabled: !state.from, onclick: step(-most)}, 'Previous'),
                   m('span',
                     `${state.from + 1}–${state.from + shown.length} of ${found.length.toLocaleString('en')}`),
-                  m('button', {disabled: state.from + kRowsDrawn >= found.length, onclick: step(kRowsDrawn)},
-                    'Next'),
+                  m('button', {disabled: state.from + most >= found.length, onclick: step(most)}, 'Next'),
                 ]),
         ]);
   },

@@ -4,7 +4,10 @@ export const count = (n, one, many = one + 's') => `${n.toLocaleString('en')} ${
 export const short = (id) => (id || '').slice(0, 8);
 export const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
+export const percent = (part) => `${Math.round(100 * part)} %`;
+export const mhz = (n) => `${Math.round(n).toLocaleString('en')} MHz`;
 export function size(mb) {
+  if (mb > 0 && mb < 10) return `${mb.toLocaleString('en', {maximumFractionDigits: 1})} MB`;
   return mb >= 10240 ? `${Math.round(mb / 1024).toLocaleString('en')} GB` :
                        `${Math.round(mb).toLocaleString('en')} MB`;
 }
@@ -51,6 +54,10 @@ export function obstacles(metric) {
   if (!out.length) out.push(`None of ${nodes(metric.NodesEvaluated)} fits.`);
   return out;
 }
+
+// Text travels as base64 of its UTF-8.
+export const toBase64 = (text) =>
+    btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
 
 export const hostPort = (host, port) => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 

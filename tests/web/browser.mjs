@@ -108,18 +108,19 @@ class Tab {
   }
 
   // Requests whose address contains `part` get this JSON instead of the agent's answer.
-  pretend(part, json) { return this.serve(part, JSON.stringify(json), 'application/json'); }
-  async serve(part, text, type) {
-    this.answers.unshift({part, type, body: Buffer.from(text).toString('base64')});
+  pretend(part, json, status) { return this.serve(part, JSON.stringify(json), 'application/json', status); }
+  async serve(part, text, type, status = 200) {
+    this.answers.unshift({part, type, status, body: Buffer.from(text).toString('base64')});
     await this.send(
         'Fetch.enable',
         {patterns: this.answers.map((one) => ({urlPattern: `*${one.part.replace('?', '\\?')}*`}))});
   }
   answer({requestId, request}) {
-    const {body, type} = this.answers.find(({part}) => request.url.includes(part));
+    const {body, type, status} = this.answers.find(({part}) => request.url.includes(part));
     const responseHeaders = [{name: 'Content-Type', value: type}, {name: 'X-Nomad-Index', value: '1'}];
     // The page may have given the request up.
-    this.send('Fetch.fulfillRequest', {requestId, responseCode: 200, body, responseHeaders}).catch(() => {});
+    this.send('Fetch.fulfillRequest', {requestId, responseCode: status, body, responseHeaders})
+        .catch(() => {});
   }
 
   async size(width, height, dark = false) {
@@ -175,6 +176,13 @@ class Tab {
   async confirm(text) {
     await this.click(`!${kDialog} && ${named(text, 'document')}`);
     await this.click(named(text, kDialog));
+  }
+  // Presses a key that writes nothing.
+  async key(key, {shift = false} = {}) {
+    const code = {Tab: 9, Enter: 13, Escape: 27, ArrowRight: 39}[key];
+    const event = {key, code: key, windowsVirtualKeyCode: code, modifiers: shift ? 8 : 0};
+    await this.send('Input.dispatchKeyEvent', {...event, type: 'keyDown', text: key === 'Enter' ? '\r' : ''});
+    await this.send('Input.dispatchKeyEvent', {...event, type: 'keyUp'});
   }
   // Presses the keys that write the text; "\r" is Enter.
   async keys(text) {

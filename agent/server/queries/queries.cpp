@@ -67,6 +67,8 @@ core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::S
       return core::server::rebalancing;
     case Ask::vault_check:
       return core::server::vault_check;
+    case Ask::node_use:
+      return core::server::node_use;
     default:
       return nullptr;
   }

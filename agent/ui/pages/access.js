@@ -5,7 +5,7 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {address, change} from '../api.js';
 import {Live} from '../live.js';
-import {badge, facts, inShell, link, once, section, title, TokenForm, when} from '../parts.js';
+import {badge, facts, field, inShell, link, once, section, title, TokenForm, when} from '../parts.js';
 import {Table} from '../table.js';
 import {command, short} from '../words.js';
 
@@ -16,10 +16,6 @@ const rights = (token) =>
     (token.Type === 'management' ? badge('management') : [policies(token.Policies), roles(token.Roles)]);
 
 const words = (text) => text.split(/[\s,]+/).filter(Boolean);
-const field = (given, name, label, more) => m('label', [
-  `${label} `,
-  m('input', {value: given[name], oninput: ({target}) => (given[name] = target.value), ...more}),
-]);
 
 const createToken = (state) => m(Action, {
   label: 'Create a token',
@@ -128,7 +124,12 @@ export const Access = {
       return [
         title('Access control'),
         m('p', 'Access control is disabled: whoever reaches an agent may do everything.'),
-        inShell('acl { enabled = true }'),
+        m('p',
+          [
+            'The configuration enables it: ', m('code', 'acl { enabled = true }'),
+            '. Then the first token is made.'
+          ]),
+        inShell('nomad acl bootstrap'),
       ];
     if (live.data.self?.AccessorID === 'anonymous') return m(TokenForm);
     return once(

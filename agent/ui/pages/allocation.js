@@ -8,6 +8,7 @@ import {keyOf, Live} from '../live.js';
 import {Logs} from '../logs.js';
 import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, outside, section, title, when} from '../parts.js';
 import {Shell} from '../shell.js';
+import {Use} from '../use.js';
 import {command, count, short} from '../words.js';
 
 // The addresses of the ports, by name.
@@ -18,7 +19,7 @@ function ports(alloc) {
       (network) => [...(network.ReservedPorts || []), ...(network.DynamicPorts || [])].map(
           (port) => ({...port, HostIP: network.IP})));
   return [...(named || []), ...older].map(
-      (port) => m('li', [`${port.Label}: `, outside(port.HostIP, port.Value)]));
+      (port) => m('div', [`${port.Label}: `, outside(port.HostIP, port.Value)]));
 }
 
 const healthy = ({DeploymentStatus: status}) => status && status.Healthy !== null &&
@@ -27,7 +28,7 @@ const healthy = ({DeploymentStatus: status}) => status && status.Healthy !== nul
 function tasks(alloc, restart) {
   return Object.entries(alloc.TaskStates || {})
       .sort()
-      .map(([name, task]) => m('article', {key: name}, [
+      .map(([name, task]) => m('article.card', {key: name}, [
              m('h3', [name, ' ', badge(task.Failed ? 'failed' : task.State)]),
              m('p',
                [
@@ -64,6 +65,7 @@ function draw(live, alloc) {
       ['Wanted', [alloc.DesiredStatus, alloc.DesiredDescription && `: ${alloc.DesiredDescription}`]],
       ['State', alloc.ClientDescription],
       ['Deployment', healthy(alloc)],
+      ['Addresses', open.length > 0 && open],
       ['Created', when(alloc.CreateTime)],
       ['Replaced by', alloc.NextAllocation && allocLink(alloc.NextAllocation)],
       ['Replaces', alloc.PreviousAllocation && allocLink(alloc.PreviousAllocation)],
@@ -80,10 +82,11 @@ function draw(live, alloc) {
               run: () => act(address`/v1/allocation/${alloc.ID}/stop`),
             }),
           ]),
-    open.length > 0 && section('Addresses', m('ul', open)),
+
     section('Tasks', names.length ? tasks(alloc, restart) : m('p.none', 'Not started yet.')),
     names.length > 0 &&
         [
+          section('Use in the last hour', m(Use, {alloc})),
           section('Output', m(Logs, {alloc: alloc.ID, tasks: names})),
           section('Files', m(Files, {alloc: alloc.ID})),
           running.length > 0 && section('Shell', m(Shell, {alloc: alloc.ID, tasks: running})),

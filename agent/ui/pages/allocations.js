@@ -23,7 +23,11 @@ export const allocTable = (allocs, {of}) => m(Table, {
   text: (alloc) => `${alloc.ID} ${alloc.Name} ${alloc.NodeName} ${alloc.ClientStatus}`,
   columns: [
     ['Allocation', (alloc) => allocLink(alloc.ID)],
-    ['Status', (alloc) => [badge(alloc.ClientStatus), ending(alloc)]],
+    [
+      'Status',
+      (alloc) =>
+          [badge(alloc.ClientStatus), ending(alloc), alloc.DeploymentStatus?.Canary && [' ', badge('canary')]]
+    ],
     ...(of === 'node' ? [['Job', (alloc) => jobLink(alloc.JobID, alloc.Namespace)]] : []),
     ['Group', (alloc) => alloc.TaskGroup],
     ['Version', version],

@@ -6,7 +6,8 @@ import {address} from '../api.js';
 import {Live} from '../live.js';
 import {allocLink, badge, facts, inShell, jobLink, link, nodeLink, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
-import {obstacles, short} from '../words.js';
+import {reasons} from '../unplaced.js';
+import {short} from '../words.js';
 
 const kAtOnce = 500;
 
@@ -16,8 +17,7 @@ const about = (one) =>
          one.NodeID ? nodeLink(one.NodeID) :
                       'the cluster');
 
-const unplaced = (one) => Object.entries(one.FailedTGAllocs || {})
-                              .map(([group, metric]) => m('div', `${group}: ${obstacles(metric).join(' ')}`));
+const unplaced = (one) => reasons(one.FailedTGAllocs);
 
 export const Evaluations = {
   oninit: ({state}) =>

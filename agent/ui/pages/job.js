@@ -5,18 +5,14 @@ import {Action} from '../action.js';
 import {address, change} from '../api.js';
 import {changes} from '../diff.js';
 import {Live} from '../live.js';
-import {badge, facts, inShell, jobLink, once, section, title, when} from '../parts.js';
+import {badge, bar, facts, inShell, inSpace, jobLink, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
-import {command, count, inNamespace, obstacles} from '../words.js';
+import {Unplaced} from '../unplaced.js';
+import {command, count, inNamespace} from '../words.js';
 
 import {allocTable, inOrder} from './allocations.js';
+import {jobActions} from './job_actions.js';
 import {jobTable, statusOf} from './jobs.js';
-
-// "web@default": ids may contain an @ themselves, names of namespaces cannot.
-function split(name) {
-  const at = name.lastIndexOf('@');
-  return at < 0 ? [name, 'default'] : [name.slice(0, at), name.slice(at + 1)];
-}
 
 class View {
   constructor([id, namespace]) {
@@ -83,68 +79,71 @@ function groups(view, {job, summary}) {
           ['Running', (group) => `${figures(group).Running ?? '?'} of ${group.Count}`],
           ['Others', others],
           ['Tasks', (group) => group.Tasks.map((task) => `${task.Name} (${task.Driver})`).join(', ')],
-          ...(['service', 'batch'].includes(job.Type) && !job.Stop ?
+          ...(['service', 'batch'].includes(job.Type) && !job.Stop && !job.ParameterizedJob ?
                   [['Change', (group) => scale(view, group)]] :
                   []),
         ],
       }));
 }
 
-function deployment(view, one) {
+const revert = (view, label, version) => m(Action, {
+  label,
+  question: `Version ${version} is registered again, as the newest.`,
+  shell: view.shell('job revert', view.id, String(version)),
+  run: () => view.change('PUT', view.own('/revert'), {JobID: view.id, JobVersion: version}),
+});
+
+function deployment(view, {deployment: one, versions: list}) {
   if (!one || !['running', 'paused', 'pending', 'blocked'].includes(one.Status)) return null;
   const groups = Object.entries(one.TaskGroups || {});
   const canaries = groups.some(([, group]) => group.DesiredCanaries > 0 && !group.Promoted);
+  const stable = list?.Versions?.find((job) => job.Stable && job.Version < one.JobVersion);
   const action = (label, question, verb, body = {}) => m(Action, {
     label,
     question,
+    class: {promote: 'main', fail: 'danger'}[verb],
     shell: view.shell(`deployment ${verb}`, one.ID.slice(0, 8)),
     run: () => view.change(
         'PUT', address`/v1/deployment/${verb === 'resume' ? 'pause' : verb}/${one.ID}`,
         {DeploymentID: one.ID, ...body}),
   });
   return section(
-      'Deployment in progress',
-      m('p', [`Version ${one.JobVersion}: `, badge(one.Status), ` ${one.StatusDescription}.`]),
-      groups.map(
-          ([name, group]) =>
-              m('p',
-                [
-                  `${name}: `,
-                  m('progress', {
-                    max: group.DesiredTotal || 1,
-                    value: group.HealthyAllocs,
-                    'aria-label': `Healthy allocations of ${name}`
-                  }),
-                  ` ${group.HealthyAllocs} of ${group.DesiredTotal} healthy`,
-                  group.UnhealthyAllocs > 0 && `, ${group.UnhealthyAllocs} unhealthy`,
-                  group.DesiredCanaries > 0 &&
-                      `, ${count(group.DesiredCanaries, 'canary', 'canaries')} ${
-                          group.Promoted ? 'promoted' : 'to be promoted'}`,
-                ])),
-      m('.buttons', [
-        canaries &&
+      'Deployment in progress', m('.card', [
+        m('p', [`Version ${one.JobVersion}: `, badge(one.Status), ` ${one.StatusDescription}.`]),
+        groups.map(
+            ([name, group]) =>
+                m('p',
+                  [
+                    `${name}: `,
+                    bar(`Healthy allocations of ${name}`, group.HealthyAllocs / group.DesiredTotal),
+                    ` ${group.HealthyAllocs} of ${group.DesiredTotal} healthy`,
+                    group.UnhealthyAllocs > 0 && `, ${group.UnhealthyAllocs} unhealthy`,
+                    group.DesiredCanaries > 0 &&
+                        `, ${count(group.DesiredCanaries, 'canary', 'canaries')} ${
+                            group.Promoted ? 'promoted' : 'to be promoted'}`,
+                  ])),
+        m('.buttons',
+          [
+            canaries &&
+                action(
+                    'Promote', 'The canaries take their places, and the other allocations are replaced.',
+                    'promote', {All: true}),
+            one.Status === 'paused' ?
+                action('Resume', 'The deployment goes on.', 'resume', {Pause: false}) :
+                action(
+                    'Pause', 'Nothing more is replaced until the deployment is resumed.', 'pause',
+                    {Pause: true}),
             action(
-                'Promote', 'The canaries take their places, and the other allocations are replaced.',
-                'promote', {All: true}),
-        one.Status === 'paused' ?
-            action('Resume', 'The deployment goes on.', 'resume', {Pause: false}) :
-            action(
-                'Pause', 'Nothing more is replaced until the deployment is resumed.', 'pause', {Pause: true}),
-        action(
-            'Fail', 'The deployment ends. A group with auto_revert returns to its last good version.',
-            'fail'),
+                'Fail', 'The deployment ends. A group with auto_revert returns to its last good version.',
+                'fail'),
+            stable && revert(view, 'Revert', stable.Version),
+          ])
       ]));
 }
 
 const placement = (evals) => evals?.length > 0 &&
     section('Not placed',
-            evals.flatMap(
-                (one) => Object.entries(one.FailedTGAllocs || {})
-                             .map(([group, metric]) => m('p.problem', [
-                                    m('strong', `${group}: `),
-                                    `${count(one.QueuedAllocations?.[group] || 1, 'allocation')} waiting. `,
-                                    obstacles(metric).join(' ')
-                                  ]))));
+            evals.map((evaluation) => m('.problem', {key: evaluation.ID}, m(Unplaced, {evaluation}))));
 
 // The links that the job's author gave. Other addresses than those of web pages could run scripts here.
 const links = (job) =>
@@ -167,41 +166,14 @@ function versions(view, job, list) {
                      ]),
                    i < list.Versions.length - 1 ? changes(list.Diffs?.[i]) :
                                                   m('p.none', 'The first version that is kept.'),
-                   version.Version !== job.Version && m(Action, {
-                     label: `Return to version ${version.Version}`,
-                     question: `Version ${version.Version} is registered again, as the newest.`,
-                     shell: view.shell('job revert', view.id, String(version.Version)),
-                     run: () => view.change(
-                         'PUT', view.own('/revert'), {JobID: view.id, JobVersion: version.Version}),
-                   }),
+                   version.Version !== job.Version &&
+                       m('.buttons', revert(view, `Return to version ${version.Version}`, version.Version)),
                  ])));
 }
 
-const actions = (view, job) => m('.buttons', [
-  job.Stop ? m(Action, {
-    label: 'Start again',
-    question: `${job.ID} is registered again as it was.`,
-    shell: 'nomad job run FILE',
-    run: () => view.change('PUT', view.own(), {Job: {...job, Stop: false}}),
-  }) :
-             m(Action, {
-               label: 'Stop',
-               class: 'danger',
-               question: `All allocations of ${job.ID} are stopped. The job can be started again.`,
-               shell: view.shell('job stop', view.id),
-               run: () => view.change('DELETE', view.own()),
-             }),
-  job.Periodic && !job.Stop && m(Action, {
-    label: 'Run now',
-    question: 'An instance is started beside those that still run.',
-    shell: view.shell('job periodic force', view.id),
-    run: () => view.change('PUT', view.own('/periodic/force')),
-  }),
-]);
-
 function draw(view, data) {
   const {job, allocs = [], evals, children = [], versions: history} = data;
-  const template = job.Periodic || job.ParameterizedJob;
+  const template = (job.Periodic || job.ParameterizedJob) && !job.Dispatched;
   return [
     title(job.Name, badge(statusOf({...job, JobSummary: data.summary}))),
     facts([
@@ -216,9 +188,9 @@ function draw(view, data) {
       ['Part of', job.ParentID && jobLink(job.ParentID, job.Namespace)],
       ['Submitted', when(job.SubmitTime)],
     ]),
-    actions(view, job),
+    jobActions(view, job, allocs),
     placement(evals),
-    deployment(view, data.deployment),
+    deployment(view, data),
     groups(view, data),
     template ? section(
                    'Instances',
@@ -230,7 +202,7 @@ function draw(view, data) {
 }
 
 export const Job = {
-  oninit: ({state, attrs}) => (state.job = new View(split(attrs.id))),
+  oninit: ({state, attrs}) => (state.job = new View(inSpace(attrs.id))),
   onremove: ({state}) => state.job.live.stop(),
   view: ({state}) => once(state.job.live, (data) => draw(state.job, data)),
 };

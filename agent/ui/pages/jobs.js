@@ -18,9 +18,9 @@ const allocCount = (job, state) =>
     sum(Object.values(job.JobSummary?.Summary || {}).map((group) => group[state]));
 
 // "2 running, 1 queued": states without allocations are left out.
-function allocations(job) {
+export function allocations(job) {
   const children = job.JobSummary?.Children;
-  if (job.Periodic || job.ParameterizedJob)
+  if ((job.Periodic || job.ParameterizedJob) && !job.ParentID)
     return `${children.Running + children.Pending} of ${
         children.Running + children.Pending + children.Dead} instances running`;
   return ['Running', 'Starting', 'Queued', 'Failed', 'Lost', 'Unknown', 'Complete']

@@ -4,15 +4,23 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {address, change} from '../api.js';
 import {keyOf, Live} from '../live.js';
-import {badge, events, facts, inShell, meter, once, section, title, when} from '../parts.js';
+import {badge, bar, events, facts, inShell, meter, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
 
-import {command, count, exactly, short, size, sum} from '../words.js';
+import {command, count, exactly, mhz, short, size, sum} from '../words.js';
 import {allocTable, inOrder} from './allocations.js';
 import {states} from './nodes.js';
 
 const kEnded = ['complete', 'failed', 'lost'];
-const kHour = 3600e9;
+// By the flag of the command: in words, and in nanoseconds.
+const kDeadlines = {
+  '-deadline=1h': ['after an hour', 3600e9],
+  '-deadline=10m': ['after ten minutes', 600e9],
+  '-force': ['at once', -1],
+  '-no-deadline': ['never', 0],
+};
+// No event tells of use.
+const kUseEvery = 5000;
 
 const reserved = (allocs, amount) =>
     sum(allocs
@@ -22,7 +30,7 @@ const reserved = (allocs, amount) =>
 
 function use({NodeResources: has, ReservedResources: kept}, allocs) {
   const running = allocs.filter((alloc) => !kEnded.includes(alloc.ClientStatus));
-  const mhz = (n) => `${Math.round(n).toLocaleString('en')} MHz`;
+
   return section('Reserved by allocations', facts([
                    meter(
                        'CPU', reserved(running, (part) => part.Cpu?.CpuShares || 0),
@@ -36,19 +44,48 @@ function use({NodeResources: has, ReservedResources: kept}, allocs) {
                  ]));
 }
 
+const InUse = {
+  oninit: ({state, attrs: {id}}) =>
+      (state.live = new Live({host: address`/v1/client/stats?node_id=${id}`}, {every: kUseEvery})),
+  onremove: ({state}) => state.live.stop(),
+  view({state: {live: {data: {host}, errors}}, attrs: {cpu}}) {
+    const bytes = (n) => size(n / 2 ** 20);
+    return section(
+        'In use now',
+        host ? facts([
+          meter('CPU', host.CPUTicksConsumed, cpu, mhz),
+          meter('Memory', host.Memory.Used, host.Memory.Total, bytes),
+          meter(
+              'Disk', host.AllocDirStats.Used, host.AllocDirStats.Used + host.AllocDirStats.Available, bytes),
+        ]) :
+               m('p.none', errors.host ? `Not known: ${errors.host.message}.` : 'Asking the node …'));
+  },
+};
+
 function drain(node, allocs) {
   if (!node.DrainStrategy) return null;
   const left = allocs.filter((alloc) => !kEnded.includes(alloc.ClientStatus)).length;
+  const begun = Date.parse(node.DrainStrategy.StartedAt) * 1e6;
+  const gone =
+      allocs.filter((alloc) => kEnded.includes(alloc.ClientStatus) && alloc.ModifyTime >= begun).length;
   const deadline = exactly(node.DrainStrategy.ForceDeadline);
   return section(
       'Drain', m('p', {role: 'status'}, [
-        left ? `${count(left, 'allocation')} still here.` : 'Everything has moved.',
+        bar('Allocations that have left', left ? gone / (gone + left) : 1),
+        ' ',
+        left ? `${gone} gone, ${count(left, 'allocation')} still here.` : 'Everything has moved.',
         deadline && left > 0 && [' What is left is stopped ', when(node.DrainStrategy.ForceDeadline), '.'],
       ]));
 }
 
+const deadlineField = (given) => m('label', [
+  'What has not moved is stopped ',
+  m('select', {value: given.flag, onchange: ({target}) => (given.flag = target.value)},
+    Object.entries(kDeadlines).map(([value, [words]]) => m('option', {value}, words))),
+]);
+
 function actions(live, node) {
-  const act = (what, body) => async () => {
+  const act = async (what, body) => {
     await change('PUT', address`/v1/node/${node.ID}/${what}`, body);
     await live.reload();
   };
@@ -59,22 +96,24 @@ function actions(live, node) {
                label: 'End the drain',
                question: 'What has not moved stays, and new work may come again.',
                shell: shell('drain', '-disable'),
-               run: act('drain', {DrainSpec: null, MarkEligible: true}),
+               run: () => act('drain', {DrainSpec: null, MarkEligible: true}),
              }));
   return m('.buttons', [
     m(Action, {
       label: 'Drain',
       class: 'danger',
-      question: 'All work moves to other nodes within an hour, and no new work comes.',
-      shell: shell('drain', '-enable'),
-      run: act('drain', {DrainSpec: {Deadline: kHour}}),
+      question: 'All work moves to other nodes, and no new work comes.',
+      given: {flag: '-deadline=1h'},
+      more: deadlineField,
+      shell: ({flag}) => shell('drain', '-enable', flag),
+      run: ({flag}) => act('drain', {DrainSpec: {Deadline: kDeadlines[flag][1]}}),
     }),
     m(Action, {
       label: eligible ? 'Take no new work' : 'Take new work again',
       question: eligible ? 'What runs on the node stays; nothing new is placed there.' :
                            'New work may be placed on the node again.',
       shell: shell('eligibility', eligible ? '-disable' : '-enable'),
-      run: act('eligibility', {Eligibility: eligible ? 'ineligible' : 'eligible'}),
+      run: () => act('eligibility', {Eligibility: eligible ? 'ineligible' : 'eligible'}),
     }),
   ]);
 }
@@ -96,6 +135,7 @@ function draw(live, {node, allocs = []}) {
     actions(live, node),
     drain(node, allocs),
     node.NodeResources && use(node, allocs),
+    node.Status === 'ready' && m(InUse, {id: node.ID, cpu: node.NodeResources?.Cpu.CpuShares}),
     section('Allocations', allocTable(inOrder(allocs), {of: 'node'})),
     section('Drivers', m(Table, {
               name: 'drivers',

@@ -4,7 +4,7 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {address, change, request} from '../api.js';
-import {inShell, problem, title, TokenForm} from '../parts.js';
+import {field, inShell, problem, title, TokenForm} from '../parts.js';
 import {command} from '../words.js';
 
 const kExample = `namespace "default" {
@@ -46,15 +46,13 @@ export const Policy = {
     const {policy, isNew, error} = state;
     if (!isNew && !state.ready) return m('p', {role: 'status'}, 'Loading …');
     if (error?.needsToken) return m(TokenForm, {error});
-    const bound = (name) => ({value: policy[name], oninput: ({target}) => (policy[name] = target.value)});
     return [
       title(isNew ? 'Create a policy' : `Policy ${policy.Name}`),
       m('form', {onsubmit: (event) => save(state, event), oninput: () => (state.saved = false)},
         [
-          isNew && m('label', ['Name ', m('input', {required: true, ...bound('Name')})]),
-          m('label', ['About ', m('input', bound('Description'))]),
-          m('label',
-            ['Rules', m('textarea', {rows: 16, spellcheck: false, required: true, ...bound('Rules')})]),
+          isNew && field(policy, 'Name', 'Name', {required: true}),
+          field(policy, 'Description', 'About'),
+          field(policy, 'Rules', 'Rules', {rows: 16, spellcheck: false, required: true}, 'textarea'),
           m('.buttons', [m('button.main', 'Save'), state.saved && m('span', {role: 'status'}, 'Saved.')]),
         ]),
       error && problem(error),

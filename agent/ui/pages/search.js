@@ -2,10 +2,11 @@
 // Finds anything by a part of its name, or by the beginning of its id.
 import m from 'mithril';
 
-import {change} from '../api.js';
+import {address, change, token} from '../api.js';
 import {allocLink, inShell, jobLink, link, nodeLink, problem, section, title} from '../parts.js';
 import {short} from '../words.js';
 
+import {policyPath} from './access.js';
 import {variablePath} from './variables.js';
 
 const ofJob = ({ID: name, Scope: [namespace, job]}) => [name, ' of ', jobLink(job, namespace)];
@@ -23,17 +24,40 @@ const kKinds = {
   commands: ['Commands', ofJob],
   classes: ['Java classes', ofJob],
   evals: ['Evaluations', ({ID}) => link(`/evaluations/${ID}`, short(ID), {title: ID, class: 'id'})],
-  variables: ['Variables', ({ID, Scope: [namespace]}) => link(variablePath(ID, namespace), ID)],
+  deployments: ['Deployments', (one) => [short(one.ID), ' of ', jobLink(one.JobID, one.Namespace)]],
+  variables: ['Variables', (one) => link(variablePath(one.Path, one.Namespace), one.Path)],
+  servers: ['Servers', (one) => link('/servers', one.Name)],
+  policies: ['Policies', (one) => link(policyPath(one.Name), one.Name)],
 };
+
+// What the agent's search leaves out, or finds without saying where it belongs. What a token may not list is
+// not found.
+async function inLists(text) {
+  const list = (path) => change('GET', path).catch(() => []);
+  const having = (name) => (one) => one[name].toLowerCase().includes(text.toLowerCase());
+  const [deployments, variables, servers, policies] = await Promise.all([
+    /^[0-9a-f-]+$/.test(text) ? list(address`/v1/deployments?namespace=*&per_page=20&prefix=${text}`) : [],
+    list('/v1/vars?namespace=*'),
+    list('/v1/agent/members'),
+    token.get() ? list('/v1/acl/policies') : [],
+  ]);
+  return {
+    deployments,
+    variables: variables.filter(having('Path')),
+    servers: servers.Members?.filter(having('Name')),
+    policies: policies.filter(having('Name')),
+  };
+}
 
 // Names are found by any part, ids only by their beginning: two requests.
 async function find(state, text) {
   const ask = (path, body) => change('PUT', `${path}?namespace=*`, body);
-  const [named, begun] = await Promise.allSettled([
-    ask('/v1/search/fuzzy', {Text: text, Context: 'all'}), ask('/v1/search', {Prefix: text, Context: 'all'})
+  const [named, begun, listed] = await Promise.allSettled([
+    ask('/v1/search/fuzzy', {Text: text, Context: 'all'}), ask('/v1/search', {Prefix: text, Context: 'all'}),
+    inLists(text)
   ]);
   if (named.status === 'rejected' && begun.status === 'rejected') state.error = named.reason;
-  const found = {...named.value?.Matches};
+  const found = {...named.value?.Matches, ...listed.value};
   const add = (kind, matches) => {
     const known = new Set((found[kind] || []).map(({ID, Scope}) => Scope?.at(-1) || ID));
     found[kind] =
@@ -57,8 +81,8 @@ export const Search = {
       state.error && problem(state.error),
       !kinds.length && !state.error && m('p.none', 'Nothing has that in its name, or begins its id with it.'),
       kinds.map(
-          ([kind, [name, show]]) =>
-              section(name, m('ul', state.found[kind].map((match) => m('li', show({Scope: [], ...match})))))),
+          ([kind, [name, show]]) => section(
+              name, m('ul.found', state.found[kind].map((match) => m('li', show({Scope: [], ...match})))))),
       inShell('nomad', 'status', text),
     ];
   },

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 import m from 'mithril';
 
+import {kHealth} from '../api.js';
 import {Live} from '../live.js';
 import {badge, inShell, once, problem, title} from '../parts.js';
 import {Table} from '../table.js';
-import {hostPort} from '../words.js';
+import {count, hostPort} from '../words.js';
 
 // Nothing tells of changes among servers, and they are rare.
 const kEvery = 10000;
@@ -15,6 +16,26 @@ const kPaths = {
   voters: '/v1/status/peers'
 };
 
+// By itself, because it takes more rights than the list, and a leader.
+export const liveHealth = () => new Live({health: kHealth}, {every: kEvery});
+
+// How far a server is from the leader.
+export function lag(server, {Servers: all}) {
+  const behind = Math.max(0, ...all.map((one) => one.LastIndex - server.LastIndex));
+  return `${count(behind, 'entry', 'entries')} behind; last heard ${
+      server.LastContact.replace(/\.\d+/, '')} ago.`;
+}
+
+function healthOf(place, health) {
+  const server = health?.Servers.find((one) => one.Address === place);
+  return server && (server.Healthy ? badge('healthy') : [badge('behind'), ' ', lag(server, health)]);
+}
+
+const tolerance = ({FailureTolerance: n}) =>
+    m('p',
+      n ? `The cluster goes on if ${count(n, 'server')} ${n === 1 ? 'fails' : 'fail'}.` :
+          'If one more server fails, nothing can be changed until it is back.');
+
 const placeOf = ({Addr: host, Tags: tags}) => hostPort(tags.rpc_addr || host, tags.port);
 
 function roleOf(place, {leader, voters}) {
@@ -23,13 +44,14 @@ function roleOf(place, {leader, voters}) {
 }
 
 export const Servers = {
-  oninit: ({state}) => (state.live = new Live(kPaths, {every: kEvery})),
-  onremove: ({state}) => state.live.stop(),
-  view: ({state: {live}}) => once(
+  oninit: ({state}) => Object.assign(state, {live: new Live(kPaths, {every: kEvery}), servers: liveHealth()}),
+  onremove: ({state}) => [state.live, state.servers].forEach((live) => live.stop()),
+  view: ({state: {live, servers: {data: {health}}}}) => once(
       live,
       (data) =>
           [title('Servers'),
            !data.leader && problem('The servers have no leader: nothing can be changed.'),
+           health && tolerance(health),
            m(Table, {
              name: 'servers',
              rows: data.members.Members || [],
@@ -38,6 +60,7 @@ export const Servers = {
                ['Server', (one) => one.Name],
                ['State', (one) => badge(one.Status)],
                ['Role', (one) => one.Tags.region === data.members.ServerRegion && roleOf(placeOf(one), data)],
+               ['Health', (one) => healthOf(placeOf(one), health)],
                ['Address', placeOf],
                ['Region', (one) => one.Tags.region],
                ['Datacenter', (one) => one.Tags.dc],

@@ -5,7 +5,7 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {change, Refusal, request} from '../api.js';
-import {badge, inShell, problem, section, title, TokenForm, when} from '../parts.js';
+import {badge, field, inShell, inSpace, problem, section, title, TokenForm, when} from '../parts.js';
 import {command, inNamespace} from '../words.js';
 
 import {variablePath} from './variables.js';
@@ -16,13 +16,6 @@ const addressOf = ({path, namespace}, cas) =>
     (cas === undefined ? '' : `&cas=${cas}`);
 
 const itemsOf = (variable) => Object.entries(variable?.Items || {}).map(([name, value]) => ({name, value}));
-
-// "app/db@default"
-function split(name) {
-  const at = name.lastIndexOf('@');
-  return at < 0 ? {path: name, namespace: 'default'} :
-                  {path: name.slice(0, at), namespace: name.slice(at + 1)};
-}
 
 async function read(state) {
   try {
@@ -87,23 +80,8 @@ const editor =
             'form', {onsubmit: (event) => save(state, event), oninput: () => (state.saved = false)}, [
               state.isNew &&
                   [
-                    m('label',
-                      [
-                        'Path ', m('input', {
-                          required: true,
-                          placeholder: 'nomad/jobs/web',
-                          value: state.place.path,
-                          oninput: ({target}) => (state.place.path = target.value),
-                        })
-                      ]),
-                    m('label',
-                      [
-                        'Namespace ', m('input', {
-                          required: true,
-                          value: state.place.namespace,
-                          oninput: ({target}) => (state.place.namespace = target.value),
-                        })
-                      ]),
+                    field(state.place, 'path', 'Path', {required: true, placeholder: 'nomad/jobs/web'}),
+                    field(state.place, 'namespace', 'Namespace', {required: true}),
                   ],
               section('Items', state.items.map((item, i) => row(state, item, i))),
               m('.buttons',
@@ -132,7 +110,8 @@ export const NewVariable = {
 
 export const Variable = {
   oninit: ({state, attrs: {id}}) => {
-    state.place = split(id);
+    const [path, namespace] = inSpace(id);
+    state.place = {path, namespace};
     read(state);
   },
   view: ({state}) => {
