@@ -107,13 +107,12 @@ void Call::start() {
 }
 
 void Call::connect() {
-  connecting.emplace(client.loop, server, request.tls, kConnectTimeout,
-                     [this](core::Result<uv::Stream> made) {
-                       if (made.ok())
-                         use(std::move(made).value(), false);
-                       else
-                         fail(std::move(made).error());
-                     });
+  connecting.emplace(client.loop, server, request, kConnectTimeout, [this](core::Result<uv::Stream> made) {
+    if (made.ok())
+      use(std::move(made).value(), false);
+    else
+      fail(std::move(made).error());
+  });
 }
 
 void Call::use(uv::Stream connected, bool was_idle) {

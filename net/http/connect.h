@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-// Connects to an HTTP server: over TCP or a unix socket, encrypted if there is a TLS context. Private to the
-// clients.
+// Connects to an HTTP server: over the request's detour, TCP or a unix socket, encrypted if there is a TLS
+// context. Private to the clients.
 #pragma once
 
 #include <optional>
 
 #include "core/base/time.h"
+#include "net/http/client.h"
 #include "net/tls/handshake.h"
 #include "net/uv/dial.h"
+#include "net/uv/lifetime.h"
 #include "net/uv/unix_socket.h"
 
 namespace net::http {
@@ -16,22 +18,24 @@ class Connect {
  public:
   // A host that begins with "/" is the path of a unix socket. `done` is called once and may destroy this
   // object, which cancels the attempt otherwise.
-  Connect(uv::Loop& loop, const uv::HostPort& server, tls::ContextPtr tls, core::Duration timeout,
+  Connect(uv::Loop& loop, uv::HostPort server, const Outgoing& request, core::Duration timeout,
           uv::Done<uv::Stream> done);
   Connect(const Connect&) = delete;
   Connect& operator=(const Connect&) = delete;
 
  private:
+  void dial();
   void on_connected(core::Result<uv::Stream> made);
 
   uv::Loop& loop_;
-  std::string host_;
+  uv::HostPort server_;
   tls::ContextPtr tls_;
   core::Duration timeout_;
   uv::Done<uv::Stream> done_;
   std::optional<uv::Dial> dial_;
   std::optional<uv::UnixConnect> connecting_;
   std::optional<tls::Handshake> handshake_;
+  uv::Lifetime lifetime_;
 };
 
 inline bool is_socket_path(const uv::HostPort& server) { return server.host.starts_with('/'); }

@@ -47,7 +47,7 @@ struct Switching::State {
       end(core::Error{core::Errc::timeout, request.target + ": no answer in time"});
     });
     limit->arm(loop.now() + options.timeout);
-    connecting.emplace(loop, server, request.tls, options.timeout, connected);
+    connecting.emplace(loop, server, request, options.timeout, connected);
   }
 
   void ask(uv::Stream connected) {

@@ -7,6 +7,7 @@
 
 #include "core/base/limits.h"
 #include "net/http/exchange.h"
+#include "net/http/websocket.h"
 #include "net/relay/message.h"
 
 namespace net::relay {
@@ -42,12 +43,24 @@ class Pouring : public std::enable_shared_from_this<Pouring> {
   std::size_t at_ = 0, offset_ = 0;
 };
 
+// A request for a WebSocket can only be accepted or fail. An answer that is a stream is cancelled by the
+// asker.
+core::Error refusal_in(const http::Response& response) {
+  if (response.status < 400) return {core::Errc::invalid, "there is no WebSocket at this path"};
+  const auto code = response.status == 403   ? core::Errc::denied
+                    : response.status == 404 ? core::Errc::not_found
+                    : response.status < 500  ? core::Errc::invalid
+                                             : core::Errc::rejected;
+  return {code, response.body.text()};
+}
+
 }  // namespace
 
 // One request being handled. The handler's responders share its exchange.
 class Answerer::Relayed final : public http::Carrier, public std::enable_shared_from_this<Relayed> {
  public:
-  Relayed(Answerer& owner, rpc::Reply reply) : owner_(&owner), reply_(std::move(reply)) {
+  Relayed(Answerer& owner, rpc::Reply reply, bool switching)
+      : owner_(&owner), reply_(std::move(reply)), switching_(switching) {
     owner.open_.insert(this);
   }
   ~Relayed() {
@@ -66,6 +79,7 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
   }
 
   void send(http::Exchange& exchange, http::Response response) override {
+    if (switching_) return refuse(exchange, response);
     send_head(response, response.body.size());
     auto reply = reply_;
     exchange.end();
@@ -86,8 +100,11 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
     exchange.end();
     reply.end();
   }
-  void upgrade(http::Exchange& exchange, http::Response, http::Responder::TakeOver) override {
-    send(exchange, http::Response::text(501, "not through another agent"));
+  void upgrade(http::Exchange& exchange, http::Response, http::Responder::TakeOver take_over) override {
+    if (!switching_) return send(exchange, http::Response::text(501, "not through another agent"));
+    auto stream = reply_.tunnel();
+    exchange.end();
+    if (stream.ok()) take_over(std::move(*stream), {});
   }
   void abandon(http::Exchange& exchange) override {
     if (!exchange.streaming) return send(exchange, http::Response::text(500, "no answer"));
@@ -96,6 +113,10 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
   }
 
  private:
+  void refuse(http::Exchange& exchange, const http::Response& response) {
+    reply_.fail(refusal_in(response));
+    exchange.end();
+  }
   void send_head(const http::Response& response, std::optional<std::uint64_t> body_bytes) {
     reply_.item(
         encode(Head{.status = response.status, .headers = response.headers, .body_bytes = body_bytes}));
@@ -103,6 +124,7 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
 
   Answerer* owner_;
   rpc::Reply reply_;
+  bool switching_;           // the asking agent waits for a tunnel
   http::Exchange exchange_;  // last, so destroyed first: its destructor may still answer through reply_
 };
 
@@ -117,7 +139,8 @@ void Answerer::answer(const rpc::Inbound& inbound, http::Passed passed) {
   if (!request.ok()) return inbound.reply.fail(request.error());
   request->passed = passed;
   request->peer = inbound.peer.address;
-  handler_(std::move(*request), std::make_shared<Relayed>(*this, inbound.reply)->responder());
+  const auto relayed = std::make_shared<Relayed>(*this, inbound.reply, http::accept_websocket(*request).ok());
+  handler_(std::move(*request), relayed->responder());
 }
 
 }  // namespace net::relay

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
+#include "net/http/websocket.h"
 #include "net/relay/message.h"
 
 namespace net::relay {
@@ -95,6 +96,13 @@ class Asked : public std::enable_shared_from_this<Asked> {
 
 void ask(rpc::ClientPool& pool, rpc::Method method, std::vector<uv::Address> agents,
          const http::Request& request, http::Responder responder, Hooks hooks) {
+  if (const auto accepted = http::accept_websocket(request); accepted.ok() && hooks.on_switched) {
+    pool.tunnel(std::move(agents), method, encode(request, true), {},
+                [hooks = std::move(hooks), head = *accepted](core::Result<uv::Stream> made) {
+                  made.ok() ? hooks.on_switched(head, std::move(*made)) : hooks.on_failed(made.error());
+                });
+    return;
+  }
   std::make_shared<Asked>(pool, std::move(responder), std::move(hooks))
       ->begin(method, std::move(agents), request);
 }

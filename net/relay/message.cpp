@@ -23,12 +23,14 @@ constexpr std::array<std::string_view, 9> kOfConnection{"Connection", "Keep-Aliv
 
 Error bad(std::string_view what) { return {Errc::corrupt, "relayed message: " + std::string(what)}; }
 
-void put_headers(core::Writer& w, const http::Headers& headers) {
+void put_headers(core::Writer& w, const http::Headers& headers, bool switching) {
   core::Writer lines;
   std::uint16_t count = 0;
   headers.for_each([&](std::string_view name, std::string_view value) {
-    if (std::any_of(kOfConnection.begin(), kOfConnection.end(),
-                    [&](auto other) { return http::same_name(name, other); }))
+    const bool switches =
+        switching && (http::same_name(name, "Connection") || http::same_name(name, "Upgrade"));
+    if (!switches && std::any_of(kOfConnection.begin(), kOfConnection.end(),
+                                 [&](auto other) { return http::same_name(name, other); }))
       return;
     lines.string(name);
     lines.string(value);
@@ -58,12 +60,12 @@ core::Result<http::Headers> take_headers(core::Reader& in) {
 
 }  // namespace
 
-core::Bytes encode(const http::Request& request) {
+core::Bytes encode(const http::Request& request, bool switching) {
   core::Writer w;
   w.u8(static_cast<std::uint8_t>(request.method));
   w.boolean(request.keep_alive);
   w.string(request.target);
-  put_headers(w, request.headers);
+  put_headers(w, request.headers, switching);
   w.string(request.body);
   return w.take();
 }
@@ -91,7 +93,7 @@ core::Bytes encode(const Head& head) {
   core::Writer w;
   w.u16(static_cast<std::uint16_t>(head.status));
   w.u64(head.body_bytes.value_or(kStream));
-  put_headers(w, head.headers);
+  put_headers(w, head.headers, false);
   return w.take();
 }
 

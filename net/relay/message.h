@@ -10,8 +10,9 @@
 
 namespace net::relay {
 
-// Leaves out the headers that belong to one connection.
-core::Bytes encode(const http::Request& request);
+// Leaves out the headers that belong to one connection; with `switching`, all but those that ask for a
+// WebSocket.
+core::Bytes encode(const http::Request& request, bool switching = false);
 core::Result<http::Request> decode_request(core::ByteView bytes);
 
 struct Head {

@@ -86,6 +86,17 @@ void Connection::State::grant(CallId id, Call& call) {
   send({.kind = Kind::credit, .id = id, .credit = std::exchange(call.ungranted, 0)});
 }
 
+void Connection::State::cancel(CallId id) {
+  if (calls.erase(id) > 0 && !closed) send({.kind = Kind::cancel, .id = id});
+}
+
+void Connection::State::set_paused(CallId id, bool paused) {
+  const auto found = calls.find(id);
+  if (found == calls.end()) return;
+  found->second.paused = paused;
+  grant(id, found->second);
+}
+
 void Connection::State::expire_calls() {
   const auto hold = shared_from_this();
   const auto now = loop.now();

@@ -35,6 +35,7 @@ struct PoolCall {
   core::Instant deadline = core::Instant::max();
   uv::Done<core::Bytes> done;
   uv::Done<core::Unit> ended;
+  uv::Done<uv::Stream> opened;  // of a tunnel
   Connection::OnItem on_item;
   bool items_came = false;
   core::Error last{core::Errc::unavailable, "no servers"};
@@ -42,6 +43,16 @@ struct PoolCall {
   CallId running = 0;
   std::optional<uv::Timer> limit;  // while the call waits; a connection keeps the deadline itself
 };
+
+std::unique_ptr<PoolCall> pool_call(std::vector<uv::Address> servers, Method method, core::Bytes body,
+                                    CallOptions options) {
+  auto call = std::make_unique<PoolCall>();
+  call->servers = std::move(servers);
+  call->method = method;
+  call->body = std::move(body);
+  call->options = options;
+  return call;
+}
 
 }  // namespace
 
@@ -211,7 +222,13 @@ void ClientPool::State::run(CallId id, PoolCall& call, const uv::Address& addres
   const auto left = call.deadline == core::Instant::max()
                         ? core::Duration(0)
                         : std::max(call.deadline - loop.now(), core::Duration(1));
-  if (call.on_item) {
+  if (call.opened) {
+    call.running =
+        server.connection->tunnel(call.method, call.body, left, [this, id](core::Result<uv::Stream> tunnel) {
+          if (!tunnel.ok()) return on_outcome(id, std::move(tunnel).error());
+          if (const auto node = calls.extract(id)) node.mapped()->opened(std::move(tunnel));
+        });
+  } else if (call.on_item) {
     call.running = server.connection->open(
         call.method, call.body, left,
         [this, id](core::ByteView item) {
@@ -254,6 +271,7 @@ void ClientPool::State::finish(CallId id, core::Result<core::Bytes> result) {
   ASSERT(!node.empty());
   const auto& call = *node.mapped();
   if (call.done) return call.done(std::move(result));
+  if (call.opened) return call.opened(std::move(result).error());
   if (call.ended) call.ended(result.ok() ? core::ok_status() : core::Status(std::move(result).error()));
 }
 
@@ -272,11 +290,7 @@ ClientPool::~ClientPool() = default;
 
 CallId ClientPool::request(std::vector<uv::Address> servers, Method method, core::Bytes body,
                            CallOptions options, uv::Done<core::Bytes> done) {
-  auto call = std::make_unique<PoolCall>();
-  call->servers = std::move(servers);
-  call->method = method;
-  call->body = std::move(body);
-  call->options = options;
+  auto call = pool_call(std::move(servers), method, std::move(body), options);
   call->done = std::move(done);
   return state_->add(std::move(call));
 }
@@ -284,13 +298,16 @@ CallId ClientPool::request(std::vector<uv::Address> servers, Method method, core
 CallId ClientPool::open(std::vector<uv::Address> servers, Method method, core::Bytes body,
                         CallOptions options, Connection::OnItem on_item, uv::Done<core::Unit> done) {
   ASSERT(on_item);
-  auto call = std::make_unique<PoolCall>();
-  call->servers = std::move(servers);
-  call->method = method;
-  call->body = std::move(body);
-  call->options = options;
+  auto call = pool_call(std::move(servers), method, std::move(body), options);
   call->on_item = std::move(on_item);
   call->ended = std::move(done);
+  return state_->add(std::move(call));
+}
+
+CallId ClientPool::tunnel(std::vector<uv::Address> servers, Method method, core::Bytes body,
+                          CallOptions options, uv::Done<uv::Stream> done) {
+  auto call = pool_call(std::move(servers), method, std::move(body), options);
+  call->opened = std::move(done);
   return state_->add(std::move(call));
 }
 

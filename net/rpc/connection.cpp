@@ -139,20 +139,9 @@ CallId Connection::open(Method method, core::ByteView body, core::Duration timeo
   return state_->add_call(method, body, timeout, std::move(call));
 }
 
-void Connection::cancel(CallId call) {
-  if (state_->calls.erase(call) > 0 && !state_->closed) state_->send({.kind = Kind::cancel, .id = call});
-}
-
-void Connection::pause(CallId call) {
-  if (const auto found = state_->calls.find(call); found != state_->calls.end()) found->second.paused = true;
-}
-
-void Connection::resume(CallId call) {
-  const auto found = state_->calls.find(call);
-  if (found == state_->calls.end() || state_->closed) return;
-  found->second.paused = false;
-  state_->grant(call, found->second);
-}
+void Connection::cancel(CallId call) { state_->cancel(call); }
+void Connection::pause(CallId call) { state_->set_paused(call, true); }
+void Connection::resume(CallId call) { state_->set_paused(call, false); }
 
 core::Status Connection::notify(Method method, core::ByteView body) {
   if (state_->closed) return core::Error{core::Errc::unavailable, "connection is closed"};

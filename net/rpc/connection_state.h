@@ -13,6 +13,9 @@
 
 namespace net::rpc {
 
+// The request with which the answering side of a tunnel asks for the bytes of the other direction.
+inline constexpr Method kWayBack = 0xffff;
+
 // One request of the peer, shared by copies of its Reply.
 struct Exchange {
   Connection::State* connection = nullptr;  // null once answered, cancelled, or the peer is gone
@@ -36,6 +39,7 @@ struct Connection::State : std::enable_shared_from_this<Connection::State> {
     uv::Done<core::Bytes> done;  // of a request
     uv::Done<core::Unit> ended;  // of a stream
     OnItem on_item;
+    std::function<void(const Reply&)> on_way_back;  // of a tunnel that is not open yet
     core::Instant deadline = core::Instant::max();
     std::uint32_t ungranted = 0;  // bytes received for which no new credit was sent yet
     bool paused = false;
@@ -75,6 +79,8 @@ struct Connection::State : std::enable_shared_from_this<Connection::State> {
   void on_item(const Envelope& envelope);
   void finish_call(CallId id, core::Result<core::Bytes> result);
   void grant(CallId id, Call& call);
+  void cancel(CallId id);
+  void set_paused(CallId id, bool paused);
   void expire_calls();
   void fail_calls(const core::Error& error);
 
@@ -88,6 +94,9 @@ struct Connection::State : std::enable_shared_from_this<Connection::State> {
   void end_stream(Exchange& exchange);
   void drop_exchange(Exchange& exchange);
   void cancel_exchanges();
+
+  // tunnel.cpp
+  void on_way_back(core::ByteView body, const Reply& reply);
 };
 
 }  // namespace net::rpc

@@ -26,7 +26,8 @@ void Connection::State::on_request(const Envelope& envelope) {
   // If the peer does not read its responses, new requests are refused.
   if (link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
     return refuse(core::Errc::busy, "answers are not read");
-  if (!handlers.on_request) return refuse(core::Errc::unsupported, "no requests are taken here");
+  const bool way_back = envelope.method == kWayBack;
+  if (!way_back && !handlers.on_request) return refuse(core::Errc::unsupported, "no requests are taken here");
   auto exchange = std::make_shared<Exchange>();
   exchange->connection = this;
   exchange->id = envelope.id;
@@ -35,6 +36,7 @@ void Connection::State::on_request(const Envelope& envelope) {
     exchange->connection = nullptr;
     return refuse(core::Errc::invalid, "request number is in use");
   }
+  if (way_back) return on_way_back(envelope.body, Reply(std::move(exchange)));
   handlers.on_request({envelope.method, envelope.body, std::chrono::milliseconds(envelope.timeout_ms), peer,
                        Reply(std::move(exchange))});
 }

@@ -171,7 +171,7 @@ class Encrypted final : public uv::Layer {
     tunnel_->closed = std::move(done);
     tunnel_->pump();
   }
-  Stream& below() override { return *tunnel_->wire; }
+  Stream* below() override { return &*tunnel_->wire; }
 
  private:
   std::shared_ptr<Tunnel> tunnel_;  // shared with a callback that runs

@@ -21,7 +21,7 @@ class Layer {
   virtual std::size_t queued_bytes() const = 0;
   virtual void on_drained(std::function<void()> fn) = 0;
   virtual void shutdown(Done<core::Unit> done) = 0;
-  virtual Stream& below() = 0;  // the stream that carries the bytes
+  virtual Stream* below() = 0;  // the stream that carries the bytes; null if it carries others too
 };
 
 // The layer is destroyed with the stream.

@@ -206,14 +206,14 @@ void Stream::shutdown(Done<core::Unit> done) {
 }
 
 void Stream::keepalive(core::Duration idle) {
-  if (state_->layer) return state_->layer->below().keepalive(idle);
+  if (auto* wire = state_->below()) return wire->keepalive(idle);
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(idle).count();
   if (state_->is_tcp())
     uv_tcp_keepalive(&state_->tcp, 1, static_cast<unsigned>(std::max<std::int64_t>(seconds, 1)));
 }
 
 void Stream::give_up_after(core::Duration unacknowledged) {
-  if (state_->layer) return state_->layer->below().give_up_after(unacknowledged);
+  if (auto* wire = state_->below()) return wire->give_up_after(unacknowledged);
   uv_os_fd_t fd = -1;
   if (!state_->is_tcp() || uv_fileno(reinterpret_cast<const uv_handle_t*>(&state_->tcp), &fd) != 0) return;
   const auto milliseconds =
@@ -222,7 +222,7 @@ void Stream::give_up_after(core::Duration unacknowledged) {
 }
 
 Address Stream::peer() const {
-  if (state_->layer) return state_->layer->below().peer();
+  if (const auto* wire = state_->below()) return wire->peer();
   sockaddr_storage storage{};
   int size = sizeof storage;
   auto* address = reinterpret_cast<sockaddr*>(&storage);
@@ -231,7 +231,7 @@ Address Stream::peer() const {
 }
 
 Address Stream::local() const {
-  if (state_->layer) return state_->layer->below().local();
+  if (const auto* wire = state_->below()) return wire->local();
   sockaddr_storage storage{};
   int size = sizeof storage;
   auto* address = reinterpret_cast<sockaddr*>(&storage);

@@ -27,6 +27,7 @@ struct Stream::State {
 
   State() : tcp{} {}
   bool is_tcp() const { return handle.type == UV_TCP; }
+  Stream* below() const { return layer ? layer->below() : nullptr; }
   void start_reading();
   void on_bytes(ssize_t n, const uv_buf_t* buffer);
   void end(core::Status status);
