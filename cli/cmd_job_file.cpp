@@ -11,6 +11,7 @@
 #include "cli/job_file.h"
 #include "cli/launch_text.h"
 #include "core/model/variable.h"
+#include "core/sched/rule_faults.h"
 
 namespace cli {
 namespace {
@@ -137,7 +138,7 @@ core::Result<int> validate(Call& call) {
   TRY(auto file, read_job(call.word(0), file_options(call), call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto warnings = warning_text(file);
   core::model::canonicalize(file.job, "global");
-  auto errors = core::model::validate(file.job);
+  auto errors = core::sched::job_faults(file.job);
   for (const auto& fault : agent::start_faults(file.job))
     errors.push_back(file.config_error(fault.group, fault.task, fault.option, fault.sentence));
   if (!errors.empty())

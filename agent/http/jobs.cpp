@@ -10,6 +10,7 @@
 #include "core/model/job.h"
 #include "core/model/later.h"
 #include "core/model/warnings.h"
+#include "core/sched/rule_faults.h"
 #include "core/server/dry_run.h"
 
 namespace agent::http {
@@ -335,10 +336,9 @@ void validate_job(const Call& call) {
   if (!sent.ok()) return call.fail(sent.error());
   core::model::canonicalize(sent->job, call.api().self.region);
   const auto ns = sent->job.ns;
-  auto errors = core::model::validate(sent->job);
+  auto errors = core::sched::job_faults(sent->job);
   errors.insert(errors.end(), sent->refused.begin(), sent->refused.end());
-  const auto faults = driver_faults(sent->job);
-  errors.insert(errors.end(), faults.begin(), faults.end());
+  for (auto& fault : start_faults(sent->job)) errors.push_back(std::move(fault.sentence));
   json::Writer w;
   w.begin_object();
   w.key("DriverConfigValidated");

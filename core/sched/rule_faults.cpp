@@ -47,4 +47,9 @@ std::vector<std::string> affinity_faults(const model::Job& job) {
   return rule_faults(job, [](const auto& owner) { return &owner.affinities; });
 }
 
+std::vector<std::string> job_faults(const model::Job& job) {
+  const auto errors = model::validate(job);
+  return errors.empty() ? constraint_faults(job) : errors;
+}
+
 }  // namespace core::sched

@@ -14,4 +14,7 @@ namespace core::sched {
 std::vector<std::string> constraint_faults(const model::Job& job);
 std::vector<std::string> affinity_faults(const model::Job& job);
 
+// Why servers refuse the job: the errors of model::validate(), or else its constraint_faults().
+std::vector<std::string> job_faults(const model::Job& job);
+
 }  // namespace core::sched

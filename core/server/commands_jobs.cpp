@@ -13,8 +13,7 @@ namespace core::server {
 namespace {
 
 Status check_job(const model::Job& job) {
-  auto errors = model::validate(job);
-  if (errors.empty()) errors = sched::constraint_faults(job);
+  const auto errors = sched::job_faults(job);
   if (errors.empty()) return Unit{};
   return Error{Errc::rejected, model::multi_error(errors)};
 }

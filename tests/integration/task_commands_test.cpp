@@ -77,6 +77,16 @@ TEST_CASE("job validate names the line of each option that a driver would refuse
              Contains("stdin:4,") && Contains(R"("guest_agent" must be true or false)"));
 }
 
+TEST_CASE("job validate and the HTTP API find the same faults in options and constraints",
+          "[integration][cli]") {
+  const std::string job = R"({"Job": {"ID": "a", "Datacenters": ["dc1"],
+    "Constraints": [{"LTarget": "${node.class}", "Operand": "regexp", "RTarget": "(a"}],
+    "TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t", "Driver": "java", "Config": {}}]}]}})";
+  const DevNode node;
+  for (const auto& faults : {faults_in(job), node.agent.put("/v1/validate/job", job).body})
+    CHECK_THAT(faults, Contains("Regular expression failed to compile") && Contains("Task t: java config: "));
+}
+
 TEST_CASE("the resource usage and the log of a client are shown to a user of its server",
           "[integration][cli]") {
   const DevNode server;
