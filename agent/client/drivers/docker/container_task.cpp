@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/client/drivers/docker/container.h"
+#include "agent/client/drivers/docker/container_end.h"
 #include "agent/client/drivers/docker/container_session.h"
 #include "agent/client/drivers/docker/engine_trouble.h"
 #include "agent/client/drivers/docker/use.h"
@@ -50,33 +51,6 @@ struct Created {
     visit("Id", &Created::id);
   }
 };
-
-// The container is removed before its end is reported, and with it the engine's record of how it ended. If
-// the agent is killed in between, the next one reads this instead of taking the task for lost and running it
-// again.
-struct ContainerEnd {
-  std::uint64_t run = 0;
-  cc::ExitResult result;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Run", &ContainerEnd::run);
-    visit("Result", &ContainerEnd::result);
-  }
-};
-constexpr const char* kEndFile = "container_end";
-
-core::Status keep_end(const TaskSpec& spec, const cc::ExitResult& result) {
-  TRY(posix::make_directories(spec.dirs.control, 0700));
-  return posix::replace_file(spec.dirs.control, kEndFile, core::to_json(ContainerEnd{spec.run, result}),
-                             false);
-}
-
-std::optional<cc::ExitResult> kept_end(const TaskSpec& spec) {
-  const auto text = posix::read_file(spec.dirs.control + "/" + kEndFile);
-  if (!text.ok()) return std::nullopt;
-  const auto end = core::from_json<ContainerEnd>(*text);
-  return end.ok() && end->run == spec.run ? std::optional(end->result) : std::nullopt;
-}
 
 // Errors that only say that the container has ended are not logged.
 bool worth_telling(const Error& error) {
@@ -320,20 +294,15 @@ void ContainerTask::doubt(const Inspection& ended) {
 }
 
 void ContainerTask::on_exited(const Inspection& found) {
-  const auto& state = found.state;
-  cc::ExitResult result{
-      .exit_code = state.exit_code, .signal = 0, .oom_killed = state.oom_killed, .error = state.error};
-  result.interrupted = engine_left_ && !force_at_ && state.exit_code != 0;
-  if (result.error.empty() && state.oom_killed)
-    result.error = "OOM Killed";
-  else if (result.error.empty() && state.exit_code != 0)
-    result.error = "Docker container exited with non-zero exit code: " + std::to_string(state.exit_code);
+  auto result = result_of(found.state);
+  result.interrupted = engine_left_ && !force_at_ && result.exit_code != 0;
   end(std::move(result));
 }
 
 void ContainerTask::on_running(const Inspection& found) {
   const bool first = !std::exchange(running_, true);
   engine_left_ = false;
+  pid_ = found.state.pid;
   stop_signal_ = found.config.stop_signal;
   networks_ = found.network.networks;
   const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
@@ -517,12 +486,7 @@ core::Result<std::unique_ptr<CommandSession>> ContainerTask::open_inside(const I
 }
 
 ReadUse ContainerTask::use() const {
-  if (over_ || !running_) return nullptr;
-  return [ask = hub_.engine.asking_there({.target = "/containers/" + id_ + "/stats?stream=false&one-shot=1",
-                                          .timeout = std::chrono::seconds(10)})]() -> Result<TaskUse> {
-    TRY(const auto answer, ask());
-    return use_in(answer);
-  };
+  return over_ || !running_ ? nullptr : use_reader(hub_.engine, id_, pid_);
 }
 
 }  // namespace agent::client::docker

@@ -102,6 +102,7 @@ class ContainerTask final : public RunningTask {
   bool was_started_ = false;  // reported by an earlier agent
   bool engine_left_ = false;  // the engine was unreachable since the container was last seen running
   int names_taken_ = 0;
+  std::int64_t pid_ = 0;
   std::string stop_signal_;
   std::map<std::string, ContainerNetwork> networks_;
   std::optional<std::pair<int, core::Duration>> kill_wanted_;

@@ -12,13 +12,14 @@ namespace agent::client::docker {
 struct ContainerState {
   std::string status;  // "created", "running", "exited", ...
   bool running = false, oom_killed = false;
-  std::int64_t exit_code = 0;
+  std::int64_t pid = 0, exit_code = 0;
   std::string error;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Status", &ContainerState::status);
     visit("Running", &ContainerState::running);
     visit("OOMKilled", &ContainerState::oom_killed);
+    visit("Pid", &ContainerState::pid);
     visit("ExitCode", &ContainerState::exit_code);
     visit("Error", &ContainerState::error);
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/use.h"
 
+#include "agent/client/executor/posix.h"
+#include "agent/client/process_use.h"
 #include "core/base/fields.h"
 
 namespace agent::client::docker {
@@ -64,7 +66,33 @@ struct Stats {
   }
 };
 
+core::Result<TaskUse> use_by_cgroup(const std::string& container, std::int64_t pid) {
+  TRY(const auto groups, posix::read_file("/proc/" + std::to_string(pid) + "/cgroup"));
+  const auto path = cgroup_in(groups, container);
+  if (path.empty()) return core::Error{core::Errc::not_found, "the container has no control group here"};
+  return use_of_cgroup(Cgroup::at(find_cgroup_tree(), path));
+}
+
 }  // namespace
+
+ReadUse use_reader(const Engine& engine, const std::string& container, std::int64_t pid) {
+  const auto ask =
+      engine.asking_there({.target = "/containers/" + container + "/stats?stream=false&one-shot=1",
+                           .timeout = std::chrono::seconds(10)});
+  return [ask, container, pid]() -> core::Result<TaskUse> {
+    if (auto use = use_by_cgroup(container, pid); use.ok() && use->memory_bytes > 0) return use;
+    TRY(const auto answer, ask());
+    return use_in(answer);
+  };
+}
+
+// Lines are like "4:memory:/docker/<id>", or "0::/system.slice/docker-<id>.scope/init.scope".
+std::string cgroup_in(std::string_view groups, const std::string& container) {
+  const auto named = groups.find(container);
+  const auto colon = groups.rfind(":/", named);
+  if (named == groups.npos || colon == groups.npos) return "";
+  return std::string(groups.substr(colon + 1, groups.find_first_of("/\n", named) - colon - 1));
+}
 
 core::Result<TaskUse> use_in(const std::string& stats) {
   TRY(const auto read, core::from_json<Stats>(stats));

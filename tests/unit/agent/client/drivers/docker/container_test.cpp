@@ -196,3 +196,11 @@ TEST_CASE("each option of a task arrives in the request that creates its contain
   configure(R"("volumes":["/proc:/a:ro"])");
   CHECK_THAT(rig.said("HostConfig.Binds"), Catch::Contains(R"("/proc:/a:ro")"));
 }
+
+TEST_CASE("the control group of a container is the one with its id", "[driver][docker]") {
+  CHECK(cgroup_in("5:pids:/\n4:memory:/docker/ab12\n0::/\n", "ab12") == "/docker/ab12");
+  CHECK(cgroup_in("0::/system.slice/docker-ab12.scope/init.scope\n", "ab12") ==
+        "/system.slice/docker-ab12.scope");
+  CHECK(cgroup_in("0::/libpod_parent/libpod-ab12", "ab12") == "/libpod_parent/libpod-ab12");
+  CHECK(cgroup_in("0::/docker/cd34\n", "ab12") == "");
+}
