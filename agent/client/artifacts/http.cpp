@@ -22,7 +22,8 @@ using core::Status;
 
 constexpr long kRedirectsMax = 10;
 constexpr long kConnectSeconds = 30;
-constexpr long kSilentSeconds = 60;  // the connection is considered dead after this time without data
+constexpr long kReceivedAtOnce = 256 << 10;  // libcurl's default is 16 KiB, with a poll() for each
+constexpr long kSilentSeconds = 60;          // the connection is considered dead after this time without data
 // S3 refuses signed requests without the hash of their body, and libcurl adds it only since version 8.
 constexpr const char* kEmptyPayload =
     "x-amz-content-sha256: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
@@ -133,6 +134,7 @@ Status download(const Download& what, int file) {
   set(CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
   set(CURLOPT_LOW_SPEED_LIMIT, 1L);
   set(CURLOPT_LOW_SPEED_TIME, kSilentSeconds);
+  set(CURLOPT_BUFFERSIZE, kReceivedAtOnce);
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_USERAGENT, "nomad");
   set(CURLOPT_HTTPHEADER, headers.get());

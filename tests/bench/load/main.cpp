@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
 // With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks logs exec
-// containers artifact commits three failover handover form leave crowd place-100k place-10k place-rate
-// place-small lost system reconnect place-1m services dns templates jobs log state. BENCH_ROUNDS sets how
-// often each is measured, every time with new agents (default 3; the last two scenarios run once).
+// containers reattach artifact commits three failover handover form leave crowd place-100k place-10k
+// place-rate place-small lost system reconnect place-1m services dns templates jobs log state. BENCH_ROUNDS
+// sets how often each is measured, every time with new agents (default 3; the last two scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -278,6 +278,7 @@ int main(int argc, char** argv) {
                                                                   {"logs", log_capture},
                                                                   {"exec", exec_echo},
                                                                   {"containers", containers},
+                                                                  {"reattach", reattach},
                                                                   {"artifact", large_artifact},
                                                                   {"commits", commits},
                                                                   {"three", commits_of_three},

@@ -2,6 +2,7 @@
 #include "tests/bench/load/workloads.h"
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <stdexcept>
 
@@ -128,6 +129,43 @@ void containers() {
   await([&] { return engine.docker({"ps", "-aq"}).empty(); }, 2min);
 }
 
+// A task counts as found when the node tells its use of resources.
+void reattach() {
+  const auto& engine = integration::shared_engine();
+  if (integration::skipped(engine.missing())) return;
+  DevNode node(kLargeNode, engine.endpoint());
+  auto& agent = node.agent;
+  run_many(agent, "docker", 50);
+  run_many(agent, "exec", 225);
+  run_many(agent, "raw_exec", 225);
+  const auto listed = core::json::parse(agent.get("/v1/allocations").body).value();
+  std::vector<std::string> targets;
+  for (std::size_t i = 0; i < listed.root().size(); ++i)
+    targets.push_back("/v1/client/allocation/" +
+                      std::string(listed.root().element(i).find("ID").value.string()) + "/stats");
+  require(targets.size() == 500, "there are other allocations");
+  const auto found = [&](const std::string& target) {
+    return agent.get(target).body.find("\"Tasks\":{\"t\"") != std::string::npos;
+  };
+  const auto find_each = [&](std::size_t step) {
+    for (std::size_t i = 0; i < targets.size(); i += step)
+      require(await([&] { return found(targets[i]); }), "a task is not found again");
+  };
+  row("use of resources asked of 500 tasks, one by one", seconds_of([&] { find_each(1); }), "s");
+  agent.signal(SIGKILL);
+  agent.wait();
+  const double up = seconds_of([&] {
+    agent.start();
+    require(await([&] { return agent.get("/v1/agent/health").status != 0; }), "the agent does not start");
+  });
+  const double sampled = up + seconds_of([&] { find_each(10); });
+  row("agent with 500 tasks restarted until it answers", up, "s", "225 raw_exec, 225 exec, 50 docker");
+  row("the same until every tenth task is found", sampled, "s");
+  row("the same until all were asked one by one", sampled + seconds_of([&] { find_each(1); }), "s");
+  for (const std::string job : {"docker", "exec", "raw_exec"}) agent.remove("/v1/job/" + job);
+  await([&] { return engine.docker({"ps", "-aq"}).empty(); }, 2min);
+}
+
 void large_artifact() {
   const integration::Directory site;
   std::filesystem::resize_file(site.file("large", ""), 1'000'000'000);
@@ -144,11 +182,16 @@ void large_artifact() {
   std::filesystem::remove(site.path() + "/copy");
   const DevNode node;
   double peak_mb = 0;
+  auto next_look = Clock::now();
   const auto fetched = [&] {
-    double sum = 0;
-    for (const auto pid : descendants(node.agent.pid()))
-      if (command_of(pid).starts_with("nomad artifacts")) sum += memory_of(pid).peak_mb;
-    peak_mb = std::max(peak_mb, sum);
+    // A search of all processes takes so long that it would slow the download down.
+    if (Clock::now() >= next_look) {
+      double sum = 0;
+      for (const auto pid : descendants(node.agent.pid()))
+        if (command_of(pid).starts_with("nomad artifacts")) sum += memory_of(pid).peak_mb;
+      peak_mb = std::max(peak_mb, sum);
+      next_look = Clock::now() + 200ms;
+    }
     return integration::client_status(node.agent, "large") == "complete";
   };
   const double ours = seconds_of([&] {

@@ -11,6 +11,8 @@ void log_capture();
 void exec_echo();
 // 50 containers, against `docker run -d` in a loop. Needs root.
 void containers();
+// An agent with 500 tasks of three drivers is killed and started again. Needs root.
+void reattach();
 // A file of 1 GB from a server on loopback, against curl.
 void large_artifact();
 
