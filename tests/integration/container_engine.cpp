@@ -140,6 +140,11 @@ Ran ContainerEngine::within(std::vector<std::string> command) const {
   return run(command);
 }
 
+void ContainerEngine::cramp_downloads(bool cramped) const {
+  run({"nsenter", "-t", std::to_string(network_), "-m", "sh", "-c",
+       (cramped ? "mount -t tmpfs -o size=64k tmpfs " : "umount -l ") + directory_.path() + "/data/tmp"});
+}
+
 // Sets low ulimits for Podman's containers, because some machines do not allow raising them to its defaults.
 std::string ContainerEngine::start_podman() {
   if (::access("/usr/bin/podman", X_OK) != 0 &&
@@ -150,12 +155,17 @@ std::string ContainerEngine::start_podman() {
   const auto settings = directory_.file(
       "containers.conf", "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n");
   const auto endpoint = "unix://" + path + "/podman.sock";
+  const auto answers = [&] {
+    return run({"/usr/bin/docker", "-H", endpoint, "version", "-f", "{{.Server.Version}}"}).out.size() > 1;
+  };
+  if (answers()) return endpoint;
   others_.push_back(launch({"nsenter",
                             "-t",
                             std::to_string(network_),
                             "-m",
                             "-n",
                             "env",
+                            "--unset=CONTAINER_HOST",  // it would make this podman the client of another
                             "CONTAINERS_CONF=" + settings,
                             "podman",
                             "--root",
@@ -171,9 +181,6 @@ std::string ContainerEngine::start_podman() {
                             "--time=0",
                             endpoint},
                            "podman.log"));
-  const auto answers = [&] {
-    return run({"/usr/bin/docker", "-H", endpoint, "version", "-f", "{{.Server.Version}}"}).out.size() > 1;
-  };
   if (!await(answers)) return "";
   make_image(endpoint);
   return endpoint;

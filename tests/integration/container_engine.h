@@ -31,13 +31,15 @@ class ContainerEngine {
   void crash();
   // Runs `docker <arguments>`; returns its output without the final newline.
   std::string docker(std::vector<std::string> arguments) const;
-  // Starts Podman with the same image; returns its Docker-compatible endpoint, or an empty string if it is
-  // not available.
+  // Starts Podman with the same image, unless it runs; returns its Docker-compatible endpoint, or an empty
+  // string if it is not available.
   std::string start_podman();
   // The names of the running containers.
   std::string running() const;
   // Runs a program in the engine's network namespace.
   Ran within(std::vector<std::string> command) const;
+  // While set, the disk on which the engine keeps its downloads has room for 64 KiB.
+  void cramp_downloads(bool cramped) const;
   // Starts a registry on this port; if `closed`, it requires the user "crane" with the password "stork".
   void start_registry(int port, bool closed);
 

@@ -2,27 +2,10 @@
 // Tasks with the java driver, and Debian's Java.
 #include <catch2/catch.hpp>
 
-#include <unistd.h>
-
-#include <cstdlib>
-
 #include "tests/integration/jobs.h"
+#include "tests/integration/runtimes.h"
 
 using namespace integration;
-
-namespace {
-
-// Installs Java if it is missing. Returns an empty string, or why it is not available.
-std::string without_java() {
-  if (::geteuid() != 0) return "isolated tasks need root";
-  if (std::system("java -version >/dev/null 2>&1") == 0) return "";
-  const auto* install =
-      "apt-get update -qq >/dev/null 2>&1; DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 "
-      "install -y --no-install-recommends default-jre-headless >/dev/null 2>&1";
-  return std::system(install) == 0 ? "" : "default-jre-headless cannot be installed";
-}
-
-}  // namespace
 
 TEST_CASE("a java task runs a class of the node's Java, and says how it ended", "[integration][java]") {
   if (skipped(without_java())) return;

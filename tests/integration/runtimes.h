@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MPL-2.0
+// Java and QEMU from Debian, and programs for them.
+#pragma once
+
+#include <string>
+
+namespace integration {
+
+// These install it if it is missing. They return an empty string, or why it is not available.
+std::string without_java();
+std::string without_qemu();
+
+// A disk image whose boot sector writes "ready" to the serial port, waits for the power button, and then
+// switches the machine off.
+std::string waiting_disk();
+// One that ends QEMU with exit code 3, if the machine has an isa-debug-exit device.
+std::string failing_disk();
+
+// The class file of a program with one public class of this name; throws if it does not compile.
+std::string java_class(const std::string& name, const std::string& source);
+
+// HCL for a task: these bytes as a file in local/.
+std::string local_file(const std::string& name, const std::string& bytes);
+
+}  // namespace integration
