@@ -9,6 +9,7 @@
 
 #include "agent/config_audit.h"
 #include "agent/http/audit.h"
+#include "agent/http/other_node.h"
 #include "agent/http/pages.h"
 #include "agent/http/routes.h"
 #include "agent/http/task_api.h"
@@ -180,8 +181,29 @@ core::Status Agent::start_http() {
   auto listening = http_->listen(http_address(config_));
   if (!listening.ok()) return core::within("failed to start HTTP listener", std::move(listening).error());
   api_->open = !http::is_loopback(listening->ip);
+  start_tunnels(options);
   if (client_) start_task_api(std::move(options));
   return core::ok_status();
+}
+
+// A tunnel takes the place of a connection to the HTTP port: it has the same TLS, and tokens are checked
+// alike.
+void Agent::start_tunnels(net::http::ServerOptions options) {
+  streams_->tunnel = [this](const core::NodeId& node, net::uv::Done<net::uv::Stream> done) {
+    server_ ? server_->tunnels().open(node, std::move(done)) : client_->tunnel(node, std::move(done));
+  };
+  if (!client_) return;
+  options.connections_per_address_max = http::Streams::kTalksMax;  // one server asks for many users
+  for_tunnels_ = std::make_unique<net::http::Server>(
+      loop_,
+      audited([router = http::routes_of_node(*router_)](net::http::Request request,
+                                                        net::http::Responder responder) {
+        router.dispatch(std::move(request), std::move(responder));
+      }),
+      std::move(options));
+  client_->on_tunnel([this](net::uv::Stream stream, const net::uv::Address& server) {
+    for_tunnels_->serve(std::move(stream), server);
+  });
 }
 
 // What is sent through a socket does not leave the host, so it is not encrypted.
@@ -384,6 +406,7 @@ core::Status Agent::reload_certificates(const config::Config& fresh) {
   if (loaded.unusable && !certificates_.unusable) return *loaded.unusable;
   certificates_ = std::move(loaded);
   if (certificates_.port) http_->set_tls(certificates_.port);
+  if (certificates_.port && for_tunnels_) for_tunnels_->set_tls(certificates_.port);
   streams_->other_agents = certificates_.other_agents;
   return core::ok_status();
 }

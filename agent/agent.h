@@ -66,6 +66,7 @@ class Agent {
   core::Status start_audit();
   net::http::Handler audited(net::http::Handler handler);
   core::Status start_http();
+  void start_tunnels(net::http::ServerOptions options);
   void start_task_api(net::http::ServerOptions options);
   core::Status start_dns();
   core::Status reload_certificates(const config::Config& fresh);
@@ -99,6 +100,7 @@ class Agent {
   std::unique_ptr<discovery::Rendezvous> rendezvous_;  // null: none is offered
   std::unique_ptr<net::http::Server> http_;
   std::unique_ptr<net::http::Server> for_tasks_;         // null: no client here
+  std::unique_ptr<net::http::Server> for_tunnels_;       // the same
   std::unique_ptr<dns::DnsRole> dns_;                    // null: not enabled
   std::unique_ptr<discovery::DiscoveryRole> discovery_;  // after the halves, since it calls them
   Whereabouts whereabouts_;

@@ -73,6 +73,15 @@ struct FrameText {
   }
 };
 
+// Behind a firewall that drops packets, a request would wait for long before it fails.
+bool answers_soon(const Api& agent) {
+  const auto url = agent.url();
+  return url.ok() &&
+         net::http::fetch(
+             *url, {.target = "/v1/agent/health", .tls = agent.tls(), .timeout = std::chrono::seconds(1)})
+             .ok();
+}
+
 }  // namespace
 
 core::Result<Allocation> find_alloc(const Api& api, const std::string& typed, bool by_job,
@@ -108,7 +117,8 @@ core::Result<std::optional<Api>> agent_of(const Api& api, const core::NodeId& no
   if (found.http_addr.empty() || found.status == core::model::NodeStatus::down) return std::optional<Api>();
   const auto address = (core::model::speaks_https(found) ? "https://" : "http://") + found.http_addr;
   if (address == api.address()) return std::optional<Api>();
-  return std::optional<Api>(api.at(address));
+  auto direct = api.at(address);
+  return answers_soon(direct) ? std::optional<Api>(std::move(direct)) : std::optional<Api>();
 }
 
 bool Frames::feed(std::string_view bytes, const std::function<void(const Frame&)>& on_frame) {

@@ -55,6 +55,11 @@ class ClientRole {
   // Forwards an HTTP request to a server that this client knows.
   void pass_on(const net::http::Request& request, const net::http::Responder& responder,
                net::relay::Hooks hooks);
+  // See ServerLink.
+  void tunnel(const core::NodeId& to, net::uv::Done<net::uv::Stream> done) {
+    link_->tunnel(to, std::move(done));
+  }
+  void on_tunnel(ServerLink::OnTunnel serve) { link_->on_tunnel(std::move(serve)); }
   LocalNode& node() { return *driver_; }
   // Who answers when tasks connect to the socket of the task API.
   void on_task_connection(TaskSockets::OnConnection answer) { sockets_->on_connection(std::move(answer)); }

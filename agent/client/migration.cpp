@@ -19,6 +19,7 @@ using namespace std::chrono_literals;
 
 constexpr core::Duration kLookAgain = 300ms;
 constexpr core::Duration kPatience = 30s;  // for a node that does not answer
+constexpr core::Duration kPortAnswersWithin = 2s;
 constexpr int kStillRuns = 409;
 
 }  // namespace
@@ -66,6 +67,13 @@ void Migration::ask(const std::string& query, net::uv::Done<net::http::Response>
       "/v1/client/allocation/" + net::http::percent_encode(source_.previous.text) + "/snapshot" + query;
   request.headers.set(kDataTokenHeader, source_.token);
   if (server_.https) request.tls = other_agents_;
+  request.connect_anew = through_servers_ && query.empty();  // not on a connection to the port
+  if (through_servers_)
+    request.detour = [this](net::uv::Done<net::uv::Stream> made) {
+      link_.tunnel(source_.node, std::move(made));
+    };
+  else if (query.empty() && !source_.node.empty())
+    request.timeout = kPortAnswersWithin;
   http_.send(server_.server, std::move(request), lifetime_.guard(std::move(done)));
 }
 
@@ -78,7 +86,12 @@ void Migration::again(const Error& why) {
   retry_.arm(loop_.now() + kLookAgain);
 }
 
+// The other node's port is tried first, to spare the servers the data. At its address there may be nothing,
+// or some other program.
 void Migration::on_list(const core::Result<net::http::Response>& answer) {
+  const bool reached = answer.ok() && (answer->status == 200 || answer->status == kStillRuns);
+  if (!reached && !source_.node.empty() && !std::exchange(through_servers_, true))
+    return retry_.arm(loop_.now());
   if (!answer.ok()) return again(answer.error());
   if (answer->status == kStillRuns) {  // the previous allocation may take its time to end
     patience_ = loop_.now() + kPatience;

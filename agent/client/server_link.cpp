@@ -10,6 +10,7 @@
 #include "core/base/version.h"
 #include "core/server/methods.h"
 #include "core/server/retries.h"
+#include "core/server/tunnel_api.h"
 #include "net/rpc/answer.h"
 
 namespace agent::client {
@@ -19,6 +20,7 @@ namespace cc = core::client;
 namespace cs = core::server;
 
 constexpr core::Duration kRequestTimeout = std::chrono::seconds(30);
+constexpr core::Duration kTunnelTimeout = std::chrono::seconds(10);
 // After a server failed and came back, its clients return to it: they look for it about this often.
 constexpr core::Duration kMove = std::chrono::minutes(2);
 
@@ -203,6 +205,20 @@ void ServerLink::derive(const cc::TaskId& task, net::uv::Done<cs::VaultGrant> do
       [done = std::move(done)](const core::Result<core::Bytes>& body) {
         done(net::rpc::decoded<cs::VaultGrant>(body));
       });
+}
+
+void ServerLink::tunnel(const core::NodeId& to, net::uv::Done<net::uv::Stream> done) {
+  const cs::OpenTunnel request{.to = to, .node = node_.id, .secret_id = node_.secret_id};
+  pool_.tunnel(servers(), cs::kOpenTunnel, core::to_compact_json(request),
+               {.timeout = kTunnelTimeout, .repeatable = true}, std::move(done));
+}
+
+void ServerLink::on_tunnel(OnTunnel serve) {
+  dispatcher_.on_request(cs::kOpenTunnel, net::rpc::kServers,
+                         [serve = std::move(serve)](const net::rpc::Inbound& inbound) {
+                           if (auto stream = inbound.reply.tunnel(); stream.ok())
+                             serve(std::move(*stream), inbound.peer.address);
+                         });
 }
 
 void ServerLink::send(const cc::Request& request) {

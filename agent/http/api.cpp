@@ -5,6 +5,7 @@
 #include <array>
 #include <memory>
 
+#include "agent/http/other_node.h"
 #include "agent/http/streams.h"
 #include "core/base/integer.h"
 #include "core/base/time.h"
@@ -234,7 +235,11 @@ void Call::pass_to(const std::string& server) const {
 
 net::relay::Hooks Call::relay_hooks() const {
   return {.on_head = [call = *this](Response& head) { head = call.with_extra_headers(std::move(head)); },
-          .on_failed = [call = *this](const core::Error& error) { call.fail(error); }};
+          .on_failed = [call = *this](const core::Error& error) { call.fail(error); },
+          .on_switched =
+              [call = *this](Response head, net::uv::Stream agent) {
+                switch_to(call, std::move(head), {std::move(agent), {}});
+              }};
 }
 
 // A v0.1.2 client does not identify itself. It is recognised by the Go release that it was built with, and by

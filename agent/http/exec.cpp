@@ -10,7 +10,6 @@
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
-#include "net/uv/splice.h"
 
 namespace agent::http {
 namespace {
@@ -84,9 +83,9 @@ void run_here(const Call& call, OwnNode& own, ExecTalk::Wish wish) {
   auto accepted = net::http::accept_websocket(call.request());
   if (!accepted.ok()) return call.fail(accepted.error());
   call.responder().upgrade(std::move(*accepted),
-                           [&streams = call.api().streams, &node = own.node, wish = std::move(wish)](
+                           [&api = call.api(), &node = own.node, wish = std::move(wish)](
                                net::uv::Stream stream, core::Bytes leftover) {
-                             ExecTalk::begin(streams, node, wish, std::move(stream), std::move(leftover));
+                             ExecTalk::begin(api, node, wish, std::move(stream), std::move(leftover));
                            });
 }
 
@@ -96,16 +95,7 @@ void carry(const Call& call, net::http::Switched there) {
   auto head = Response::empty(101);
   for (const auto name : {"Upgrade", "Connection", "Sec-WebSocket-Accept"})
     head.headers.set(name, there.head.headers.find(name).value_or(""));
-  auto far = std::make_shared<net::uv::Splice::End>(
-      net::uv::Splice::End{std::move(there.stream), std::move(there.leftover)});
-  call.responder().upgrade(std::move(head), [&streams = call.api().streams, far](net::uv::Stream stream,
-                                                                                 core::Bytes leftover) {
-    auto slot = std::make_shared<std::unique_ptr<net::uv::Splice>>();
-    auto* const key = slot.get();
-    *slot = std::make_unique<net::uv::Splice>(net::uv::Splice::End{std::move(stream), std::move(leftover)},
-                                              std::move(*far), [&streams, key] { streams.drop(key); });
-    streams.keep(slot);
-  });
+  switch_to(call, std::move(head), {std::move(there.stream), std::move(there.leftover)});
 }
 
 void connect(const Call& call, const OtherAgent& agent) {
@@ -127,18 +117,6 @@ void run_there(const Call& call, const std::string& alloc) {
     if (!agent.ok()) return refuse(call, {status_of(agent.error().code), agent.error().detail});
     connect(call, *agent);
   });
-}
-
-// Web pages cannot set headers for a WebSocket: they send the token in the first message.
-void admit(const Call& call, const core::model::AllocPtr& alloc, const std::string& task,
-           const std::string& token, std::function<void(bool)> then) {
-  if (!call.api().acl) return then(true);
-  call.gateway().identify(
-      token, [alloc, task, then = std::move(then)](const core::Result<core::acl::IdentityPtr>& who) {
-        if (!who.ok()) return then(false);
-        const Asker asker{.token = {}, .identity = *who};
-        then(may(asker, Right::alloc_exec, alloc->ns) && may_see_node(asker, *alloc, task));
-      });
 }
 
 using Words = std::vector<std::string>;
@@ -187,8 +165,9 @@ void run_in(const core::AllocId& id, const Call& call,
                         .terminal = *terminal,
                         .from = std::move(from)},
             .handshake = *handshake,
-            .admit = [call, alloc, task](const std::string& token, std::function<void(bool)> then) {
-              admit(call, alloc, task, token, std::move(then));
+            .asker = call.asker(),
+            .entitled = [alloc, task](const Asker& asker) {
+              return may(asker, Right::alloc_exec, alloc->ns) && may_see_node(asker, *alloc, task);
             }});
 }
 

@@ -28,34 +28,36 @@ net::http::WebSocketEnd end_of(int status, std::string text) {
           .reason = std::move(text)};
 }
 
-void ExecTalk::begin(Streams& streams, client::LocalNode& node, Wish wish, net::uv::Stream stream,
+void ExecTalk::begin(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
                      core::Bytes leftover) {
   std::shared_ptr<ExecTalk> talk(
-      new ExecTalk(streams, node, std::move(wish), std::move(stream), std::move(leftover)));
+      new ExecTalk(api, node, std::move(wish), std::move(stream), std::move(leftover)));
   auto* const self = talk.get();
-  streams.keep(std::move(talk));
+  api.streams.keep(std::move(talk));
   if (!self->wish_.handshake) self->open();
 }
 
-ExecTalk::ExecTalk(Streams& streams, client::LocalNode& node, Wish wish, net::uv::Stream stream,
+ExecTalk::ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
                    core::Bytes leftover)
-    : streams_(streams),
+    : api_(api),
+      streams_(api.streams),
       node_(node),
       wish_(std::move(wish)),
-      heartbeat_(streams.loop, [this] { beat(); }),
-      socket_(streams.loop, std::move(stream), std::move(leftover), net::http::WebSocket::Side::server,
+      heartbeat_(streams_.loop, [this] { beat(); }),
+      socket_(streams_.loop, std::move(stream), std::move(leftover), net::http::WebSocket::Side::server,
               {.on_message = [this](core::ByteView message) { on_message(message); },
                .on_end =
                    [this](const net::http::WebSocketEnd&) {
                      session_.reset();  // ends the command, since its client is gone
                      heartbeat_.disarm();
+                     token_.reset();
                      streams_.drop(this);
                    },
                .on_drained =
                    [this] {
                      if (session_) session_->resume();
                    }}) {
-  heartbeat_.arm(streams.loop.now() + kExecHeartbeatEvery);
+  heartbeat_.arm(streams_.loop.now() + kExecHeartbeatEvery);
 }
 
 void ExecTalk::on_message(core::ByteView message) {
@@ -68,18 +70,25 @@ void ExecTalk::on_message(core::ByteView message) {
   if (input->end) session_->end_input();
 }
 
+// Web pages cannot set headers for a WebSocket: they send the token in the first message.
 void ExecTalk::shake_hands(core::ByteView message) {
   const auto hello = core::from_json<Handshake>(message);
   if (!hello.ok() || hello->version != 1)
     return socket_.close(
         end_of(400, "failed to initialize connection: the first message must be a handshake of version 1"));
   wish_.handshake = false;
-  wish_.admit(hello->auth_token, lifetime_.guard([this](bool may) {
-    if (may)
-      open();
-    else
-      socket_.close(end_of(403, "Permission denied"));
-  }));
+  if (!api_.acl) return open();
+  wish_.asker.token = hello->auth_token;
+  api_.gateway.identify(hello->auth_token,
+                        lifetime_.guard([this](const core::Result<core::acl::IdentityPtr>& who) {
+                          if (who.ok()) wish_.asker.identity = *who;
+                          who.ok() && wish_.entitled(wish_.asker) ? open() : deny();
+                        }));
+}
+
+void ExecTalk::deny() {
+  session_.reset();
+  socket_.close(end_of(403, "Permission denied"));
 }
 
 void ExecTalk::open() {
@@ -93,6 +102,7 @@ void ExecTalk::open() {
        .input_taken = [this] { socket_.resume(); }});
   if (!session.ok()) return socket_.close(end_of(status_of(session.error().code), session.error().detail));
   session_ = std::move(*session);
+  token_ = TokenWatch::start(api_, wish_.asker, wish_.entitled, [this] { deny(); });
 }
 
 void ExecTalk::say(const core::client::ExecOutput& output) {
@@ -100,6 +110,7 @@ void ExecTalk::say(const core::client::ExecOutput& output) {
 }
 
 void ExecTalk::on_end(const core::Result<std::int64_t>& code) {
+  token_.reset();
   auto over = std::shared_ptr<client::CommandSession>(std::move(session_));
   streams_.loop.defer([over] {});  // deferred, since the session is calling us
   if (!code.ok()) return socket_.close(end_of(500, code.error().detail));

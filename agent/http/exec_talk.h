@@ -11,6 +11,7 @@
 
 #include "agent/client/local_node.h"
 #include "agent/http/streams.h"
+#include "agent/http/token_watch.h"
 #include "core/client/exec_frames.h"
 #include "net/http/websocket.h"
 #include "net/uv/lifetime.h"
@@ -22,29 +23,31 @@ class ExecTalk {
   struct Wish {
     client::RemoteCommand command;
     bool handshake = false;  // the first message has the client's token
-    // Whether the client with this token may run the command. Asked after such a message.
-    std::function<void(const std::string& token, std::function<void(bool)> then)> admit = {};
+    Asker asker;             // without a handshake
+    Entitled entitled;       // to run the command: asked of that token, and while the command runs
   };
-  // `streams` keeps the object until the command is over. `node` outlives them.
-  static void begin(Streams& streams, client::LocalNode& node, Wish wish, net::uv::Stream stream,
+  // The API's streams keep the object until the command is over. `node` outlives them.
+  static void begin(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
                     core::Bytes leftover);
 
  private:
-  ExecTalk(Streams& streams, client::LocalNode& node, Wish wish, net::uv::Stream stream,
-           core::Bytes leftover);
+  ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream, core::Bytes leftover);
   void on_message(core::ByteView message);
   void shake_hands(core::ByteView message);
   void open();
+  void deny();
   void say(const core::client::ExecOutput& output);
   void on_end(const core::Result<std::int64_t>& code);
   void beat();
 
+  const Api& api_;
   Streams& streams_;
   client::LocalNode& node_;
   Wish wish_;
   net::uv::Timer heartbeat_;
   net::http::WebSocket socket_;
   std::unique_ptr<client::CommandSession> session_;
+  std::unique_ptr<TokenWatch> token_;
   net::uv::Lifetime lifetime_;
 };
 

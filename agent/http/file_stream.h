@@ -11,6 +11,7 @@
 
 #include "agent/http/api.h"
 #include "agent/http/file_source.h"
+#include "agent/http/token_watch.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"
 
@@ -20,6 +21,7 @@ struct StreamOptions {
   bool follow = false;  // wait for more at the end
   bool plain = false;   // send only the bytes, without frames
   net::http::Response head;
+  Entitled entitled = {};  // the stream ends when the asker's token is no longer; unset: it is not checked
 };
 
 // Answers the call: with the source's error if there is nothing to read, else with the stream.

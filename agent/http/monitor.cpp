@@ -5,6 +5,7 @@
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
+#include "agent/http/token_watch.h"
 #include "core/base/base64.h"
 #include "net/uv/timer.h"
 
@@ -23,18 +24,25 @@ class Monitoring : public std::enable_shared_from_this<Monitoring> {
     auto head = Response::empty(200);
     head.headers.set("Content-Type", plain_ ? "text/plain" : "application/json");
     call_.start(std::move(head));
-    call_.responder().on_gone([self = shared_from_this()] {
-      self->listening_.reset();
-      self->timer_.disarm();
-    });
+    call_.responder().on_gone([self = shared_from_this()] { self->stop(); });
     call_.responder().on_drained([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->full_ = false;
     });
     listening_ = call_.api().self.monitor(level, json, [this](std::string_view line) { tell(line); });
+    token_ = TokenWatch::start(call_.api(), call_.asker(), having(Right::agent_read, call_.ns()), [this] {
+      const auto hold = shared_from_this();
+      stop();
+      call_.responder().finish();
+    });
     beat();
   }
 
  private:
+  void stop() {
+    listening_.reset();
+    timer_.disarm();
+    token_.reset();
+  }
   // A client that reads too slowly misses lines, and is told how many.
   void tell(std::string_view line) {
     if (full_) {
@@ -59,6 +67,7 @@ class Monitoring : public std::enable_shared_from_this<Monitoring> {
   std::size_t missed_ = 0;
   net::uv::Timer timer_;
   std::shared_ptr<void> listening_;
+  std::unique_ptr<TokenWatch> token_;
 };
 
 }  // namespace

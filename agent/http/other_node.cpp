@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/base/fields.h"
 #include "net/uv/timer.h"
@@ -54,11 +55,18 @@ void look_up(const Call& call, Ask ask, const std::string& id,
                        });
 }
 
+net::http::Detour tunnel_to(const std::string& node, const Streams& streams) {
+  if (!streams.tunnel) return {};
+  return [open = streams.tunnel, id = core::NodeId{node}](net::uv::Done<net::uv::Stream> done) {
+    open(id, std::move(done));
+  };
+}
+
 void find_agent_on(const Call& call, const std::string& node, const std::string& unknown,
                    net::uv::Done<OtherAgent> done) {
   look_up<Reached>(
       call, Ask::node, node,
-      [unknown, tls = call.api().streams.other_agents,
+      [unknown, tls = call.api().streams.other_agents, tunnel = tunnel_to(node, call.api().streams),
        done = std::move(done)](const core::Result<std::optional<Reached>>& found) {
         if (!found.ok()) return done(found.error());
         if (!*found) return done(Error{Errc::not_found, unknown});
@@ -68,7 +76,7 @@ void find_agent_on(const Call& call, const std::string& node, const std::string&
         if ((*found)->https && !tls)
           return done(Error{Errc::not_found,
                             "No path to node: it speaks https, and this agent has no usable tls.ca_file"});
-        done(OtherAgent{std::move(*address), (*found)->https ? tls : nullptr});
+        done(OtherAgent{std::move(*address), (*found)->https ? tls : nullptr, tunnel});
       });
 }
 
@@ -167,11 +175,35 @@ net::http::Outgoing for_other_agent(const Request& request, const OtherAgent& ag
   for (const auto name : {"Origin", "Sec-Fetch-Site", "User-Agent"}) out.headers.remove(name);
   out.headers.set(kPassedFor, request.peer.ip);
   out.tls = agent.tls;
+  out.detour = agent.tunnel;
   return out;
 }
 
 std::optional<std::string_view> passed_for(const Request& request) {
   return request.headers.find(kPassedFor);
+}
+
+void switch_to(const Call& call, Response head, net::uv::Splice::End agent) {
+  auto far = std::make_shared<net::uv::Splice::End>(std::move(agent));
+  call.responder().upgrade(std::move(head), [&streams = call.api().streams, far](net::uv::Stream stream,
+                                                                                 core::Bytes leftover) {
+    auto slot = std::make_shared<std::unique_ptr<net::uv::Splice>>();
+    auto* const key = slot.get();
+    *slot = std::make_unique<net::uv::Splice>(net::uv::Splice::End{std::move(stream), std::move(leftover)},
+                                              std::move(*far), [&streams, key] { streams.drop(key); });
+    streams.keep(slot);
+  });
+}
+
+net::http::Router routes_of_node(const net::http::Router& all) {
+  net::http::Router router;
+  for (const auto& route : all_routes())
+    if (route.answers == For::node ||
+        (route.answers == For::agent && route.parameters.find("node_id") != std::string_view::npos))
+      router.add(route.path, route.methods, [&all](Request request, Responder responder) {
+        all.dispatch(std::move(request), std::move(responder));
+      });
+  return router;
 }
 
 void pass_to_node(const Call& call, Ask object, const std::string& id) {

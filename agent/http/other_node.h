@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: MPL-2.0
 // Requests about a node or an allocation that is not on this agent: finds the agent that has it, and passes
-// them on.
+// them on, through a tunnel or else to its port.
 #pragma once
 
 #include <string>
 
 #include "agent/http/api.h"
 #include "net/http/client.h"
+#include "net/http/router.h"
 #include "net/tls/context.h"
 #include "net/uv/address.h"
+#include "net/uv/splice.h"
 
 namespace agent::http {
 
 struct OtherAgent {
   net::uv::HostPort address;
   net::tls::ContextPtr tls;  // null: it does not speak https
+  net::http::Detour tunnel;  // tried before the address
 };
 
 // The agent on the node (Ask::node), or on the node of the allocation (Ask::alloc). Errc::not_found says
@@ -26,6 +29,13 @@ void find_agent(const Call& call, core::server::Ask object, const std::string& i
 net::http::Outgoing for_other_agent(const Request& request, const OtherAgent& agent);
 // The address of the client from which another agent got the request.
 std::optional<std::string_view> passed_for(const Request& request);
+
+// Answers with `head`, and from then on copies bytes between the client and another agent.
+void switch_to(const Call& call, Response head, net::uv::Splice::End agent);
+
+// What a node answers in a tunnel: of `all` routes, which outlive the result, only those that other agents
+// pass on to it.
+net::http::Router routes_of_node(const net::http::Router& all);
 
 // Sends the request to that agent, and its answer to the client, piece by piece as it comes.
 void pass_to_node(const Call& call, core::server::Ask object, const std::string& id);

@@ -118,6 +118,13 @@ std::optional<net::uv::Address> RaftWire::find(const core::ServerId& id) {
   return place->address();
 }
 
+std::vector<net::uv::Address> RaftWire::others() {
+  std::vector<net::uv::Address> all;
+  for (const auto& [id, place] : places_)
+    if (auto address = find(id)) all.push_back(std::move(*address));
+  return all;
+}
+
 void RaftWire::resolve(const core::ServerId& id, Place& place) {
   const auto name = net::uv::parse_host_port(place.wanted(), config::kRpcPort);
   if (!name.ok()) return;

@@ -54,6 +54,8 @@ class RaftWire {
   void send(const core::raft::Envelope& envelope);
   // The address at which a peer is being dialed; nullopt if it is unknown or not resolved yet.
   std::optional<net::uv::Address> find(const core::ServerId& id);
+  // The same for all other servers of the configuration.
+  std::vector<net::uv::Address> others();
 
  private:
   struct Place {

@@ -76,8 +76,17 @@ void RpcListener::on_watch(Inbound inbound) {
   auto watch = service_.watch(inbound.body, [reply](core::Bytes item) { reply.item(item); });
   if (!watch.ok()) return reply.fail(watch.error());
   const auto number = next_watch_++;
+  const auto watcher = watchers_.emplace((*watch)->node(), inbound.peer.id);
   watches_.emplace(number, std::move(*watch));
-  reply.on_cancelled(lifetime_.guard([this, number] { watches_.erase(number); }));
+  reply.on_cancelled(lifetime_.guard([this, number, watcher] {
+    watches_.erase(number);
+    watchers_.erase(watcher);
+  }));
+}
+
+net::rpc::Connection* RpcListener::connection_of(const core::NodeId& node) {
+  const auto [first, end] = watchers_.equal_range(node);
+  return first == end ? nullptr : server_->find(std::prev(end)->second);
 }
 
 }  // namespace agent::server

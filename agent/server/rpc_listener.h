@@ -27,6 +27,8 @@ class RpcListener {
 
   // Sends the new list of servers to all connected clients.
   void servers_changed();
+  // The connection on which the node has subscribed to its allocations last; null if there is none.
+  net::rpc::Connection* connection_of(const core::NodeId& node);
   std::size_t connections() const { return server_->connections(); }
 
  private:
@@ -43,6 +45,7 @@ class RpcListener {
   net::rpc::Dispatcher dispatcher_;
   std::uint64_t next_watch_ = 1;
   std::map<std::uint64_t, std::unique_ptr<RpcService::Watch>> watches_;
+  std::multimap<core::NodeId, net::rpc::PeerId> watchers_;  // one for each watch, a node's newest last
   std::unique_ptr<net::rpc::Server> server_;
   net::uv::Lifetime lifetime_;
 };

@@ -66,6 +66,7 @@ class RpcService {
     ~Watch();
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
+    const core::NodeId& node() const { return asked_.node; }
 
    private:
     void look();
@@ -82,9 +83,10 @@ class RpcService {
   };
   // Errc::denied or not_found if the node's id or secret is wrong.
   core::Result<std::unique_ptr<Watch>> watch(core::ByteView body, std::function<void(core::Bytes)> on_item);
+  // The same errors.
+  core::Status authenticate(const core::NodeId& node, const std::string& secret) const;
 
  private:
-  core::Status authenticate(const core::NodeId& node, const std::string& secret) const;
   void fetch(core::ByteView body, Done done);
   void query(core::ByteView body, Done done);
   void status(core::ByteView body, Done done);

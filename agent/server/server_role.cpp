@@ -234,6 +234,8 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
                                   *role->wire_, role->id_, logger.named("server"));
   role->gateway_ = std::make_unique<LocalGateway>(*role->driver_, *role->forwarder_, *role->queries_,
                                                   *role->archives_, *role->membership_, *role->identities_);
+  role->tunnels_ = std::make_unique<NodeTunnels>(loop, peer_options(config, role->credentials_), rng.fork(),
+                                                 role->tunnel_hooks());
   TRY(role->listener_,
       RpcListener::listen(
           loop, rpc_address(config), listener_options(config, role->credentials_), *role->service_,
@@ -244,6 +246,7 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
             self->membership_->serve(dispatcher);
             self->lender_->serve(dispatcher);
             self->wrapping_->serve(dispatcher);
+            self->tunnels_->serve(dispatcher);
             self->serve_passed(dispatcher);
           },
           logger.named("rpc")));
@@ -346,6 +349,12 @@ void ServerRole::pass_to(const std::string& server, const net::http::Request& re
   for (const auto& peer : status.configuration.peers)
     if (peer.id.text == server) in_raft = wire_->find(peer.id);
   regions_->pass_to(server, std::move(in_raft), request, responder, std::move(hooks));
+}
+
+NodeTunnels::Hooks ServerRole::tunnel_hooks() {
+  return {.connection_of = [this](const core::NodeId& node) { return listener_->connection_of(node); },
+          .other_servers = [this] { return wire_->others(); },
+          .authenticate = std::bind_front(&RpcService::authenticate, service_.get())};
 }
 
 void ServerRole::serve_passed(net::rpc::Dispatcher& dispatcher) {

@@ -24,6 +24,7 @@
 #include "agent/server/local_gateway.h"
 #include "agent/server/metrics/job_gauges.h"
 #include "agent/server/metrics/server_gauges.h"
+#include "agent/server/node_tunnels.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/queries/sql_queries.h"
 #include "agent/server/raft_wire.h"
@@ -82,6 +83,7 @@ class ServerRole {
   // Has another server of this region answer the request; `server` is its id or name.
   void pass_to(const std::string& server, const net::http::Request& request,
                const net::http::Responder& responder, net::relay::Hooks hooks);
+  NodeTunnels& tunnels() { return *tunnels_; }
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
   std::shared_ptr<const net::secure::Credentials> credentials() const { return credentials_; }
@@ -105,6 +107,7 @@ class ServerRole {
   core::Status start_gossip(const config::Config& config, const std::string& rpc, core::Rng rng,
                             const core::Logger& logger, std::function<void(const core::Error&)> on_failed);
   void start_keyrings(const config::Config& config, const core::Logger& logger);
+  NodeTunnels::Hooks tunnel_hooks();
   void serve_passed(net::rpc::Dispatcher& dispatcher);
   void on_members(const std::vector<core::gossip::MemberEvent>& events);
   void stopped();
@@ -136,6 +139,7 @@ class ServerRole {
   std::unique_ptr<LogRepair> log_repair_;
   std::unique_ptr<LocalGateway> gateway_;
   std::unique_ptr<RpcListener> listener_;
+  std::unique_ptr<NodeTunnels> tunnels_;
   std::unique_ptr<GossipHost> gossip_;
   std::unique_ptr<Regions> regions_;
   std::unique_ptr<Departures> departures_;

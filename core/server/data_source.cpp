@@ -19,7 +19,7 @@ DataSources data_sources(const std::vector<model::AllocPtr>& allocs, const model
     if (node && node->status != model::NodeStatus::down)
       out.sources.push_back({alloc->id, previous->id,
                              (speaks_https(*node) ? "https://" : "") + node->http_addr,
-                             data_token(node->secret_id, previous->id)});
+                             data_token(node->secret_id, previous->id), node->id});
   }
   return out;
 }

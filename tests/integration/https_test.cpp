@@ -144,9 +144,11 @@ TEST_CASE("SIGHUP has the certificate read again, and a bad one changes nothing"
   CHECK(ask(agent, after.ca(), {"server", "members"}).code == 0);
 }
 
-TEST_CASE("a server passes alloc exec on to a client that speaks https", "[integration][https]") {
+TEST_CASE("a server passes alloc exec on to a client that speaks https, and whose port is closed",
+          "[integration][https]") {
   const Certificates certificates;
   Directory server_data, client_data;
+  const auto closed = std::to_string(free_ports().http);
   const std::string checked = "  verify_server_hostname = true\n  verify_https_client = false\n";
   Agent server({.arguments = {},
                 .config = certificates.config("server", checked) +
@@ -155,7 +157,8 @@ TEST_CASE("a server passes alloc exec on to a client that speaks https", "[integ
                 .ports = {}});
   Agent client(
       {.arguments = {},
-       .config = certificates.config("client", checked) +
+       .config = certificates.config("client", checked) + "advertise { http = \"127.0.0.1:" + closed +
+                 "\" }\n" +
                  "client {\n  enabled = true\n  network_interface = \"lo\"\n  servers = [\"127.0.0.1:" +
                  std::to_string(server.ports().rpc) +
                  "\"]\n  options = { \"driver.raw_exec.enable\" = \"true\", \"driver.allowlist\" = "

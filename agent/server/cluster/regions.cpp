@@ -76,8 +76,8 @@ void Regions::ask(const std::string& region, const net::http::Request& request,
                   const std::shared_ptr<const net::http::Request>& again) {
   auto servers = servers_of(region);
   if (servers.empty()) return hooks.on_failed({Errc::rejected, "No path to region"});
-  const auto on_head = hooks.on_head;
-  const auto on_failed = [this, region, responder, hooks = std::move(hooks), again](const Error& error) {
+  auto own = hooks;
+  own.on_failed = [this, region, responder, hooks = std::move(hooks), again](const Error& error) {
     const bool lost = error.code == Errc::unavailable || error.code == Errc::unknown_fate;
     // After a long wait, all servers that were known at the start may be gone: try those that live now.
     if (again && lost) return ask(region, *again, responder, hooks, nullptr);
@@ -85,8 +85,7 @@ void Regions::ask(const std::string& region, const net::http::Request& request,
     if (told.code == Errc::unknown_fate) told.detail += ": the request may or may not have been carried out";
     hooks.on_failed(told);
   };
-  net::relay::ask(pool_, core::server::kHttpRequest, std::move(servers), request, responder,
-                  {.on_head = on_head, .on_failed = on_failed});
+  net::relay::ask(pool_, core::server::kHttpRequest, std::move(servers), request, responder, std::move(own));
 }
 
 void Regions::heard(const core::gossip::MemberEvent& event) {

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "agent/http/other_node.h"
 #include "tests/support/raw_client.h"
 #include "tests/unit/agent/http/rig.h"
 
@@ -98,4 +99,31 @@ TEST_CASE("a client that closes its sending side gets the other agent's answer, 
   rig.http.t.run();
   CHECK(client.received().starts_with(answers ? "HTTP/1.1 200" : "HTTP/1.1 500"));
   CHECK(rig.streams.talks.empty());
+}
+
+TEST_CASE("a node's port is asked only if there is no tunnel to it", "[http]") {
+  TwoAgents rig([](auto, const net::http::Responder& responder) {
+    responder.send(net::http::Response::text(200, "by the port"));
+  });
+  std::vector<std::string> wanted;
+  rig.api.streams.tunnel = [&](const core::NodeId& node, const net::uv::Done<net::uv::Stream>& done) {
+    wanted.push_back(node.text);
+    rig.http.t.loop.defer([done] { done(core::Error{core::Errc::unsupported, "unknown method 31"}); });
+  };
+  CHECK(rig.get("/v1/client/fs/cat/far?path=a").body.text() == "by the port");
+  CHECK(wanted == std::vector<std::string>{"n2"});
+}
+
+TEST_CASE("a tunnel leads only to the routes of a node", "[http]") {
+  HttpRig rig;
+  const auto all = agent::http::routes(rig.api), of_node = agent::http::routes_of_node(all);
+  support::HttpLoopback& http = rig.http;
+  net::http::Server tunnel(http.t.loop, [&](auto request, auto responder) {
+    of_node.dispatch(std::move(request), std::move(responder));
+  });
+  http.address.port = tunnel.listen(support::kLoopback).value().port;
+  CHECK(rig.get("/v1/client/allocation/a1/stats").status == 200);
+  CHECK(rig.get("/v1/agent/monitor?log_level=loud").body.text() == "Unknown log level: loud");
+  for (const auto* other : {"/v1/jobs", "/v1/agent/self", "/v1/agent/servers", "/v1/operator/snapshot"})
+    CHECK(rig.get(other).status == 404);
 }
