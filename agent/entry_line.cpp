@@ -4,7 +4,7 @@
 #include "core/base/fields.h"
 #include "core/base/json.h"
 #include "core/base/time.h"
-#include "core/model/event.h"
+#include "core/model/payload.h"
 
 namespace agent {
 namespace {
@@ -69,6 +69,10 @@ core::Result<std::string> entry_line(const Entry& entry, const EntryTypes& wante
   w.string(core::format_rfc3339(entry.time));
   w.key("Type");
   w.string(type);
+  if (const auto origin = core::model::origin_in(*entry.payload); !origin.empty()) {
+    w.key("By");
+    core::encode(w, origin);
+  }
   w.key("Digest");
   w.string(core::to_hex(entry.digest));
   w.key("Event");

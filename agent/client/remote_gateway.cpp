@@ -7,6 +7,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/model/payload.h"
 #include "core/server/command_wire.h"
 #include "core/server/methods.h"
 #include "net/secure/keys.h"
@@ -30,10 +31,16 @@ void RemoteGateway::call(std::uint16_t method, core::Bytes body, bool repeatable
 }
 
 void RemoteGateway::command(cs::Command command, net::uv::Done<cs::Answer> done) {
+  command_from({}, std::move(command), std::move(done));
+}
+
+void RemoteGateway::command_from(const core::model::Origin& origin, cs::Command command,
+                                 net::uv::Done<cs::Answer> done) {
   auto [method, body] = cs::to_wire(command);
-  call(method, std::move(body), false, [done = std::move(done)](core::Result<core::Bytes> answer) {
-    done(net::rpc::decoded<cs::Answer>(answer));
-  });
+  call(method, core::model::with_origin(std::move(body), origin), false,
+       [done = std::move(done)](core::Result<core::Bytes> answer) {
+         done(net::rpc::decoded<cs::Answer>(answer));
+       });
 }
 
 void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) {

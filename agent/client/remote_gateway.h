@@ -21,6 +21,8 @@ class RemoteGateway final : public Gateway {
       : pool_(pool), servers_(std::move(servers)), node_(std::move(node)), secret_(std::move(secret)) {}
 
   void command(core::server::Command command, net::uv::Done<core::server::Answer> done) override;
+  void command_from(const core::model::Origin& origin, core::server::Command command,
+                    net::uv::Done<core::server::Answer> done) override;
   void query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override;
   void leader(bool stale, net::uv::Done<std::string> done) override;
   // Saving and restoring are possible only on a server: Errc::unsupported.

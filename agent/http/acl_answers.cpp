@@ -34,11 +34,11 @@ void answer_with(const Call& call, const QueryAnswer& found) { call.ok(*found.js
 
 void store_acl_object(const Call& call, core::model::RecordsChanged change, const AclFound& then) {
   const auto key = core::model::key(change.records.front());
-  call.gateway().command(core::server::ChangeRecords{std::move(change)},
-                         [call, key, then](const core::Result<core::server::Answer>& written) {
-                           if (!written.ok()) return call.fail(written.error());
-                           find_acl_object(call, key.kind, key.name, "it was removed meanwhile", then);
-                         });
+  call.submit(core::server::ChangeRecords{std::move(change)},
+              [call, key, then](const core::Result<core::server::Answer>& written) {
+                if (!written.ok()) return call.fail(written.error());
+                find_acl_object(call, key.kind, key.name, "it was removed meanwhile", then);
+              });
 }
 
 std::string with_member(std::string_view object, const char* name, std::string_view json) {

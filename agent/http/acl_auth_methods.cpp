@@ -55,7 +55,7 @@ void keep_client_secret(const Call& call, const QueryAnswer& stored, const AuthM
   core::server::SetVariable command;
   command.variable = {"default", secret_path(method)};
   command.items = {{core::model::kClientSecretItem, std::move(secret)}};
-  call.gateway().command(std::move(command), [call, stored](const core::Result<core::server::Answer>& kept) {
+  call.submit(std::move(command), [call, stored](const core::Result<core::server::Answer>& kept) {
     if (!kept.ok())
       return call.fail(core::within("the auth method is stored, but not its client secret", kept.error()));
     answer_with(call, stored);
@@ -92,20 +92,19 @@ void set_auth_method(const Call& call) {
 }
 
 void delete_auth_method(const Call& call) {
-  find_acl_object(
-      call, RecordKind::acl_auth_method, call.id(), "ACL auth-method not found",
-      [](const Call& c, const QueryAnswer& found) {
-        const auto method = core::from_json<AuthMethod>(*found.json);
-        core::model::RecordsChanged gone{
-            .only_if = {}, .records = {}, .removed = {{RecordKind::acl_auth_method, c.id()}}};
-        if (!method.ok() || !method->config || method->config->client_secret.empty())
-          return c.change(std::move(gone));
-        c.gateway().command(
-            core::server::DeleteVariable{{.variable = {"default", secret_path(*method)}, .check_index = {}}},
-            [c, gone](const core::Result<core::server::Answer>& forgotten) {
-              forgotten.ok() ? c.change(gone) : c.fail(forgotten.error());
-            });
-      });
+  find_acl_object(call, RecordKind::acl_auth_method, call.id(), "ACL auth-method not found",
+                  [](const Call& c, const QueryAnswer& found) {
+                    const auto method = core::from_json<AuthMethod>(*found.json);
+                    core::model::RecordsChanged gone{
+                        .only_if = {}, .records = {}, .removed = {{RecordKind::acl_auth_method, c.id()}}};
+                    if (!method.ok() || !method->config || method->config->client_secret.empty())
+                      return c.change(std::move(gone));
+                    c.submit(core::server::DeleteVariable{{.variable = {"default", secret_path(*method)},
+                                                           .check_index = {}}},
+                             [c, gone](const core::Result<core::server::Answer>& forgotten) {
+                               forgotten.ok() ? c.change(gone) : c.fail(forgotten.error());
+                             });
+                  });
 }
 
 void list_binding_rules(const Call& call) {

@@ -87,7 +87,7 @@ void make_one_time_token(const Call& call) {
       .accessor_id = asker.identity->accessor,
       .sealed = core::to_base64(net::secure::seal(opener(secret), kOneTimeContext, asker.token)),
       .expires_at = {call.api().streams.loop.wall() + kOneTimeLasts}};
-  call.gateway().command(
+  call.submit(
       core::server::ChangeRecords{
           {.only_if = {}, .records = {one_time_record(secret, token)}, .removed = {}}},
       [call, secret, token](const core::Result<core::server::Answer>& answer) {
@@ -114,7 +114,7 @@ void exchange_one_time_token(const Call& call) {
     const auto own =
         net::secure::open(opener(secret), kOneTimeContext, core::from_base64(token->sealed).value_or(""));
     if (!own.ok()) return call.fail(403, "Permission denied");
-    call.gateway().command(
+    call.submit(
         core::server::ChangeRecords{{.only_if = {{key, found->index}}, .records = {}, .removed = {key}}},
         [call, accessor = token->accessor_id, own = *own](const core::Result<core::server::Answer>& removed) {
           if (removed.ok()) return tell_token(call, accessor, own);

@@ -32,6 +32,15 @@ void add_meta(net::http::Headers& headers, const core::server::QueryAnswer& answ
   headers.add("X-Nomad-LastContact", std::to_string(answer.last_contact / 1ms));
 }
 
+// Set by the agent that passes a request on. Only other agents are believed.
+constexpr std::string_view kAskerAddress = "X-Nomad-Asker-Address";
+
+std::string asker_address(const Request& request) {
+  const auto told = request.headers.find(kAskerAddress).value_or("");
+  const bool believed = request.passed != net::http::Passed::no && net::uv::is_ip(told);
+  return believed ? std::string(told) : request.peer.ip;
+}
+
 bool pretty(const Request& request) {
   const auto value = request.query.get("pretty");
   return value && *value != "0";
@@ -222,7 +231,9 @@ bool Call::elsewhere() const {
 // A request from another region is not forwarded to a third one.
 void Call::pass_on(const std::string& to) const {
   if (request_.passed == net::http::Passed::last || !api_->pass_on) return fail(500, "No path to region");
-  api_->pass_on(to, request_, responder_, relay_hooks());
+  auto passed = request_;
+  passed.headers.set(kAskerAddress, asker_address(request_));
+  api_->pass_on(to, passed, responder_, relay_hooks());
 }
 
 // A client leaves the choice to a server.
@@ -352,23 +363,23 @@ void Call::read(core::server::Query query, std::string_view missing, Wrap wrap) 
 
 void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {
   const core::model::Origin origin{.accessor = asker_.identity ? asker_.identity->accessor : std::string(),
-                                   .address = request_.peer.ip};
+                                   .address = asker_address(request_)};
   gateway().command_from(origin, std::move(command), std::move(done));
 }
 
 void Call::write(core::server::Command command,
                  std::function<std::string(const core::server::Answer&)> render) const {
-  gateway().command(std::move(command), [call = *this, render = std::move(render)](auto answer) {
+  submit(std::move(command), [call = *this, render = std::move(render)](auto answer) {
     if (!answer.ok()) return call.fail(answer.error());
     call.ok(render(*answer), answer->index);
   });
 }
 
 void Call::change(core::model::RecordsChanged change) const {
-  gateway().command(core::server::ChangeRecords{std::move(change)},
-                    [call = *this](const core::Result<core::server::Answer>& answer) {
-                      answer.ok() ? call.ok_empty(answer->index) : call.fail(answer.error());
-                    });
+  submit(core::server::ChangeRecords{std::move(change)},
+         [call = *this](const core::Result<core::server::Answer>& answer) {
+           answer.ok() ? call.ok_empty(answer->index) : call.fail(answer.error());
+         });
 }
 
 std::string also_where(const std::string& filter, const std::string& expression) {

@@ -25,7 +25,7 @@ void forget_listing(const Call& call, const std::string& name) {
   ChangeCsiVolume over;
   over.wish = CsiWish::forget_list;
   over.volume.id = name;
-  call.gateway().command(std::move(over), [](const core::Result<core::server::Answer>&) {});
+  call.submit(std::move(over), [](const core::Result<core::server::Answer>&) {});
 }
 
 // `over` is called when no answer is waited for any longer.
@@ -71,10 +71,10 @@ void keep_secrets(const Call& call, const VolumeName& volume, Secrets secrets, N
   core::server::SetVariable command;
   command.variable = {volume.ns, core::model::csi_secrets_path(volume.id)};
   command.items = std::move(secrets);
-  call.gateway().command(std::move(command),
-                         [call, then = std::move(then)](const core::Result<core::server::Answer>& kept) {
-                           kept.ok() ? then() : call.fail(kept.error());
-                         });
+  call.submit(std::move(command),
+              [call, then = std::move(then)](const core::Result<core::server::Answer>& kept) {
+                kept.ok() ? then() : call.fail(kept.error());
+              });
 }
 
 void read_secrets(const Call& call, const VolumeName& volume, std::function<void(Secrets)> then) {
@@ -102,8 +102,8 @@ void add_secrets(const Call& call, const VolumeName& volume, Secrets secrets, Ne
 void forget_secrets(const Call& call, const VolumeName& volume, Next then) {
   core::model::VariableDeleted gone;
   gone.variable = {volume.ns, core::model::csi_secrets_path(volume.id)};
-  call.gateway().command(core::server::DeleteVariable{std::move(gone)},
-                         [then = std::move(then)](const core::Result<core::server::Answer>&) { then(); });
+  call.submit(core::server::DeleteVariable{std::move(gone)},
+              [then = std::move(then)](const core::Result<core::server::Answer>&) { then(); });
 }
 
 core::Result<ChangeCsiVolume> listing_wish(const Call& call, core::server::CsiVerb verb) {
@@ -130,7 +130,7 @@ void ask_controller(const Call& call, ChangeCsiVolume wish, Secrets secrets, Ans
     forget();
   };
   keep_secrets(call, {.id = name}, std::move(secrets), [=] {
-    call.gateway().command(wish, [=](const core::Result<core::server::Answer>& asked) {
+    call.submit(wish, [=](const core::Result<core::server::Answer>& asked) {
       if (asked.ok()) return await_listing(call, name, patience(call), {}, over, then);
       forget();
       call.fail(asked.error());

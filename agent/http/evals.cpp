@@ -93,8 +93,8 @@ void remove_found(const Call& call, core::server::Query query, std::size_t befor
     for (const auto& eval : *evals) command.evals.push_back(core::EvalId{eval.id});
     auto rest = query;
     rest.next_token = found->next_token;
-    call.gateway().command(std::move(command), [call, rest = std::move(rest), count = before + evals->size()](
-                                                   const core::Result<core::server::Answer>& answer) {
+    call.submit(std::move(command), [call, rest = std::move(rest), count = before + evals->size()](
+                                        const core::Result<core::server::Answer>& answer) {
       if (!answer.ok()) return call.fail(answer.error());
       if (!rest.next_token.empty()) return remove_found(call, rest, count);
       call.ok(deletion_answer(count, answer->index), answer->index);

@@ -104,7 +104,7 @@ void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen)
 using NodeDone = std::function<void(core::Index, const core::Result<QueryAnswer>&)>;
 void ask_node(const Call& call, core::server::ChangeHostVolume wish, NodeDone then, unsigned tries = 5) {
   auto command = wish;
-  call.gateway().command(std::move(command), [=](const core::Result<core::server::Answer>& done) {
+  call.submit(std::move(command), [=](const core::Result<core::server::Answer>& done) {
     const bool free = wish.wish == HostVolumeWish::create && wish.volume.node.empty();
     if (!done.ok() && done.error().code == Errc::conflict && free && tries > 0)
       return ask_node(call, wish, then, tries - 1);
@@ -145,7 +145,7 @@ void make_host_volume(const Call& call, HostVolumeWish what, Right right) {
           index);
     if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
     // It was never there: nothing is to be left of it.
-    call.gateway().command(
+    call.submit(
         host_wish(HostVolumeWish::remove, wish.volume.ns, wish.volume.id),
         [call, name = wish.volume.name, why = answer.error()](const core::Result<core::server::Answer>&) {
           call.fail(core::within("cannot make volume " + core::quoted(name), why));
@@ -200,10 +200,10 @@ void list_volume_claims(const Call& call) {
 }
 
 void delete_volume_claim(const Call& call) {
-  call.gateway().command(host_wish(HostVolumeWish::give_back, call.ns(), call.id()),
-                         [call](const core::Result<core::server::Answer>& done) {
-                           done.ok() ? call.ok_empty(done->index) : call.fail(done.error());
-                         });
+  call.submit(host_wish(HostVolumeWish::give_back, call.ns(), call.id()),
+              [call](const core::Result<core::server::Answer>& done) {
+                done.ok() ? call.ok_empty(done->index) : call.fail(done.error());
+              });
 }
 
 }  // namespace agent::http

@@ -92,11 +92,10 @@ void tag_version(const Call& call) {
                                        .version = body->version,
                                        .removed = false}};
   if (body->latest) command.tag.version.reset();
-  call.gateway().command(std::move(command),
-                         [call, wanted](const core::Result<core::server::Answer>& answer) {
-                           if (!answer.ok()) return call.fail(answer.error());
-                           answer_with_tag(call, wanted, answer->index);
-                         });
+  call.submit(std::move(command), [call, wanted](const core::Result<core::server::Answer>& answer) {
+    if (!answer.ok()) return call.fail(answer.error());
+    answer_with_tag(call, wanted, answer->index);
+  });
 }
 
 void untag_version(const Call& call) {

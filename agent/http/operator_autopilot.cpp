@@ -62,12 +62,12 @@ void set_autopilot_configuration(const Call& call) {
   core::model::RecordsChanged change;
   if (*index) change.only_if.push_back({core::server::kAutopilotRecord, **index});
   change.records.push_back(core::model::to_record(std::move(*settings)));
-  call.gateway().command(core::server::ChangeRecords{std::move(change)},
-                         [call](const core::Result<core::server::Answer>& answer) {
-                           if (answer.ok()) return call.ok("true", answer->index);
-                           if (answer.error().code == core::Errc::conflict) return call.ok("false");
-                           call.fail(answer.error());
-                         });
+  call.submit(core::server::ChangeRecords{std::move(change)},
+              [call](const core::Result<core::server::Answer>& answer) {
+                if (answer.ok()) return call.ok("true", answer->index);
+                if (answer.error().code == core::Errc::conflict) return call.ok("false");
+                call.fail(answer.error());
+              });
 }
 
 void autopilot_health(const Call& call) {

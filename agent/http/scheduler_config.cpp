@@ -35,7 +35,7 @@ void set_scheduler_config(const Call& call) {
   core::server::ChangeRecords command;
   command.change.records = {core::model::to_record(*config)};
   if (*index) command.change.only_if = {{core::model::kSchedulerRecord, **index}};
-  call.gateway().command(std::move(command), [call](const core::Result<core::server::Answer>& answer) {
+  call.submit(std::move(command), [call](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok() && answer.error().code == core::Errc::conflict) return call.ok(update_answer(false, {}));
     if (!answer.ok()) return call.fail(answer.error());
     call.ok(update_answer(true, answer->index), answer->index);

@@ -16,7 +16,7 @@ void delete_service(const Call& call) {
   core::server::DeleteService command{.ns = ns.empty() ? "default" : std::string(ns),
                                       .name = path.substr(0, slash),
                                       .id = path.substr(slash + 1)};
-  call.gateway().command(std::move(command), [call](const core::Result<core::server::Answer>& answer) {
+  call.submit(std::move(command), [call](const core::Result<core::server::Answer>& answer) {
     answer.ok() ? call.ok_empty(answer->index) : call.fail(answer.error());
   });
 }

@@ -33,7 +33,7 @@ void regions(const Call& call) {
 }
 
 void system_gc(const Call& call) {
-  call.gateway().command(core::server::CollectGarbage{}, [call](auto answer) {
+  call.submit(core::server::CollectGarbage{}, [call](auto answer) {
     if (!answer.ok()) return call.fail(answer.error());
     call.ok_empty({});
   });

@@ -172,15 +172,15 @@ void keep_or_end_lock(const Call& call, LockAct act) {
   const auto& id = body->lock->id;
   auto command = renews ? core::server::Command(core::server::RenewLock{*key, id})
                         : core::server::Command(core::server::ReleaseLock{*key, id});
-  call.gateway().command(
-      std::move(command), [call, key = *key, renews, id](const core::Result<core::server::Answer>& answer) {
-        if (!answer.ok()) return call.fail(answer.error());
-        read_again(call, key, [call, renews, id, index = answer->index](const std::string& stored) {
-          const auto shown = without_other_lock_id(stored, id);
-          const auto meta = core::from_json<model::VariableMeta>(shown);
-          call.ok(renews && meta.ok() ? core::to_json(*meta) : shown, index);
-        });
-      });
+  call.submit(std::move(command),
+              [call, key = *key, renews, id](const core::Result<core::server::Answer>& answer) {
+                if (!answer.ok()) return call.fail(answer.error());
+                read_again(call, key, [call, renews, id, index = answer->index](const std::string& stored) {
+                  const auto shown = without_other_lock_id(stored, id);
+                  const auto meta = core::from_json<model::VariableMeta>(shown);
+                  call.ok(renews && meta.ok() ? core::to_json(*meta) : shown, index);
+                });
+              });
 }
 
 }  // namespace
@@ -233,7 +233,7 @@ void set_variable(const Call& call) {
       call.ok(without_other_lock_id(stored, lock_id), index);
     });
   };
-  call.gateway().command(std::move(*wish), done);
+  call.submit(std::move(*wish), done);
 }
 
 // Who holds the variable's lock names it in the body.
@@ -247,16 +247,15 @@ void delete_variable(const Call& call) {
   const auto index = cas_parameter(call.request());
   if (!index.ok()) return call.fail(index.error());
   const auto lock_id = body->lock ? body->lock->id : std::string();
-  call.gateway().command(
-      core::server::DeleteVariable{{.variable = *key, .check_index = *index, .lock_id = lock_id}},
-      [call, key = *key, lock_id](const core::Result<core::server::Answer>& answer) {
-        if (!answer.ok() && answer.error().code == core::Errc::conflict)
-          return answer_conflict(call, key, lock_id);
-        if (!answer.ok()) return call.fail(answer.error());
-        auto response = Response::empty(204);
-        response.headers.set("X-Nomad-Index", core::to_string(answer->index));
-        call.send(std::move(response));
-      });
+  call.submit(core::server::DeleteVariable{{.variable = *key, .check_index = *index, .lock_id = lock_id}},
+              [call, key = *key, lock_id](const core::Result<core::server::Answer>& answer) {
+                if (!answer.ok() && answer.error().code == core::Errc::conflict)
+                  return answer_conflict(call, key, lock_id);
+                if (!answer.ok()) return call.fail(answer.error());
+                auto response = Response::empty(204);
+                response.headers.set("X-Nomad-Index", core::to_string(answer->index));
+                call.send(std::move(response));
+              });
 }
 
 // ---- root keys -----------------------------------------------------------------------------------
@@ -301,7 +300,7 @@ void rotate_root_key(const Call& call) {
   core::server::AddRootKey wish;
   wish.key.rekey = rekey;
   wish.key.key.publish_time = {*publish};
-  call.gateway().command(std::move(wish), [call](const core::Result<core::server::Answer>& answer) {
+  call.submit(std::move(wish), [call](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok()) return call.fail(answer.error());
     core::server::Query query;
     query.ask = Ask::root_keys;

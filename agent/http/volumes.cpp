@@ -105,7 +105,7 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
     core::server::ChangeCsiVolume command;
     command.wish = create_ ? CsiWish::create : CsiWish::enroll;
     command.volume = volumes_[at_];
-    call_.gateway().command(std::move(command), [self](const core::Result<core::server::Answer>& done) {
+    call_.submit(std::move(command), [self](const core::Result<core::server::Answer>& done) {
       if (!done.ok()) return self->give_up(done.error(), false);
       self->index_ = done->index;
       const auto& volume = self->volumes_[self->at_];
@@ -140,8 +140,7 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
     command.wish = CsiWish::deregister;
     command.volume.ns = volume.ns;
     command.volume.id = volume.id;
-    call_.gateway().command(std::move(command),
-                            [forget](const core::Result<core::server::Answer>&) { forget(); });
+    call_.submit(std::move(command), [forget](const core::Result<core::server::Answer>&) { forget(); });
   }
 
   void finish() {
@@ -231,7 +230,7 @@ void deregister_volume(const Call& call) {
   if (!force.ok()) return call.fail(force.error());
   auto command = wish_for(call, CsiWish::deregister);
   command.force = *force;
-  call.gateway().command(std::move(command), [call](const core::Result<core::server::Answer>& done) {
+  call.submit(std::move(command), [call](const core::Result<core::server::Answer>& done) {
     if (!done.ok()) return call.fail(done.error());
     forget_secrets(call, {call.ns(), call.id()}, [call, index = done->index] { call.ok_empty(index); });
   });
@@ -244,7 +243,7 @@ void delete_volume(const Call& call) {
   const bool brought_secrets = !secrets->empty();
   const VolumeName volume{call.ns(), call.id()};
   add_secrets(call, volume, std::move(*secrets), [call, wish, brought_secrets] {
-    call.gateway().command(wish, [call, brought_secrets](const core::Result<core::server::Answer>& asked) {
+    call.submit(wish, [call, brought_secrets](const core::Result<core::server::Answer>& asked) {
       if (!asked.ok() && asked.error().code == Errc::not_found && brought_secrets)
         return forget_secrets(call, {call.ns(), call.id()}, [call, why = asked.error()] { call.fail(why); });
       if (!asked.ok()) return call.fail(asked.error());
@@ -267,7 +266,7 @@ void detach_volume(const Call& call) {
   if (node.empty()) return call.fail(400, "detach requires node ID");
   auto command = wish_for(call, CsiWish::detach);
   command.node.text = node;
-  call.gateway().command(std::move(command), [call](const core::Result<core::server::Answer>& done) {
+  call.submit(std::move(command), [call](const core::Result<core::server::Answer>& done) {
     done.ok() ? call.ok_empty(done->index) : call.fail(done.error());
   });
 }

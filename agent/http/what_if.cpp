@@ -52,10 +52,10 @@ void apply_rebalance(const Call& call) {
     core::server::MoveAllocs command;
     for (const auto& move : moves->moves) command.allocs.push_back(move.alloc);
     if (command.allocs.empty()) return call.ok(*planned->json, planned->index);
-    call.gateway().command(std::move(command),
-                           [call, json = planned->json](const core::Result<core::server::Answer>& answer) {
-                             answer.ok() ? call.ok(*json, answer->index) : call.fail(answer.error());
-                           });
+    call.submit(std::move(command),
+                [call, json = planned->json](const core::Result<core::server::Answer>& answer) {
+                  answer.ok() ? call.ok(*json, answer->index) : call.fail(answer.error());
+                });
   });
 }
 

@@ -6,6 +6,7 @@
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/model/payload.h"
 #include "core/server/command_wire.h"
 #include "core/server/methods.h"
 #include "net/rpc/answer.h"
@@ -75,8 +76,10 @@ void Forwarder::send(Ticket ticket, Asked& asked, const Forwarding::Send& how) {
   const auto address = address_of_leader(driver_, wire_);
   if (!address) return settle(ticket, Error{Errc::unavailable, "the leader's address is not known yet"});
   auto [method, body] = core::server::to_wire(asked.command);
-  const Forwarded forwarded{
-      .method = method, .body = std::move(body), .request_high = how.id.high, .request_low = how.id.low};
+  const Forwarded forwarded{.method = method,
+                            .body = core::model::with_origin(std::move(body), asked.origin),
+                            .request_high = how.id.high,
+                            .request_low = how.id.low};
   asked.call = pool_.request({*address}, core::server::kMethodOf<Forwarded>, core::to_compact_json(forwarded),
                              {.timeout = how.timeout},
                              lifetime_.guard([this, ticket](const core::Result<core::Bytes>& reply) {
@@ -131,10 +134,12 @@ void Forwarder::carry_out(core::ByteView body, const net::rpc::Reply& reply) {
     else
       reply.fail(answer.error());
   };
+  auto origin = core::model::origin_in(forwarded->body);
   const auto seen = driver_.leadership();
-  if (!Forwarding::needed(seen, true)) return driver_.submit(std::move(*command), request, std::move(done));
+  if (!Forwarding::needed(seen, true))
+    return driver_.submit(std::move(*command), request, std::move(done), std::move(origin));
   const auto ticket = ++last_ticket_;
-  open_.try_emplace(ticket, Asked{std::move(*command), std::move(done)});
+  open_.try_emplace(ticket, Asked{std::move(*command), std::move(done), std::move(origin)});
   act(ticket, forwarding_.take_over(ticket, request, seen, loop_.now()));
 }
 

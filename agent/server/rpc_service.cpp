@@ -6,11 +6,13 @@
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/model/payload.h"
 #include "core/server/command_wire.h"
 #include "core/server/data_source.h"
 #include "core/server/methods.h"
 #include "core/server/rpc_rights.h"
 #include "net/secure/keys.h"
+#include "net/uv/address.h"
 
 namespace agent::server {
 namespace {
@@ -47,14 +49,20 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
   if (const auto* drain = command->get_if<cs::DrainNode>(); drain != nullptr && guarded_)
     if (const auto known = authenticate(drain->node, drain->secret_id); !known.ok())
       return done(known.error());
+  // With ACLs, client agents pass requests on whole, and what a node says of who asked is not believed.
+  core::model::Origin origin;
+  if (!guarded_) origin.address = core::model::origin_in(body).address;
+  if (!net::uv::is_ip(origin.address)) origin = {};
   const bool of_node =
       method == cs::kMethodOf<cs::RegisterNode> || method == cs::kMethodOf<cs::UpdateNodeStatus>;
-  forwarder_.submit(std::move(*command),
-                    [this, of_node, done = std::move(done)](core::Result<cs::Answer> answer) {
-                      if (!answer.ok()) return done(answer.error());
-                      if (of_node) answer->cluster_id = driver_.cluster_id();
-                      done(core::to_compact_json(*answer));
-                    });
+  forwarder_.submit(
+      std::move(*command),
+      [this, of_node, done = std::move(done)](core::Result<cs::Answer> answer) {
+        if (!answer.ok()) return done(answer.error());
+        if (of_node) answer->cluster_id = driver_.cluster_id();
+        done(core::to_compact_json(*answer));
+      },
+      std::move(origin));
 }
 
 void RpcService::query(core::ByteView body, Done done) {

@@ -6,11 +6,29 @@
 #include "core/base/utf8.h"
 
 namespace core::model {
+namespace {
+
+constexpr std::string_view kOriginLead = R"({"By":)";
+
+}  // namespace
+
+Bytes with_origin(Bytes object, const Origin& origin) {
+  if (origin.empty()) return object;
+  object.replace(0, 1, Bytes(kOriginLead) + to_compact_json(origin) + (object == "{}" ? "" : ","));
+  return object;
+}
+
+Origin origin_in(ByteView object) {
+  if (!object.starts_with(kOriginLead)) return {};
+  object.remove_prefix(kOriginLead.size());
+  auto origin = from_json<Origin>(object.substr(0, object.find("\"}") + 2));
+  return origin.ok() ? std::move(*origin) : Origin{};
+}
 
 // Encoding replaces invalid UTF-8. The original event would then differ from what the other servers decode,
 // so it is not kept, and this server decodes the bytes as well.
-Payload to_payload(Event event) {
-  auto bytes = std::make_shared<const Bytes>(encode_payload(event));
+Payload to_payload(Event event, const Origin& origin) {
+  auto bytes = std::make_shared<const Bytes>(with_origin(encode_payload(event), origin));
   if (bytes->find(utf8::kReplacement) != Bytes::npos) return {std::move(bytes), nullptr};
   return {std::move(bytes), std::make_shared<std::any>(std::move(event))};
 }

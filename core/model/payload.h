@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "core/model/event.h"
+#include "core/model/origin.h"
 
 namespace core::model {
 
@@ -18,7 +19,13 @@ struct Payload {
   std::shared_ptr<std::any> decoded;
 };
 
-Payload to_payload(Event event);
+Payload to_payload(Event event, const Origin& origin = {});
+
+// The JSON object of an event or a command with the origin as its first member, "By". Decoders ignore it,
+// also those of earlier releases.
+Bytes with_origin(Bytes object, const Origin& origin);
+// Empty if the object has none.
+Origin origin_in(ByteView object);
 
 // The event in `decoded`, if there is one; it is moved out, so a second call decodes the bytes. Errors are
 // those of decode_event(). Only one thread at a time may call this for a payload.

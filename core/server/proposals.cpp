@@ -51,7 +51,7 @@ Status Proposals::add(model::Event event, WallTime now, Pending pending) {
   if (const auto* registered = event.get_if<model::JobRegistered>())
     if (registered->job.everywhere() || !model::awaited_by(registered->job).empty())
       pending.job = std::make_shared<const model::Job>(registered->job);
-  auto [payload, decoded] = model::to_payload(std::move(event));
+  auto [payload, decoded] = model::to_payload(std::move(event), std::exchange(pending.origin, {}));
   if (payload->size() > limits::kEventBytesMax)
     return Error{Errc::too_large, "the change takes " + std::to_string(payload->size()) +
                                       " bytes, over the limit of " + std::to_string(limits::kEventBytesMax)};

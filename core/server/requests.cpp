@@ -106,9 +106,12 @@ struct Take {
       out.replies.push_back({request.ticket, *s.disk_full});
       return;
     }
-    auto added = s.proposals.add(
-        std::move(write.event), s.wall,
-        {.ticket = request.ticket, .answer = std::move(write.answer), .lease = {}, .request = request.id});
+    auto added = s.proposals.add(std::move(write.event), s.wall,
+                                 {.ticket = request.ticket,
+                                  .answer = std::move(write.answer),
+                                  .lease = {},
+                                  .request = request.id,
+                                  .origin = std::move(request.origin)});
     s.proposals_urgent = true;
     s.restoring = added.ok() && std::is_same_v<Command, RestoreSnapshot>;
     if (!added.ok()) out.replies.push_back({request.ticket, std::move(added).error()});
