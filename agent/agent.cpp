@@ -154,6 +154,7 @@ core::Status Agent::start_http() {
   if (server_) {
     sign_in_ = std::make_unique<sign_in::SignIn>(loop_);
     api_->sign_in = sign_in_.get();
+    api_->history = &server_->history();
   }
   for (const auto& [name, value] : config_.http_api_response_headers) api_->extra_headers.add(name, value);
   router_ = std::make_unique<net::http::Router>(http::routes(*api_));

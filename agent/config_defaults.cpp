@@ -32,6 +32,7 @@ void server_defaults(Server& server) {
   server.search = {.fuzzy_enabled = true, .limit_query = 20, .limit_results = 100, .min_term_length = 2};
   server.rebalance = {.enabled = false, .interval = 5min, .max_parallel = 2};
   server.job_max_source_size = {"1M"};
+  server.log_retention_size = {"10GiB"};
   server.job_tracked_versions = 6;
   server.cluster_name = "nomad";
   server.gossip_profile = "lan";

@@ -55,6 +55,7 @@ void read_our_own(BodyReader& in, Server& out) {
   in.attribute("rpc_key", out.rpc_key);
   in.attribute("require_encryption", out.require_encryption);
   in.attribute("log_retention", out.log_retention);
+  in.attribute("log_retention_size", out.log_retention_size);
   in.attribute("trailing_logs", out.trailing_logs);
   in.attribute("raft_trailing_logs", out.trailing_logs);  // as Nomad calls them since 1.5
   in.attribute("snapshot_every", out.snapshot_every);

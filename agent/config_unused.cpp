@@ -63,7 +63,6 @@ constexpr Unused kUnused[] = {
     UNUSED("server.authoritative_region", server.authoritative_region, "regions copy nothing from each other"),
     UNUSED("server.csi_plugin_gc_threshold", server.csi_plugin_gc_threshold, "a plugin is there as long as a node has it"),
     UNUSED("server.license_path", server.license_path, "no licence is needed"),
-    UNUSED("server.log_retention", server.log_retention, "the log is kept by server.trailing_logs"),
     UNUSED("server.non_voting_server", server.non_voting_server, kNoZones),
     UNUSED("server.redundancy_zone", server.redundancy_zone, kNoZones),
     UNUSED("server.upgrade_version", server.upgrade_version, kNoUpgrades),

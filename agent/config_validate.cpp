@@ -160,6 +160,8 @@ Status check_server(const Server& s) {
   TRY(check_at_least("min_heartbeat_ttl", s.min_heartbeat_ttl, std::chrono::seconds(1)));
   TRY(check_at_least("heartbeat_grace", s.heartbeat_grace, core::Duration(0)));
   TRY(check_at_least("log_retention", s.log_retention, core::Duration(0)));
+  if (const auto size = s.log_retention_size.bytes(); !size.ok())
+    return core::within("log_retention_size", size.error());
   TRY(check_at_least("server.rebalance.interval", s.rebalance.interval, std::chrono::seconds(1)));
   TRY(check_range("server.rebalance.max_parallel", static_cast<double>(s.rebalance.max_parallel), 1, 1000));
   if (s.max_heartbeats_per_second <= 0) return broken("max_heartbeats_per_second must be positive");

@@ -6,6 +6,7 @@
 
 #include "cli/args.h"
 #include "cli/help.h"
+#include "cli/moment.h"
 #include "cli/monitor.h"
 #include "cli/nearest.h"
 #include "core/template/template.h"
@@ -65,6 +66,10 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
       err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
                  context.columns));
   if (spec.asks == Asks::no_agent) return core::ok_status();
+  if (looks_back()) {
+    TRY(auto moment, api_moment(text("at"), context.now()));
+    api.use_moment(std::move(moment));
+  }
   return api.connect(context, {.address = text("address"),
                                .region = text("region"),
                                .ns = text("namespace"),
@@ -83,7 +88,8 @@ core::Status Call::check_words() const {
   const bool endless = !spec.words.empty() && spec.words.back().find("...") != std::string_view::npos;
   // As in Nomad, flags end at the first word that is not a flag. A flag after that would be taken for an
   // argument, so it is refused, unless it belongs to a command that is to be run.
-  const bool runs = !spec.words.empty() && spec.words.back() == "command...";
+  const bool runs =
+      !spec.words.empty() && (spec.words.back() == "command..." || spec.words.back() == "[command...]");
   const auto own = runs ? std::min(words.size(), spec.words.size() - 1) : words.size();
   for (std::size_t i = 0; i < own; ++i) {
     const auto& word = words[i];

@@ -42,6 +42,9 @@ class Call {
   // The values of a repeated flag, each of the form key=value.
   core::Result<std::map<std::string, std::string>> pairs(std::string_view flag) const;
 
+  // Whether -at was given: what only nodes know, such as the use of resources, is then left out.
+  bool looks_back() const { return declared("at") && has("at"); }
+
   // What -filter, -per-page and -page-token say, as parameters of a list.
   Api::Parameters choice() const;
 

@@ -173,7 +173,7 @@ void show_modern(const Call& call, const Allocation& alloc) {
   call.out(call.key_values(lines));
   show_group_ports(call, alloc);
   std::map<std::string, TaskUsage> usage;
-  if (alloc.client_status == core::model::ClientStatus::running) {
+  if (alloc.client_status == core::model::ClientStatus::running && !call.looks_back()) {
     auto asked = usage_of(call.api, alloc);
     if (asked.ok())
       usage = std::move(*asked);

@@ -49,6 +49,7 @@ core::Result<int> deployment_list(Call& call) {
 }
 
 core::Result<int> deployment_status(Call& call) {
+  if (call.has("monitor") && call.looks_back()) return call.misused("-monitor does not go with -at");
   if (call.words.empty()) return show_list(call, kListing, "/v1/deployments");
   TRY(const auto id, deployment_id(call));
   TRY(const auto reply, call.get(kReading, "/v1/deployment/" + path_id(id)));

@@ -188,7 +188,7 @@ core::Result<int> show_node(const Call& call, const std::string& id) {
       call.newest<Allocation>("Error querying node allocations", "/v1/node/" + path_id(id) + "/allocations"));
   if (!call.old && !call.has("short")) {
     show_allocated(call, node, allocs);
-    show_host_usage(call.context, call.api, node.id, call.has("stats"));
+    if (!call.looks_back()) show_host_usage(call.context, call.api, node.id, call.has("stats"));
   }
   show_allocs(call, allocs);
   if (!call.old && call.has("verbose")) {

@@ -11,8 +11,8 @@ namespace {
 constexpr std::string_view kSqlFailing = "Error running the statement";
 
 core::Result<core::json::Document> sql_on_file(const Call& call) {
-  if (call.has("address") || call.has("stale"))
-    return call.misused("-file asks no agent: leave out -address and -stale");
+  if (call.has("address") || call.has("stale") || call.looks_back())
+    return call.misused("-file asks no agent: leave out -address, -stale and -at");
   const auto allowed = core::parse_duration(call.has("timeout") ? call.text("timeout") : "5s");
   if (!allowed.ok() || *allowed <= core::Duration::zero())
     return call.misused("-timeout must be a duration, such as 10s");

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/command.h"
+#include "cli/moment.h"
 
 namespace cli {
 
@@ -20,7 +21,9 @@ Commands alloc_logs_commands();
 Commands deployment_commands();
 Commands eval_commands();
 Commands fmt_commands();
+Commands history_commands();
 Commands job_action_commands();
+Commands job_bisect_commands();
 Commands job_change_commands();
 Commands job_children_commands();
 Commands job_file_commands();
@@ -43,6 +46,7 @@ Commands operator_autopilot_commands();
 Commands operator_debug_commands();
 Commands operator_keyring_commands();
 Commands operator_raft_commands();
+Commands operator_replay_commands();
 Commands operator_scheduler_commands();
 Commands operator_snapshot_commands();
 Commands operator_sql_commands();
@@ -77,7 +81,9 @@ const Commands& commands() {
                              deployment_commands,
                              eval_commands,
                              fmt_commands,
+                             history_commands,
                              job_action_commands,
+                             job_bisect_commands,
                              job_change_commands,
                              job_children_commands,
                              job_file_commands,
@@ -100,6 +106,7 @@ const Commands& commands() {
                              operator_debug_commands,
                              operator_keyring_commands,
                              operator_raft_commands,
+                             operator_replay_commands,
                              operator_scheduler_commands,
                              operator_snapshot_commands,
                              operator_sql_commands,
@@ -121,6 +128,8 @@ const Commands& commands() {
       auto some = topic();
       std::move(some.begin(), some.end(), std::back_inserter(out));
     }
+    for (auto& command : out)
+      if (reads_the_past(command.spec.name)) command.spec.flags.push_back(kAt);
     std::sort(out.begin(), out.end(),
               [](const Command& a, const Command& b) { return a.spec.name < b.spec.name; });
     return out;

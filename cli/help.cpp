@@ -30,6 +30,7 @@ constexpr std::array kGroups{Group{"acl", "Who may do what: tokens, roles, polic
                              Group{"server", "Shows servers, and joins them to each other"},
                              Group{"scaling", "Shows the limits within which counts may change"},
                              Group{"service", "Shows where services are found"},
+                             Group{"state", "Shows the state as it was, and how it has changed"},
                              Group{"system", "Cleans up"},
                              Group{"template", "Writes a template's text"},
                              Group{"tls", "Creates and shows certificates for https"},

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/operator/sql: an operator's own question to the state database.
+#include "agent/http/history.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 
@@ -25,6 +26,7 @@ void operator_sql(const Call& call) {
   const auto allowed = core::parse_duration(call.request().query.get("timeout").value_or("5s"));
   if (!allowed.ok() || *allowed <= core::Duration::zero() || *allowed > kSqlTimeMax)
     return call.fail(400, "timeout must be a duration of at most " + core::format_duration(kSqlTimeMax));
+  if (call.request().query.has("at")) return sql_of_the_past(call, std::move(body->query), *allowed);
   const auto& sql = call.api().self.sql;
   if (!sql) return call.fail(501, "this agent has no state database");
   const bool stale = call.request().query.get("stale").value_or("false") != "false";

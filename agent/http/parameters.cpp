@@ -9,8 +9,9 @@ namespace {
 
 // Accepted by all routes. `consistent` is the default for reads that are not stale. Where a route cannot wait
 // for a change, `index` and `wait` are ignored, as the API allows. Web libraries add `_` to get past caches.
-constexpr std::array<std::string_view, 9> kCommon{"region", "namespace", "stale", "consistent",       "index",
-                                                  "wait",   "pretty",    "_",     "idempotency_token"};
+// Routes that have no past refuse `at` themselves (history.cpp).
+constexpr std::array<std::string_view, 10> kCommon{
+    "region", "namespace", "stale", "consistent", "index", "wait", "pretty", "_", "idempotency_token", "at"};
 
 enum class Known { no, once, repeatedly };
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/discovery/rendezvous_messages.h"
+#include "agent/http/history.h"
 #include "agent/http/pages.h"
 #include "agent/http/web.h"
 
@@ -319,6 +320,11 @@ constexpr Route kRoutes[] = {
     {"/.well-known/jwks.json", kGet, Right::none, public_keys},
     {"/.well-known/openid-configuration", kGet, Right::none, openid_configuration, "", For::itself},
     {"/v1/operator/log", kGet, Right::management, operator_log, "from follow type"},
+    {"/v1/operator/replay", kGet, Right::management, operator_replay, "verify_after", For::server},
+    {"/v1/history", kGet, Right::own, history_reach, "", For::server},
+    {"/v1/history/changes/:object", kGet, Right::own, history_changes, "since per_page", For::server},
+    {"/v1/history/why/:object", kGet, Right::own, history_why, "", For::server},
+    {"/v1/history/diff", kGet, Right::own, history_diff, "since", For::server},
     {"/v1/operator/snapshot", kGet, Right::management, save_snapshot},
     {"/v1/operator/snapshot", kWrite, Right::management, restore_snapshot},
     {"/v1/operator/sql", kWrite, Right::management, operator_sql, "timeout", For::server},
@@ -353,6 +359,7 @@ void fail_without_id(const Call& call, const Route& route) {
   if (route.path.starts_with("/v1/volume/")) return call.fail(400, "missing volume ID");
   if (route.path.starts_with("/v1/plugin/")) return call.fail(400, "missing plugin ID");
   if (route.path.ends_with("/:profile")) return call.fail(404, "Invalid method");
+  if (route.path.ends_with("/:object")) return call.fail(400, "missing ID");
   if (route.path.ends_with("/:key")) return call.fail(400, "missing key ID");
   if (route.path.ends_with("/:method")) return call.fail(400, "missing ACL auth-method name");
   if (route.path.ends_with("/:rule")) return call.fail(400, "missing ACL binding rule ID");
@@ -474,7 +481,7 @@ net::http::Router routes(const Api& api) {
     router.add(route.path,
                by_all ? route.methods & ~net::http::bit(net::http::Method::options) : route.methods,
                [call_of, &route](Request request, Responder responder) {
-                 answer(call_of(std::move(request), std::move(responder)), route);
+                 answer_at_its_moment(call_of(std::move(request), std::move(responder)), route, answer);
                });
     if (by_all && readable.insert(route.path).second)
       router.add(route.path, net::http::bit(net::http::Method::options),

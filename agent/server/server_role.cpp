@@ -6,6 +6,7 @@
 #include "agent/config_keys.h"
 #include "agent/server/cluster/gossip_options.h"
 #include "agent/server/cluster/server_tags.h"
+#include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
 #include "core/base/limits.h"
@@ -142,6 +143,9 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   role->started_ = loop.wall();
   role->region_ = config.region;
   TRY(check_region(recovered, config));
+  const HistoryOptions history{config.server.data_dir, config.server.log_retention,
+                               config.server.log_retention_size.bytes().value()};
+  TRY(retain(role->env_, history, recovered));
   TRY(role->keys_,
       open_keyring(role->env_, config.server.data_dir, config.server.encrypt.text, logger.named("keyring")));
   TRY(const auto rpc_keys, config::rpc_keys(config, role->keys_));
@@ -215,6 +219,8 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
                                              logger.named("keyring"));
   TRY(role->queries_, Queries::open(loop, *role->driver_, *role->secrets_, rng.fork(), kReaders));
   role->sql_ = std::make_unique<SqlQueries>(loop, *role->driver_, *role->queries_);
+  role->history_ =
+      make_historian(loop, role->env_, *role->driver_, *role->queries_, history, logger.named("history"));
   role->identities_ = std::make_unique<Identities>(loop, *role->driver_, *role->queries_, *role->secrets_);
   role->job_gauges_ = std::make_unique<JobGauges>(loop, metrics, *role->queries_,
                                                   !config.telemetry.disable_dispatched_job_summary_metrics);

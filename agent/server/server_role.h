@@ -36,6 +36,10 @@
 #include "net/uv/timer.h"
 #include "store/env_posix.h"
 
+namespace agent {
+class History;
+}
+
 namespace agent::server {
 
 class ServerRole {
@@ -77,6 +81,7 @@ class ServerRole {
   void autopilot(bool stale, net::uv::Done<core::server::AutopilotReport> done) {
     stale ? done(autopilot_->report()) : membership_->report({}, std::move(done));
   }
+  History& history() { return *history_; }
   SqlQueries& sql() { return *sql_; }
   Regions& regions() { return *regions_; }
   // Has another server of this region answer the request; `server` is its id or name.
@@ -126,6 +131,7 @@ class ServerRole {
   std::unique_ptr<Secrets> secrets_;
   std::unique_ptr<Queries> queries_;
   std::unique_ptr<SqlQueries> sql_;
+  std::unique_ptr<History> history_;
   std::unique_ptr<Identities> identities_;
   std::unique_ptr<JobGauges> job_gauges_;
   std::unique_ptr<VaultTokens> vault_;

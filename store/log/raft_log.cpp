@@ -212,7 +212,10 @@ Result<bool> RaftLog::drop_before(Index index) {
   const auto droppable = [&] { return segments_.size() > 1 && segments_[1].first() <= index; };
   if (!droppable()) return false;
   TRY(remove_void());
-  TRY(env_.remove(segments_.front().path()));
+  const auto& oldest = segments_.front();
+  // If the history cannot take it, the log must shrink nevertheless.
+  if (retired_.empty() || !env_.rename(oldest.path(), retired_ + "/" + segment_name(oldest.first())).ok())
+    TRY(env_.remove(oldest.path()));
   segments_.erase(segments_.begin());
   TRY(sync_names());  // before the next segment is removed, so that a crash cannot leave a gap in the log
   return droppable();

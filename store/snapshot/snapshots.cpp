@@ -144,7 +144,9 @@ Status Snapshots::give_name(const std::string& temporary, const Snapshot& snapsh
 Status Snapshots::keep(std::size_t count) {
   ASSERT(count > 0);
   while (snapshots_.size() > count) {
-    TRY(env_->remove(snapshots_.back().path));
+    const auto& path = snapshots_.back().path;
+    if (retired_.empty() || !env_->rename(path, retired_ + path.substr(path.rfind('/'))).ok())
+      TRY(env_->remove(path));
     snapshots_.pop_back();
   }
   return core::ok_status();

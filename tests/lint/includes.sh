@@ -25,6 +25,7 @@ may core/template 'core/(base|template)/|core/jobspec/(functions|letters|yaml)\.
 may core/filter 'core/(base|filter)/|core/sched/regex\.h'
 may core/leader 'core/(base|model|sched|leader)/'
 may core/server 'core/(base|model|sched|leader|raft|server)/|core/filter/filter\.h'
+may core/history 'core/(base|model|history)/|core/server/types\.h'
 may agent/server '(core|store|net)/|agent/(server|config|metrics|gateway|vault)'
 may agent/client '(core|store|net)/|agent/(client|config|metrics|gateway|discovery|addresses|library|open_files|vault)'
 may agent/sign_in '(core|net)/|agent/sign_in'

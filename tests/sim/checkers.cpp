@@ -8,6 +8,7 @@
 #include "core/leader/launches.h"
 #include "core/model/children.h"
 #include "core/sched/awaited.h"
+#include "store/history/past.h"
 
 namespace sim {
 namespace {
@@ -195,6 +196,39 @@ std::string check_converged(const core::model::StateView& state) {
                " allocations and nothing waits";
   });
   return breach;
+}
+
+namespace {
+
+// The log's digest stands in for a random number: the check must not draw from the history's generators.
+core::Result<std::string> compare_past(const Node& node, const std::vector<core::raft::Entry>& entries) {
+  const auto disk = node.disk().after_kill();
+  const SqliteMount mount(node.name(), *disk);
+  const auto last = entries.back().id.index;
+  TRY(const auto past, store::history::Past::open(*disk, {.directory = node.name(), .last = last}));
+  for (;;) {
+    TRY(past->look(last));
+    const auto begin = past->shelf().begin().value;
+    const core::Index index{begin + core::checksum(entries.back().digest.view()) % (last.value - begin + 1)};
+    const auto replica = past->state_at(index, [] { return false; });
+    if (!replica.ok() && replica.error().code == core::Errc::timeout) continue;  // a snapshot is damaged
+    if (!replica.ok()) return replica.error();
+    TRY(const auto found, (*replica)->machine().digest());
+    TRY(auto stopped, store::state::StateMachine::open(":memory:"));
+    TRY(stopped.apply(std::span(entries).first(index.value)));
+    TRY(const auto expected, stopped.digest());
+    return found == expected ? "" : "its state at entry " + to_string(index) + " is not what it was";
+  }
+}
+
+}  // namespace
+
+std::string check_past(const Cluster& cluster, const Ledger& ledger) {
+  if (ledger.entries().empty()) return "";
+  const auto& node = *cluster.nodes()[ledger.entries().size() % cluster.nodes().size()];
+  const auto wrong = compare_past(node, ledger.entries());
+  if (wrong.ok() && wrong->empty()) return "";
+  return "the past of " + node.name() + ": " + (wrong.ok() ? *wrong : wrong.error().detail);
 }
 
 std::string check_replay(const Cluster& cluster, const Ledger& ledger) {

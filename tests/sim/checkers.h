@@ -22,5 +22,8 @@ std::string check_placements(const core::model::StateView& state);
 std::string check_converged(const core::model::StateView& state);
 // I7: a new state machine that replays all committed entries reaches the same state as every server.
 std::string check_replay(const Cluster& cluster, const Ledger& ledger);
+// The state at an earlier entry, as a server makes it of its own files, is that of a server that stopped
+// there.
+std::string check_past(const Cluster& cluster, const Ledger& ledger);
 
 }  // namespace sim

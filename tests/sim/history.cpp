@@ -94,8 +94,9 @@ void History::check_end() {
   for (const auto& node : cluster_.nodes())
     if (!configuration.is_voter(node->id())) return world_.fail(node->name() + " has no vote after healing");
   const auto& view = *leader->server().view();
-  for (const auto& breach : {check_acknowledged(view, workload_), check_placements(view),
-                             check_converged(view), check_replay(cluster_, ledger_)})
+  for (const auto& breach :
+       {check_acknowledged(view, workload_), check_placements(view), check_converged(view),
+        check_replay(cluster_, ledger_), check_past(cluster_, ledger_)})
     if (!breach.empty()) return world_.fail(breach);
   if (lockers_.acquired() == 0) world_.fail("nobody could acquire the lock after healing");
   if (ledger_.acknowledged() == 0) world_.fail("nothing was ever acknowledged");

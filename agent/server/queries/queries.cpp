@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "agent/server/queries/answer_from.h"
 #include "core/base/fields.h"
 #include "core/base/json_text.h"
 #include "core/server/dry_run.h"
@@ -73,6 +74,13 @@ core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::S
 }
 
 }  // namespace
+
+core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
+                                      const Query& query) {
+  if (const auto answers = in_view(query.ask)) return answers(view, query);
+  TRY(auto found, store::state::answer(db, query));
+  return from_row(std::move(found));
+}
 
 struct Queries::ReaderThread {
   ReaderThread(net::uv::Loop& loop, store::Connection connection)

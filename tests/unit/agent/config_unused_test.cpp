@@ -92,6 +92,8 @@ const std::set<std::string> kActs{
     "server.gossip_profile",
     "server.rpc_key",
     "server.require_encryption",
+    "server.log_retention",
+    "server.log_retention_size",
     "server.trailing_logs",
     "server.raft_trailing_logs",
     "server.snapshot_every",

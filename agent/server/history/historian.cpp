@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/history/historian.h"
+
+#include <chrono>
+#include <cstdlib>
+#include <utility>
+
+#include "agent/server/history/past_thread.h"
+#include "agent/server/queries/answer_from.h"
+#include "agent/server/queries/sql_queries.h"
+#include "core/base/json_members.h"
+#include "core/history/difference.h"
+#include "core/history/why.h"
+#include "store/history/verify.h"
+
+namespace agent::server {
+namespace {
+
+using core::Index;
+using core::Result;
+using core::history::Subject;
+using core::server::Ask;
+using store::history::Late;
+using StatePtr = std::shared_ptr<const core::model::StateView>;
+
+// What the kernel expects to have without swapping; if it does not say, there is enough.
+std::uint64_t available_memory(store::Env& env) {
+  constexpr std::string_view kName = "MemAvailable:";
+  std::string text(1024, '\0');
+  const auto file = env.open("/proc/meminfo", store::Open::read);
+  const auto at =
+      file.ok() && (*file)->read_at(0, text.data(), text.size()).ok() ? text.find(kName) : text.npos;
+  return at == text.npos ? UINT64_MAX
+                         : std::strtoull(text.c_str() + at + kName.size(), nullptr, 10) * core::limits::kKiB;
+}
+
+bool is_shown_of_the_past(const core::server::Query& query) {
+  using core::model::RecordKind;
+  if (query.ask == Ask::record || query.ask == Ask::records)
+    return query.kind == RecordKind::name_space || query.kind == RecordKind::node_pool;
+  return query.ask != Ask::variable && query.ask != Ask::root_keys && query.ask != Ask::identity;
+}
+
+Result<Index> index_of(store::history::Past& past, const Moment& moment) {
+  if (moment.time) return past.index_at(*moment.time);
+  return moment.index.value_or(past.last());
+}
+
+// One who asks since a moment that is not kept wants all that is.
+Result<Index> first_after(store::history::Past& past, const std::optional<Moment>& since) {
+  const auto index = since ? index_of(past, *since) : Index{};
+  if (!index.ok() && index.error().code != core::Errc::not_found) return index;
+  return index.ok() ? std::min(*index, past.last()).next() : Index{};
+}
+
+// A job of that name comes first.
+Subject with_node_named(Subject subject, const core::model::StateView& now,
+                        const core::history::Sight& sight) {
+  const bool sees_job = !sight.jobs_in || sight.jobs_in(subject.ns);
+  if (!sight.nodes || (sees_job && now.job({subject.ns, core::JobId{subject.id}}))) return subject;
+  core::model::NodePtr newest;
+  now.each_node([&](const core::model::NodePtr& node) {
+    if (node->name == subject.id && (!newest || node->create_index > newest->create_index)) newest = node;
+  });
+  if (newest) subject.id = newest->id.text;
+  return subject;
+}
+
+// An empty list is "[]", not null.
+std::string happenings_json(const core::history::Happenings& happenings) {
+  return happenings.empty() ? "[]" : core::to_compact_json(happenings);
+}
+
+std::string changes_json(const store::history::Past& past, const core::history::Page& page) {
+  core::json::Writer w(true);
+  core::JsonMembers(w)
+      .raw("Changes", happenings_json(page.happenings))
+      .add("Older", page.older)
+      .add("Begins", past.shelf().begin());
+  return w.take();
+}
+
+Result<std::string> replay_json(store::history::Past& past, Index index, const Late& late,
+                                const std::optional<core::Digest>& stored) {
+  TRY(const auto replayed, store::history::replay_to(past, index, late));
+  core::json::Writer w;
+  core::JsonMembers(w)
+      .add("Index", index)
+      .add("LogDigest", to_hex(replayed.log))
+      .add("StateDigest", to_hex(replayed.state))
+      .add("StoredDigest", stored ? to_hex(*stored) : std::string());
+  return w.take();
+}
+
+class Historian final : public History {
+ public:
+  Historian(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, Queries& queries,
+            const HistoryOptions& options, core::Logger logger)
+      : driver_(driver),
+        queries_(queries),
+        thread_(loop, env,
+                {.directory = options.directory,
+                 .retention = {options.retention, options.retention_bytes},
+                 .last = driver.status().applied,
+                 .free_memory = [&env] { return available_memory(env); }},
+                driver.view(), std::move(logger)) {
+    driver_.on_applied([this](const core::server::Applied& applied) { thread_.applied(applied); });
+  }
+  ~Historian() override { driver_.on_applied({}); }
+
+  void locate(View view, Done done) override {
+    ask<std::string>(view, std::move(done), [](store::history::Past& past, Index at, const Late&) {
+      core::json::Writer w;
+      core::JsonMembers(w).add("Index", at).add("Begins", past.shelf().begin()).add("Ends", past.last());
+      return w.take();
+    });
+  }
+
+  void query(View view, core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override {
+    using core::server::QueryAnswer;
+    if (!is_shown_of_the_past(query))
+      return done(core::invalid("secrets and access control are not shown as they were"));
+    ask<QueryAnswer>(view, std::move(done),
+                     [query = std::move(query)](store::history::Past& past, Index at,
+                                                const Late& late) -> Result<QueryAnswer> {
+                       TRY(auto* const replica, past.state_at(at, late));
+                       TRY(auto* const db, replica->database());
+                       return answer_from(*replica->machine().view(), *db, query);
+                     });
+  }
+
+  void sql(View view, std::string sql, core::Duration allowed, Done done) override {
+    ask<std::string>(view, std::move(done),
+                     [sql = std::move(sql), allowed](store::history::Past& past, Index at,
+                                                     const Late& late) -> Result<std::string> {
+                       TRY(auto* const replica, past.state_at(at, late));
+                       TRY(replica->database());
+                       return answer_sql_within(replica->path(), sql, std::chrono::steady_clock::now(),
+                                                allowed);
+                     });
+  }
+
+  void changes(View view, Subject subject, std::optional<Moment> since, std::size_t count,
+               Done done) override {
+    ask<std::string>(view, std::move(done),
+                     [=, now = driver_.view()](store::history::Past& past, Index at,
+                                               const Late& late) -> Result<std::string> {
+                       TRY(const auto first, first_after(past, since));
+                       TRY(const auto walk, past.happenings_from(first, late));
+                       TRY(const auto page,
+                           core::history::happenings_of(
+                               walk, {with_node_named(subject, *now, view.sight), view.sight, at, count}));
+                       return changes_json(past, page);
+                     });
+  }
+
+  void why(View view, Subject subject, Done done) override {
+    ask<std::string>(view, std::move(done),
+                     [=, now = driver_.view()](store::history::Past& past, Index at,
+                                               const Late& late) -> Result<std::string> {
+                       TRY(const auto walk, past.happenings_from({}, late));
+                       TRY(auto chain, core::history::why(walk, {with_node_named(subject, *now, view.sight),
+                                                                 view.sight, at}));
+                       return changes_json(past, {std::move(chain), {}});
+                     });
+  }
+
+  // The first state is kept over the slices in which the second is made.
+  void difference(View view, Moment from, Done done) override {
+    ask<std::string>(
+        view, std::move(done),
+        [=, first = StatePtr(), since = Index()](store::history::Past& past, Index at,
+                                                 const Late& late) mutable -> Result<std::string> {
+          if (!first) {
+            TRY(since, index_of(past, from));
+            TRY(auto* const replica, past.state_at(since, late));
+            first = replica->machine().view();
+          }
+          TRY(auto* const second, past.state_at(at, late));
+          const auto changes = core::history::difference(*first, *second->machine().view(), view.sight,
+                                                         core::history::Detail::full);
+          core::json::Writer w(true);
+          core::JsonMembers(w)
+              .add("From", since)
+              .add("To", at)
+              .raw("Changes", happenings_json(changes))
+              .add("Truncated", changes.size() > core::history::kDifferencesMax);
+          return w.take();
+        });
+  }
+
+  void replay(View view, Done done) override {
+    ask<std::string>(view, std::move(done), [](store::history::Past& past, Index at, const Late& late) {
+      return replay_json(past, at, late, std::nullopt);
+    });
+  }
+
+  // The database may have entries that the thread learns of only with the next slice.
+  void verify(Index after, Done done) override {
+    auto work = [after, database = driver_.state_path(), stored = std::optional<store::history::Stored>()](
+                    store::history::Past& past, Index, const Late& late) mutable -> Result<std::string> {
+      if (!stored) {
+        TRY(stored,
+            store::history::stored_after(past.shelf(), std::max(after, past.shelf().begin()), database));
+      }
+      if (stored->index > past.last())
+        return core::Error{core::Errc::timeout, "the log is still being applied"};
+      return replay_json(past, stored->index, late, stored->digest);
+    };
+    driver_.when_stored(lifetime_.guard([this, work, done = std::move(done)](const core::Status& written) {
+      written.ok() ? ask<std::string>({.at = {}, .stale = true}, done, work) : done(written.error());
+    }));
+  }
+
+ private:
+  // `work` gets the same index in every slice, although the log grows meanwhile.
+  template <class T>
+  void ask(const View& view, net::uv::Done<T> done,
+           std::function<Result<T>(store::history::Past&, Index, const Late&)> work) {
+    const auto answer = std::make_shared<T>();  // written on the thread, and read when that is done
+    when_current(
+        view.stale,
+        [answer, moment = view.at, work = std::move(work)](store::history::Past& past,
+                                                           const Late& late) mutable -> core::Status {
+          TRY(const auto at, index_of(past, moment));
+          moment = {.index = at};
+          TRY(*answer, work(past, at, late));
+          return core::ok_status();
+        },
+        [answer, done = std::move(done)](const core::Status& status) {
+          status.ok() ? done(std::move(*answer)) : done(status.error());
+        });
+  }
+
+  void when_current(bool stale, PastThread::Question question, net::uv::Done<core::Unit> done) {
+    if (stale) return thread_.ask(std::move(question), std::move(done));
+    queries_.confirm(lifetime_.guard([this, question = std::move(question), done = std::move(done)](
+                                         const Result<core::server::QueryAnswer>& current) {
+      current.ok() ? thread_.ask(question, done) : done(current.error());
+    }));
+  }
+
+  ServerDriver& driver_;
+  Queries& queries_;
+  PastThread thread_;
+  net::uv::Lifetime lifetime_;
+};
+
+}  // namespace
+
+core::Status retain(store::Env& env, const HistoryOptions& options, Recovered& recovered) {
+  if (options.retention == core::Duration::zero()) return core::ok_status();
+  const auto directory = store::history::history_directory(options.directory);
+  TRY(env.make_directories(directory));
+  recovered.log->retire_to(directory);
+  recovered.snapshots->retire_to(directory);
+  return core::ok_status();
+}
+
+std::unique_ptr<History> make_historian(net::uv::Loop& loop, store::Env& env, ServerDriver& driver,
+                                        Queries& queries, const HistoryOptions& options,
+                                        core::Logger logger) {
+  return std::make_unique<Historian>(loop, env, driver, queries, options, std::move(logger));
+}
+
+}  // namespace agent::server

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: MPL-2.0
+// One thing that happened to one object, in words: a line of `nomad history`. Happenings are derived from the
+// changes that entries of the log made (telling.h), so what was refused or repeated is none.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/base/ordinal.h"
+#include "core/base/result.h"
+#include "core/base/time.h"
+#include "core/model/origin.h"
+
+namespace core::history {
+
+// The numbers of both enumerations are part of the index's format (docs/formats/history.md).
+enum class Kind : std::uint8_t { job, node, alloc, eval, deployment };
+constexpr std::array<std::string_view, 5> words(Kind) {
+  return {"job", "node", "allocation", "evaluation", "deployment"};
+}
+// What a happening means for the search of causes (why.h).
+enum class Turn : std::uint8_t {
+  detail,    // follows from others, and causes nothing by itself
+  begun,     // a version was submitted, an allocation placed, an evaluation or a deployment created
+  ended,     // stopped or purged; a batch allocation is complete
+  failed,    // also: unhealthy, and an evaluation that could not place all
+  moved,     // an allocation is to go elsewhere; a node is drained
+  promoted,  // of a deployment
+};
+
+struct Happening {
+  Index index;  // of the entry in the log
+  Timestamp time;
+  Kind kind = Kind::job;
+  Turn turn = Turn::detail;
+  std::string id;
+  std::string name;     // of a node
+  std::string ns, job;  // empty for nodes
+  std::string node;     // of an allocation, or that an evaluation is about
+  std::string what;
+  std::optional<std::uint64_t> version;  // of a job that was submitted
+  std::string because;                   // the id of the evaluation, deployment or allocation that led to it
+  std::string event;                     // the type of the entry
+  model::Origin by;
+
+  friend bool operator==(const Happening&, const Happening&) = default;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Index", &Happening::index);
+    visit("Time", &Happening::time);
+    visit("Kind", &Happening::kind);
+    visit("ID", &Happening::id);
+    visit("Name", &Happening::name);
+    visit("Namespace", &Happening::ns);
+    visit("JobID", &Happening::job);
+    visit("NodeID", &Happening::node);
+    visit("What", &Happening::what);
+    visit("Version", &Happening::version);
+    visit("Because", &Happening::because);
+    visit("Event", &Happening::event);
+    visit("By", &Happening::by);
+  }
+};
+
+// What an id is looked up by: of a UUID its first eight digits, since people type no more.
+std::string_view key_of(std::string_view id);
+
+// Visits happenings up to an index, newest first, until `visit` returns false: those whose `id`, `job`,
+// `node` or `because` has the same key as `id`.
+using Visitor = std::function<bool(const Happening&)>;
+using Walk = std::function<Status(std::string_view id, Index up_to, const Visitor& visit)>;
+
+// What somebody may see today.
+struct Sight {
+  std::function<bool(std::string_view ns)> jobs_in = {};  // unset: in every namespace
+  bool nodes = true;
+  bool askers = true;         // who asked for a change
+  std::string accessor = {};  // its own requests it always sees
+
+  bool sees(const Happening& happening) const;
+  // Without what is hidden. REQUIRES: sees(happening).
+  Happening shown(Happening happening) const;
+};
+
+// An object as a user names it: a job's id, or at least eight characters of any other id.
+struct Subject {
+  std::string ns, id;
+
+  bool is(const Happening& happening) const;  // it happened to the object itself
+  // Also: to what belongs to the job, to what is on the node, and what the evaluation led to.
+  bool has(const Happening& happening) const;
+};
+
+}  // namespace core::history

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/history/telling.h"
+
+#include <map>
+
+#include "core/history/difference.h"
+#include "core/model/payload.h"
+
+namespace core::history {
+namespace {
+
+std::string_view event_name(std::uint16_t type) {
+  std::string_view name;
+  model::EventKinds::each([&]<class T>(std::type_identity<T>) {
+    if (T::kType == type) name = T::kName;
+  });
+  return name;
+}
+
+// An allocation does not keep which evaluation stopped it; the plan in the entry does.
+void name_stoppers(const server::AppliedEntry& entry, std::span<Happening> happenings) {
+  std::map<std::string_view, Happening*> stopped;
+  for (auto& one : happenings)
+    if (one.kind == Kind::alloc && one.turn == Turn::ended && one.because.empty())
+      stopped.emplace(one.id, &one);
+  if (stopped.empty()) return;
+  const auto event = model::decode_event(entry.type, *entry.payload);
+  if (!event.ok()) return;
+  for (const auto& plan : event->as<model::PlansApplied>().plans)
+    for (const auto& stop : plan.stops)
+      if (const auto found = stopped.find(stop.id.text); found != stopped.end())
+        found->second->because = plan.eval_id.text;
+}
+
+void stamp(const server::AppliedEntry& entry, std::span<Happening> happenings) {
+  if (happenings.empty()) return;
+  const auto event = event_name(entry.type);
+  const auto by = model::origin_in(*entry.payload);
+  for (auto& one : happenings) {
+    one.index = entry.id.index;
+    one.time = {entry.time};
+    one.event = event;
+    one.by = by;
+  }
+  if (entry.type == model::PlansApplied::kType) name_stoppers(entry, happenings);
+}
+
+// Knows each object as it was before a change: from an earlier change of the batch, else from the state.
+class Teller {
+ public:
+  Teller(const model::StateView& before, Happenings& out) : before_(before), out_(out) {}
+
+  void operator()(const model::JobChanged& fact) {
+    const auto key = model::key(*fact.job);
+    changed(jobs_, key, fact.job, [&] { return before_.job(key); });
+  }
+  void operator()(const model::NodeChanged& fact) {
+    changed(nodes_, fact.node->id.text, fact.node, [&] { return before_.node(fact.node->id); });
+  }
+  void operator()(const model::AllocChanged& fact) {
+    changed(allocs_, fact.alloc->id.text, fact.alloc, [&] { return before_.alloc(fact.alloc->id); });
+  }
+  void operator()(const model::EvalChanged& fact) {
+    changed(evals_, fact.eval->id.text, fact.eval, [&] { return before_.eval(fact.eval->id); });
+  }
+  void operator()(const model::DeploymentChanged& fact) {
+    const auto& now = fact.deployment;
+    changed(deployments_, now->id.text, now, [&] { return before_.deployment(now->id); });
+  }
+  void operator()(const model::JobRemoved& fact) { say_removed(fact.job, out_); }
+  void operator()(const model::NodeRemoved& fact) {
+    say_removed(fact.node, fact.before ? fact.before->name : "", out_);
+  }
+  template <class Other>
+  void operator()(const Other&) {}
+
+ private:
+  template <class T>
+  using ById = std::map<std::string_view, const T*>;
+
+  // An object with another create_index was removed in between, and has only the id in common.
+  template <class Map, class Key, class T, class Find>
+  void changed(Map& known, const Key& key, const std::shared_ptr<const T>& now, Find find) {
+    const auto [at, first] = known.try_emplace(key, nullptr);
+    const auto stored = first && now->create_index <= before_.index() ? find() : nullptr;
+    const T* const was = first ? stored.get() : at->second;
+    say_changed(was != nullptr && was->create_index == now->create_index ? was : nullptr, *now, out_);
+    at->second = now.get();
+  }
+
+  const model::StateView& before_;
+  Happenings& out_;
+  std::map<model::JobKey, const model::Job*> jobs_;
+  ById<model::Node> nodes_;
+  ById<model::Allocation> allocs_;
+  ById<model::Evaluation> evals_;
+  ById<model::Deployment> deployments_;
+};
+
+}  // namespace
+
+Happenings tell(const model::StateView& before, const server::Applied& applied) {
+  Happenings out;
+  if (applied.replaced) {
+    ASSERT(applied.entries.size() == 1);
+    out = difference(before, *applied.view, {}, Detail::brief);
+    stamp(applied.entries.front(), out);
+    return out;
+  }
+  out.reserve(applied.changes.size());
+  Teller teller(before, out);
+  auto change = applied.changes.begin();
+  for (const auto& entry : applied.entries) {
+    const auto begin = out.size();
+    for (; change != applied.changes.end() && change->index <= entry.index; ++change)
+      change->fact.visit(teller);
+    stamp(entry, std::span(out).subspan(begin));
+  }
+  return out;
+}
+
+}  // namespace core::history

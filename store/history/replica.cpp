@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "store/history/replica.h"
+
+#include <algorithm>
+
+#include "store/snapshot/format.h"
+#include "store/state/image.h"
+#include "store/state/reader.h"
+#include "store/state/results.h"
+
+namespace store::history {
+namespace {
+
+// Changes that are not written yet take memory; rows that change often are written once for so many entries.
+constexpr std::uint64_t kUnwrittenMax = 65536;
+
+Status copy_mark(Env& env, File& mark, const std::string& path) {
+  TRY(const auto trailer, snapshot::read_trailer(mark));
+  TRY(const auto copy, env.open(path, Open::replace));
+  for (std::uint64_t at = 0; at < trailer.database_bytes; at += snapshot::kPieceBytes) {
+    TRY(const auto piece,
+        mark.read_exactly(at, std::min<std::uint64_t>(snapshot::kPieceBytes, trailer.database_bytes - at)));
+    TRY(copy->write_at(at, piece));
+    // SQLite would sync all of it at once, and the log would wait for the disk meanwhile.
+    if (at > 0 && at % (8 * snapshot::kUnsyncedBytesMax) == 0) TRY(copy->sync());
+  }
+  TRY(const auto digest, snapshot::digest_of(*copy, trailer.database_bytes));
+  if (digest != trailer.digest) return Error{Errc::corrupt, mark.path() + ": does not match its digest"};
+  return copy->close();
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Shelf& shelf, const Mark& mark,
+                                               std::string path, const state::Omitted& omitted) {
+  std::unique_ptr<Replica> out(new Replica(env, std::move(path), mark.last.index));
+  if (mark.last.index == Index{}) {
+    TRY(state::create_empty(env, out->path_));
+  } else {
+    TRY(const auto file, shelf.open(mark));
+    TRY(copy_mark(env, *file, out->path_));
+  }
+  TRY(out->machine_, state::StateMachine::open(out->path_));
+  if (out->machine_->applied() != mark.last)
+    return Error{Errc::corrupt,
+                 "the snapshot of entry " + to_string(mark.last.index) + " is of another entry"};
+  out->machine_->omit(omitted);
+  return out;
+}
+
+// The files lose their names first, so that SQLite does not write a checkpoint that nobody will read.
+Replica::~Replica() {
+  for (const auto* suffix : {"", "-wal", "-shm"}) static_cast<void>(env_.remove(path_ + suffix));
+}
+
+Result<core::server::Applied> Replica::advance(const Shelf& shelf, Index last) {
+  TRY(auto entries, entries_.read(shelf, applied().next(), last));
+  if (core::raft::chain_digest(machine_->meta().digest, entries.front()) != entries.front().digest)
+    return Error{Errc::corrupt,
+                 "entry " + to_string(entries.front().id.index) + " does not continue the state before it"};
+  const auto restore = std::find_if(entries.begin(), entries.end(), [](const log::Entry& entry) {
+    return entry.type == core::model::SnapshotRestored::kType;
+  });
+  entries.erase(restore == entries.begin() ? std::next(restore) : restore, entries.end());
+  if (unwritten_ >= kUnwrittenMax) TRY(database());
+  unwritten_ += entries.size();
+  return state::advance(*machine_, entries);
+}
+
+Result<Connection*> Replica::database() {
+  TRY(machine_->commit());
+  unwritten_ = 0;
+  if (!reader_) {
+    TRY(reader_, state::open_reader(path_));
+  }
+  return &*reader_;
+}
+
+}  // namespace store::history

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "store/history/verify.h"
+
+#include <algorithm>
+
+#include "store/state/dump.h"
+#include "store/state/reader.h"
+#include "store/state/schema.h"
+
+namespace store::history {
+
+Result<Stored> stored_after(const Shelf& shelf, Index after, const std::string& database) {
+  const auto& marks = shelf.marks();
+  const auto mark =
+      std::find_if(marks.begin(), marks.end(), [&](const Mark& one) { return one.last.index > after; });
+  auto path = database;
+  if (mark != marks.end()) {
+    TRY(const auto file, shelf.open(*mark));
+    path = file->path();
+  }
+  TRY(auto db, state::open_reader(path));
+  TRY(const auto transaction, Transaction::begin(db, Transaction::Kind::read));
+  TRY(const auto version, db.user_version());
+  if (version != state::kSchemaVersion && mark != marks.end()) return Stored{mark->last.index, std::nullopt};
+  TRY(const auto meta, state::read_meta(db));
+  TRY(const auto digest, state::digest_of(db));
+  return Stored{meta.last.index, digest};
+}
+
+Result<Replayed> replay_to(Past& past, Index index, const Late& late) {
+  TRY(auto* const replica, past.state_at(index, late, true));
+  TRY(const auto digest, replica->machine().digest());
+  return Replayed{replica->machine().meta().digest, digest};
+}
+
+}  // namespace store::history
