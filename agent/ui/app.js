@@ -8,6 +8,7 @@ import {signInOnce, token} from './api.js';
 import {Access} from './pages/access.js';
 import {Allocation} from './pages/allocation.js';
 import {Evaluation, Evaluations} from './pages/evaluations.js';
+import {addHistory} from './pages/history.js';
 import {Job} from './pages/job.js';
 import {Jobs} from './pages/jobs.js';
 import {Node} from './pages/node.js';
@@ -42,6 +43,7 @@ const kRoutes = {
   '/access-control/policies/:id': [Policy, 'Policy'],
   '/search/:id': [Search, 'Search'],
 };
+addHistory(kRoutes);
 const kSections =
     ['/', '/jobs', '/clients', '/servers', '/services', '/evaluations', '/variables', '/access-control'];
 

@@ -7,6 +7,7 @@ import {join} from 'node:path';
 
 import {Agent} from './agent.mjs';
 import {Browser, onPath} from './browser.mjs';
+import history from './history_test.mjs';
 
 const kWidths = [375, 800, 1440];
 const kBold = '<b>bold</b>';  // what users wrote is text
@@ -34,6 +35,8 @@ const kWeb = (count) => job('web', `
                             })}`);
 
 const tests = {
+  ...history,
+
   async 'the overview shows what is wrong, and why'({tab, url}) {
     await tab.open(`${url}/`);  // leads to /ui/
     await tab.until(`document.querySelector("tbody tr")?.innerText.includes("huge")`);

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MPL-2.0
+// The time line of a job, node, allocation or evaluation: what happened to it, and why it is as it is.
+import m from 'mithril';
+
+import {address} from '../api.js';
+import {Live} from '../live.js';
+import {allocLink, inShell, jobLink, link, nodeLink, once, section, title, when} from '../parts.js';
+import {Table} from '../table.js';
+import {inNamespace, short} from '../words.js';
+
+const kAtOnce = 500;
+
+function object({Kind: kind, ID: id, Name: name, Namespace: namespace}) {
+  const links = {
+    node: () => nodeLink(id, name),
+    allocation: () => allocLink(id),
+    evaluation: () => link(`/evaluations/${id}`, short(id), {title: id, class: 'id'}),
+    deployment: () => m('span.id', {title: id}, short(id)),
+  };
+  return kind in links ? [`${kind} `, links[kind]()] : ['job ', jobLink(id, namespace)];
+}
+const asker =
+    ({By: by = {}}) => [by.AccessorID && `token ${short(by.AccessorID)}`, by.Address].filter(Boolean).join(
+        ' at ');
+
+const chain = (links) =>
+    m('ol', links.map((one, i) => m('li', [
+                        i > 0 && 'because ',
+                        object(one),
+                        ` ${one.What}, `,
+                        when(one.Time),
+                        i === links.length - 1 && asker(one) && `, as asked by ${asker(one)}`,
+                      ])));
+
+// id: "name@namespace". `at`: the newest entry that is shown.
+const TimeLine = {
+  oninit({state, attrs: {id, at}}) {
+    const last = id.lastIndexOf('@');
+    [state.id, state.namespace] = last < 0 ? [id, 'default'] : [id.slice(0, last), id.slice(last + 1)];
+    const about = address`/${state.id}?namespace=${state.namespace}` + (at ? address`&at=${at}` : '');
+    // Not by events: what a token may see here, it need not be allowed to listen to.
+    state.live = new Live(
+        {all: `/v1/history/changes${about}&per_page=${kAtOnce}`, why: `/v1/history/why${about}`},
+        {every: 2000});
+  },
+  onremove: ({state}) => state.live.stop(),
+  view: ({state, attrs}) => once(
+      state.live,
+      ({all, why}) =>
+          [title(`History of ${state.id}`),
+           why?.Changes.length > 0 &&
+               section(attrs.at ? 'Why it was so' : 'Why it is so', chain(why.Changes)),
+           section('Time line', m(Table, {
+                     name: 'changes',
+                     rows: all.Changes.map((one, i) => ({...one, key: i})).reverse(),
+                     none: 'The history has nothing of it.',
+                     key: (one) => one.key,
+                     text: (one) => `${one.Kind} ${one.ID} ${one.Name || ''} ${one.What} ${asker(one)}`,
+                     columns: [
+                       ['When', (one) => when(one.Time)], ['Object', object], ['What', (one) => one.What],
+                       ['Asked by', asker], ['Entry', (one) => one.Index]
+                     ],
+                   })),
+           all.Older > 0 && m('p', link(address`/history/${attrs.id}?at=${all.Older}`, 'Earlier changes')),
+           inShell('nomad', 'history', inNamespace(state.namespace), attrs.at && `-at=${attrs.at}`, state.id),
+]),
+};
+
+// Adds the page to the routes, and a link to it below the pages of the objects that have a history.
+export function addHistory(routes) {
+  routes['/history/:id'] =
+      [{view: ({attrs}) => [m(TimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
+  for (const route of ['/jobs/:id', '/allocations/:id', '/clients/:id', '/evaluations/:id']) {
+    const [page] = routes[route];
+    routes[route][0] = {
+      view: ({attrs}) =>
+          [m(page, attrs), m('p', link(address`/history/${attrs.id}`, 'History: what happened, and why'))],
+    };
+  }
+}
