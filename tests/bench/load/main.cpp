@@ -2,8 +2,9 @@
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
 // With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks logs exec
 // containers artifact commits three failover handover form leave crowd place-100k place-10k place-rate
-// place-small lost system reconnect place-1m services dns templates jobs log state. BENCH_ROUNDS sets how
-// often each is measured, every time with new agents (default 3; the last two scenarios run once).
+// place-small lost system reconnect place-1m services dns templates jobs history-writes history history-10m
+// log state. BENCH_ROUNDS sets how often each is measured, every time with new agents (default 3; the last
+// four scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -14,6 +15,7 @@
 #include "core/server/methods.h"
 #include "tests/bench/load/consensus.h"
 #include "tests/bench/load/crowd.h"
+#include "tests/bench/load/history.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/placing.h"
 #include "tests/bench/load/players.h"
@@ -298,11 +300,16 @@ int main(int argc, char** argv) {
                                                                   {"dns", dns},
                                                                   {"templates", idle_templates},
                                                                   {"jobs", many_jobs},
+                                                                  {"history-writes", writes_with_history},
+                                                                  {"history", history_of_a_million},
+                                                                  {"history-10m", history_of_ten_million},
                                                                   {"log", long_log},
                                                                   {"state", large_state}};
   for (const auto& [name, run] : scenarios) {
     if (argc > 1 && std::find(argv + 1, argv + argc, name) == argv + argc) continue;
-    const bool long_one = run == long_log || run == large_state;
+    if (argc == 1 && run == history_of_ten_million) continue;  // only if it is named
+    const bool long_one =
+        run == long_log || run == large_state || run == history_of_a_million || run == history_of_ten_million;
     for (int round = 0; round < (long_one ? 1 : rounds()); ++round) run();
     print_rows();
   }
