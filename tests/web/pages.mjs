@@ -7,6 +7,7 @@ import allocations from './allocation_test.mjs';
 import {Browser, onPath} from './browser.mjs';
 import cluster from './cluster_test.mjs';
 import everywhere from './everywhere_test.mjs';
+import history from './history_test.mjs';
 import jobs from './job_test.mjs';
 import {group, job, kWeb} from './jobs.mjs';
 import overview from './overview_test.mjs';
@@ -16,6 +17,7 @@ const tests = {
   ...jobs,
   ...cluster,
   ...allocations,
+  ...history,
   ...everywhere
 };
 
