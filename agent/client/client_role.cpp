@@ -244,21 +244,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   TRY(auto meta, load_meta(db, config.client.meta));
   node.meta = core::model::StringMap(meta.merged());
   role->node_id_ = node.id.text;
-  auto* self = role.get();
-  TRY(const auto own, config::client_credentials(config));
-  if (own) role->credentials_ = std::make_shared<net::secure::Credentials>(*own);
-  TRY(auto home, HomeCluster::open(role->env_, config.client.state_dir, std::move(lent.own_cluster), log));
-  role->link_ = std::make_unique<ServerLink>(
-      loop, config.region, own ? role->credentials_ : std::move(lent.own_server), std::move(home), rng.fork(),
-      [self](core::client::Input input) {
-        self->hear(input);
-        self->driver_->tell(std::move(input));
-      },
-      log);
-  role->configured_ = configured_servers(config);
-  TRY(role->link_->set_servers(role->configured_));
-  role->gateway_ = std::make_unique<RemoteGateway>(
-      role->link_->pool(), [self] { return self->link_->servers(); }, node.id, node.secret_id);
+  TRY(role->connect(config, lent, node, rng.fork()));
   role->made_volumes_ = std::make_unique<HostVolumeRole>(
       loop,
       VolumePlaces{.volumes = config.client.host_volumes_dir,
@@ -280,43 +266,70 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.cores = role->cores_;
   options.remote_commands = !config.client.disable_remote_exec;
   options.other_agents = std::move(lent.other_agents);
-  role->identities_ = std::make_unique<IdentityRole>(loop, *role->link_, rng.fork(), logger);
-  TRY(auto vault, vault::Api::open(loop, config.vault));
-  role->vault_ = std::make_unique<VaultRole>(loop, std::move(vault), *role->link_, logger);
-  role->sockets_ = std::make_unique<TaskSockets>(loop, logger);
-  options.steps.push_back(close_secrets(loop, config.client.alloc_dir));
-  options.steps.push_back(role->identities_->step());
-  options.steps.push_back(role->sockets_->step());
-  options.steps.push_back(role->vault_->step());
-  for (auto& step : role->make_steps(config)) options.steps.push_back(std::move(step));
-  role->templates_ =
-      std::make_unique<TemplateRole>(loop, config, *role->gateway_, *role->vault_, rng.fork(), logger);
-  options.steps.push_back(role->templates_->step());
-  role->csi_ = std::make_unique<csi::CsiRole>(loop, config.client.state_dir + "/csi", *role->link_, logger);
-  options.steps.push_back(role->csi_->step());
-  options.volumes = &role->csi_->volumes();
+  TRY(role->add_steps(config, rng, logger, options));
   options.on_failed = std::move(on_failed);
   role->driver_ = std::make_unique<NodeDriver>(loop, std::move(options), std::move(db), std::move(restored),
                                                std::move(drivers), *role->link_, logger);
   role->make_gauges(config, lent.metrics);
   if (role->task_counters_) role->count_tasks();  // counting starts here
-  role->identities_->serve(*role->driver_);
-  role->sockets_->serve(*role->driver_);
-  role->vault_->serve(*role->driver_);
-  role->templates_->serve(*role->driver_);
-  role->csi_->serve(*role->driver_);
-  role->services_ =
-      std::make_unique<services::ServiceRole>(loop, config.consul, *role->driver_, *role->gateway_, logger);
-  role->services_->follow_consul([self](bool there) { self->templates_->consul_is(there); });
-  const auto consul = config::consul_url(config.consul);
-  role->mesh_ = std::make_unique<services::MeshSockets>(
-      loop, config.consul.grpc_address,
-      consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *role->driver_,
-      logger);
-  role->driver_->begin();
-  role->made_volumes_->serve(*role->driver_);
+  role->begin(config, logger);
   role->follow_network(config);
   return role;
+}
+
+core::Status ClientRole::connect(const config::Config& config, Lent& lent, const core::model::Node& node,
+                                 core::Rng rng) {
+  TRY(const auto own, config::client_credentials(config));
+  if (own) credentials_ = std::make_shared<net::secure::Credentials>(*own);
+  TRY(auto home, HomeCluster::open(env_, config.client.state_dir, std::move(lent.own_cluster), log_));
+  link_ = std::make_unique<ServerLink>(
+      loop_, config.region, own ? credentials_ : std::move(lent.own_server), std::move(home), rng,
+      [this](core::client::Input input) {
+        hear(input);
+        driver_->tell(std::move(input));
+      },
+      log_);
+  configured_ = configured_servers(config);
+  TRY(link_->set_servers(configured_));
+  gateway_ = std::make_unique<RemoteGateway>(
+      link_->pool(), [this] { return link_->servers(); }, node.id, node.secret_id);
+  return core::ok_status();
+}
+
+// The steps before a task's start, in their order.
+core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
+                                   NodeDriver::Options& options) {
+  identities_ = std::make_unique<IdentityRole>(loop_, *link_, rng.fork(), logger);
+  TRY(auto vault, vault::Api::open(loop_, config.vault));
+  vault_ = std::make_unique<VaultRole>(loop_, std::move(vault), *link_, logger);
+  sockets_ = std::make_unique<TaskSockets>(loop_, logger);
+  options.steps.push_back(close_secrets(loop_, config.client.alloc_dir));
+  options.steps.push_back(identities_->step());
+  options.steps.push_back(sockets_->step());
+  options.steps.push_back(vault_->step());
+  for (auto& step : make_steps(config)) options.steps.push_back(std::move(step));
+  templates_ = std::make_unique<TemplateRole>(loop_, config, *gateway_, *vault_, rng.fork(), logger);
+  options.steps.push_back(templates_->step());
+  csi_ = std::make_unique<csi::CsiRole>(loop_, config.client.state_dir + "/csi", *link_, logger);
+  options.steps.push_back(csi_->step());
+  options.volumes = &csi_->volumes();
+  return core::ok_status();
+}
+
+void ClientRole::begin(const config::Config& config, const core::Logger& logger) {
+  identities_->serve(*driver_);
+  sockets_->serve(*driver_);
+  vault_->serve(*driver_);
+  templates_->serve(*driver_);
+  csi_->serve(*driver_);
+  services_ = std::make_unique<services::ServiceRole>(loop_, config.consul, *driver_, *gateway_, logger);
+  services_->follow_consul([this](bool there) { templates_->consul_is(there); });
+  const auto consul = config::consul_url(config.consul);
+  mesh_ = std::make_unique<services::MeshSockets>(
+      loop_, config.consul.grpc_address,
+      consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
+  driver_->begin();
+  made_volumes_->serve(*driver_);
 }
 
 void ClientRole::make_gauges(const config::Config& config, core::metrics::Registry& metrics) {

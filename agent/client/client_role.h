@@ -97,6 +97,11 @@ class ClientRole {
                                             store::client_state::ClientDb& db, core::Rng& rng);
   std::vector<std::unique_ptr<Driver>> make_drivers(const config::Config& config);
   std::vector<MakeStep> make_steps(const config::Config& config);
+  core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
+                       core::Rng rng);
+  core::Status add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
+                         NodeDriver::Options& options);
+  void begin(const config::Config& config, const core::Logger& logger);
   void follow_network(const config::Config& config);
   void reload_servers(const config::Config& fresh);
   void reload_key(const config::Config& fresh);

@@ -151,6 +151,16 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   TRY(const auto rpc_keys, config::rpc_keys(config, role->keys_));
   role->credentials_ = server_credentials(rpc_keys);
   role->follows_keyring_ = config.server.rpc_key.empty();
+  role->start_raft(config, std::move(recovered), Meters(metrics), rng, logger, hooks.on_failed);
+  TRY(role->start_services(config, history, metrics, rng, logger));
+  TRY(role->listen(config, rng, logger));
+  TRY(role->start_gossip(config, advertised_rpc(config), rng.fork(), logger, std::move(hooks.on_failed)));
+  return role;
+}
+
+void ServerRole::start_raft(const config::Config& config, Recovered recovered, Meters meters, core::Rng& rng,
+                            const core::Logger& logger,
+                            const std::function<void(const core::Error&)>& on_failed) {
   const auto advertised = advertised_rpc(config);
   ServerDriver::Options options;
   options.server = server_config(config, recovered.id, !recovered.machine->cluster_id().empty());
@@ -159,105 +169,103 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   options.events_kept = config.server.enable_event_broker.value_or(true)
                             ? static_cast<std::size_t>(config.server.event_buffer_size.value_or(100))
                             : 0;
-  options.meters = Meters(metrics);
+  options.meters = std::move(meters);
   if (recovered.fresh && config.server.bootstrap_expect == 1)
     options.bootstrap.peers = {{.id = recovered.id, .address = advertised, .voter = true}};
-  auto* self = role.get();
   const auto state_path = recovered.state_path;
-  auto to_peers = peer_options(config, role->credentials_);
-  to_peers.vet = [self](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
-    self->formation_->vet(server, done);
+  auto to_peers = peer_options(config, credentials_);
+  to_peers.vet = [this](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+    formation_->vet(server, done);
   };
-  role->peers_ = std::make_unique<net::rpc::ClientPool>(loop, std::move(to_peers), rng.fork());
-  role->wire_ = std::make_unique<RaftWire>(
-      loop, *role->peers_, recovered.id, advertised,
+  peers_ = std::make_unique<net::rpc::ClientPool>(loop_, std::move(to_peers), rng.fork());
+  wire_ = std::make_unique<RaftWire>(
+      loop_, *peers_, recovered.id, advertised,
       RaftWire::Hooks{
-          .on_received = [self](core::raft::Received message) { self->driver_->receive(std::move(message)); },
-          .on_unreachable = [self](const core::ServerId& peer) { self->driver_->unreachable(peer); }},
+          .on_received = [this](core::raft::Received message) { driver_->receive(std::move(message)); },
+          .on_unreachable = [this](const core::ServerId& peer) { driver_->unreachable(peer); }},
       logger.named("raft"));
-  role->driver_ = std::make_unique<ServerDriver>(
-      loop, std::move(options), std::move(recovered),
+  driver_ = std::make_unique<ServerDriver>(
+      loop_, std::move(options), std::move(recovered),
       ServerDriver::Hooks{
-          .send = [self](const core::raft::Envelope& envelope) { self->wire_->send(envelope); },
-          .on_failed = hooks.on_failed,
-          .set_state_aside = [self, state_path] { return store::state::set_aside(self->env_, state_path); },
+          .send = [this](const core::raft::Envelope& envelope) { wire_->send(envelope); },
+          .on_failed = on_failed,
+          .set_state_aside = [this, state_path] { return store::state::set_aside(env_, state_path); },
           .on_leadership =
-              [self] {
-                if (self->forwarder_) self->forwarder_->leader_changed();
-                if (self->formation_) self->formation_->look();
-                if (self->departures_) self->departures_->look();
-                if (self->autopilot_) self->autopilot_->look();
-                if (self->secrets_) self->secrets_->look();
+              [this] {
+                if (forwarder_) forwarder_->leader_changed();
+                if (formation_) formation_->look();
+                if (departures_) departures_->look();
+                if (autopilot_) autopilot_->look();
+                if (secrets_) secrets_->look();
               },
           .on_configuration =
-              [self](const core::raft::Configuration& peers) {
-                self->wire_->use(peers);
-                if (self->listener_) self->listener_->servers_changed();
-                if (self->autopilot_) self->autopilot_->look();
+              [this](const core::raft::Configuration& peers) {
+                wire_->use(peers);
+                if (listener_) listener_->servers_changed();
+                if (autopilot_) autopilot_->look();
               },
           .on_log_damaged =
-              [self](const core::Error& error) {
-                if (self->log_repair_) self->log_repair_->repair(error);
+              [this](const core::Error& error) {
+                if (log_repair_) log_repair_->repair(error);
               }},
       logger);
-  role->forwarder_ =
-      std::make_unique<Forwarder>(loop, *role->driver_, *role->peers_, *role->wire_, rng.fork());
-  role->formation_ = std::make_unique<Formation>(
-      loop, *role->driver_, *role->peers_, *role->wire_,
-      Formation::Options{.self = role->id_,
-                         .address = advertised,
+}
+
+core::Status ServerRole::start_services(const config::Config& config, const HistoryOptions& history,
+                                        core::metrics::Registry& metrics, core::Rng& rng,
+                                        const core::Logger& logger) {
+  forwarder_ = std::make_unique<Forwarder>(loop_, *driver_, *peers_, *wire_, rng.fork());
+  formation_ = std::make_unique<Formation>(
+      loop_, *driver_, *peers_, *wire_,
+      Formation::Options{.self = id_,
+                         .address = advertised_rpc(config),
                          .expect = static_cast<std::uint64_t>(config.server.bootstrap_expect),
                          .peers = config.server.static_peers},
       logger.named("server"));
-  TRY(role->wrapping_, WrappingKeys::open({.loop = loop,
-                                           .env = role->env_,
-                                           .driver = *role->driver_,
-                                           .pool = *role->peers_,
-                                           .wire = *role->wire_},
-                                          config.server.data_dir, logger.named("keyring")));
-  role->secrets_ = std::make_unique<Secrets>(loop, *role->driver_, *role->forwarder_, *role->wrapping_,
-                                             logger.named("keyring"));
-  TRY(role->queries_, Queries::open(loop, *role->driver_, *role->secrets_, rng.fork(), kReaders));
-  role->sql_ = std::make_unique<SqlQueries>(loop, *role->driver_, *role->queries_);
-  role->history_ =
-      make_historian(loop, role->env_, *role->driver_, *role->queries_, history, logger.named("history"));
-  role->identities_ = std::make_unique<Identities>(loop, *role->driver_, *role->queries_, *role->secrets_);
-  role->job_gauges_ = std::make_unique<JobGauges>(loop, metrics, *role->queries_,
-                                                  !config.telemetry.disable_dispatched_job_summary_metrics);
-  TRY(auto vault, vault::Api::open(loop, config.vault));
-  role->vault_ = std::make_unique<VaultTokens>(loop, std::move(vault), logger.named("vault"));
-  role->service_ = std::make_unique<RpcService>(loop, *role->driver_, *role->forwarder_, *role->queries_,
-                                                *role->identities_, config.acl.enabled, *role->secrets_,
-                                                *role->vault_, identity_settings(config));
-  role->archives_ = std::make_unique<Archives>(
-      loop, role->env_, *role->driver_, *role->forwarder_, *role->queries_,
+  TRY(wrapping_,
+      WrappingKeys::open({.loop = loop_, .env = env_, .driver = *driver_, .pool = *peers_, .wire = *wire_},
+                         config.server.data_dir, logger.named("keyring")));
+  secrets_ = std::make_unique<Secrets>(loop_, *driver_, *forwarder_, *wrapping_, logger.named("keyring"));
+  TRY(queries_, Queries::open(loop_, *driver_, *secrets_, rng.fork(), kReaders));
+  sql_ = std::make_unique<SqlQueries>(loop_, *driver_, *queries_);
+  history_ = make_historian(loop_, env_, *driver_, *queries_, history, logger.named("history"));
+  identities_ = std::make_unique<Identities>(loop_, *driver_, *queries_, *secrets_);
+  job_gauges_ = std::make_unique<JobGauges>(loop_, metrics, *queries_,
+                                            !config.telemetry.disable_dispatched_job_summary_metrics);
+  TRY(auto vault, vault::Api::open(loop_, config.vault));
+  vault_ = std::make_unique<VaultTokens>(loop_, std::move(vault), logger.named("vault"));
+  service_ = std::make_unique<RpcService>(loop_, *driver_, *forwarder_, *queries_, *identities_,
+                                          config.acl.enabled, *secrets_, *vault_, identity_settings(config));
+  archives_ = std::make_unique<Archives>(
+      loop_, env_, *driver_, *forwarder_, *queries_,
       Archives::Options{.directory = config.server.data_dir + "/archives", .region = config.region},
       rng.fork(), logger.named("server"));
-  role->membership_ = std::make_unique<Membership>(*role->driver_, *role->peers_, *role->wire_, role->id_);
-  role->lender_ = std::make_unique<Lender>(*role->driver_);
-  role->log_repair_ =
-      std::make_unique<LogRepair>(loop, role->env_, config.server.data_dir, *role->driver_, *role->peers_,
-                                  *role->wire_, role->id_, logger.named("server"));
-  role->gateway_ = std::make_unique<LocalGateway>(*role->driver_, *role->forwarder_, *role->queries_,
-                                                  *role->archives_, *role->membership_, *role->identities_);
-  role->tunnels_ = std::make_unique<NodeTunnels>(loop, peer_options(config, role->credentials_), rng.fork(),
-                                                 role->tunnel_hooks());
-  TRY(role->listener_,
-      RpcListener::listen(
-          loop, rpc_address(config), listener_options(config, role->credentials_), *role->service_,
-          [self](net::rpc::Dispatcher& dispatcher) {
-            self->wire_->serve(dispatcher);
-            self->forwarder_->serve(dispatcher);
-            self->formation_->serve(dispatcher);
-            self->membership_->serve(dispatcher);
-            self->lender_->serve(dispatcher);
-            self->wrapping_->serve(dispatcher);
-            self->tunnels_->serve(dispatcher);
-            self->serve_passed(dispatcher);
-          },
-          logger.named("rpc")));
-  TRY(role->start_gossip(config, advertised, rng.fork(), logger, std::move(hooks.on_failed)));
-  return role;
+  membership_ = std::make_unique<Membership>(*driver_, *peers_, *wire_, id_);
+  lender_ = std::make_unique<Lender>(*driver_);
+  log_repair_ = std::make_unique<LogRepair>(loop_, env_, config.server.data_dir, *driver_, *peers_, *wire_,
+                                            id_, logger.named("server"));
+  gateway_ = std::make_unique<LocalGateway>(*driver_, *forwarder_, *queries_, *archives_, *membership_,
+                                            *identities_);
+  return core::ok_status();
+}
+
+core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, const core::Logger& logger) {
+  tunnels_ =
+      std::make_unique<NodeTunnels>(loop_, peer_options(config, credentials_), rng.fork(), tunnel_hooks());
+  TRY(listener_, RpcListener::listen(
+                     loop_, rpc_address(config), listener_options(config, credentials_), *service_,
+                     [this](net::rpc::Dispatcher& dispatcher) {
+                       wire_->serve(dispatcher);
+                       forwarder_->serve(dispatcher);
+                       formation_->serve(dispatcher);
+                       membership_->serve(dispatcher);
+                       lender_->serve(dispatcher);
+                       wrapping_->serve(dispatcher);
+                       tunnels_->serve(dispatcher);
+                       serve_passed(dispatcher);
+                     },
+                     logger.named("rpc")));
+  return core::ok_status();
 }
 
 core::Status ServerRole::start_gossip(const config::Config& config, const std::string& rpc, core::Rng rng,

@@ -43,6 +43,8 @@ class History;
 
 namespace agent::server {
 
+struct HistoryOptions;
+
 class ServerRole {
  public:
   struct Hooks {
@@ -109,6 +111,11 @@ class ServerRole {
 
  private:
   ServerRole(net::uv::Loop& loop, core::metrics::Registry& metrics, core::Logger logger);
+  void start_raft(const config::Config& config, Recovered recovered, Meters meters, core::Rng& rng,
+                  const core::Logger& logger, const std::function<void(const core::Error&)>& on_failed);
+  core::Status start_services(const config::Config& config, const HistoryOptions& history,
+                              core::metrics::Registry& metrics, core::Rng& rng, const core::Logger& logger);
+  core::Status listen(const config::Config& config, core::Rng& rng, const core::Logger& logger);
   core::Status start_gossip(const config::Config& config, const std::string& rpc, core::Rng rng,
                             const core::Logger& logger, std::function<void(const core::Error&)> on_failed);
   void start_keyrings(const config::Config& config, const core::Logger& logger);
