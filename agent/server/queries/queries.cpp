@@ -88,8 +88,7 @@ core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::S
 core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
                                       const Query& query) {
   if (const auto answers = in_view(query.ask)) return answers(view, query);
-  TRY(auto found, store::state::answer(db, query));
-  return from_row(std::move(found));
+  return query.ask == Ask::service ? core::server::service_instances(view, query) : from_rows(db, query);
 }
 
 struct Queries::ReaderThread {
@@ -256,8 +255,7 @@ void Queries::start_list_reads() {
     by_question_.erase(read->question);
     const auto submitted = thread->worker.submit(
         [db = thread->db, view = driver_.view(), query = read->query] {
-          return query.ask == Ask::service ? core::server::service_instances(*view, query)
-                                           : from_rows(*db, query);
+          return answer_from(*view, *db, query);
         },
         lifetime_.guard([this, thread = thread.get(), read](const core::Result<QueryAnswer>& answer) {
           end_list_read(*thread, read, answer);
