@@ -42,7 +42,7 @@ struct Loop::State {
   };
 
   uv_loop_t loop{};
-  bool in_timer = false;  // a timer's callback is running
+  bool in_timer = false;             // a timer's callback is running
   Owned<IdleState> idle;             // keeps the loop from blocking while functions are deferred
   std::vector<Entry> waiting;        // runs next turn
   std::vector<Entry> running;        // runs now; entries are cleared when their owner is destroyed
