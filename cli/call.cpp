@@ -66,7 +66,7 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
       err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
                  context.columns));
   if (spec.asks == Asks::no_agent) return core::ok_status();
-  if (looks_back()) {
+  if (looks_back() && spec.name != "job plan") {  // its -at is a time to come
     TRY(auto moment, api_moment(text("at"), context.now()));
     api.use_moment(std::move(moment));
   }

@@ -59,6 +59,7 @@ void fits(const Agent& agent, const std::vector<std::string>& arguments, const s
 std::string shop(const std::string& id, int version, int memory = 16) {
   return "job \"" + id + "\" {\n  meta { version = " + std::to_string(version) + R"( }
   group "storefront-and-checkout" {
+    migrate { min_healthy_time = "3s" }
     update {
       canary           = 1
       auto_revert      = true
@@ -75,7 +76,6 @@ std::string shop(const std::string& id, int version, int memory = 16) {
         port = "http"
         provider = "nomad"
         tags = ["public", "production", "customers", "europe-west"]
-        meta { owner = "sales" }
       }
       resources {
         cpu    = 20
