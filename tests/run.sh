@@ -18,7 +18,7 @@ for program in "$@"; do
   grep -aE '^(skipped|failed): ' "$out" >>"$notes"
   line=$(grep -aE '^[0-9]+ passed, [0-9]+ failed$' "$out" | tail -n 1)
   if [ -z "$line" ] || { [ "$line" = "0 passed, 0 failed" ] && ! grep -aq '^skipped: ' "$out"; }; then
-    echo "$(basename "$program") ended with status $code and ran no test"
+    echo "$(basename "$program") ended with status $code before it had counted any test"
     failed=$((failed + 1))
     continue
   fi

@@ -221,7 +221,6 @@ void Connection::flush() {
 // Runs at the end of a turn: handles pipelined requests that are waiting, writes the output, and closes the
 // connection after its last response. May destroy the connection.
 void Connection::settle() {
-  settle_scheduled = false;
   flush();
   while (!input_.empty() && exchange_ == nullptr && phase_ == Phase::open && take_over_ == nullptr &&
          unsent_bytes() < kUnsentBytesHigh) {

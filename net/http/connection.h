@@ -62,6 +62,8 @@ class Connection final : public Carrier {
   bool overdue(core::Instant now);
   const uv::Address& peer() const { return peer_; }
   std::size_t slot = 0;  // its index in the server's table
+  // It is in the server's list. Only the server resets this: the connection may settle and end before its
+  // turn.
   bool settle_scheduled = false;
 
  private:

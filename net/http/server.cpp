@@ -76,8 +76,12 @@ struct Server::State final : ConnectionOwner {
   }
   void settle_turn() {
     std::swap(unsettled, settling);  // handlers called meanwhile schedule for the next turn
-    for (std::size_t i = 0; i < settling.size(); ++i)
-      if (auto* connection = std::exchange(settling[i], nullptr)) connection->settle();
+    for (auto& entry : settling) {
+      auto* const connection = std::exchange(entry, nullptr);
+      if (connection == nullptr) continue;
+      connection->settle_scheduled = false;
+      connection->settle();
+    }
     settling.clear();
   }
   std::unique_ptr<Connection> release(Connection& connection) override {

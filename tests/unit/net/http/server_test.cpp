@@ -265,6 +265,18 @@ TEST_CASE("a connection can be taken over, with the bytes that came early", "[ht
   CHECK(f.server.connections() == 0);
 }
 
+TEST_CASE("a connection that ends before the end of its turn is not settled then", "[http][server]") {
+  Fixture f([](Request request, Responder responder) {
+    if (request.path == "/leave")
+      return responder.upgrade(Response::empty(101), [](net::uv::Stream, Bytes) {});
+    responder.start(Response::text(200, "first"));  // asks for the end of the turn
+    responder.finish();
+  });
+  const auto answer = f.talk(get("/") + get("/leave", "Connection: Upgrade\r\nUpgrade: none\r\n"));
+  CHECK(answer.find("\r\n0\r\n\r\nHTTP/1.1 101 ") != Bytes::npos);
+  CHECK(f.server.connections() == 0);
+}
+
 TEST_CASE("a server dies with requests in flight, and their handlers are told", "[http][server]") {
   TestLoop t;
   int gone = 0;
