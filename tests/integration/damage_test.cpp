@@ -57,6 +57,14 @@ bool same_histories(Servers& servers) {
   });
 }
 
+// Jobs that all three servers have. A majority acknowledges a write, so one server's log may not have it yet,
+// and a test that damages its place there would damage nothing.
+std::vector<std::string> write_everywhere(Servers& servers, int count, const std::string& prefix) {
+  auto ids = write_jobs(servers, count, prefix);
+  for (int i = 0; i < 3; ++i) REQUIRE(has(servers, i, ids));
+  return ids;
+}
+
 // A server that is not the leader.
 int follower(Servers& servers) { return (servers.leader() + 1) % 3; }
 
@@ -66,7 +74,7 @@ TEST_CASE("a server whose data rots while it is down is repaired by the others a
           "[integration][servers][damage]") {
   Servers servers;
   REQUIRE(servers.leader() >= 0);
-  auto ids = write_jobs(servers, 20, "before");
+  auto ids = write_everywhere(servers, 20, "before");
   const int damaged = follower(servers);
   servers.kill(damaged);
   const auto& directory = servers.data_dir(damaged);
@@ -94,7 +102,7 @@ TEST_CASE("a server whose data rots while it is down is repaired by the others a
 TEST_CASE("damage in different places of all three servers loses nothing", "[integration][servers][damage]") {
   Servers servers;
   REQUIRE(servers.leader() >= 0);
-  const auto ids = write_jobs(servers, 20, "kept");
+  const auto ids = write_everywhere(servers, 20, "kept");
   for (int i = 0; i < 3; ++i) servers.kill(i);
   for (int i = 0; i < 3; ++i) flip(first_segment(servers.data_dir(i)), kSegmentHeader + 1500 + 3000 * i);
   for (int i = 0; i < 3; ++i) servers[i].start();
@@ -108,7 +116,7 @@ TEST_CASE("a damaged server of a cluster that is away takes no part, and comes b
           "[integration][servers][damage]") {
   Servers servers;
   REQUIRE(servers.leader() >= 0);
-  const auto ids = write_jobs(servers, 10, "kept");
+  const auto ids = write_everywhere(servers, 10, "kept");
   for (int i = 0; i < 3; ++i) servers.kill(i);
   const auto segment = first_segment(servers.data_dir(0));
   flip(segment, kSegmentHeader + 1500);
@@ -128,7 +136,7 @@ TEST_CASE("entries that the others have compacted away are made up for by a snap
           "[integration][servers][damage]") {
   Servers servers("  snapshot_every = 10\n  trailing_logs = 1\n");
   REQUIRE(servers.leader() >= 0);
-  auto ids = write_jobs(servers, 3, "before");
+  auto ids = write_everywhere(servers, 3, "before");
   const int damaged = follower(servers);
   servers.kill(damaged);
   const auto segment = first_segment(servers.data_dir(damaged));
@@ -159,7 +167,7 @@ TEST_CASE("rot in the log of a running server is found and repaired while it run
           "[integration][servers][damage]") {
   Servers servers;
   REQUIRE(servers.leader() >= 0);
-  auto ids = write_jobs(servers, 20, "kept");
+  auto ids = write_everywhere(servers, 20, "kept");
   const int damaged = GENERATE(0, 1) == 0 ? servers.leader() : follower(servers);
   const auto segment = first_segment(servers.data_dir(damaged));
   const auto before = bytes(segment, kSegmentHeader, 5000);
@@ -176,9 +184,8 @@ TEST_CASE("a row of its state that rots under a running server is not served",
           "[integration][servers][damage]") {
   Servers servers;
   REQUIRE(servers.leader() >= 0);
-  auto ids = write_jobs(servers, 10, "kept");
+  auto ids = write_everywhere(servers, 10, "kept");
   const int damaged = follower(servers);
-  REQUIRE(has(servers, damaged, ids));
   const auto database = servers.data_dir(damaged) + "/server/state.db";
   // The newest version of a page may be in the write-ahead log, which takes precedence: move it to the
   // database first. The output is "busy|pages in the log|pages moved".
