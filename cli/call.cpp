@@ -66,7 +66,7 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
       err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
                  context.columns));
   if (spec.asks == Asks::no_agent) return core::ok_status();
-  if (looks_back() && spec.name != "job plan") {  // its -at is a time to come
+  if (looks_back()) {
     TRY(auto moment, api_moment(text("at"), context.now()));
     api.use_moment(std::move(moment));
   }
@@ -109,6 +109,11 @@ core::Status Call::check_words() const {
 
 bool Call::declared(std::string_view name) const {
   return std::any_of(flags_.begin(), flags_.end(), [&](const Flag& flag) { return flag.name == name; });
+}
+
+bool Call::looks_back() const {
+  const auto is_moment = [](const Flag& flag) { return flag.name == kAt.name && flag.value == kAt.value; };
+  return std::any_of(flags_.begin(), flags_.end(), is_moment) && has(kAt.name);
 }
 
 bool Call::has(std::string_view flag) const {

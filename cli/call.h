@@ -43,7 +43,7 @@ class Call {
   core::Result<std::map<std::string, std::string>> pairs(std::string_view flag) const;
 
   // Whether -at was given: what only nodes know, such as the use of resources, is then left out.
-  bool looks_back() const { return declared("at") && has("at"); }
+  bool looks_back() const;
 
   // What -filter, -per-page and -page-token say, as parameters of a list.
   Api::Parameters choice() const;

@@ -31,6 +31,7 @@ constexpr Flag unused(std::string_view name, std::string_view value, std::string
 inline constexpr Flag kVerbose = flag("verbose", "Show whole ids and exact times.");
 inline constexpr Flag kUi = flag("ui", "Also open the web page about it.");  // offer_page() in web_page.h
 inline constexpr Flag kJson = flag("json", "Print what the API answers, as JSON.");
+// Call::parse() sends all requests to that moment. Not the -at of `job plan`, which is a time to come.
 inline constexpr Flag kAt = option(
     "at", "moment", "Show how it was then: an index, 14:05, \"2026-11-22 14:05\", or 10m for so long ago.");
 // For lists: Call::choice() makes the request's parameters of them.

@@ -3,7 +3,7 @@
 # Each flag of a command is read: its name is a string in the command's function, or in code of cli/ that the
 # function names, directly or not. Flags are taken from docs/commands.md, which the program prints. A flag whose
 # help says that it changes nothing needs no reader. -verbose counts as read by all that print through Call.
-# -at is read by Call::parse for all that have it.
+# -at=<moment> is read by Call::parse for all that have it.
 import glob
 import re
 import sys
@@ -75,7 +75,7 @@ for section in open('docs/commands.md').read().split('\n## ')[1:]:
     read = set().union(*(reached(path, words) for path, words in places if words))
     for name, about in flags:
         checked += 1
-        if name != 'at' and '"%s"' % name not in read and not HARMLESS.search(' '.join(about.split())):
+        if not about.startswith('=<moment>') and '"%s"' % name not in read and not HARMLESS.search(' '.join(about.split())):
             print('nomad %s: -%s is declared, but not read' % (command, name))
             bad = 1
 sys.exit(bad or checked < 100)
