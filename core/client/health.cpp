@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/migration.h"
+
 namespace core::client {
 namespace {
 
@@ -22,6 +24,15 @@ model::UpdateStrategy update_of(const model::Allocation& alloc) {
   return group == nullptr ? model::UpdateStrategy{} : group->update.value_or(alloc.job->update);
 }
 
+// What the `update` block says of health, in the form of the `migrate` block.
+model::MigrateStrategy terms_of_deployment(const model::Allocation& alloc) {
+  const auto update = update_of(alloc);
+  return {.health_check = update.health_check,
+          .min_healthy_time = min_healthy_time(alloc),
+          .healthy_deadline =
+              update.healthy_deadline > Duration::zero() ? update.healthy_deadline : kHealthyDeadline};
+}
+
 }  // namespace
 
 Duration min_healthy_time(const model::Allocation& alloc) {
@@ -39,16 +50,15 @@ void Health::watch(const model::Allocation& alloc, Now now) {
   if (!alloc.health.healthy) verdict_ = {};
   const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
   if (group == nullptr) return;
-  const auto update = update_of(alloc);
-  by_hand_ = update.health_check == "manual";
-  needs_checks_ = update.health_check != "task_states" && has_checks(*group);
-  min_healthy_time_ = min_healthy_time(alloc);
-  give_up_at_ =
-      now.at + (update.healthy_deadline > Duration::zero() ? update.healthy_deadline : kHealthyDeadline);
+  const auto terms = id.empty() ? model::migrate_of(alloc) : terms_of_deployment(alloc);
+  judged_ = id.empty() ? model::is_replacement(alloc) : terms.health_check != "manual";
+  needs_checks_ = terms.health_check != "task_states" && has_checks(*group);
+  min_healthy_time_ = terms.min_healthy_time;
+  give_up_at_ = now.at + terms.healthy_deadline;
 }
 
 void Health::look(const Tasks& tasks, Now now) {
-  if (deployment_.empty() || by_hand_) return;
+  if (!judged_) return;
   if (tasks.failed) {
     if (verdict_.healthy.value_or(true)) find(false, now);
     return;
@@ -70,7 +80,7 @@ void Health::look(const Tasks& tasks, Now now) {
 }
 
 std::optional<Instant> Health::next_deadline() const {
-  if (deployment_.empty() || by_hand_ || verdict_.healthy) return std::nullopt;
+  if (!judged_ || verdict_.healthy) return std::nullopt;
   return good_since_ ? std::min(*good_since_ + min_healthy_time_, give_up_at_) : give_up_at_;
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decides whether an allocation is healthy for its deployment. It is healthy when its tasks have run, and
-// the checks of its services have passed, for min_healthy_time without a break. It is unhealthy when a task
-// fails or ends, or when it is not healthy by healthy_deadline. The verdict stays, except that a healthy
-// allocation may become unhealthy.
+// Decides whether an allocation is healthy: by its `update` block in a deployment, else by its `migrate`
+// block if it replaces another. It is healthy when its tasks have run, and the checks of its services have
+// passed, for min_healthy_time without a break. It is unhealthy when a task fails or ends, or when it is not
+// healthy by healthy_deadline. The verdict stays, except that a healthy allocation may become unhealthy.
 #pragma once
 
 #include <map>
@@ -38,8 +38,8 @@ class Health {
  private:
   void find(bool healthy, Now now) { verdict_.healthy = healthy, verdict_.at = {now.wall}; }
 
-  DeploymentId deployment_;  // empty: there is none, and the health is not judged
-  bool by_hand_ = false;     // health_check = "manual": users set the health
+  std::optional<DeploymentId> deployment_;  // as of the last watch(); an empty id if there is none
+  bool judged_ = false;                     // not with health_check = "manual", where users set the health
   bool needs_checks_ = false, checks_good_ = false;
   Duration min_healthy_time_{};
   Instant give_up_at_ = Instant::max();

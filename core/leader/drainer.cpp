@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/migration.h"
+
 namespace core::leader {
 namespace {
 
@@ -90,8 +92,10 @@ Drainer::Step Drainer::advance(const StateView& view, Instant now, WallTime wall
     draining.done_asked = false;
     dirty_nodes_.insert(std::move(node));
   }
+  for (auto& due : verdicts_due_.take_due(now))
+    if (nodes_of_.contains(due.first)) dirty_jobs_.insert(std::move(due.first));
   for (const auto& node : std::exchange(dirty_nodes_, {})) look_at(node, view, now, wall, step);
-  for (const auto& job : std::exchange(dirty_jobs_, {})) next_batches(job, view, now, step);
+  for (const auto& job : std::exchange(dirty_jobs_, {})) next_batches(job, view, now, wall, step);
   return step;
 }
 
@@ -151,7 +155,8 @@ void Drainer::watch_jobs(const NodeId& id, Draining& draining, std::set<model::J
   draining.jobs = std::move(jobs);
 }
 
-void Drainer::next_batches(const model::JobKey& key, const StateView& view, Instant now, Step& step) {
+void Drainer::next_batches(const model::JobKey& key, const StateView& view, Instant now, WallTime wall,
+                           Step& step) {
   const auto job = view.job(key);
   if (!job || job->stop) return;  // the scheduler stops all of it anyway
   std::map<std::string, std::vector<AllocPtr>> by_group;
@@ -159,25 +164,38 @@ void Drainer::next_batches(const model::JobKey& key, const StateView& view, Inst
     if (!alloc->terminal()) by_group[alloc->task_group].push_back(std::move(alloc));
   for (const auto& group : job->groups)
     if (const auto it = by_group.find(group.name); it != by_group.end())
-      next_batch(group, it->second, now, step);
+      next_batch(group, it->second, now, wall, step);
 }
 
-// Marks as many running allocations as may be missing at once: those that run, less what the group must keep
-// running. An allocation that does not run yet may go at any time.
+// Marks as many running allocations as may be missing at once: those that run and are not new, less what the
+// group must keep running. An allocation that does not run yet may go at any time.
 void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocPtr>& allocs, Instant now,
-                         Step& step) {
+                         WallTime wall, Step& step) {
   const auto max_parallel = group.migrate ? group.migrate->max_parallel : 1;
   const auto is_running = [](const model::Allocation& a) {
     return a.client_status == model::ClientStatus::running;
   };
   std::int64_t running = 0;
-  for (const auto& alloc : allocs) running += is_running(*alloc) && !marked(*alloc) ? 1 : 0;
+  for (const auto& alloc : allocs)
+    if (is_running(*alloc) && !marked(*alloc) && !waits_for_verdict(*alloc, now, wall)) ++running;
   auto spare = running - (group.count.value_or(1) - max_parallel);
   for (const auto& alloc : allocs) {
     if (!draining_.contains(alloc->node_id) || marked(*alloc)) continue;
     if (is_running(*alloc) && spare-- <= 0) continue;
     mark(*alloc, now, step);
   }
+}
+
+// A replacement counts once its client has judged its health, either way. Some are never judged: those with
+// health_check = "manual", of a deployment that has ended, or on a client of an earlier release. So the wait
+// ends at healthy_deadline, for which a timer is set.
+bool Drainer::waits_for_verdict(const model::Allocation& alloc, Instant now, WallTime wall) {
+  if (!model::awaits_verdict(alloc)) return false;
+  const auto left =
+      model::migrate_of(alloc).healthy_deadline - std::max(wall - alloc.create_time, Duration{});
+  if (left <= Duration::zero()) return false;
+  verdicts_due_.set({alloc.job_key(), alloc.id}, now + std::min<Duration>(left, 24h));
+  return true;
 }
 
 bool Drainer::marked(const model::Allocation& alloc) const {

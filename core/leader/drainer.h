@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 // Moves work off draining nodes. Service allocations go in batches of their group's migrate.max_parallel:
-// the next batch is marked once the replacements of the last one run. Batch allocations may finish until
-// the deadline; system ones stay until the rest is gone. Past the deadline, or with a negative one, all
+// the next batch is marked once the replacements of the last one are healthy. Batch allocations may finish
+// until the deadline; system ones stay until the rest is gone. Past the deadline, or with a negative one, all
 // that is left is marked at once. A node is done when nothing it has to wait for runs there any more.
 #pragma once
 
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "core/base/deadlines.h"
@@ -31,7 +32,9 @@ class Drainer {
   // state after a while.
   Step advance(const model::StateView& view, Instant now, WallTime wall);
   bool pending() const { return !dirty_nodes_.empty() || !dirty_jobs_.empty(); }
-  std::optional<Instant> next_deadline() const { return earlier(deadlines_.next(), ask_again_.next()); }
+  std::optional<Instant> next_deadline() const {
+    return earlier(earlier(deadlines_.next(), ask_again_.next()), verdicts_due_.next());
+  }
 
  private:
   struct Draining {
@@ -44,9 +47,11 @@ class Drainer {
   void look_at(const NodeId& id, const model::StateView& view, Instant now, WallTime wall, Step& step);
   bool past_deadline(const model::Node& node, Instant now, WallTime wall);
   void watch_jobs(const NodeId& id, Draining& draining, std::set<model::JobKey> jobs);
-  void next_batches(const model::JobKey& key, const model::StateView& view, Instant now, Step& step);
+  void next_batches(const model::JobKey& key, const model::StateView& view, Instant now, WallTime wall,
+                    Step& step);
   void next_batch(const model::TaskGroup& group, const std::vector<model::AllocPtr>& allocs, Instant now,
-                  Step& step);
+                  WallTime wall, Step& step);
+  bool waits_for_verdict(const model::Allocation& alloc, Instant now, WallTime wall);
   void mark(const model::Allocation& alloc, Instant now, Step& step);
   bool marked(const model::Allocation& alloc) const;
 
@@ -56,6 +61,7 @@ class Drainer {
   std::set<model::JobKey> dirty_jobs_;
   Deadlines<NodeId> deadlines_;
   Deadlines<NodeId> ask_again_;
+  Deadlines<std::pair<model::JobKey, AllocId>> verdicts_due_;
 };
 
 }  // namespace core::leader

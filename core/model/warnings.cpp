@@ -55,15 +55,6 @@ void check_update(const UpdateStrategy& update, const std::string& type, Notes n
             "update stagger has no effect: the next nodes follow when the last ones are healthy");
 }
 
-void check_migrate(const MigrateStrategy& migrate, Notes notes) {
-  const MigrateStrategy usual;
-  notes.add(!migrate.health_check.empty() && migrate.health_check != usual.health_check,
-            "migrate health_check has no effect: what runs counts as healthy");
-  notes.add(set(migrate.min_healthy_time, usual.min_healthy_time),
-            "migrate min_healthy_time has no effect: what runs counts as healthy");
-  notes.add(set(migrate.healthy_deadline, usual.healthy_deadline), "migrate healthy_deadline has no effect");
-}
-
 void check_task_networks(const std::vector<NetworkResource>& networks, Notes notes) {
   for (const auto& network : networks) {
     notes.add(!network.mode.empty() && network.mode != "host",
@@ -130,7 +121,6 @@ void check_task(const Task& task, const Job& job, Notes notes) {
 
 void check_group(const TaskGroup& group, const Job& job, Notes notes) {
   if (group.update) check_update(*group.update, job.type, notes);
-  if (group.migrate) check_migrate(*group.migrate, notes);
   check_services(group.services, notes);
   check_group_network(group, notes);
   check_consul(group.consul, notes);

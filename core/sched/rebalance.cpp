@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "core/model/migration.h"
 #include "core/model/overlay.h"
 #include "core/sched/feasible.h"
 #include "core/sched/pools.h"
@@ -133,10 +134,12 @@ class Rebalancing {
       return known->second;
     const auto missing = group.migrate ? group.migrate->max_parallel : 1;
     known->second = missing - group.count.value_or(1);
-    for (const auto& alloc : view_.allocs_of(model::key(job)))
-      if (alloc->task_group == group.name && !alloc->terminal() &&
-          alloc->client_status == ClientStatus::running && !alloc->desired_transition.migrate.value_or(false))
-        ++known->second;
+    for (const auto& alloc : view_.allocs_of(model::key(job))) {
+      if (alloc->task_group != group.name || alloc->terminal()) continue;
+      const bool moving = alloc->desired_transition.migrate.value_or(false) ||
+                          (alloc->deployment_id->empty() && model::awaits_verdict(*alloc));
+      if (alloc->client_status == ClientStatus::running && !moving) ++known->second;
+    }
     known->second = std::clamp<std::int64_t>(known->second, 0, missing);
     return known->second;
   }

@@ -19,14 +19,17 @@ void complete_events(std::map<std::string, model::TaskState>& states) {
   }
 }
 
-// An allocation's health in its deployment is set once; afterwards it can only change from healthy to
+// An allocation's health is set once; afterwards it can only change from healthy to
 // unhealthy, when the allocation fails. Ended deployments do not change.
 void note_health(model::Allocation& alloc, const model::AllocHealth& told, const Draft& draft) {
   auto healthy = alloc.health.healthy ? alloc.health.healthy : told.healthy;
-  if (alloc.client_status == model::ClientStatus::failed) healthy = false;
-  if (alloc.deployment_id->empty() || healthy == alloc.health.healthy) return;
-  const auto deployment = draft.deployment(*alloc.deployment_id);
-  if (!deployment || !deployment->active()) return;
+  const bool deployed = !alloc.deployment_id->empty();
+  if (alloc.client_status == model::ClientStatus::failed && (deployed || healthy)) healthy = false;
+  if (healthy == alloc.health.healthy) return;
+  if (deployed) {
+    const auto deployment = draft.deployment(*alloc.deployment_id);
+    if (!deployment || !deployment->active()) return;
+  }
   alloc.health.healthy = healthy;
   alloc.health.at = {draft.time()};
 }

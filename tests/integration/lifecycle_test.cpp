@@ -5,6 +5,7 @@
 
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
+#include "tests/integration/work.h"
 
 using namespace integration;
 using namespace std::chrono_literals;
@@ -87,6 +88,31 @@ TEST_CASE("drain moves work away and the node takes none until it is told to", "
   CHECK(cluster.server.cli({"node-drain", "-disable", node}).code == 0);
   CHECK(cluster.server.get("/v1/node/" + node).body.find("\"SchedulingEligibility\":\"eligible\"") !=
         std::string::npos);
+}
+
+TEST_CASE("a drain moves the next allocation when the last replacement is healthy",
+          "[integration][lifecycle]") {
+  Cluster cluster;
+  auto& server = cluster.server;
+  const auto first = server.sql("select node_id from alloc").substr(0, 36);
+  const auto second = server.sql("select id from node where id != '" + first + "'").substr(0, 36);
+  REQUIRE(server.cli({"node", "eligibility", "-disable", second}).code == 0);
+  run_job(server, group_job("pair", "service",
+                            "count = 2\nupdate { min_healthy_time = \"10ms\" }\n"
+                            "migrate { min_healthy_time = \"2s\" }\n" +
+                                shell_task("t", "raw_exec", "exec sleep 600")));
+  const auto of_pair = [&](const std::string& what, const std::string& node) {
+    return server.sql("select " + what + " from alloc where job_id = 'pair' and node_id = '" + node + "'");
+  };
+  const std::string healthy = "sum(health ->> 'Healthy')";
+  REQUIRE(await([&] { return of_pair(healthy, first) == "2\n"; }));
+  REQUIRE(await(
+      [&] { return server.sql("select status from deployment where job_id = 'pair'") == "successful\n"; }));
+  REQUIRE(server.cli({"node", "eligibility", "-enable", second}).code == 0);
+  REQUIRE(server.cli({"node", "drain", "-enable", "-detach", first}).code == 0);
+  REQUIRE(await([&] { return of_pair(healthy, second) == "2\n"; }));
+  CHECK(of_pair("max(create_time) - min(create_time) >= 2e9", second) == "1\n");
+  server.remove("/v1/job/pair?purge=true");
 }
 
 TEST_CASE("finished work, dead jobs and nodes that stay down are collected, and the state says when",

@@ -59,7 +59,7 @@ void fits(const Agent& agent, const std::vector<std::string>& arguments, const s
 std::string shop(const std::string& id, int version, int memory = 16) {
   return "job \"" + id + "\" {\n  meta { version = " + std::to_string(version) + R"( }
   group "storefront-and-checkout" {
-    migrate { min_healthy_time = "3s" }
+    consul { namespace = "storefront" }
     update {
       canary           = 1
       auto_revert      = true

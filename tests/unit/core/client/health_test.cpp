@@ -146,3 +146,22 @@ TEST_CASE("an allocation that belongs to no deployment is not judged", "[client]
   node.run(1min);
   CHECK_FALSE(node.client.alloc({"a1"})->report().health.healthy);
 }
+
+TEST_CASE("a replacement outside a deployment is judged by its migrate block", "[client][health]") {
+  auto spec = with_check();
+  spec.job.type = "service";
+  const std::string what_counts = GENERATE("task_states", "checks");
+  spec.job.groups[0].migrate = {
+      .health_check = what_counts, .min_healthy_time = 30s, .healthy_deadline = 1min};
+  auto alloc = place(spec);
+  alloc->previous_allocation = {"a0"};
+  Node node;
+  node.join();
+  node.assign({alloc}, 20);
+  node.start();
+  const auto health = [&] { return node.client.alloc({"a1"})->report().health.healthy; };
+  node.run(29s);
+  CHECK_FALSE(health());
+  node.run(32s);
+  CHECK(health() == (what_counts == "task_states"));  // its check has never passed
+}

@@ -116,6 +116,36 @@ TEST_CASE("service work leaves a draining node batch by batch", "[leader][drain]
   CHECK(w.step.done.empty());  // told once
 }
 
+TEST_CASE("the next batch waits for the verdict on the replacement, until its deadline", "[leader][drain]") {
+  World w;
+  const auto node = draining(1), other = NodeBuilder(2).share();
+  const auto job = service(2);
+  w.put(other);
+  w.put(job);
+  for (std::uint64_t n = 1; n <= 2; ++n) w.put(running(job, node, n));
+  w.put(node);
+  REQUIRE(w.advance() == 1);
+  const auto left = w.step.migrate.begin()->first;
+  w.move(left, other);
+  auto replacement = *w.state.alloc(w.moved_to);
+  replacement.previous_allocation = left;
+  replacement.create_time = kWall;
+  replacement.client_status = ClientStatus::running;
+  w.put(std::make_shared<const Allocation>(replacement));
+  CHECK(w.advance(1min) == 0);
+  CHECK(w.drainer.next_deadline() == kStart + 5min);
+
+  SECTION("its client has judged it") {
+    replacement.health.healthy = GENERATE(true, false);
+    w.put(std::make_shared<const Allocation>(replacement));
+    CHECK(w.advance(1min) == 1);
+  }
+  SECTION("it is never judged") {
+    CHECK(w.advance(5min - 1s) == 0);
+    CHECK(w.advance(5min) == 1);
+  }
+}
+
 TEST_CASE("a batch is as large as the group allows, over all draining nodes", "[leader][drain]") {
   World w;
   const auto a = draining(1), b = draining(2);

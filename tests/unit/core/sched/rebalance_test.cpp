@@ -109,6 +109,20 @@ TEST_CASE("of a group only as many move as its migrate block allows", "[sched][r
   CHECK(f.moves().size() == (max_parallel == 2 ? 2 : 0));
 }
 
+TEST_CASE("a replacement that is not healthy yet counts as missing", "[sched][rebalance]") {
+  Fragmented f;
+  f.block();
+  const auto id = f.state().allocs_of(key(*f.moving)).front()->id;
+  f.change(id, [](Allocation& a) {
+    a.previous_allocation = {"moved"};
+    a.deployment_id = DeploymentId{};
+    a.health = {};
+  });
+  CHECK(f.moves().empty());
+  f.change(id, [](Allocation& a) { a.health.healthy = true; });
+  CHECK(f.moves().size() == 1);
+}
+
 TEST_CASE("a job that is being deployed does not move", "[sched][rebalance]") {
   Fragmented f;
   f.block();
