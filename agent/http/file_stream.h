@@ -21,7 +21,7 @@ struct StreamOptions {
   bool follow = false;  // wait for more at the end
   bool plain = false;   // send only the bytes, without frames
   net::http::Response head;
-  Entitled entitled = {};  // the stream ends when the asker's token is no longer; unset: it is not checked
+  Entitled entitled = {};  // the stream ends when the asker's token fails this; unset: never
 };
 
 // Answers the call: with the source's error if there is nothing to read, else with the stream.

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the agent's configuration says to the state machines of core/server.
+#pragma once
+
+#include "agent/config.h"
+#include "core/server/identity_claims.h"
+#include "core/server/server.h"
+
+namespace agent::server {
+
+// Of Raft.
+core::Duration heartbeat_interval(const config::Config& config);
+core::server::Config server_config(const config::Config& config, const core::ServerId& id,
+                                   bool cluster_created);
+core::server::IdentitySettings identity_settings(const config::Config& config);
+
+}  // namespace agent::server
