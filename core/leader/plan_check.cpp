@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 
 #include "core/base/assert.h"
 #include "core/leader/volume_use.h"
@@ -53,14 +54,15 @@ std::set<NodeId> cut(model::Plan& plan, const std::set<NodeId>& refused) {
 
 }  // namespace
 
-PlanCheck::Parts PlanCheck::parts_of(const model::Plan& plan) {
+PlanCheck::Parts PlanCheck::parts_of(const model::Plan& plan, const model::StateView& view) {
   Parts parts;
   for (const auto& stop : plan.stops)
     if (!stop.only_notes()) parts[stop.node_id].gone.insert(stop.id);
   for (const auto& placement : plan.placements) {
     auto& part = parts[placement.node_id];
     part.placements.push_back(&placement);
-    part.gone.insert(placement.id);
+    part.added += amount(plan, placement);
+    if (view.alloc(placement.id)) part.gone.insert(placement.id);
     part.gone.insert(placement.preempted.begin(), placement.preempted.end());
   }
   return parts;
@@ -79,17 +81,15 @@ AllocId PlanCheck::spared(const Part& part, const model::Plan& plan, const model
 // Whether the allocation runs on, whatever this plan and those in flight stop.
 bool PlanCheck::runs_on(const model::Allocation& alloc, const Parts& parts,
                         const model::StateView& view) const {
-  const auto goes = [&](const Parts& of) {
-    const auto there = of.find(alloc.node_id);
-    return there != of.end() && there->second.gone.contains(alloc.id);
-  };
   if (alloc.terminal() || alloc.client_status == model::ClientStatus::unknown) return false;
   const auto node = view.node(alloc.node_id);
-  if (!node || node->away() || goes(parts)) return false;
+  if (!node || node->away()) return false;
+  if (const auto own = parts.find(alloc.node_id); own != parts.end() && own->second.gone.contains(alloc.id))
+    return false;
   const auto others = by_node_.find(alloc.node_id);
   return others == by_node_.end() ||
          std::none_of(others->second.begin(), others->second.end(),
-                      [&](const auto ticket) { return goes(in_flight_.at(ticket).parts); });
+                      [&](const Share& other) { return other.part->gone.contains(alloc.id); });
 }
 
 // The allocations whose names the plan gives to new ones that replace nothing.
@@ -129,7 +129,7 @@ std::string PlanCheck::refusal(const NodeId& id, const Part& part, const model::
   if (node->status != model::NodeStatus::ready) return "node is not ready for placements";
   const bool only_updates =
       std::all_of(part.placements.begin(), part.placements.end(),
-                  [&](const auto* placement) { return view.alloc(placement->id) != nullptr; });
+                  [&](const auto* placement) { return part.gone.contains(placement->id); });
   if (!only_updates && !node->takes_work()) return "node is not eligible";
   if (const auto id = spared(part, plan, view); !id.empty())
     return "allocation " + id.text + " cannot be preempted any more";
@@ -138,12 +138,10 @@ std::string PlanCheck::refusal(const NodeId& id, const Part& part, const model::
 
 std::string PlanCheck::fits(const model::Node& node, const Part& part, const model::Plan& plan,
                             const model::StateView& view) const {
-  std::vector<const Accepted*> others;
-  if (const auto it = by_node_.find(node.id); it != by_node_.end())
-    for (const auto ticket : it->second) others.push_back(&in_flight_.at(ticket));
+  std::span<const Share> others;
+  if (const auto it = by_node_.find(node.id); it != by_node_.end()) others = it->second;
   auto gone = part.gone;
-  for (const auto* other : others)
-    gone.insert(other->parts.at(node.id).gone.begin(), other->parts.at(node.id).gone.end());
+  for (const auto& other : others) gone.insert(other.part->gone.begin(), other.part->gone.end());
 
   // A node may run thousands of allocations: starts from their known sum, and subtracts only those that go.
   auto used = view.used_on(node.id);
@@ -170,15 +168,17 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
     for (const auto& alloc : view.allocs_on(node.id))
       if (!alloc->terminal() && !gone.contains(alloc->id)) volumes->add(*alloc);
   }
-  for (const auto* other : others)
-    for (const auto* placement : other->parts.at(node.id).placements) {
-      if (volumes) volumes->add(VolumeUse::wishes(view, other->plan, *placement));
-      used += amount(other->plan, *placement);
+  used += part.added;
+  for (const auto& other : others) {
+    used += other.part->added;
+    if (!volumes && !network && !holds) continue;
+    for (const auto* placement : other.part->placements) {
+      if (volumes) volumes->add(VolumeUse::wishes(view, *other.plan, *placement));
       if (network) ports->add(placement->networks);
       if (holds) holds->add(placement->held);
     }
+  }
   for (const auto* placement : part.placements) {
-    used += amount(plan, *placement);
     if (holds && holds->collides(placement->held)) return "cores or devices are taken";
     if (holds) holds->add(placement->held);
     if (volumes) {
@@ -198,7 +198,7 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
 std::set<NodeId> PlanCheck::refuse(const std::set<NodeId>& among, const model::Plan& plan,
                                    const model::StateView& view, Verdict& verdict) const {
   std::set<NodeId> refused;
-  const auto parts = parts_of(plan);
+  const auto parts = parts_of(plan, view);
   const auto bearers = bearers_of(plan, view);
   for (const auto& node : among) {
     const auto part = parts.find(node);
@@ -233,17 +233,17 @@ PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& vi
     accepted.deployment.reset();
   }
   ASSERT(!verdict.whole || accepted.placements.size() == asked);  // only what was refused is left out
-  if (!accepted.empty()) verdict.ticket = remember(accepted);
+  if (!accepted.empty()) verdict.ticket = remember(accepted, view);
   return verdict;
 }
 
-PlanCheck::Ticket PlanCheck::remember(const model::Plan& plan) {
+PlanCheck::Ticket PlanCheck::remember(const model::Plan& plan, const model::StateView& view) {
   const auto ticket = ++last_ticket_;
   auto& accepted = in_flight_[ticket];
   accepted.plan = plan;
   for (auto& placement : accepted.plan.placements) placement.metrics = {};  // large, not needed for checks
-  accepted.parts = parts_of(accepted.plan);
-  for (const auto& [node, part] : accepted.parts) by_node_[node].insert(ticket);
+  accepted.parts = parts_of(accepted.plan, view);
+  for (const auto& [node, part] : accepted.parts) by_node_[node].push_back({ticket, &accepted.plan, &part});
   return ticket;
 }
 
@@ -253,7 +253,7 @@ void PlanCheck::settle(Ticket ticket) {
   for (const auto& [node, part] : accepted.mapped().parts) {
     const auto it = by_node_.find(node);
     ASSERT(it != by_node_.end());
-    it->second.erase(ticket);
+    std::erase_if(it->second, [&](const Share& share) { return share.ticket == ticket; });
     if (it->second.empty()) by_node_.erase(it);
   }
 }

@@ -27,6 +27,7 @@ class PlanCheck {
   };
 
   // Accepts what fits, and remembers it until it is settled. REQUIRES: the view shows all settled plans.
+  // One that it shows before it is settled counts twice.
   Verdict check(model::Plan plan, const model::StateView& view);
   // The accepted plan is part of the state now, or never will be.
   void settle(Ticket ticket);
@@ -41,15 +42,22 @@ class PlanCheck {
   // What one plan does on one node.
   struct Part {
     std::vector<const model::Placement*> placements;
-    std::set<AllocId> gone;  // stopped, preempted or replaced: no longer counts
+    model::Amount added;     // by the placements
+    std::set<AllocId> gone;  // stopped, preempted or updated in place: no longer counts
   };
   using Parts = std::map<NodeId, Part>;
   struct Accepted {
     model::Plan plan;
     Parts parts;  // points into plan
   };
+  // Of a plan in flight.
+  struct Share {
+    Ticket ticket;
+    const model::Plan* plan;
+    const Part* part;
+  };
 
-  static Parts parts_of(const model::Plan& plan);
+  static Parts parts_of(const model::Plan& plan, const model::StateView& view);
   std::set<NodeId> refuse(const std::set<NodeId>& among, const model::Plan& plan,
                           const model::StateView& view, Verdict& verdict) const;
   using Bearers = std::multimap<std::string, model::AllocPtr>;  // by name
@@ -62,11 +70,11 @@ class PlanCheck {
                       const model::StateView& view) const;
   std::string fits(const model::Node& node, const Part& part, const model::Plan& plan,
                    const model::StateView& view) const;
-  Ticket remember(const model::Plan& plan);
+  Ticket remember(const model::Plan& plan, const model::StateView& view);
 
   Ticket last_ticket_ = 0;
   std::map<Ticket, Accepted> in_flight_;
-  std::map<NodeId, std::set<Ticket>> by_node_;
+  std::map<NodeId, std::vector<Share>> by_node_;
 };
 
 }  // namespace core::leader
