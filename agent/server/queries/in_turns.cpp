@@ -14,27 +14,29 @@ constexpr core::Duration kSlice = std::chrono::milliseconds(5);
 
 InTurns::InTurns(net::uv::Loop& loop) : loop_(loop), next_turn_(loop, [this] { begin_turn(); }) {}
 
-void InTurns::run(std::function<void()> work) {
+void InTurns::run(Lane lane, std::function<void()> work) {
   if (!began_) {
     began_ = loop_.now();
     next_turn_.schedule();
   }
-  if (queued_.empty() && has_time()) return work();
-  queued_.push_back(std::move(work));
+  if (queued_[lane].empty() && has_time()) return work();
+  queued_[lane].push_back(std::move(work));
 }
 
 bool InTurns::has_time() const { return loop_.now() - *began_ < kSlice; }
 
 void InTurns::begin_turn() {
   began_.reset();
-  if (queued_.empty()) return;
+  if (idle()) return;
   began_ = loop_.now();
   next_turn_.schedule();
-  while (!queued_.empty() && has_time()) {
-    const auto work = std::move(queued_.front());
-    queued_.pop_front();
-    work();
-  }
+  while (!idle() && has_time())
+    for (auto& lane : queued_) {
+      if (lane.empty()) continue;
+      const auto work = std::move(lane.front());
+      lane.pop_front();
+      work();
+    }
 }
 
 }  // namespace agent::server

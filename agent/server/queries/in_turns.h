@@ -3,6 +3,7 @@
 // all were answered in one turn, every other request would wait until the last one is done.
 #pragma once
 
+#include <array>
 #include <deque>
 #include <functional>
 #include <optional>
@@ -15,16 +16,19 @@ class InTurns {
  public:
   explicit InTurns(net::uv::Loop& loop);
 
-  // Runs `work` now if this turn has time left, else in a later turn. Keeps the order of the calls.
-  void run(std::function<void()> work);
+  // The lanes alternate, so that a query that does not block is not the last behind thousands that did.
+  enum Lane { plain, blocking };
+  // Runs `work` now if this turn has time left, else in a later turn. Keeps the order of a lane's calls.
+  void run(Lane lane, std::function<void()> work);
 
  private:
   void begin_turn();
   bool has_time() const;
+  bool idle() const { return queued_[plain].empty() && queued_[blocking].empty(); }
 
   net::uv::Loop& loop_;
-  std::deque<std::function<void()>> queued_;
-  std::optional<core::Instant> began_;  // when this turn's work began
+  std::array<std::deque<std::function<void()>>, 2> queued_;  // by lane
+  std::optional<core::Instant> began_;                       // when this turn's work began
   net::uv::Deferred next_turn_;
 };
 

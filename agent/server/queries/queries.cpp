@@ -39,6 +39,10 @@ bool single(Ask ask) {
          ask == Ask::job_summary || ask == Ask::variable;
 }
 
+InTurns::Lane lane_of(const Query& query) {
+  return query.min_index == 0 ? InTurns::plain : InTurns::blocking;
+}
+
 // The function that answers the query from the state in memory, on a thread; null: the database answers it.
 core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::StateView&, const Query&) {
   switch (ask) {
@@ -192,7 +196,7 @@ void Queries::wake(Ticket ticket) {
   open_.at(ticket).watch = 0;
   auto next = reading_.woken(ticket, loop_.now());
   if (std::holds_alternative<Reading::Wait>(next)) return;
-  in_turns_.run([this, ticket, next = std::move(next)] { act(ticket, next); });
+  in_turns_.run(InTurns::blocking, [this, ticket, next = std::move(next)] { act(ticket, next); });
 }
 
 // A watch wakes as soon as a change is in memory, but this reads the database, which may not have it yet:
@@ -202,7 +206,8 @@ void Queries::read(Ticket ticket) {
   if (query.ask == Ask::node && query.shape == core::model::Shape::current)
     if (const auto node = driver_.view()->node(core::NodeId{query.id}))
       return end_read(ticket, kept_.node(*node));
-  if (query.ask == Ask::service) return in_turns_.run([this, ticket] { read_service(ticket); });
+  if (query.ask == Ask::service)
+    return in_turns_.run(lane_of(query), [this, ticket] { read_service(ticket); });
   if (query.ask == Ask::job_plan) return plan(ticket, query);
   if (query.ask == Ask::record && query.kind == core::model::RecordKind::scheduler_config)
     return end_read(ticket, settings());
@@ -210,8 +215,9 @@ void Queries::read(Ticket ticket) {
   if (query.ask == Ask::root_keys || query.ask == Ask::public_keys)
     return end_read(ticket, secrets_.keys(query.ask));
   driver_.when_stored(lifetime_.guard([this, ticket](const core::Status& stored) {
-    if (!stored.ok() && !open_.at(ticket).query.stale) return end_read(ticket, stored.error());
-    in_turns_.run([this, ticket] { read_stored(ticket); });
+    const auto& asked = open_.at(ticket).query;
+    if (!stored.ok() && !asked.stale) return end_read(ticket, stored.error());
+    in_turns_.run(lane_of(asked), [this, ticket] { read_stored(ticket); });
   }));
 }
 
@@ -270,7 +276,8 @@ void Queries::end_list_read(ReaderThread& thread, const std::shared_ptr<ListRead
   thread.reading = false;
   if (answer.ok()) kept_.keep(read->query, *answer);
   start_list_reads();
-  for (const auto ticket : read->askers) in_turns_.run([this, ticket, answer] { end_read(ticket, answer); });
+  for (const auto ticket : read->askers)
+    in_turns_.run(lane_of(open_.at(ticket).query), [this, ticket, answer] { end_read(ticket, answer); });
 }
 
 void Queries::plan(Ticket ticket, const Query& query) {
