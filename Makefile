@@ -93,7 +93,8 @@ build/nomad: FORCE
 	@$(MAKE) --no-print-directory SAN= $@
 endif
 
-$(OUT)/nomad: $(NOMAD_MAIN) $(call libs,cli agent net store core)
+# Of a template's copies the linker keeps the first, so those compiled for speed come before those for size.
+$(OUT)/nomad: $(filter-out $(call objects,$(FOR_SIZE)),$(call objects,$(PARTS))) $(call objects,$(FOR_SPEED)) $(NOMAD_MAIN) $(call libs,cli agent net store core)
 	$(Q)$(CXX) $(LDFLAGS) $^ $(LIBS) -o $@
 	@strip -o $@.stripped $@
 
