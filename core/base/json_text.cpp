@@ -16,7 +16,12 @@ constexpr std::uint64_t repeat(std::uint64_t byte) { return byte * 0x01010101010
 // The eight bytes at the offset; after the end of the text, spaces.
 std::uint64_t word_at(std::string_view text, std::size_t at) {
   auto word = repeat(' ');
-  std::memcpy(&word, text.data() + at, std::min(sizeof word, text.size() - at));
+  if (text.size() - at >= sizeof word) {
+    std::memcpy(&word, text.data() + at, sizeof word);
+    return word;
+  }
+  // A copy of a length that is not known when compiling is a call, and stalls the load that follows it.
+  for (auto i = text.size(); i > at; --i) word = word << 8 | static_cast<unsigned char>(text[i - 1]);
   return word;
 }
 

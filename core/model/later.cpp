@@ -107,39 +107,54 @@ bool read_otherwise(std::string_view owner, std::string_view name) {
   return owner == "Service" && same_word(name, "CheckRestart");
 }
 
+template <class T>
+concept ListOfStructs = HasFields<typename T::value_type> && requires(T list) {
+  list.data();
+};
+template <class T>
+concept OptionalStruct = HasFields<typename T::value_type> && requires(T maybe) {
+  maybe.has_value();
+};
+
+template <class T>
+const T& sample_of() {
+  static const T sample{};
+  return sample;
+}
+
+template <class T>
+std::vector<std::string_view> names_of() {
+  std::vector<std::string_view> out;
+  each_field(sample_of<T>(), [&](const char* name, const auto&) { out.emplace_back(name); });
+  return out;
+}
+
 // Walks through a JSON value together with the struct that it is decoded into.
 class Look {
  public:
   explicit Look(Judgement& out) : out_(out) {}
 
   template <class T>
-  void at(json::Value v, const T& sample, const std::string& where) {
+  void at(json::Value v, const std::string& where) {
     if constexpr (HasFields<T>) {
-      if (v.kind() == Kind::object) members(v, sample, where);
-    } else if constexpr (requires {
-                           typename T::value_type;
-                           sample.size();
-                           sample.data();
-                         }) {
-      if constexpr (HasFields<typename T::value_type>)
-        for (std::size_t i = 0; v.kind() == Kind::array && i < v.size(); ++i)
-          at(v.element(i), typename T::value_type{}, where + "[" + std::to_string(i) + "]");
-    } else if constexpr (requires {
-                           typename T::value_type;
-                           sample.has_value();
-                         }) {
-      if constexpr (HasFields<typename T::value_type>) at(v, typename T::value_type{}, where);
+      if (v.kind() == Kind::object) members<T>(v, where);
+    } else if constexpr (ListOfStructs<T>) {
+      for (std::size_t i = 0; v.kind() == Kind::array && i < v.size(); ++i)
+        at<typename T::value_type>(v.element(i), where + "[" + std::to_string(i) + "]");
+    } else {
+      at<typename T::value_type>(v, where);
     }
   }
 
  private:
   template <class T>
-  void members(json::Value v, const T& sample, const std::string& where) {
+  void members(json::Value v, const std::string& where) {
+    static const auto known = names_of<T>();
+    const auto& sample = sample_of<T>();
     const auto inside = where.empty() ? "" : where + ".";
-    std::vector<std::string_view> known;
-    each_field(sample, [&](const char* name, const auto& member) {
-      known.emplace_back(name);
-      if (const auto found = v.find(name); found.present) at(found.value, member, inside + name);
+    each_field(sample, [&]<class Member>([[maybe_unused]] const char* name, const Member&) {
+      if constexpr (HasFields<Member> || ListOfStructs<Member> || OptionalStruct<Member>)
+        if (const auto found = v.find(name); found.present) at<Member>(found.value, inside + name);
     });
     std::vector<bool> given(known.size());
     for (std::size_t i = 0; i < v.size(); ++i) {
@@ -191,7 +206,7 @@ void Judgement::add(const Later& later, json::Value value, const std::string& wh
 
 Judgement judge_members(json::Value job) {
   Judgement out;
-  Look(out).at(job, Job{}, "");
+  Look(out).at<Job>(job, "");
   return out;
 }
 
