@@ -3,6 +3,8 @@
 #include <catch2/catch.hpp>
 
 #include <csignal>
+#include <cstdlib>
+#include <filesystem>
 #include <utility>
 #include <vector>
 
@@ -204,12 +206,51 @@ TEST_CASE("a login may come from the node's config.json, or from a helper that i
                        "127.0.0.1:5103/$n:1; $d push 127.0.0.1:5103/$n:1; "
                        "$d rmi 127.0.0.1:5103/$n:1; done; rm -r $DOCKER_CONFIG"});
   Directory files;
-  const auto stored =
-      files.file("config.json", R"({"auths": {"127.0.0.1:5103": {"auth": "Y3JhbmU6c3Rvcms="}}})");
-  Node node("auth { config = \"" + stored + "\" }");
-  submit(node.agent,
-         container_job("stored", "image = \"127.0.0.1:5103/a:1\"\ncommand = \"true\"", "", "batch"));
-  CHECK(await([&] { return client_status(node.agent, "stored") == "complete"; }));
+  const auto helper = files.file("docker-credential-keeper",
+                                 "#!/bin/sh\necho '{\"Username\": \"crane\", \"Secret\": \"stork\"}'\n");
+  std::filesystem::permissions(helper, std::filesystem::perms::owner_all);
+  const auto pulls = [&](const std::string& image, const std::string& stored) {
+    const std::string path = std::getenv("PATH");
+    ::setenv("PATH", (files.path() + ":" + path).c_str(), 1);
+    Node node("auth { config = \"" + files.file("config.json", stored) + "\" }");
+    ::setenv("PATH", path.c_str(), 1);
+    submit(node.agent,
+           container_job("j", "image = \"127.0.0.1:5103/" + image + "\"\ncommand = \"true\"", "", "batch"));
+    return reaches(node.agent, "j", "complete");
+  };
+  CHECK(pulls("a:1", R"({"auths": {"127.0.0.1:5103": {"auth": "Y3JhbmU6c3Rvcms="}}})"));
+  CHECK(pulls("b:1", R"({"credHelpers": {"127.0.0.1:5103": "keeper"}})"));
+}
+
+TEST_CASE("a pull fails without the node's login unless it may, and when it takes too long",
+          "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  engine().start_registry(5105, false);
+  for (const std::string image : {"127.0.0.1:5105/open:1", "127.0.0.1:5105/slow:1"}) {
+    engine().docker({"tag", "busy:1", image});
+    REQUIRE_THAT(engine().docker({"push", image}), Catch::Contains("digest: "));
+    engine().docker({"rmi", image});
+  }
+  Node node("auth { helper = \"absent\" }");
+  const auto ends = [&](const std::string& job, const std::string& config, const std::string& status) {
+    submit(node.agent, container_job(job, "command = \"true\"\n" + config, "", "batch"));
+    CHECK(reaches(node.agent, job, status));
+    return node.agent.get("/v1/allocation/" + newest_alloc(node.agent, job)).body;
+  };
+  const std::string open = "image = \"127.0.0.1:5105/open:1\"\n", soft = "auth_soft_fail = true\n";
+  CHECK_THAT(ends("strict", open, "failed"), Catch::Contains("no login for registry 127.0.0.1:5105"));
+  ends("soft", open + soft, "complete");
+  CHECK_THAT(ends("hasty",
+                  soft + "image = \"127.0.0.1:5105/slow:1\"\nforce_pull = true\nimage_pull_timeout = \"1us\"",
+                  "failed"),
+             Catch::Contains("it took longer than image_pull_timeout"));
+}
+
+TEST_CASE("allow_privileged lets a container share the node's processes", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  Node node("allow_privileged = true");
+  submit(node.agent, container_job("host", shell("test $$ != 1") + "\npid_mode = \"host\"", "", "batch"));
+  CHECK(reaches(node.agent, "host", "complete"));
 }
 
 TEST_CASE("what the operator does not allow is refused by name", "[integration][docker]") {

@@ -180,6 +180,33 @@ TEST_CASE("a deployment waits for an http check of the node, and a service can b
   CHECK(agent.get("/v1/service/web").body == "[]");
 }
 
+TEST_CASE("on_update says which results of a check a deployment accepts",
+          "[integration][services][deployment]") {
+  Single single(absent_consul());
+  auto& agent = single.agent;
+  REQUIRE(ready(agent));
+  const auto deploy = [&](const std::string& id, const std::string& on_update, const std::string& code,
+                          const std::string& deadline) {
+    submit(
+        agent,
+        {.id = id,
+         .in_group = "update {\n min_healthy_time = \"1ms\"\n healthy_deadline = \"" + deadline + "\"\n }\n" +
+                     native(id, "127.0.0.1",
+                            "on_update = \"" + on_update +
+                                "\"\n check {\n type = \"script\"\n task = \"main\"\n command = \"/bin/sh\"\n"
+                                " args = [\"-c\", \"exit " +
+                                code + "\"]\n interval = \"1s\"\n timeout = \"5s\"\n }")});
+  };
+  deploy("ignored", "ignore", "2", "5m");
+  deploy("warned", "ignore_warnings", "1", "5m");
+  deploy("critical", "ignore_warnings", "2", "3s");
+  deploy("required", "require_healthy", "1", "3s");
+  for (const std::string id : {"ignored", "warned"})
+    CHECK(has(agent, "/v1/job/" + id + "/deployment", R"("Status":"successful")"));
+  for (const std::string id : {"critical", "required"})
+    CHECK(has(agent, "/v1/job/" + id + "/deployment", R"("UnhealthyAllocs":1)"));
+}
+
 TEST_CASE(
     "a service's metadata reaches the API, SQL and templates; a canary has its own until it is promoted",
     "[integration][services][template][deployment]") {
