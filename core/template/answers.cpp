@@ -12,6 +12,28 @@ Value text_map(const std::map<std::string, std::string>& facts) {
   return {std::move(out), type::kTextMap};
 }
 
+Value checks_of(std::vector<HealthCheck> checks) {
+  Value::List out;
+  for (auto& check : checks)
+    out.emplace_back(Value::Record{{{"CheckID", Value(std::move(check.id))},
+                                    {"Name", Value(std::move(check.name))},
+                                    {"Status", Value(std::move(check.status))},
+                                    {"Notes", Value(std::move(check.notes))},
+                                    {"Output", Value(std::move(check.output))}}},
+                     type::kAny);
+  return {std::move(out), type::kAnys};
+}
+
+Value node_record(const CatalogNode& node) {
+  return {Value::Record{{{"ID", Value(node.id)},
+                         {"Node", Value(node.name)},
+                         {"Address", Value(node.address)},
+                         {"Datacenter", Value(node.datacenter)},
+                         {"TaggedAddresses", text_map(node.addresses)},
+                         {"Meta", text_map(node.meta)}}},
+          type::kAny};
+}
+
 }  // namespace
 
 Value key_pair(const std::string& path, const std::string& value, std::string_view prefix) {
@@ -34,8 +56,11 @@ Value instance(Instance facts) {
   std::sort(facts.tags.begin(), facts.tags.end());
   facts.tags.erase(std::unique(facts.tags.begin(), facts.tags.end()), facts.tags.end());
   if (facts.address.empty()) facts.address = facts.node_address;
+  Value::Record weights{{{"Passing", Value(facts.weight_passing)}, {"Warning", Value(facts.weight_warning)}}};
   return {Value::Record{{{"Node", Value(std::move(facts.node))},
+                         {"NodeID", Value(std::move(facts.node_id))},
                          {"NodeAddress", Value(std::move(facts.node_address))},
+                         {"NodeTaggedAddresses", text_map(facts.node_addresses)},
                          {"NodeDatacenter", Value(facts.datacenter)},
                          {"NodeMeta", text_map(facts.node_meta)},
                          {"ServiceMeta", text_map(facts.meta)},
@@ -45,6 +70,8 @@ Value instance(Instance facts) {
                          {"Tags", texts(std::move(facts.tags), type::kTags)},
                          {"Status", Value(std::move(facts.status))},
                          {"Port", Value(facts.port)},
+                         {"Checks", checks_of(std::move(facts.checks))},
+                         {"Weights", Value(std::move(weights), type::kAny)},
                          {"Datacenter", Value(std::move(facts.datacenter))},
                          {"JobID", Value(std::move(facts.job))},
                          {"AllocID", Value(std::move(facts.alloc))}}},
@@ -65,6 +92,30 @@ Value catalog(const std::map<std::string, std::set<std::string>>& tags_by_name) 
   return {std::move(out), type::kSnippets};
 }
 
+Value nodes(std::vector<CatalogNode> all, bool by_distance) {
+  if (!by_distance) std::ranges::sort(all, {}, &CatalogNode::name);
+  Value::List out;
+  for (const auto& node : all) out.push_back(node_record(node));
+  return {std::move(out), type::kAnys};
+}
+
+Value node_with(const CatalogNode& node, std::vector<Instance> instances) {
+  std::ranges::sort(instances, {}, &Instance::id);
+  Value::List services;
+  for (auto& one : instances) {
+    std::ranges::sort(one.tags);
+    services.emplace_back(Value::Record{{{"ID", Value(one.id)},
+                                         {"Service", Value(one.name)},
+                                         {"Tags", texts(one.tags, type::kTags)},
+                                         {"Meta", text_map(one.meta)},
+                                         {"Port", Value(one.port)},
+                                         {"Address", Value(one.address)}}},
+                          type::kAny);
+  }
+  return {Value::Record{{{"Node", node_record(node)}, {"Services", Value(std::move(services), type::kAnys)}}},
+          type::kAny};
+}
+
 Value secret(json::Value data, const Lease& lease) {
   return {Value::Record{{{"RequestID", Value(lease.request)},
                          {"LeaseID", Value(lease.id)},
@@ -74,15 +125,28 @@ Value secret(json::Value data, const Lease& lease) {
           type::kSecret};
 }
 
-// Each item is printed as its value, but has its name as a field, too.
-Value variable(const std::string& path, const std::map<std::string, std::string>& items) {
+Value variable_meta(const VariableFacts& facts) {
+  return {Value::Record{.fields = {{"Namespace", Value(facts.ns)},
+                                   {"Path", Value(facts.path)},
+                                   {"CreateIndex", Value(facts.create_index)},
+                                   {"ModifyIndex", Value(facts.modify_index)},
+                                   {"CreateTime", Value(facts.create_time)},
+                                   {"ModifyTime", Value(facts.modify_time)}},
+                        .text_field = "Path"},
+          type::kAny};
+}
+
+// Each item is printed as its value, but has its name and its variable's metadata as fields, too.
+Value variable(const VariableFacts& facts, const TextMap& items) {
+  const auto meta = variable_meta(facts);
   Value::Map out;
   for (const auto& [name, text] : items)
-    out.emplace(
-        name,
-        Value(Value::Record{.fields = {{"Key", Value(name)}, {"Value", Value(text)}, {"Path", Value(path)}},
-                            .text_field = "Value"},
-              type::kVariableItem));
+    out.emplace(name, Value(Value::Record{.fields = {{"Key", Value(name)},
+                                                     {"Value", Value(text)},
+                                                     {"Path", Value(facts.path)},
+                                                     {"Metadata", meta}},
+                                          .text_field = "Value"},
+                            type::kVariableItem));
   return {std::move(out), type::kVariable};
 }
 

@@ -67,6 +67,24 @@ Result<Instance> instance_in(json::Value value) {
   return out;
 }
 
+// The nodes and datacenters are those of the instances, and the agent's own node is that of the first.
+Value of_nodes(const Need& need, const std::vector<Instance>& instances) {
+  if (need.source == Need::Source::own_node) return instances.empty() ? Value() : Value(instances[0].node);
+  std::vector<CatalogNode> all;
+  std::vector<Instance> there;
+  std::set<std::string> datacenters;
+  for (const auto& one : instances) {
+    if (std::ranges::find(all, one.node, &CatalogNode::name) == all.end())
+      all.push_back({.name = one.node, .address = one.node_address, .datacenter = one.datacenter});
+    if (one.node == need.path) there.push_back(one);
+    if (!one.datacenter.empty()) datacenters.insert(one.datacenter);
+  }
+  if (need.source == Need::Source::datacenters) return texts({datacenters.begin(), datacenters.end()});
+  if (need.source == Need::Source::nodes) return nodes(std::move(all));
+  const auto found = std::ranges::find(all, need.path, &CatalogNode::name);
+  return found == all.end() ? Value() : node_with(*found, std::move(there));
+}
+
 }  // namespace
 
 Result<DataFile> DataFile::parse(std::string_view text) {
@@ -85,7 +103,7 @@ Result<DataFile> DataFile::parse(std::string_view text) {
       if (value.kind() != JsonKind::array) return wrong_kind(name, "a list", value);
       for (std::size_t k = 0; k < value.size(); ++k) {
         TRY(auto facts, instance_in(value.element(k)));
-        out.instances_.push_back(instance(std::move(facts)));
+        out.instances_.push_back(std::move(facts));
       }
     } else if (name == "secrets") {
       if (value.kind() != JsonKind::object) return wrong_kind(name, "an object", value);
@@ -116,9 +134,6 @@ Result<DataFile> DataFile::parse(std::string_view text) {
 }
 
 Value DataFile::answer(const Need& need) const {
-  const auto text_of = [](const Value& one, std::string_view field) -> const std::string& {
-    return *one.record()->find(field)->text();
-  };
   switch (need.source) {
     case Need::Source::key: {
       const auto found = keys_.find(need.path);
@@ -129,18 +144,21 @@ Value DataFile::answer(const Need& need) const {
     case Need::Source::services:
     case Need::Source::nomad_services: {
       std::map<std::string, std::set<std::string>> out;
-      for (const auto& one : instances_)
-        for (auto& tags = out[text_of(one, "Name")]; const auto& tag : *one.record()->find("Tags")->list())
-          tags.insert(*tag.text());
+      for (const auto& one : instances_) out[one.name].insert(one.tags.begin(), one.tags.end());
       return catalog(out);
     }
     case Need::Source::service:
     case Need::Source::nomad_service: {
       Value::List out;
       for (const auto& one : instances_)
-        if (text_of(one, "Name") == need.path) out.push_back(one);
+        if (one.name == need.path) out.push_back(instance(one));
       return {std::move(out), type::kServices};
     }
+    case Need::Source::datacenters:
+    case Need::Source::nodes:
+    case Need::Source::node:
+    case Need::Source::own_node:
+      return of_nodes(need, instances_);
     case Need::Source::secret: {
       // The full path in a mount with versions has "data" after the name of the mount; templates may leave
       // it out.
@@ -162,14 +180,12 @@ Value DataFile::answer(const Need& need) const {
     }
     case Need::Source::variable: {
       const auto found = variables_.find(need.path);
-      return found == variables_.end() ? Value() : variable(found->first, found->second);
+      return found == variables_.end() ? Value() : variable({.path = found->first}, found->second);
     }
     case Need::Source::variables: {
       Value::List out;
       for (const auto& [path, _] : variables_)
-        if (path.starts_with(need.path))
-          out.emplace_back(Value::Record{.fields = {{"Path", Value(path)}}, .text_field = "Path"},
-                           type::kAny);
+        if (path.starts_with(need.path)) out.push_back(variable_meta({.path = path}));
       return {std::move(out), type::kAnys};
     }
   }

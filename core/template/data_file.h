@@ -7,6 +7,7 @@
 //    "delims": ["[[", "]]"], "error_on_missing_key": true, "denied": ["key"]}
 #pragma once
 
+#include "core/template/answers.h"
 #include "core/template/template.h"
 
 namespace core::tmpl {
@@ -23,7 +24,7 @@ class DataFile {
 
  private:
   std::map<std::string, std::string> keys_;
-  std::vector<Value> instances_;  // in the order of the file
+  std::vector<Instance> instances_;  // in the order of the file
   std::map<std::string, Value> secrets_;
   std::map<std::string, std::map<std::string, std::string>> variables_;
 };

@@ -108,13 +108,26 @@ Result<Value> tuples(Args args, Context&) {
     out.emplace_back(Value::Record{{{"K", Value(name)}, {"V", Value(*plain_text(item))}}}, type::kAny);
   return Value(std::move(out), type::kAnys);
 }
+// Every item has it. There is none while the variable is not known.
+Result<Value> metadata(Args args, Context&) {
+  const auto& all = *args[0].map();
+  return all.empty() ? variable_meta({.path = ""}) : *all.begin()->second.record()->find("Metadata");
+}
+Result<Value> parent(Args args, Context& context) {
+  TRY(const auto meta, metadata(args, context));
+  auto out = *meta.record();
+  out.text_field = {};
+  out.fields.emplace_back("Items", args[0]);
+  return Value(std::move(out), type::kAny);
+}
 
 constexpr Function kNomadFunctions[] = {
     {"nomadVar", "s", variable},           {"nomadVarExists", "s", variable_exists},
     {"nomadVarList", "s*", variables},     {"nomadVarListSafe", "s*", variables_there},
     {"nomadServices", "", nomad_services}, {"nomadService", "a*", nomad_service}};
 constexpr Function kVariableMethods[] = {
-    {"Items", "", items}, {"Keys", "", keys}, {"Values", "", values}, {"Tuples", "", tuples}};
+    {"Items", "", items}, {"ItemsMap", "", items}, {"Metadata", "", metadata}, {"Parent", "", parent},
+    {"Keys", "", keys},   {"Values", "", values},  {"Tuples", "", tuples}};
 
 }  // namespace
 

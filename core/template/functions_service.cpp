@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Services of Consul and of this cluster, and ways to group them.
+// Services of Consul and of this cluster, Consul's nodes, and ways to group services.
 #include <algorithm>
 
 #include "core/base/integer.h"
@@ -103,6 +103,36 @@ Result<Value> services(Args args, Context& context) {
   return listed(context.ask({.source = Need::Source::services, .datacenter = where}, false), type::kSnippets);
 }
 
+// ---- nodes ---------------------------------------------------------------------------------------
+
+Result<Value> datacenters(Args, Context& context) {
+  return listed(context.ask({.source = Need::Source::datacenters}, false), type::kTexts);
+}
+
+// nodes "@datacenter~near"; each part may be left out.
+Result<Value> all_nodes(Args args, Context& context) {
+  auto rest = args.empty() ? std::string() : text_at(args, 0);
+  Need need{.source = Need::Source::nodes};
+  need.near = taken_behind(rest, '~');
+  need.datacenter = taken_behind(rest, '@');
+  if (!rest.empty()) return invalid("catalog.nodes: invalid format: " + quoted_as_go(text_at(args, 0)));
+  return listed(context.ask(need, false), type::kAnys);
+}
+
+// node "name@datacenter"; without a name, the node of the Consul agent. Nil if there is no such node.
+Result<Value> one_node(Args args, Context& context) {
+  Need need{.source = Need::Source::node, .path = args.empty() ? std::string() : text_at(args, 0)};
+  need.datacenter = taken_behind(need.path, '@');
+  const auto none = Value::nil("*dependency.CatalogNode");
+  if (need.path.empty()) {
+    const auto* own = context.ask({.source = Need::Source::own_node}, true);
+    if (own == nullptr) return none;
+    need.path = *own->text();
+  }
+  const auto* known = context.ask(need, false);
+  return known != nullptr && known->valid() ? *known : none;
+}
+
 // ---- groups --------------------------------------------------------------------------------------
 
 using Groups = std::map<std::string, Value::List, std::less<>>;
@@ -184,11 +214,10 @@ Result<Value> has_tag(Args args, Context&) {
                            [&](const Value& tag) { return *tag.text() == text_at(args, 1); }));
 }
 
-constexpr Function kServiceFunctions[] = {{"service", "s*", service},
-                                          {"services", "s*", services},
-                                          {"byTag", "a", by_tag},
-                                          {"byMeta", "sa", by_meta},
-                                          {"byKey", "P", by_key}};
+constexpr Function kServiceFunctions[] = {{"service", "s*", service},         {"services", "s*", services},
+                                          {"datacenters", "a*", datacenters}, {"nodes", "s*", all_nodes},
+                                          {"node", "s*", one_node},           {"byTag", "a", by_tag},
+                                          {"byMeta", "sa", by_meta},          {"byKey", "P", by_key}};
 constexpr Function kTagMethods[] = {{"Contains", "s", has_tag}};
 
 }  // namespace

@@ -15,6 +15,14 @@ std::string to_text(const Need& need) {
       return "catalog.services" + (at.empty() ? "" : "(" + at + ")");
     case Need::Source::service:
       return "health.service(" + need.path + at + ")";
+    case Need::Source::datacenters:
+      return "catalog.datacenters";
+    case Need::Source::nodes:
+      return "catalog.nodes" + (at.empty() ? "" : "(" + at + ")");
+    case Need::Source::node:
+      return "catalog.node(" + need.path + at + ")";
+    case Need::Source::own_node:
+      return "catalog.node";
     case Need::Source::secret:
       return (need.data.empty() ? "vault.read(" : "vault.write(") + need.path + ")";
     case Need::Source::secrets:

@@ -17,6 +17,10 @@ struct Need {
     keys,
     services,
     service,
+    datacenters,
+    nodes,
+    node,
+    own_node,  // the name of the Consul agent's node
     secret,
     secrets,
     variable,
@@ -25,7 +29,7 @@ struct Need {
     nomad_service
   };
   Source source = Source::key;
-  std::string path = {};               // key, prefix, name of a service, path of a secret
+  std::string path = {};               // key, prefix, name of a service or node, path of a secret
   std::string datacenter = {};         // of Consul; for data of this cluster, a region
   std::string space = {};              // a namespace of this cluster
   std::string near = {};               // sort by the distance from this node; "_agent" is the agent asked

@@ -17,11 +17,12 @@ class RealConsul {
  public:
   explicit RealConsul(const std::string& program)
       : ports_(free_ports()),
-        server_({program, "agent", "-dev", "-bind=127.0.0.1", "-http-port=" + std::to_string(ports_.http),
-                 "-server-port=" + std::to_string(ports_.rpc),
+        server_({program, "agent", "-dev", "-node=one", "-bind=127.0.0.1",
+                 "-http-port=" + std::to_string(ports_.http), "-server-port=" + std::to_string(ports_.rpc),
                  "-serf-lan-port=" + std::to_string(ports_.serf), "-serf-wan-port=-1", "-dns-port=-1",
                  "-grpc-port=-1", "-hcl=disable_update_check = true"}) {
     await_leader();
+    REQUIRE(has("/v1/health/service/consul", "serfHealth"));
   }
   // It comes back without its data.
   void restart() {
@@ -88,6 +89,16 @@ job "web" {
           min = "0s"
         }
       }
+      template {
+        destination = "local/catalogue"
+        data        = <<-EOT
+          {{ datacenters }}{{ range nodes }} {{ .Node }} {{ .TaggedAddresses.lan }}{{ end }}
+          {{ with node }}{{ .Node.Node }} {{ range .Services }}{{ if eq .ID "consul" }}{{ .Service }}{{ end }}
+          {{- end }}{{ end }}{{ with node "none" }}?{{ end }}
+          {{ range service "consul" }}{{ len .NodeID }} {{ .Weights.Passing }} {{ (index .Checks 0).CheckID }}{{ end }}
+          EOT
+        once        = true
+      }
       resources {
         memory = 32
       }
@@ -115,6 +126,8 @@ TEST_CASE("the official Consul knows a service, checks it, and forgets it when i
   REQUIRE(consul.has("/v1/health/service/web?passing", "\"v1\""));
   const auto id = "_nomad-task-" + newest_alloc(agent, "web") + "-group-g-web-http";
   CHECK(consul.has("/v1/agent/services", id));
+  CHECK(agent.cli({"alloc", "fs", newest_alloc(agent, "web"), "server/local/catalogue"}).out ==
+        "[dc1] one 127.0.0.1\none consul\n36 1 serfHealth\n");
   consul.put("colour", "red");
   CHECK(await([&] {
     return agent.cli({"alloc", "fs", newest_alloc(agent, "web"), "server/local/colour"}).out == "red";

@@ -28,10 +28,6 @@ struct Namespaced {
   }
 };
 
-}  // namespace
-
-namespace {
-
 std::optional<core::server::Ask> ask_of(Need::Source source) {
   switch (source) {
     case Need::Source::nomad_service:
@@ -47,17 +43,18 @@ std::optional<core::server::Ask> ask_of(Need::Source source) {
   }
 }
 
+core::tmpl::VariableFacts facts_of(const core::model::VariableMeta& meta) {
+  return {.ns = meta.ns,
+          .path = meta.path,
+          .create_index = meta.create_index.value,
+          .modify_index = meta.modify_index.value,
+          .create_time = meta.create_time.ns,
+          .modify_time = meta.modify_time.ns};
+}
+
 Value variable_list(const std::vector<core::model::VariableMeta>& all) {
   Value::List out;
-  for (const auto& one : all)
-    out.emplace_back(Value::Record{.fields = {{"Namespace", Value(one.ns)},
-                                              {"Path", Value(one.path)},
-                                              {"CreateIndex", Value(one.create_index.value)},
-                                              {"ModifyIndex", Value(one.modify_index.value)},
-                                              {"CreateTime", Value(one.create_time.ns)},
-                                              {"ModifyTime", Value(one.modify_time.ns)}},
-                                   .text_field = "Path"},
-                     core::tmpl::type::kAny);
+  for (const auto& one : all) out.push_back(core::tmpl::variable_meta(facts_of(one)));
   return {std::move(out), core::tmpl::type::kAnys};
 }
 
@@ -82,7 +79,7 @@ core::Result<Value> cluster_answer(const Need& need, const std::string* answered
     core::model::OpenVariable variable;
     TRY(const auto document, core::json::parse(*answered));
     TRY(core::decode(document.root(), variable));
-    return core::tmpl::variable(variable.path, variable.items);
+    return core::tmpl::variable(facts_of(variable), variable.items);
   }
   const std::string_view json = answered == nullptr ? "[]" : std::string_view(*answered);
   if (need.source == Need::Source::variables) {

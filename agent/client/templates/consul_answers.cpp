@@ -26,20 +26,31 @@ struct Pair {
   }
 };
 struct CatalogNode {
-  std::string name, address, datacenter;
-  std::map<std::string, std::string> meta;
+  std::string id, name, address, datacenter;
+  std::map<std::string, std::string> addresses, meta;
   template <class Visit>
   static void fields(Visit&& visit) {
+    visit("ID", &CatalogNode::id);
     visit("Node", &CatalogNode::name);
+    visit("TaggedAddresses", &CatalogNode::addresses);
     visit("Address", &CatalogNode::address);
     visit("Datacenter", &CatalogNode::datacenter);
     visit("Meta", &CatalogNode::meta);
+  }
+};
+struct CatalogWeights {
+  std::int64_t passing = 1, warning = 1;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Passing", &CatalogWeights::passing);
+    visit("Warning", &CatalogWeights::warning);
   }
 };
 struct CatalogService {
   std::string id, name, address;
   std::int64_t port = 0;
   std::vector<std::string> tags;
+  CatalogWeights weights;
   std::map<std::string, std::string> meta;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -49,14 +60,18 @@ struct CatalogService {
     visit("Port", &CatalogService::port);
     visit("Tags", &CatalogService::tags);
     visit("Meta", &CatalogService::meta);
+    visit("Weights", &CatalogService::weights);
   }
 };
 struct CatalogCheck {
-  std::string id, status;
+  std::string id, name, status, notes, output;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("CheckID", &CatalogCheck::id);
+    visit("Name", &CatalogCheck::name);
     visit("Status", &CatalogCheck::status);
+    visit("Notes", &CatalogCheck::notes);
+    visit("Output", &CatalogCheck::output);
   }
 };
 struct HealthEntry {
@@ -68,6 +83,15 @@ struct HealthEntry {
     visit("Node", &HealthEntry::node);
     visit("Service", &HealthEntry::service);
     visit("Checks", &HealthEntry::checks);
+  }
+};
+struct NodeEntry {
+  CatalogNode node;
+  std::map<std::string, CatalogService> services;  // by id
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Node", &NodeEntry::node);
+    visit("Services", &NodeEntry::services);
   }
 };
 
@@ -84,9 +108,9 @@ std::string status_of(const std::vector<CatalogCheck>& checks) {
 }
 
 template <class T>
-core::Result<std::vector<T>> read_list(const std::string& body) {
+core::Result<T> read_as(const std::string& body) {
   TRY(const auto document, core::json::parse(body, {.bytes = 64 * core::limits::kMiB}));
-  std::vector<T> out;
+  T out;
   TRY(core::decode(document.root(), out));
   return out;
 }
@@ -98,7 +122,7 @@ core::Result<std::string> decoded(const Pair& pair) {
 }
 
 core::Result<Value> read_keys(const Need& need, const std::string& body) {
-  TRY(const auto pairs, read_list<Pair>(body));
+  TRY(const auto pairs, read_as<std::vector<Pair>>(body));
   std::map<std::string, std::string> out;
   for (const auto& pair : pairs) {
     TRY(out[pair.key], decoded(pair));
@@ -106,28 +130,70 @@ core::Result<Value> read_keys(const Need& need, const std::string& body) {
   return core::tmpl::key_pairs(out, need.path);
 }
 
+core::tmpl::Instance facts_of(HealthEntry entry) {
+  core::tmpl::Instance out{.name = std::move(entry.service.name),
+                           .id = std::move(entry.service.id),
+                           .node = std::move(entry.node.name),
+                           .node_address = std::move(entry.node.address),
+                           .address = std::move(entry.service.address),
+                           .datacenter = std::move(entry.node.datacenter),
+                           .port = entry.service.port,
+                           .tags = std::move(entry.service.tags),
+                           .meta = std::move(entry.service.meta),
+                           .node_meta = std::move(entry.node.meta),
+                           .status = status_of(entry.checks),
+                           .node_id = std::move(entry.node.id),
+                           .node_addresses = std::move(entry.node.addresses),
+                           .weight_passing = entry.service.weights.passing,
+                           .weight_warning = entry.service.weights.warning};
+  for (const auto& check : entry.checks)
+    out.checks.push_back({check.id, check.name, check.status, check.notes, check.output});
+  return out;
+}
+
+core::tmpl::CatalogNode facts_of(const CatalogNode& node) {
+  return {node.id, node.name, node.address, node.datacenter, node.addresses, node.meta};
+}
+
 core::Result<Value> read_instances(const std::string& body) {
-  TRY(auto entries, read_list<HealthEntry>(body));
+  TRY(auto entries, read_as<std::vector<HealthEntry>>(body));
   Value::List out;
-  for (auto& entry : entries)
-    out.push_back(core::tmpl::instance({.name = entry.service.name,
-                                        .id = entry.service.id,
-                                        .node = entry.node.name,
-                                        .node_address = entry.node.address,
-                                        .address = entry.service.address,
-                                        .datacenter = entry.node.datacenter,
-                                        .port = entry.service.port,
-                                        .tags = std::move(entry.service.tags),
-                                        .meta = std::move(entry.service.meta),
-                                        .node_meta = std::move(entry.node.meta),
-                                        .status = status_of(entry.checks)}));
+  for (auto& entry : entries) out.push_back(core::tmpl::instance(facts_of(std::move(entry))));
   return Value(std::move(out), core::tmpl::type::kServices);
 }
 
+core::Result<Value> read_nodes(const Need& need, const std::string& body) {
+  TRY(const auto nodes, read_as<std::vector<CatalogNode>>(body));
+  std::vector<core::tmpl::CatalogNode> out;
+  for (const auto& node : nodes) out.push_back(facts_of(node));
+  return core::tmpl::nodes(std::move(out), !need.near.empty());
+}
+
+// Consul answers `null` for a node that it does not know.
+core::Result<Value> read_node(const std::string& body) {
+  TRY(const auto entry, read_as<std::optional<NodeEntry>>(body));
+  if (!entry) return Value();
+  std::vector<core::tmpl::Instance> instances;
+  for (const auto& [id, service] : entry->services) instances.push_back(facts_of({entry->node, service, {}}));
+  return core::tmpl::node_with(facts_of(entry->node), std::move(instances));
+}
+
+core::Result<Value> read_own_node(const std::string& body) {
+  TRY(const auto document, core::json::parse(body));
+  auto value = document.root();
+  for (const auto* member : {"Config", "NodeName"}) {
+    const bool there = value.kind() == core::json::Kind::object && value.find(member).present;
+    if (!there) return Error{Errc::corrupt, "Consul's agent does not tell the name of its node"};
+    value = value.find(member).value;
+  }
+  std::string name;
+  TRY(core::decode(value, name));
+  return Value(std::move(name));
+}
+
 core::Result<Value> read_catalog(const std::string& body) {
-  TRY(const auto document, core::json::parse(body, {.bytes = 64 * core::limits::kMiB}));
-  std::map<std::string, std::vector<std::string>> read;
-  TRY(core::decode(document.root(), read));
+  using TagsByName = std::map<std::string, std::vector<std::string>>;
+  TRY(const auto read, read_as<TagsByName>(body));
   std::map<std::string, std::set<std::string>> out;
   for (const auto& [name, tags] : read) out[name] = {tags.begin(), tags.end()};
   return core::tmpl::catalog(out);
@@ -136,7 +202,7 @@ core::Result<Value> read_catalog(const std::string& body) {
 core::Result<Value> read(const Need& need, const std::string& body) {
   switch (need.source) {
     case Need::Source::key: {
-      TRY(const auto pairs, read_list<Pair>(body));
+      TRY(const auto pairs, read_as<std::vector<Pair>>(body));
       if (pairs.empty()) return Value();
       TRY(auto text, decoded(pairs[0]));
       return Value(std::move(text));
@@ -145,6 +211,17 @@ core::Result<Value> read(const Need& need, const std::string& body) {
       return read_keys(need, body);
     case Need::Source::service:
       return read_instances(body);
+    case Need::Source::datacenters: {
+      TRY(auto names, read_as<std::vector<std::string>>(body));
+      std::sort(names.begin(), names.end());
+      return core::tmpl::texts(std::move(names));
+    }
+    case Need::Source::nodes:
+      return read_nodes(need, body);
+    case Need::Source::node:
+      return read_node(body);
+    case Need::Source::own_node:
+      return read_own_node(body);
     default:
       return read_catalog(body);
   }
@@ -163,6 +240,14 @@ std::optional<std::string> consul_target(const Need& need, std::uint64_t index, 
     out = "/v1/catalog/services?";
   else if (need.source == Need::Source::service)
     out = "/v1/health/service/" + path + "?";
+  else if (need.source == Need::Source::nodes)
+    out = "/v1/catalog/nodes?";
+  else if (need.source == Need::Source::node)
+    out = "/v1/catalog/node/" + path + "?";
+  else if (need.source == Need::Source::datacenters)  // these two have no blocking queries
+    return "/v1/catalog/datacenters";
+  else if (need.source == Need::Source::own_node)
+    return "/v1/agent/self";
   else
     return std::nullopt;
   if (!need.datacenter.empty()) out += "dc=" + net::http::percent_encode(need.datacenter) + "&";

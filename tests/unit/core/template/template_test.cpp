@@ -53,7 +53,7 @@ tmpl::Value webs(int count) {
 // The variable "v", the secret "s" and the key "k", each with "horse-staple" in it.
 tmpl::Known horses() {
   const auto data = json::parse(R"({"data":{"p":"horse-staple"}})");
-  return {{{.source = Source::variable, .path = "v"}, tmpl::variable("v", {{"p", "horse-staple"}})},
+  return {{{.source = Source::variable, .path = "v"}, tmpl::variable({.path = "v"}, {{"p", "horse-staple"}})},
           {{.source = Source::secret, .path = "s"}, tmpl::secret(data->root())},
           {{.source = Source::key, .path = "k"}, tmpl::Value(std::string("horse-staple"))}};
 }
@@ -97,7 +97,8 @@ TEST_CASE("a template names what it needs, and is done when that is known", "[te
 
 TEST_CASE("variables of the cluster are texts with a name", "[template]") {
   const tmpl::Need need{.source = tmpl::Need::Source::variable, .path = "nomad/jobs/shop"};
-  const tmpl::Known known{{need, tmpl::variable("nomad/jobs/shop", {{"pass", "p"}, {"user", "ann"}})}};
+  const tmpl::Known known{
+      {need, tmpl::variable({.path = "nomad/jobs/shop"}, {{"pass", "p"}, {"user", "ann"}})}};
   CHECK(rendered("{{ with nomadVar \"nomad/jobs/shop\" }}{{ .user }} {{ .pass | toUpper }} {{ .user.Value "
                  "}}{{ range "
                  "$k, $v := . }} {{ $k }}={{ $v }}{{ end }}{{ end }}",
@@ -106,6 +107,29 @@ TEST_CASE("variables of the cluster are texts with a name", "[template]") {
         "pass:p user:ann ");
   CHECK(rendered("{{ (nomadVar \"nomad/jobs/shop\").Items | toJSON }}", known) ==
         R"({"pass":"p","user":"ann"})");
+  const std::string about =
+      R"({{ $v := nomadVar "nomad/jobs/shop" }}{{ $v.Metadata }} {{ $v.Metadata.Namespace }} )"
+      R"({{ $v.Parent.Path }} {{ $v.Parent.Items | toJSON }} {{ len $v.ItemsMap }})";
+  CHECK(rendered(about, known) == R"(nomad/jobs/shop default nomad/jobs/shop {"pass":"p","user":"ann"} 2)");
+  CHECK(rendered(about) == " default  {} 0");  // no error while it is not known
+}
+
+TEST_CASE("a data file has the nodes and datacenters of its services", "[template]") {
+  const auto data = tmpl::DataFile::parse(
+      R"({"services": [{"Name": "db", "ID": "2", "Node": "n2", "NodeAddress": "10.0.0.2", "Datacenter": "b"},
+                       {"Name": "web", "ID": "1", "Node": "n2", "NodeAddress": "10.0.0.2", "Datacenter": "b"},
+                       {"Name": "web", "ID": "3", "Node": "n1", "NodeAddress": "10.0.0.1", "Datacenter": "a"}]})");
+  REQUIRE(data.ok());
+  const auto tried = [&](const std::string& text) {
+    const auto out = tmpl::try_template(text, *data, {});
+    return out.ok() ? out->text : out.error().detail;
+  };
+  CHECK(tried("{{ datacenters }}{{ range nodes }} {{ .Node }}={{ .Address }}{{ end }}") ==
+        "[a b] n1=10.0.0.1 n2=10.0.0.2");
+  CHECK(tried("{{ with node }}{{ .Node.Node }}{{ range .Services }} {{ .Service }}{{ end }}{{ end }}") ==
+        "n2 web db");
+  CHECK(tried(R"({{ with node "n3" }}there{{ else }}unknown{{ end }})") == "unknown");
+  CHECK_THAT(tried(R"({{ nodes "n1" }})"), Catch::Contains("catalog.nodes: invalid format"));
 }
 
 TEST_CASE("later functions and those of Sprig are there", "[template]") {
@@ -267,7 +291,9 @@ TEST_CASE("answers are the same only if all of their content is", "[template]") 
   CHECK_FALSE(tmpl::same_answer(webs(2), webs(3)));
   CHECK(tmpl::same_answer({}, {}));
   CHECK_FALSE(tmpl::same_answer({}, tmpl::Value(std::string())));
-  CHECK_FALSE(tmpl::same_answer(tmpl::variable("v", {{"a", "1"}}), tmpl::variable("v", {{"a", "2"}})));
-  CHECK_FALSE(tmpl::same_answer(tmpl::variable("v", {{"a", "1"}}), tmpl::variable("v", {{"b", "1"}})));
+  CHECK_FALSE(tmpl::same_answer(tmpl::variable({.path = "v"}, {{"a", "1"}}),
+                                tmpl::variable({.path = "v"}, {{"a", "2"}})));
+  CHECK_FALSE(tmpl::same_answer(tmpl::variable({.path = "v"}, {{"a", "1"}}),
+                                tmpl::variable({.path = "v"}, {{"b", "1"}})));
   CHECK_FALSE(tmpl::same_answer(tmpl::Value(std::int64_t{80}), tmpl::Value(std::int64_t{81})));
 }
