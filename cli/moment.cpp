@@ -45,7 +45,7 @@ std::optional<core::WallTime> typed_local_time(const std::string& typed, core::W
 
 core::Result<std::string> api_moment(std::string_view typed, core::WallTime now) {
   if (core::parse_integer<std::uint64_t>(typed) || core::parse_rfc3339(typed).ok()) return std::string(typed);
-  if (const auto ago = core::parse_duration(typed); ago.ok() && ago->count() >= 0)
+  if (const auto ago = core::parse_duration(typed == "now" ? "0s" : typed); ago.ok() && ago->count() >= 0)
     return core::format_rfc3339(now + -*ago);
   if (const auto time = typed_local_time(std::string(typed), now)) return core::format_rfc3339(*time);
   return core::invalid(core::quoted(typed) +

@@ -62,7 +62,9 @@ std::string end_of(const model::TaskState& task) {
   };
   const auto found = std::find_if(task.events.rbegin(), task.events.rend(), ends);
   if (found != task.events.rend()) return found->display_message;
-  return task.events.empty() ? "" : task.events.back().display_message;
+  const auto last = std::find_if(task.events.rbegin(), task.events.rend(),
+                                 [](const auto& event) { return event.type != "Not Restarting"; });
+  return last == task.events.rend() ? "" : last->display_message;
 }
 
 std::string failure_of(const model::Allocation& alloc) {

@@ -14,6 +14,7 @@ TEST_CASE("moments are indexes, times of the local clock, or durations", "[cli][
   CHECK(cli::api_moment("4711", now).value() == "4711");
   CHECK(cli::api_moment("0", now).value() == "0");
   CHECK(meant("2026-07-15T14:00:00+02:00") == now);
+  CHECK(meant("now") == now);
   CHECK(meant("90m") == now + -90min);
   CHECK(meant(cli::local_time(now + -50h)) == now + -50h);
   CHECK(meant(cli::local_time(now + -61s).substr(11)) == now + -61s);

@@ -147,6 +147,18 @@ TEST_CASE("a replacement is traced to the failure", "[history]") {
                                      "allocation is to be replaced", "allocation failed"});
 }
 
+TEST_CASE("a task that never started has failed by what kept it from starting", "[history]") {
+  Story story;
+  story.place();
+  auto report = story.reporting(0, ClientStatus::failed);
+  auto& task = report.allocs[0].task_states["t"];
+  task.failed = true;
+  task.events = {{"Template", {}, "Template failed: local/a", {}},
+                 {"Not Restarting", {}, "Error was unrecoverable", {}}};
+  story.done(report);
+  CHECK(story.why_of("web") == Lines{"allocation failed: task t: Template failed: local/a"});
+}
+
 TEST_CASE("a late placement is traced through the evaluation that found no room", "[history]") {
   Story story;
   auto ended = story.ending(1).evals[0];
