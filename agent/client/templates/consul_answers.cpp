@@ -171,11 +171,11 @@ core::Result<Value> read_nodes(const Need& need, const std::string& body) {
 
 // Consul answers `null` for a node that it does not know.
 core::Result<Value> read_node(const std::string& body) {
-  TRY(const auto entry, read_as<std::optional<NodeEntry>>(body));
-  if (!entry) return Value();
+  if (body.starts_with("null")) return Value();
+  TRY(const auto entry, read_as<NodeEntry>(body));
   std::vector<core::tmpl::Instance> instances;
-  for (const auto& [id, service] : entry->services) instances.push_back(facts_of({entry->node, service, {}}));
-  return core::tmpl::node_with(facts_of(entry->node), std::move(instances));
+  for (const auto& [id, service] : entry.services) instances.push_back(facts_of({entry.node, service, {}}));
+  return core::tmpl::node_with(facts_of(entry.node), std::move(instances));
 }
 
 core::Result<Value> read_own_node(const std::string& body) {
