@@ -128,6 +128,7 @@ TEST_CASE("${...} is replaced where it is known and left where it is not", "[cli
       {"${env[\"a.b\"]}", "dotted"},
       {"${attr.kernel.name}/${meta.rack}", "linux/r7"},
       {"${node.datacenter}-${node.unique.name}-${node.class}", "dc1-box-big"},
+      {"${node.pool}", "default"},
       {"${nobody.knows}", "${nobody.knows}"},
       {"${unclosed", "${unclosed"},
       {"$GREETING", "$GREETING"},
