@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/agent.h"
 
+#include <sys/stat.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -19,6 +20,7 @@
 #include "core/base/limits.h"
 #include "core/base/version.h"
 #include "net/secure/keys.h"
+#include "store/env_posix.h"
 
 namespace agent {
 namespace {
@@ -40,6 +42,13 @@ std::map<std::string, std::string> runtime_stats() {
   const auto processors = std::to_string(::sysconf(_SC_NPROCESSORS_ONLN));
   return {{"kernel.name", "linux"},  {"arch", host.machine},    {"version", std::string(core::kVersion)},
           {"cpu_count", processors}, {"max_procs", processors}, {"goroutines", "0"}};
+}
+
+// Tasks that run as another user reach their directories through this one. One that exists stays as it is;
+// if it cannot be made, the role that needs it says so.
+void make_passable(const std::string& directory) {
+  if (directory.empty() || ::access(directory.c_str(), F_OK) == 0) return;
+  if (store::PosixEnv().make_directories(directory).ok()) ::chmod(directory.c_str(), 0711);
 }
 
 }  // namespace
@@ -83,6 +92,8 @@ void Agent::set_gauges() {
 }
 
 core::Status Agent::start_roles(std::function<void(const core::Error&)> on_failed) {
+  if (config_.client.enabled)
+    for (const auto& path : {config_.data_dir, config_.client.alloc_dir}) make_passable(path);
   if (config_.server.enabled) {
     auto started =
         server::ServerRole::start(loop_, config_, telemetry_.registry(), {.on_failed = on_failed}, log_);

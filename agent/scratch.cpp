@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/scratch.h"
 
+#include <sys/stat.h>
+
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -14,7 +16,8 @@ namespace agent {
 core::Result<Scratch> Scratch::make() {
   const char* base = std::getenv("TMPDIR");
   std::string name = std::string(base == nullptr ? "/tmp" : base) + "/nomad-dev-XXXXXX";
-  if (::mkdtemp(name.data()) == nullptr)
+  // Tasks that run as another user reach their directories through it.
+  if (::mkdtemp(name.data()) == nullptr || ::chmod(name.c_str(), 0711) != 0)
     return core::Error{core::Errc::io, name + ": " + std::strerror(errno)};
   Scratch scratch;
   scratch.path_ = std::move(name);

@@ -48,6 +48,11 @@ Status make_open(int root, const std::string& path, unsigned mode, const std::op
   return core::ok_status();
 }
 
+bool others_may_list(const std::string& directory) {
+  struct stat info {};
+  return ::stat(directory.c_str(), &info) == 0 && (info.st_mode & (S_IRGRP | S_IROTH)) != 0;
+}
+
 bool is_mount_point(int root, const std::string& path) {
   struct stat inside {
   }, outside{};
@@ -105,7 +110,9 @@ TaskDirs AllocDir::dirs_of(const std::string& task) const {
 }
 
 Status AllocDir::build(const std::vector<std::string>& tasks) const {
-  TRY(posix::make_directories(path_, 0755));
+  const auto root = path_.substr(0, path_.rfind('/'));
+  TRY(posix::make_directories(root, 0755));
+  TRY(posix::make_directories(path_, others_may_list(root) ? 0755 : 0700));
   TRY(posix::make_directories(control_, 0700));
   TRY(const auto alloc, posix::open_directory(path_));
   const auto owner = task_owner();

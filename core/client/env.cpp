@@ -83,7 +83,7 @@ Env node_values(const model::Node& node, std::string_view region) {
   values["node.unique.id"] = node.id.text;
   values["node.unique.name"] = node.name;
   values["node.class"] = node.node_class;
-  values["node.pool"] = node.node_pool.empty() ? "default" : node.node_pool;
+  values["node.pool"] = node.node_pool;
   values["node.datacenter"] = node.datacenter;
   values["node.region"] = region;
   for (std::size_t i = 0; i < node.attributes.size(); ++i)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <signal.h>
+#include <unistd.h>
 
 #include <catch2/catch.hpp>
 
@@ -10,6 +11,7 @@
 
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
+#include "tests/integration/work.h"
 
 using namespace integration;
 using namespace std::chrono_literals;
@@ -76,4 +78,31 @@ TEST_CASE("an agent that lost its memory ends what it knows nothing of", "[integ
     std::filesystem::remove(running.data.path() + "/client/state.db" + suffix);
   running.agent.start();
   CHECK(await([&] { return running.gone(); }, 15s));
+}
+
+TEST_CASE("a raw_exec task of another user reaches its own directories, and no secrets of others",
+          "[integration][tasks]") {
+  if (skipped(::geteuid() == 0 ? "" : "tasks of other users need root")) return;
+  DevNode node;
+  const std::string secret = "template {\n data = \"horse\"\n destination = \"secrets/s\"\n}\n";
+  run_job(node.agent, group_job("other", "service", shell_task("t", "raw_exec", "exec sleep 600", secret)));
+  REQUIRE(reaches(node.agent, "other", "running"));
+  const auto others = node.dir(newest_alloc(node.agent, "other")) + "/t/secrets/s";
+  REQUIRE(text_of_file(others) == "horse");
+  const auto output_of = [&](const std::string& job) {
+    const auto script = "cat $NOMAD_SECRETS_DIR/s " + others +
+                        " $NOMAD_ALLOC_DIR/../first/secrets/s; touch $NOMAD_TASK_DIR/x && echo +; true";
+    run_job(node.agent, group_job(job, "batch",
+                                  shell_task("first", "raw_exec", "true",
+                                             secret + "lifecycle { hook = \"prestart\" }\n") +
+                                      shell_task("t", "raw_exec", script, secret + "user = \"nobody\"\n")));
+    REQUIRE(reaches(node.agent, job, "complete"));
+    return text_of_file(node.dir(newest_alloc(node.agent, job)) + "/alloc/logs/t.stdout.0");
+  };
+  CHECK(output_of("barred").empty());  // the test has made data_dir, with mode 0700
+  CHECK_THAT(node.agent.get("/v1/job/barred/allocations").body,
+             Catch::Contains("it may not enter " + node.data.path() + " (chmod o+x"));
+  std::filesystem::permissions(node.data.path(), std::filesystem::perms(0711));
+  CHECK(output_of("guest") == "horse+\n");
+  node.agent.remove("/v1/job/other");
 }

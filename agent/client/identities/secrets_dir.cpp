@@ -5,6 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "agent/client/drivers/users.h"
@@ -40,15 +42,52 @@ core::Status close_secrets_of(const TaskSpec& spec) {
   return reserve_for(user.empty() && spec.own_root ? "nobody" : user, spec.dirs.task, "secrets");
 }
 
+// Such a task reaches its directories by their paths on the host, without the agent's rights.
+bool runs_as_other_user(const core::model::Task& task) {
+  return task.driver == "raw_exec" && !task.user.empty();
+}
+
+bool group_has_other_user(const TaskSpec& spec) {
+  const auto* group = spec.alloc->job->group(spec.alloc->task_group);
+  return group != nullptr && std::any_of(group->tasks.begin(), group->tasks.end(), runs_as_other_user);
+}
+
+core::Status prepare(const TaskSpec& spec, const std::string& root) {
+  const std::string alloc = std::filesystem::path(spec.dirs.task).parent_path();
+  const bool opens = group_has_other_user(spec);
+  if (opens || (others_may_enter(root) && others_may_enter(alloc))) TRY(close_secrets_of(spec));
+  if (opens && !others_may_enter(alloc) && ::chmod(alloc.c_str(), 0711) != 0)
+    return posix::failure("chmod " + alloc);
+  return core::ok_status();
+}
+
+// The directory, `root` or one above it, that the task's user may not enter; empty if there is none.
+std::string barrier(const TaskSpec& spec, const std::string& root) {
+  if (!runs_as_other_user(*spec.task)) return {};
+  const auto user = find_user(spec.env.replace(spec.task->user));
+  if (!user.ok() || user->uid == 0) return {};
+  for (std::filesystem::path path = root; path.has_relative_path(); path = path.parent_path())
+    if (struct stat info{};
+        !others_may_enter(path) && ::stat(path.c_str(), &info) == 0 && info.st_uid != user->uid)
+      return path;
+  return {};
+}
+
 }  // namespace
 
 MakeStep close_secrets(net::uv::Loop& loop, std::string alloc_root) {
   return [&loop, root = std::move(alloc_root)](TaskSpec& spec,
                                                SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
-    const auto closed = others_may_enter(root) ? close_secrets_of(spec) : core::ok_status();
-    if (closed.ok()) return nullptr;
-    loop.defer([outlets, error = closed.error()] {
-      outlets.done(SetupFailure{.error = core::within("cannot keep other users out of secrets", error)});
+    const auto prepared = prepare(spec, root);
+    const auto closed = barrier(spec, root);
+    if (prepared.ok() && closed.empty()) return nullptr;
+    loop.defer([outlets, prepared, closed] {
+      if (!prepared.ok())
+        return outlets.done(
+            SetupFailure{.error = core::within("cannot keep other users out of secrets", prepared.error())});
+      outlets.tell("Task Setup", "The task's user cannot reach the task's directories: it may not enter " +
+                                     closed + " (chmod o+x lets it)");
+      outlets.done(std::nullopt);
     });
     return std::make_unique<SetupStep>();
   };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Keeps other users of the host out of a task's secrets. Usually the node's alloc_dir does that, which the
-// agent creates for itself alone. If an operator has opened it, for example for programs that collect logs,
-// the secrets of each task are closed instead.
+// Keeps other users of the host out of a task's secrets. Usually the allocation's directory does that, which
+// only the agent may enter. It is open if an operator has opened alloc_dir, for example for programs that
+// collect logs, or if a raw_exec task of the group has a `user`. Then each task's secrets are closed instead.
 #pragma once
 
 #include "agent/client/task_start.h"

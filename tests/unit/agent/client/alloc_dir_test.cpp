@@ -50,6 +50,14 @@ TEST_CASE("an allocation's directories are there, and who may write where is set
   CHECK(rig.dir.build({"web", "db"}).ok());
 }
 
+TEST_CASE("an allocation's directory is closed unless others may list alloc_dir", "[alloc_dir]") {
+  DirRig rig;
+  REQUIRE(::chmod((rig.root / "allocs").c_str(), 0711) == 0);
+  const AllocDir next(rig.root / "allocs", rig.root / "control", core::AllocId{"a2"});
+  REQUIRE(next.build({}).ok());
+  CHECK(mode_of(next.path()) == 0700);
+}
+
 TEST_CASE("secrets are kept in memory where the agent is root", "[alloc_dir]") {
   if (!is_root()) {
     std::cout << "skipped: mounting needs root\n";
