@@ -88,6 +88,8 @@ TEST_CASE("a container serves on its port, sees its directories and is gone with
   CHECK(await([&] { return engine().within({"curl", "-s", "http://127.0.0.1:" + port}).out == "hello\n"; }));
   CHECK(node.agent.cli({"alloc", "fs", newest_alloc(node.agent, "web"), "t/local/word"}).out ==
         "from /local\n");
+  CHECK(engine().docker({"ps", "--format", "{{.Image}}", "--filter",
+                         "name=" + newest_alloc(node.agent, "web")}) == "busy:1");
   CHECK(node.agent.cli({"job", "stop", "-detach", "web"}).code == 0);
   CHECK(await([&] { return client_status(node.agent, "web") == "complete"; }));
   CHECK(engine().docker({"ps", "-aq", "--filter", "name=" + newest_alloc(node.agent, "web")}).empty());

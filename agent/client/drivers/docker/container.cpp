@@ -82,7 +82,7 @@ void say_program(Writer& w, const Making& making) {
     command.push_back(options.command);
   command.insert(command.end(), options.args.begin(), options.args.end());
   for (const auto& [name, value] : making.spec.env.variables()) env.push_back(name + "=" + value);
-  say(w, "Image", making.image_id);
+  say(w, "Image", making.image);
   say(w, "Cmd", command);
   say(w, "Entrypoint", options.entrypoint);
   say(w, "Env", env);

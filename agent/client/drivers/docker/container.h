@@ -18,8 +18,8 @@ struct Making {
   const TaskSpec& spec;
   const Options& options;
   const config::DockerSettings& settings;
-  const std::string& image_id;
-  std::string joins = {};  // network mode for joining the group's network; empty: as the task's options say
+  const std::string& image;  // its name, which `docker ps` shows
+  std::string joins = {};    // network mode for joining the group's network; empty: as the task's options say
   bool podman = false;
 };
 

@@ -183,7 +183,7 @@ void ContainerTask::create() {
   auto body = create_body({.spec = spec_,
                            .options = options_,
                            .settings = hub_.settings,
-                           .image_id = image_.id,
+                           .image = image_.name,
                            .joins = joins_,
                            .podman = hub_.podman});
   if (!body.ok()) return fail(body.error());

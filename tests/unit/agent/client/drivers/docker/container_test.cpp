@@ -18,7 +18,7 @@ struct ContainerRig : Rig {
   core::Result<std::string> body() {
     const auto spec = this->spec();
     return create_body(
-        {.spec = spec, .options = options, .settings = settings, .image_id = "sha256:1", .podman = false});
+        {.spec = spec, .options = options, .settings = settings, .image = "busy:1", .podman = false});
   }
   // "HostConfig.Memory" of the body, as JSON.
   std::string said(const std::string& path) {
