@@ -28,6 +28,7 @@ using net::uv::Descriptor;
 constexpr auto kRetry = std::chrono::milliseconds(20);    // until a new supervisor listens
 constexpr auto kClearing = std::chrono::milliseconds(5);  // between checks for remaining processes of a task
 constexpr int kClearingsMax = 200;
+constexpr int kLockTriesMax = 2000;
 
 // Returns a descriptor that holds the lock while open. Errc::in_use: a supervisor holds it.
 core::Result<Descriptor> take_lock(const std::string& path) {
@@ -82,24 +83,28 @@ std::unique_ptr<Supervised> Supervised::start(net::uv::Loop& loop, Launcher& lau
   std::unique_ptr<Supervised> task(
       new Supervised(loop, std::move(id), launch.run, launch.control_dir, launch.cgroup, std::move(tell)));
   task->starting_ = true;
-  auto pair = task->begin(launcher);
-  if (!pair.ok()) {
-    task->over_ = true;
-    task->later([self = task.get(), error = pair.error()] {
-      self->say(cc::TaskStartFailed{self->id_, self->run_, error, false, true});
-    });
-    return task;
-  }
-  task->talk(std::move(pair->ours));
-  task->stream_->write(encode(launch));
+  task->unsent_.push_back(encode(launch));
+  task->begin(launcher);
   return task;
 }
 
-core::Result<net::uv::Pipe> Supervised::begin(Launcher& launcher) {
+// The supervisor of the previous run reports the task's end before it exits, so it may still hold the lock.
+void Supervised::begin(Launcher& launcher) {
+  auto pair = launch_supervisor(launcher);
+  if (pair.ok()) return talk(std::move(pair->ours));
+  if (pair.error().code == Errc::in_use && ++lock_tries_ < kLockTriesMax) {
+    retry_.emplace(loop_, [this, &launcher] { begin(launcher); });
+    return retry_->arm(loop_.now() + kClearing);
+  }
+  over_ = true;
+  later([this, error = pair.error()] { say(cc::TaskStartFailed{id_, run_, error, false, true}); });
+}
+
+core::Result<net::uv::Pipe> Supervised::launch_supervisor(Launcher& launcher) {
   TRY(posix::make_directories(control_dir_, 0700));
   auto lock = take_lock(control_path(kLockFile));
   if (!lock.ok()) {
-    // The supervisor of an earlier run, which the agent has lost track of. A task must never run twice.
+    // The agent may have lost track of an earlier run, and a task must never run twice.
     if (lock.error().code == Errc::in_use) (void)end_supervised(control_dir_);
     return lock.error();
   }

@@ -43,7 +43,8 @@ class Supervised final : public RunningTask {
   Supervised(net::uv::Loop& loop, core::client::TaskId id, std::uint64_t run, std::string control_dir,
              std::string cgroup, Tell tell);
 
-  core::Result<net::uv::Pipe> begin(Launcher& launcher);
+  void begin(Launcher& launcher);
+  core::Result<net::uv::Pipe> launch_supervisor(Launcher& launcher);
   void look_for(bool was_started);
   void connect();
   void talk(net::uv::Stream stream);
@@ -66,10 +67,10 @@ class Supervised final : public RunningTask {
   bool over_ = false;      // the end was reported
   std::int32_t pid_ = 0;
   core::Bytes unread_;
-  std::vector<core::Bytes> unsent_;  // orders sent once there is a connection
+  std::vector<core::Bytes> unsent_;  // messages sent once there is a connection
   std::unique_ptr<net::uv::Deferred> deferred_;
   std::optional<net::uv::Timer> retry_;
-  int clearings_ = 0;
+  int clearings_ = 0, lock_tries_ = 0;
   std::optional<net::uv::UnixConnect> connect_;
   net::uv::Descriptor directory_{-1};
   std::optional<net::uv::Stream> stream_;

@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include <signal.h>
+#include <sys/file.h>
 #include <sys/resource.h>
 
 #include "agent/client/drivers/processes.h"
@@ -299,11 +300,12 @@ TEST_CASE("a task without a record is ended before another of its name is starte
   auto task = rig.driver.start(rig.spec(1), rig.tell());
   const auto pid = pid_in(rig.await<cc::TaskStarted>().handle);
   task.reset();
-  SECTION("by the start itself, which is to be tried again") {
-    auto second = rig.driver.start(rig.spec(1), rig.tell());
-    CHECK(rig.await<cc::TaskStartFailed>().recoverable);
-    wait_until_gone(rig, pid);
-    wait_for_file(rig, "control/exit");
+  SECTION("by the start itself") {
+    auto second = rig.driver.start(rig.spec(2), rig.tell());
+    CHECK(rig.await<cc::TaskStarted>().run == 2);
+    CHECK(!alive(pid));
+    second->kill(SIGKILL, 0s);
+    rig.await<cc::TaskExited>();
   }
   SECTION("by an agent that starts") {
     const auto supervisor = parent_of(pid);
@@ -312,6 +314,17 @@ TEST_CASE("a task without a record is ended before another of its name is starte
     wait_until_gone(rig, supervisor);
     CHECK(!end_supervised(rig.dir / "control").ok());
   }
+}
+
+TEST_CASE("a start waits for the supervisor of the previous run to exit", "[driver][raw_exec]") {
+  RawRig rig;
+  rig.shell("exit 3");
+  REQUIRE(posix::make_directories(rig.dir / "control", 0700).ok());
+  posix::Descriptor lock(::open((rig.dir / "control/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  REQUIRE(::flock(lock.number(), LOCK_EX) == 0);
+  const auto task = rig.driver.start(rig.spec(), rig.tell());
+  lock = posix::Descriptor(-1);
+  CHECK(rig.await<cc::TaskExited>().result.exit_code == 3);
 }
 
 TEST_CASE("orphans are told from tasks by their allocation", "[driver][raw_exec]") {
