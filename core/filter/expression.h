@@ -36,7 +36,7 @@ struct Expression {
   Match match;
 };
 
-// Errc::invalid, with the position and what was expected there.
+// Errc::invalid in the words of go-bexpr, with the position and what was expected there.
 Result<Expression> parse(std::string_view text);
 
 }  // namespace core::filter

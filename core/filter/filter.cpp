@@ -9,59 +9,76 @@
 namespace core::filter {
 namespace {
 
-Error wrong(const Match& match, const std::string& why) {
-  return {Errc::invalid, "the filter does not fit: " + joined(match.path) + " " + why};
+// Errors are worded as go-bexpr's, which name Go's kinds of types.
+std::string go_kind(Kind kind) {
+  constexpr const char* kNames[] = {"invalid", "bool",  "int", "uint64", "float64",
+                                    "string",  "slice", "map", "struct", "interface"};
+  return kNames[static_cast<std::size_t>(kind)];
+}
+
+// `at` lacks the part of the path with this number.
+Error not_found(const Match& match, std::size_t part, const Datum& at) {
+  std::string out = "error finding value in datum: ";
+  for (const auto& name : match.path) out += "/" + name;
+  const auto& name = match.path[part];
+  const auto where = " at part " + std::to_string(part);
+  if (at.kind() == Kind::map) return invalid(out + where + ": couldn't find key " + quoted(name));
+  if (at.kind() == Kind::object)
+    return invalid(out + where + ": couldn't find key: struct field with name " + quoted(name));
+  if (at.kind() == Kind::list)
+    return invalid(out + where + ": index " + name +
+                   " is out of range (length = " + std::to_string(at.as<Composite>().size) + ")");
+  return invalid(out + ":" + where + ", invalid value kind: " + go_kind(at.kind()));
 }
 
 // The member that the match selects.
 Result<Datum> find(const Match& match, Datum at) {
   for (std::size_t i = 0; i < match.path.size(); ++i) {
-    const auto& name = match.path[i];
-    const auto* const whole = at.kind() == Kind::list || at.kind() == Kind::map || at.kind() == Kind::object
-                                  ? &at.as<Composite>()
-                                  : nullptr;
-    if (whole == nullptr)
-      return wrong(match, at.kind() == Kind::nothing ? "is not there: what it is in is null for some"
-                                                     : "cannot be looked at: what it is in has no members");
-    auto found = whole->find(whole->at, name);
-    if (!found && whole->kind == Kind::map)
-      return wrong(match, "is not there for all; ask first whether " + quoted(name) + " is in what holds it");
-    if (!found)
-      return wrong(match,
-                   whole->kind == Kind::list ? "is not there for all" : "is no member of these objects");
+    if (at.kind() != Kind::list && at.kind() != Kind::map && at.kind() != Kind::object)
+      return not_found(match, i, at);
+    const auto& whole = at.as<Composite>();
+    auto found = whole.find(whole.at, match.path[i]);
+    if (!found) return not_found(match, i, at);
     at = std::move(*found);
   }
   return at;
 }
 
-Error not_of_type(const Match& match, const char* type) {
-  return wrong(match, std::string("is ") + type + ", which " + quoted(match.value) + " is not");
+Error not_of_type(const Match& match, const char* parser) {
+  return invalid("error getting match value in expression: strconv." + std::string(parser) + ": parsing " +
+                 quoted(match.value) + ": invalid syntax");
+}
+
+Error not_for_type(const char* operations, const Match& match, const Datum& datum) {
+  return invalid("Cannot perform " + std::string(operations) + " operations on type " +
+                 go_kind(datum.kind()) + " for selector: " + quoted(joined(match.path)));
 }
 
 // Whether the scalar `datum` equals the match's value. A null `datum` only checks that the value is valid for
 // `kind`. REQUIRES: `datum` is null or of that kind.
 Result<bool> equal(const Match& match, Kind kind, const Datum* datum) {
-  const auto compare = [&]<class T>(const std::optional<T>& value, const char* type) -> Result<bool> {
-    if (!value) return not_of_type(match, type);
+  const auto compare = [&]<class T>(const std::optional<T>& value, const char* parser) -> Result<bool> {
+    if (!value) return not_of_type(match, parser);
     return datum != nullptr && datum->as<T>() == *value;
   };
   switch (kind) {
     case Kind::boolean:
-      return compare(to_boolean(match.value), "true or false");
+      return compare(to_boolean(match.value), "ParseBool");
     case Kind::integer:
-      return compare(to_integer(match.value), "a whole number");
+      return compare(to_integer(match.value), "ParseInt");
     case Kind::natural:
-      return compare(to_natural(match.value), "a whole number from 0 on");
+      return compare(to_natural(match.value), "ParseUint");
     case Kind::real:
-      return compare(to_real(match.value), "a number");
+      return compare(to_real(match.value), "ParseFloat");
     case Kind::text:
-      return compare(std::optional(match.value), "text");
+      return datum != nullptr && datum->as<std::string>() == match.value;
     case Kind::nothing:
     case Kind::list:
     case Kind::map:
     case Kind::object:
     case Kind::opaque:
-      return wrong(match, "cannot be compared with a value");
+      return invalid(std::string("unable to find suitable primitive comparison function for ") +
+                     (match.op == Operator::in ? "\"in\" comparison" : "matching"));
   }
   UNREACHABLE();
 }
@@ -69,7 +86,7 @@ Result<bool> equal(const Match& match, Kind kind, const Datum* datum) {
 Result<bool> contains(const Match& match, const Datum& datum) {
   if (datum.kind() == Kind::text) return datum.as<std::string>().find(match.value) != std::string::npos;
   if (datum.kind() != Kind::map && datum.kind() != Kind::list)
-    return wrong(match, "is neither text nor a list nor a map, and contains nothing");
+    return not_for_type("in/contains", match, datum);
   const auto& whole = datum.as<Composite>();
   if (whole.kind == Kind::map) return whole.find(whole.at, match.value).has_value();
   // Checks the value even if the list is empty, so that a filter is an error for all objects or for none.
@@ -83,8 +100,7 @@ Result<bool> contains(const Match& match, const Datum& datum) {
 
 Result<bool> is_empty(const Match& match, const Datum& datum) {
   if (datum.kind() == Kind::text) return datum.as<std::string>().empty();
-  if (datum.kind() != Kind::map && datum.kind() != Kind::list)
-    return wrong(match, "is neither text nor a list nor a map, and never empty");
+  if (datum.kind() != Kind::map && datum.kind() != Kind::list) return not_for_type("is empty", match, datum);
   return datum.as<Composite>().size == 0;
 }
 
@@ -99,7 +115,8 @@ Result<bool> evaluate_match(const Match& match, const Datum& object) {
       case Operator::empty:
         return is_empty(match, datum);
       case Operator::matches:
-        if (datum.kind() != Kind::text) return wrong(match, "is no text, which \"matches\" needs");
+        if (datum.kind() != Kind::text)
+          return invalid("Value of type " + go_kind(datum.kind()) + " is not convertible to []byte");
         return match.pattern->search(datum.as<std::string>());
     }
     UNREACHABLE();

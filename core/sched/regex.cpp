@@ -30,6 +30,13 @@ Regex& Regex::operator=(Regex&&) noexcept = default;
 
 bool Regex::valid() const { return compiled_->re.ok(); }
 
+std::string Regex::fault() const {
+  const auto& re = compiled_->re;
+  auto what = re.error().substr(0, re.error().find(": "));
+  if (what.starts_with("missing ")) what.insert(what.find(' '), " closing");
+  return what + ": `" + re.error_arg() + "`";
+}
+
 bool Regex::search(std::string_view text) const {
   return valid() && RE2::PartialMatch({text.data(), text.size()}, compiled_->re);
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace core::sched {
@@ -17,6 +18,8 @@ class Regex {
 
   // The pattern is well formed and not too large.
   bool valid() const;
+  // Why it is not, as Go says it: "missing closing ): `(`".
+  std::string fault() const;
   // Matches somewhere in `text`; never for a pattern that is not valid.
   bool search(std::string_view text) const;
 

@@ -131,7 +131,7 @@ TEST_CASE("a broken filter, a broken number and a broken escape are refused befo
       CHECK(answer.status == 400);
       return answer.body.text();
     };
-    CHECK(asked("filter=bad%20%20filter").find("character 6") != std::string::npos);
+    CHECK(asked("filter=bad%20%20filter").find("1:6 (5): no match found") != std::string::npos);
     CHECK(asked("filter=Status%zz") == "a query parameter is not escaped as URLs are: write % as %25");
     CHECK(asked("filter=ID==a&filter=ID==b") == "the query parameter \"filter\" is given twice");
   }
