@@ -36,10 +36,11 @@ export async function readStream(answer, each, lines = true) {
 
 // paths: {name: path}; the answers are in data[name], errors in errors[name]. The first one is what the page
 // is about: without it there is no page. topics: of the event stream, "Job" or "Job:web". every: milliseconds
-// between reads where the agent cannot tell of changes.
+// between reads where the agent cannot tell of changes; otherwiseEvery: the same where the first path cannot
+// block, for want of a stream.
 export class Live {
-  constructor(paths, {topics, namespace = '*', every}) {
-    Object.assign(this, {paths, topics, namespace, every});
+  constructor(paths, {topics, namespace = '*', every, otherwiseEvery}) {
+    Object.assign(this, {paths, topics, namespace, every, otherwiseEvery});
     this.main = Object.keys(paths)[0];
     this.data = {};
     this.errors = {};
@@ -91,7 +92,7 @@ export class Live {
       stream = await request('GET', path, {signal});
     } catch (error) {
       if (!error.status) throw error;
-      return this.watch(signal, connected);
+      return this.otherwiseEvery ? this.readEvery(signal, connected) : this.watch(signal, connected);
     }
     // Reading begins after the stream did, so that no change is missed between them.
     await this.load(signal);
@@ -108,7 +109,7 @@ export class Live {
       const path = this.paths[this.main];
       for (let now = index; now <= index && !signal.aborted;) {
         const answer = await request('GET', `${path}${joint(path)}index=${index}&wait=5m`, {signal});
-        now = Number(answer.headers.get('X-Nomad-Index'));
+        now = indexOf(answer);
         await answer.arrayBuffer();
         if (now < index) break;  // the servers' state was restored from a backup
       }
@@ -119,7 +120,7 @@ export class Live {
     while (!signal.aborted) {
       await this.load(signal);
       connected();
-      await pause(this.every, signal);
+      await pause(this.every ?? this.otherwiseEvery, signal);
     }
   }
 
@@ -142,7 +143,7 @@ export class Live {
           try {
             const answer = await request('GET', `${path}${joint(path)}stale=true`, {signal});
             if (name === this.main) {
-              index = Number(answer.headers.get('X-Nomad-Index'));
+              index = indexOf(answer);
               this.leaderless = answer.headers.get('X-Nomad-KnownLeader') === 'false';
             }
             data[name] = await answer.json();
@@ -168,4 +169,6 @@ export class Live {
 
 // For a topic: events of this object only. Addresses may have only the beginning of an id, or a node's name.
 export const keyOf = (id) => (id.length === 36 ? `:${id}` : '');
+// At least 1: a query with index 0 would not wait.
+const indexOf = (answer) => Number(answer.headers.get('X-Nomad-Index')) || 1;
 const joint = (path) => (path.includes('?') ? '&' : '?');

@@ -3,12 +3,19 @@
 import m from 'mithril';
 
 import {address} from '../api.js';
-import {Live} from '../live.js';
+import {keyOf, Live} from '../live.js';
 import {allocLink, inShell, jobLink, link, nodeLink, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
 import {inNamespace, short} from '../words.js';
 
 const kAtOnce = 500;
+// The events that add to the time line of each kind of object.
+const kTopics = {
+  job: ['Job', 'Evaluation', 'Deployment', 'Allocation'],
+  allocation: ['Allocation'],
+  node: ['Node', 'Allocation'],
+  evaluation: ['Evaluation', 'Allocation'],
+};
 
 function object({Kind: kind, ID: id, Name: name, Namespace: namespace}) {
   const links = {
@@ -32,16 +39,17 @@ const chain = (links) =>
                         i === links.length - 1 && asker(one) && `, as asked by ${asker(one)}`,
                       ])));
 
-// id: "name@namespace". `at`: the newest entry that is shown.
+// id: "name@namespace". `of`: its kind. `at`: the newest entry that is shown.
 const TimeLine = {
-  oninit({state, attrs: {id, at}}) {
-    const last = id.lastIndexOf('@');
+  oninit({state, attrs: {id, at, of: given}}) {
+    const last = id.lastIndexOf('@'), kind = Object.hasOwn(kTopics, given) ? given : 'job';
     [state.id, state.namespace] = last < 0 ? [id, 'default'] : [id.slice(0, last), id.slice(last + 1)];
     const about = address`/${state.id}?namespace=${state.namespace}` + (at ? address`&at=${at}` : '');
-    // Not by events: what a token may see here, it need not be allowed to listen to.
+    const key = `:${state.id}`,
+          topics = kTopics[kind].map((topic) => topic + (kind === 'job' ? key : keyOf(state.id)));
     state.live = new Live(
         {all: `/v1/history/changes${about}&per_page=${kAtOnce}`, why: `/v1/history/why${about}`},
-        {every: 2000});
+        {topics, namespace: kind === 'job' ? state.namespace : '*', otherwiseEvery: 2000});
   },
   onremove: ({state}) => state.live.stop(),
   view: ({state, attrs}) => once(
@@ -70,11 +78,18 @@ const TimeLine = {
 export function addHistory(routes) {
   routes['/history/:id'] =
       [{view: ({attrs}) => [m(TimeLine, {...attrs, key: attrs.at || 'now'})]}, 'History'];
-  for (const route of ['/jobs/:id', '/allocations/:id', '/clients/:id', '/evaluations/:id']) {
+  const kinds = {
+    '/jobs/:id': 'job',
+    '/allocations/:id': 'allocation',
+    '/clients/:id': 'node',
+    '/evaluations/:id': 'evaluation'
+  };
+  for (const [route, kind] of Object.entries(kinds)) {
     const [page] = routes[route];
     routes[route][0] = {
       view: ({attrs}) =>
-          [m(page, attrs), m('p', link(address`/history/${attrs.id}`, 'History: what happened, and why'))],
+          [m(page, attrs),
+           m('p', link(address`/history/${attrs.id}?of=${kind}`, 'History: what happened, and why'))],
     };
   }
 }
