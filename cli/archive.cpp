@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/archive.h"
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <cstring>
 #include <utility>
 
 #include "core/base/assert.h"
@@ -43,7 +45,7 @@ core::Result<Archive> Archive::create(const std::string& path) {
   if (std::ifstream(path).good())
     return core::Error{core::Errc::conflict, "Destination file already exists: \"" + path + "\""};
   std::ofstream file(path, std::ios::binary);
-  if (!file) return core::Error{core::Errc::io, "Failed to create \"" + path + "\""};
+  if (!file) return core::Error{core::Errc::io, "Failed to create \"" + path + "\": " + std::strerror(errno)};
   return Archive(std::move(file));
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `operator debug`: gathers what helps to find a fault in a cluster, without its secrets.
+#include <sys/stat.h>
+
 #include <chrono>
 #include <cstdio>
 #include <ctime>
@@ -128,6 +130,7 @@ core::Result<int> gather_debug(Call& call) {
   TRY(call.get("Error querying the agent", "/v1/status/leader", {{"stale", "true"}}));
   const auto folder = "nomad-debug-" + debug_stamp(call.context.now());
   const auto path = (call.has("output") ? call.text("output") + "/" : "") + folder + ".tar.gz";
+  if (call.has("output")) ::mkdir(call.text("output").c_str(), 0700);  // if this fails, so does the next
   TRY(auto archive, Archive::create(path));
   Bundle bundle(call, std::move(archive), folder);
   call.out("Starting debugger...\n");
