@@ -6,7 +6,7 @@
 namespace store::history {
 namespace {
 
-constexpr std::size_t kBytesAtOnce = 512 * core::limits::kKiB;
+constexpr std::size_t kBytesAtOnce = 2 * core::limits::kMiB;
 
 }  // namespace
 

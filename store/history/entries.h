@@ -12,7 +12,7 @@ namespace store::history {
 
 class Entries {
  public:
-  // Entries from `from` on, none after `last`: at least one, and at most some hundred kilobytes. It is
+  // Entries from `from` on, none after `last`: at least one, and about two megabytes at most. It is
   // fastest if it continues the call before. REQUIRES: shelf.begin() < from <= last, and `last` is applied.
   Result<std::vector<log::Entry>> read(const Shelf& shelf, Index from, Index last);
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/payload.h"
+#include "store/by_two.h"
 #include "store/snapshot/format.h"
 #include "store/state/image.h"
 #include "store/state/reader.h"
@@ -29,6 +31,15 @@ Status copy_mark(Env& env, File& mark, const std::string& path) {
   return copy->close();
 }
 
+// What cannot be decoded is left to the state machine, which says why.
+void decode(std::vector<log::Entry>& entries) {
+  for (auto& entry : entries) {
+    if (entry.kind != core::raft::EntryKind::command) continue;
+    if (auto event = core::model::decode_event(entry.type, *entry.payload); event.ok())
+      entry.decoded = std::make_shared<std::any>(std::move(*event));
+  }
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Shelf& shelf, const Mark& mark,
@@ -53,8 +64,12 @@ Replica::~Replica() {
   for (const auto* suffix : {"", "-wal", "-shm"}) static_cast<void>(env_.remove(path_ + suffix));
 }
 
+// Decoding is a quarter of the work, so a second thread does it for the next call.
 Result<core::server::Applied> Replica::advance(const Shelf& shelf, Index last) {
-  TRY(auto entries, entries_.read(shelf, applied().next(), last));
+  auto entries = std::exchange(ahead_, {});
+  if (entries.empty() || entries.back().id.index > last) {
+    TRY(entries, entries_.read(shelf, applied().next(), last));
+  }
   if (core::raft::chain_digest(machine_->meta().digest, entries.front()) != entries.front().digest)
     return Error{Errc::corrupt,
                  "entry " + to_string(entries.front().id.index) + " does not continue the state before it"};
@@ -64,7 +79,15 @@ Result<core::server::Applied> Replica::advance(const Shelf& shelf, Index last) {
   entries.erase(restore == entries.begin() ? std::next(restore) : restore, entries.end());
   if (unwritten_ >= kUnwrittenMax) TRY(database());
   unwritten_ += entries.size();
-  return state::advance(*machine_, entries);
+  const auto end = entries.back().id.index;
+  auto next = end < last ? entries_.read(shelf, end.next(), last)
+                         : Result<std::vector<log::Entry>>(std::vector<log::Entry>());
+  if (!next.ok() || next->empty())
+    return state::advance(*machine_, entries);  // the next call meets the error
+  ahead_ = std::move(*next);
+  std::optional<Result<core::server::Applied>> out;
+  by_two([&] { out = state::advance(*machine_, entries); }, [&] { decode(ahead_); });
+  return std::move(*out);
 }
 
 Result<Connection*> Replica::database() {

@@ -40,6 +40,7 @@ class Replica {
   Index loaded_at_;
   std::uint64_t unwritten_ = 0;  // entries since the last commit
   Entries entries_;
+  std::vector<log::Entry> ahead_;  // those after applied(), read and decoded; or none
   std::optional<state::StateMachine> machine_;
   std::optional<Connection> reader_;
 };

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/history/past_thread.h"
 
+#include <sys/resource.h>
+#include <unistd.h>
+
 #include <chrono>
 #include <utility>
 
@@ -17,6 +20,8 @@ constexpr core::Duration kGatherTime = 200ms;
 constexpr std::size_t kGatheredMax = 1024, kHandedMax = 128 * 1024;
 constexpr core::Duration kTidyEvery = 10s;
 constexpr core::Duration kStatesKept = 2min;
+// The present comes first when processors are short.
+constexpr int kNiceness = 10;
 
 }  // namespace
 
@@ -27,6 +32,7 @@ struct PastThread::Desk {
 
   core::Result<store::history::Past*> opened() {
     if (!past) {
+      ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNiceness);  // on Linux: of this thread only
       TRY(past, store::history::Past::open(env, options));
     }
     return past.get();
