@@ -28,6 +28,7 @@ namespace {
 http::Compat compat_of(const std::string& word) {
   if (word == "off") return http::Compat::off;
   if (word == "v0.1.2") return http::Compat::v0_1_2;
+  if (word == "v0.4.1") return http::Compat::v0_4_1;
   return http::Compat::automatic;
 }
 
@@ -155,6 +156,7 @@ core::Status Agent::start_http() {
                                                .compat = compat_of(config_.compat),
                                                .extra_headers = {}});
   api_->acl = config_.acl.enabled;
+  api_->self.authority = config::authority_of(config_);
   api_->web_pages = config_.ui.enabled.value_or(true);
   const auto& search = config_.server.search;
   api_->search = {
@@ -162,7 +164,7 @@ core::Status Agent::start_http() {
       .results = search.limit_results > 0 ? static_cast<std::uint64_t>(search.limit_results) : 100,
       .term_length = search.min_term_length > 0 ? static_cast<std::uint64_t>(search.min_term_length) : 2};
   if (server_ && config_.server.enable_event_broker.value_or(true)) {
-    events_ = std::make_unique<http::EventHub>(loop_, server_->events());
+    events_ = std::make_unique<http::EventHub>(loop_, server_->events(), &server_->history());
     server_->on_events([this] { events_->news(); });
     api_->events = events_.get();
   }

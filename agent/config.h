@@ -136,6 +136,8 @@ void merge(Config& base, const Config& over);
 
 // Fills in settings that depend on others: directories under data_dir, the authoritative region.
 void complete(Config& config);
+// The region from which this server copies access control, namespaces and node pools; empty: none.
+std::string authority_of(const Config& config);
 // The servers that a server joins: those of server_join and of the older keys.
 ServerJoin joining(const Server& server);
 

@@ -91,6 +91,8 @@ Config defaults() {
   client_defaults(c.client);
   consul_defaults(c.consul);
   c.acl.token_ttl = c.acl.policy_ttl = 30s;
+  c.acl.token_min_expiration_ttl = 1min;
+  c.acl.token_max_expiration_ttl = 24h;
   c.telemetry.collection_interval = 1s;
   c.telemetry.filter_default = true;
   c.vault.address = "https://vault.service.consul:8200";
@@ -146,6 +148,11 @@ void complete(Config& c) {
   if (c.server.authoritative_region.empty()) c.server.authoritative_region = c.region;
 }
 
+std::string authority_of(const Config& c) {
+  const bool copies = c.server.enabled && c.acl.enabled && c.server.authoritative_region != c.region;
+  return copies ? c.server.authoritative_region : "";
+}
+
 ServerJoin joining(const Server& server) {
   auto out = server.join;
   const auto& old = server.old_join;
@@ -161,6 +168,7 @@ std::string to_json(const Config& config) { return core::to_json(config); }
 Texts needing_restart(const Config& running, Config fresh) {
   fresh.client.servers = running.client.servers;
   fresh.client.join = running.client.join;
+  fresh.acl.replication_token = running.acl.replication_token;
   const bool https = fresh.tls.http;
   fresh.tls = running.tls;
   fresh.tls.http = https;

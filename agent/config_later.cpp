@@ -19,8 +19,6 @@ constexpr Later kLater[] = {
     {"", "reporting", "1.7"},
     {"", "rpc", "1.10"},
     {"acl", "role_ttl", "1.4"},
-    {"acl", "token_max_expiration_ttl", "1.4", kReliedOn},
-    {"acl", "token_min_expiration_ttl", "1.4"},
     {"client", "alloc_mounts_dir", "1.8"},
     {"client", "bridge_network_hairpin_mode", "1.5"},
     {"client", "bridge_network_subnet_ipv6", "1.9"},

@@ -108,9 +108,8 @@ void read_blocks(BodyReader& in, Config& out, Texts& notes) {
   read_later(in, "", notes);
 }
 
-}  // namespace
-
-core::Result<Config> parse(std::string_view text, std::string_view filename, Texts& notes) {
+core::Result<Config> read_text(std::string_view text, std::string_view filename, Texts& notes,
+                               core::jobspec::Survey* survey) {
   using core::jobspec::Grammar;
   const core::jobspec::Source source{.name = std::string(filename), .text = std::string(text)};
   const auto grammar = core::jobspec::looks_like_json(text) ? Grammar::json_literal() : Grammar::hcl1();
@@ -121,11 +120,33 @@ core::Result<Config> parse(std::string_view text, std::string_view filename, Tex
   core::jobspec::Evaluator evaluator(source, grammar, diagnostics, nothing);
   const core::jobspec::Scope scope;
   BodyReader in(evaluator, body, scope);
+  if (survey != nullptr) in.survey_into(*survey);
   Config out;
   read_top(in, out, notes);
   read_blocks(in, out, notes);
   in.finish();
   if (!diagnostics.ok()) return diagnostics.to_error();
+  return out;
+}
+
+}  // namespace
+
+core::Result<Config> parse(std::string_view text, std::string_view filename, Texts& notes) {
+  return read_text(text, filename, notes, nullptr);
+}
+
+std::string settings_page() {
+  core::jobspec::Survey survey;
+  Texts notes;
+  static_cast<void>(read_text("", "", notes, &survey));  // empty blocks may lack what is required
+  std::string out =
+      "<!-- SPDX-License-Identifier: MPL-2.0 -->\n# Settings\n\n"
+      "Printed by `nomad help -settings`: all keys that an agent reads. `server.enabled` is `enabled` in the "
+      "block `server`;\n"
+      "`NAME` is the label of a block. [Configuring an agent](configuration.md) has their meanings and "
+      "defaults.\n\n"
+      "| key | type |\n|---|---|\n";
+  for (const auto& [key, type] : survey) out += "| `" + key + "` | " + std::string(type) + " |\n";
   return out;
 }
 

@@ -11,6 +11,8 @@ namespace agent::config {
 
 core::Result<Config> parse(std::string_view text, std::string_view filename, Texts& notes);
 core::Result<Config> parse(std::string_view text, std::string_view filename);
+// The reference page of all keys, in Markdown.
+std::string settings_page();
 
 // The blocks, one function each.
 void read_server(core::jobspec::BodyReader& in, Server& out, Texts& notes);

@@ -54,6 +54,8 @@ void read_acl(BodyReader& in, Acl& out) {
   in.attribute("enabled", out.enabled);
   in.attribute("token_ttl", out.token_ttl);
   in.attribute("policy_ttl", out.policy_ttl);
+  in.attribute("token_min_expiration_ttl", out.token_min_expiration_ttl);
+  in.attribute("token_max_expiration_ttl", out.token_max_expiration_ttl);
   in.attribute("replication_token", out.replication_token);
 }
 

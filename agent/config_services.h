@@ -39,12 +39,15 @@ struct Telemetry {
 struct Acl {
   bool enabled = false;
   core::Duration token_ttl{}, policy_ttl{};
+  core::Duration token_min_expiration_ttl{}, token_max_expiration_ttl{};
   Secret replication_token;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Enabled", &Acl::enabled);
     visit("TokenTTL", &Acl::token_ttl);
     visit("PolicyTTL", &Acl::policy_ttl);
+    visit("TokenMinExpirationTTL", &Acl::token_min_expiration_ttl);
+    visit("TokenMaxExpirationTTL", &Acl::token_max_expiration_ttl);
     visit("ReplicationToken", &Acl::replication_token);
   }
 };

@@ -19,7 +19,6 @@ struct Unused {
 };
 
 bool is_given(const std::string& value) { return !value.empty(); }
-bool is_given(const Secret& value) { return !value.empty(); }
 bool is_given(const TextMap& value) { return !value.empty(); }
 bool is_given(const core::json::Raw& value) { return !value.text.empty(); }
 bool is_given(bool value) { return value; }
@@ -48,7 +47,6 @@ constexpr Unused kUnused[] = {
     UNUSED("sentinel", sentinel, "this release has no Sentinel policies"),
     UNUSED("acl.token_ttl", acl.token_ttl, kAclAtOnce),
     UNUSED("acl.policy_ttl", acl.policy_ttl, kAclAtOnce),
-    UNUSED("acl.replication_token", acl.replication_token, "each region has tokens and policies of its own"),
     UNUSED("autopilot.enable_redundancy_zones", autopilot.enable_redundancy_zones, kNoZones),
     UNUSED("autopilot.disable_upgrade_migration", autopilot.disable_upgrade_migration, kNoUpgrades),
     UNUSED("autopilot.enable_custom_upgrades", autopilot.enable_custom_upgrades, kNoUpgrades),
@@ -60,7 +58,6 @@ constexpr Unused kUnused[] = {
     UNUSED("client.template.disable_file_sandbox", client.templates.disable_file_sandbox, kTemplatesStay),
     UNUSED("consul.allow_unauthenticated", consul.allow_unauthenticated, "jobs bring no Consul tokens here"),
     UNUSED("consul.share_ssl", consul.share_ssl, "tasks are not given the certificates for Consul"),
-    UNUSED("server.authoritative_region", server.authoritative_region, "regions copy nothing from each other"),
     UNUSED("server.csi_plugin_gc_threshold", server.csi_plugin_gc_threshold, "a plugin is there as long as a node has it"),
     UNUSED("server.license_path", server.license_path, "no licence is needed"),
     UNUSED("server.non_voting_server", server.non_voting_server, kNoZones),

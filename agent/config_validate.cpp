@@ -41,8 +41,11 @@ Status check_modes(const Config& c) {
 Status check_names(const Config& c) {
   if (c.region.find('\0') != c.region.npos) return broken("Region contains a null character");
   if (c.datacenter.find('\0') != c.datacenter.npos) return broken("Datacenter contains a null character");
-  if (c.compat != "auto" && c.compat != "off" && c.compat != "v0.1.2")
-    return broken("compat must be one of \"auto\", \"off\" and \"v0.1.2\", not \"" + c.compat + "\"");
+  if (c.acl.token_min_expiration_ttl > c.acl.token_max_expiration_ttl)
+    return broken("acl.token_min_expiration_ttl must not be longer than acl.token_max_expiration_ttl");
+  if (c.compat != "auto" && c.compat != "off" && c.compat != "v0.1.2" && c.compat != "v0.4.1")
+    return broken("compat must be one of \"auto\", \"off\", \"v0.1.2\" and \"v0.4.1\", not \"" + c.compat +
+                  "\"");
   if (core::parse_level(c.log_level).ok()) return Unit{};
   std::string upper = c.log_level;
   std::transform(upper.begin(), upper.end(), upper.begin(),

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/history/happening.h"
+#include "core/server/event_ring.h"
 #include "core/server/query.h"
 #include "net/uv/done.h"
 
@@ -42,6 +43,12 @@ class History {
                        std::size_t count, Done done) = 0;
   virtual void why(View view, core::history::Subject subject, Done done) = 0;
   virtual void difference(View view, Moment from, Done done) = 0;
+  // The events of some writes from this index of the API on, made by applying the log anew.
+  struct Events {
+    std::shared_ptr<core::server::EventRing> writes;  // made on another thread
+    core::Index next;                                 // where to go on
+  };
+  virtual void events(core::Index from, net::uv::Done<Events> done) = 0;
   // The digests of the log and of the state that applying it anew gives.
   virtual void replay(View view, Done done) = 0;
   // The same at the first stored state after that entry, and the digest of what is stored.

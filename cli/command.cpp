@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "agent/config_read.h"
+#include "agent/http/routes_page.h"
 #include "cli/call.h"
 #include "cli/help.h"
 #include "cli/nearest.h"
@@ -54,6 +56,9 @@ int unknown(const Context& context, const std::vector<std::string>& arguments);
 
 int show_help(const Context& context, std::vector<std::string> about) {
   if (is_any(about.back(), {"-markdown", "--markdown"})) return context.ui.raw(help::page(commands())), 0;
+  if (is_any(about.back(), {"-routes", "--routes"})) return context.ui.raw(agent::http::routes_page()), 0;
+  if (is_any(about.back(), {"-settings", "--settings"}))
+    return context.ui.raw(agent::config::settings_page()), 0;
   std::erase_if(about, [](const std::string& word) { return word == "help" || word.starts_with('-'); });
   if (const auto* named = find(about))
     return context.ui.out(help::text(named->command->spec, named->name)), 0;
@@ -102,7 +107,7 @@ int unknown(const Context& context, const std::vector<std::string>& arguments) {
 // Hints for errors that most new users run into.
 std::string hint(const core::Error& error, const Api& api) {
   const auto says = [&](std::string_view part) { return error.detail.find(part) != std::string::npos; };
-  if (says("connection refused"))
+  if (says("connection refused") && !says("Unexpected response code"))
     return "\nIs an agent running at " + api.address() +
            "? Start one with 'nomad agent -dev', or name another with -address or NOMAD_ADDR.";
   if (says("certificate signed by unknown authority"))

@@ -26,11 +26,11 @@ void find_acl_object(const Call& call, RecordKind kind, const std::string& name,
   query->kind = kind;
   call.gateway().query(std::move(*query), [call, missing, then](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
-    found->json ? then(call, *found) : call.fail(404, missing);
+    found->json ? then(call, *found) : call.answer(Ask::record, *found, missing);
   });
 }
 
-void answer_with(const Call& call, const QueryAnswer& found) { call.ok(*found.json, found.index); }
+void answer_with(const Call& call, const QueryAnswer& found) { call.ok(*found.json, found); }
 
 void store_acl_object(const Call& call, core::model::RecordsChanged change, const AclFound& then) {
   const auto key = core::model::key(change.records.front());

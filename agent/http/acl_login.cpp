@@ -83,7 +83,7 @@ void with_method(const Call& call, const std::string& name, std::string_view typ
                          if (method->type != type)
                            return call.fail(400, "auth-method " + core::quoted(name) + " is of type " +
                                                      method->type + ", not " + std::string(type));
-                         then(*method);
+                         if (method->token_locality != "global" || !call.passed_to_authority()) then(*method);
                        });
 }
 
@@ -141,6 +141,9 @@ void with_oidc(const Call& call, const OidcBody& body,
           auto variable = core::from_json<core::model::OpenVariable>(found->json ? *found->json : "{}");
           if (!variable.ok()) return call.fail(variable.error());
           const auto& secret = variable->items[core::model::kClientSecretItem];
+          if (const auto& authority = call.api().self.authority; secret.empty() && !authority.empty())
+            return call.fail(400, "an OIDC method with local tokens works only in region " +
+                                      core::quoted(authority) + ", which has its client secret");
           if (secret.empty())
             return call.fail(500, "the client secret of the auth method is missing: set it again");
           then(method, secret);

@@ -46,9 +46,8 @@ void get_policy(const Call& call) {
     const auto& own = call.asker().identity->policies;
     if (std::find(own.begin(), own.end(), call.id()) == own.end()) return call.fail(403, "Permission denied");
   }
-  find_acl_object(
-      call, RecordKind::acl_policy, call.id(), "ACL policy not found",
-      [](const Call& c, const QueryAnswer& found) { c.ok(with_rules(*found.json), found.index); });
+  find_acl_object(call, RecordKind::acl_policy, call.id(), "ACL policy not found",
+                  [](const Call& c, const QueryAnswer& found) { c.ok(with_rules(*found.json), found); });
 }
 
 void set_policy(const Call& call) {
@@ -81,7 +80,7 @@ void get_role_by_name(const Call& call) {
     if (!found.ok()) return call.fail(found.error());
     const auto document = core::json::parse(found->json ? *found->json : "[]");
     if (!document.ok() || document->root().size() == 0) return call.fail(404, "ACL role not found");
-    call.ok(document->root().element(0).text(), found->index);
+    call.ok(document->root().element(0).text(), *found);
   });
 }
 

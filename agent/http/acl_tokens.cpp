@@ -30,7 +30,7 @@ struct BootstrapBody {
 };
 
 void tell_secret(const Call& call, const QueryAnswer& token, const std::string& secret) {
-  call.ok(with_member(*token.json, "SecretID", core::to_json(secret)), token.index);
+  call.ok(with_member(*token.json, "SecretID", core::to_json(secret)), token);
 }
 
 // Stores the token, the record that leads from its secret to it, and `change`, all in one step.
@@ -60,6 +60,22 @@ void change_token(const Call& call, const AclToken& token) {
                         c, {.only_if = {}, .records = {core::model::to_record(token)}, .removed = {}},
                         answer_with);
                   });
+}
+
+// Global tokens are changed in the authoritative region. Calls `here` for all others.
+void where_it_is_kept(const Call& call, const std::string& accessor, std::function<void()> here) {
+  if (call.api().self.authority.empty()) return here();
+  core::server::Query query;
+  query.ask = core::server::Ask::record;
+  query.kind = RecordKind::acl_token;
+  query.id = accessor;
+  call.gateway().query(
+      std::move(query), [call, here = std::move(here)](const core::Result<QueryAnswer>& found) {
+        if (!found.ok()) return call.fail(found.error());
+        // One that is not known here may be so new that it is not copied yet.
+        const auto token = core::from_json<AclToken>(found->json ? *found->json : R"({"Global":true})");
+        if (!token.ok() || !token->global || !call.passed_to_authority()) here();
+      });
 }
 
 // The first token of a cluster, or the first after an operator allowed a new bootstrap.
@@ -147,8 +163,9 @@ void set_token(const Call& call) {
     if (token.accessor_id.empty()) token.accessor_id = call.id();
     if (token.accessor_id != call.id())
       return call.fail(400, "ACL token accessor does not match request path");
-    return change_token(call, token);
+    return where_it_is_kept(call, call.id(), [call, token] { change_token(call, token); });
   }
+  if (token.global && call.passed_to_authority()) return;
   // Newer clients may choose the accessor id.
   if (token.accessor_id.empty()) token.accessor_id = net::secure::random_uuid();
   if (!body->secret_id.empty() && !core::is_uuid(body->secret_id))
@@ -163,7 +180,9 @@ void answer_with_new_token(const Call& call, AclToken token) {
 }
 
 void delete_token(const Call& call) {
-  call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_token, call.id()}}});
+  where_it_is_kept(call, call.id(), [call] {
+    call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_token, call.id()}}});
+  });
 }
 
 }  // namespace agent::http

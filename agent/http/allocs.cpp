@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "agent/http/long_list.h"
 #include "agent/http/routes.h"
 
 namespace agent::http {
+
+void list_allocations(const Call& call) {
+  auto query = call.query(core::server::Ask::allocs, "");
+  query.ok() ? read_long_list(call, std::move(*query)) : call.fail(query.error());
+}
 
 void stop_allocation(const Call& call) {
   const auto hurry = bool_parameter(call.request(), "no_shutdown_delay", false);

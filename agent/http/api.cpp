@@ -27,14 +27,23 @@ constexpr std::array<std::string_view, 7> kOldParameters{"region",  "stale", "in
 // Shorter answers fit into one packet anyway.
 constexpr std::size_t kCompressedLeast = 1400;
 
-void add_meta(net::http::Headers& headers, const core::server::QueryAnswer& answer) {
-  headers.add("X-Nomad-Index", std::to_string(std::max<std::uint64_t>(answer.index.value, 1)));
-  headers.add("X-Nomad-KnownLeader", answer.known_leader ? "true" : "false");
-  headers.add("X-Nomad-LastContact", std::to_string(answer.last_contact / 1ms));
+// No write of these objects has index 1, which stands for "never". Nomad's clients expect 0 then.
+bool was_never_written(core::server::Ask ask, const core::server::QueryAnswer& answer) {
+  using core::server::Ask;
+  constexpr Ask kLists[] = {Ask::jobs,  Ask::job_allocs,  Ask::job_evals,
+                            Ask::evals, Ask::eval_allocs, Ask::allocs};
+  return answer.index.value <= 1 && std::find(std::begin(kLists), std::end(kLists), ask) != std::end(kLists);
 }
 
 // Set by the agent that passes a request on. Only other agents are believed.
 constexpr std::string_view kAskerAddress = "X-Nomad-Asker-Address";
+
+// Set by a server that passes a write on to its authoritative region, whatever region the request names.
+constexpr std::string_view kForAuthority = "X-Nomad-For-Authority";
+
+bool is_for_authority(const Request& request) {
+  return request.passed != net::http::Passed::no && request.headers.find(kForAuthority);
+}
 
 std::string asker_address(const Request& request) {
   const auto told = request.headers.find(kAskerAddress).value_or("");
@@ -42,12 +51,18 @@ std::string asker_address(const Request& request) {
   return believed ? std::string(told) : request.peer.ip;
 }
 
+}  // namespace
+
+void add_meta(net::http::Headers& headers, const core::server::QueryAnswer& answer) {
+  headers.add("X-Nomad-Index", std::to_string(std::max<std::uint64_t>(answer.index.value, 1)));
+  headers.add("X-Nomad-KnownLeader", answer.known_leader ? "true" : "false");
+  headers.add("X-Nomad-LastContact", std::to_string(answer.last_contact / 1ms));
+}
+
 bool pretty(const Request& request) {
   const auto value = request.query.get("pretty");
   return value && *value != "0";
 }
-
-}  // namespace
 
 int status_of(Errc code) {
   switch (code) {
@@ -219,6 +234,7 @@ Call Call::in_past(std::shared_ptr<Gateway> past) const {
 }
 
 std::string Call::region() const {
+  if (is_for_authority(request_)) return api_->self.region;
   const auto asked = request_.query.get("region");
   return asked && !asked->empty() ? std::string(*asked) : api_->self.region;
 }
@@ -232,9 +248,26 @@ bool Call::elsewhere() const {
 // A request from another region is not forwarded to a third one.
 void Call::pass_on(const std::string& to) const {
   if (request_.passed == net::http::Passed::last || !api_->pass_on) return fail(500, "No path to region");
+  relay(to, request_);
+}
+
+bool Call::passed_to_authority() const {
+  const auto& self = api_->self;
+  if (self.authority.empty()) return false;
+  if (is_for_authority(request_)) {
+    fail(500, "region " + core::quoted(self.region) + " is not authoritative: its servers name " +
+                  core::quoted(self.authority));
+    return true;
+  }
   auto passed = request_;
+  passed.headers.set(kForAuthority, "true");
+  relay(self.authority, std::move(passed));
+  return true;
+}
+
+void Call::relay(const std::string& region, Request passed) const {
   passed.headers.set(kAskerAddress, asker_address(request_));
-  api_->pass_on(to, passed, responder_, relay_hooks());
+  api_->pass_on(region, passed, responder_, relay_hooks());
 }
 
 // A client leaves the choice to a server.
@@ -283,7 +316,12 @@ Call Call::for_any_origin() const {
 
 Response Call::with_extra_headers(Response response) const {
   if (any_origin_) {
-    response.headers.set("Access-Control-Allow-Origin", "*");
+    // Browsers refuse "*" for requests with credentials, as Nomad's own pages make them. A proxy may turn
+    // those into a token, so only a page that knows the whole id of the allocation gets the answer.
+    const bool knows_id = request_.rest_at > 0 && core::is_uuid(request_.rest());
+    const auto origin = knows_id ? request_.headers.find("Origin") : std::nullopt;
+    response.headers.set("Access-Control-Allow-Origin", origin.value_or("*"));
+    if (origin) response.headers.add("Vary", "Origin");
     response.headers.set("Access-Control-Allow-Credentials", "true");
   }
   // For a forwarded request, the agent that forwarded it adds its own headers.
@@ -330,6 +368,12 @@ void Call::ok(std::string json, core::Index index) const {
   send(std::move(response));
 }
 
+void Call::ok(std::string json, const core::server::QueryAnswer& read) const {
+  auto whole = read;
+  whole.json = std::make_shared<const std::string>(std::move(json));
+  answer(core::server::Ask::record, whole, "");
+}
+
 void Call::ok_empty(core::Index index) const {
   auto response = Response::empty(200);
   if (index.value > 0) response.headers.set("X-Nomad-Index", std::to_string(index.value));
@@ -347,23 +391,30 @@ void Call::read(core::server::Ask ask, std::string id, std::string_view missing,
 
 void Call::read(core::server::Query query, std::string_view missing, Wrap wrap) const {
   if (old_client()) query.shape = core::model::Shape::v0_1_2;
-  gateway().query(std::move(query), [call = *this, text = std::string(missing), wrap](auto answer) {
-    if (!answer.ok()) return call.fail(answer.error());
-    if (!answer->json) {
-      auto response = Response::text(404, text);
-      add_meta(response.headers, *answer);
-      return call.send(std::move(response));
-    }
-    net::http::Body body(answer->json);
-    if (wrap != nullptr) body = net::http::Body(wrap(*answer));
-    if (pretty(call.request_))
-      if (auto indented = core::json::pretty(body.text()); indented.ok())
-        body = net::http::Body(std::move(*indented));
-    auto response = Response::json(std::move(body));
-    add_meta(response.headers, *answer);
-    if (!answer->next_token.empty()) response.headers.set("X-Nomad-NextToken", answer->next_token);
-    call.send(std::move(response));
-  });
+  const auto ask = query.ask;
+  gateway().query(std::move(query),
+                  [call = *this, ask, text = std::string(missing), wrap](const auto& found) {
+                    found.ok() ? call.answer(ask, *found, text, wrap) : call.fail(found.error());
+                  });
+}
+
+void Call::answer(core::server::Ask ask, const core::server::QueryAnswer& answer, std::string_view missing,
+                  Wrap wrap) const {
+  if (!answer.json) {
+    auto response = Response::text(404, missing);
+    add_meta(response.headers, answer);
+    return send(std::move(response));
+  }
+  net::http::Body body(answer.json);
+  if (wrap != nullptr) body = net::http::Body(wrap(answer));
+  if (pretty(request_))
+    if (auto indented = core::json::pretty(body.text()); indented.ok())
+      body = net::http::Body(std::move(*indented));
+  auto response = Response::json(std::move(body));
+  add_meta(response.headers, answer);
+  if (was_never_written(ask, answer)) response.headers.set("X-Nomad-Index", "0");
+  if (!answer.next_token.empty()) response.headers.set("X-Nomad-NextToken", answer.next_token);
+  send(std::move(response));
 }
 
 void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {

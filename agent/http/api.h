@@ -33,7 +33,7 @@ using net::http::Request;
 using net::http::Responder;
 using net::http::Response;
 
-enum class Compat { automatic, off, v0_1_2 };  // which clients get the shapes of v0.1.2
+enum class Compat { automatic, off, v0_1_2, v0_4_1 };  // which clients get the shapes of early releases
 
 struct Health {
   bool ok = false;
@@ -86,6 +86,7 @@ struct Self {
   std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =
       {};
   std::string name, region, datacenter;
+  std::string authority = {};   // the region from which this one copies records; empty: none
   std::string issuer = {};      // issuer of tokens; empty: none
   std::string server_id = {};   // empty: no server here
   bool vault_identity = false;  // tasks that use Vault get an identity for it although their jobs name none
@@ -151,10 +152,14 @@ class Call {
   // Forwards the request if it is for another region. True: it was forwarded.
   bool elsewhere() const;
   void pass_on(const std::string& region) const;
+  // Forwards it to the authoritative region, unless this is that one. True: it was forwarded.
+  bool passed_to_authority() const;
   // Forwards it to a server of this region, given by its id or name.
   void pass_to(const std::string& server) const;
   // Whether this client only understands the answers of v0.1.2.
   bool old_client() const;
+  // Whether it is from before v0.5, which changed the list of servers and began to heed a job's own region.
+  bool before_v0_5() const { return old_client() || api_->compat == Compat::v0_4_1; }
   // The same call, but web pages of any origin may read its answer.
   Call for_any_origin() const;
 
@@ -164,6 +169,7 @@ class Call {
   void ok(std::string json) const;                     // no index
   void ok(std::string json, core::Index index) const;  // a write's answer
   void ok_empty(core::Index index) const;
+  void ok(std::string json, const core::server::QueryAnswer& read) const;  // with the headers of a read
   void fail(const core::Error& error) const;
   void fail(int status, std::string_view words) const;
   // For answers without JSON and index: text, files and CORS preflights.
@@ -176,6 +182,9 @@ class Call {
   using Wrap = std::string (*)(const core::server::QueryAnswer& answer);
   void read(core::server::Ask ask, std::string id, std::string_view missing, Wrap wrap = nullptr) const;
   void read(core::server::Query query, std::string_view missing, Wrap wrap = nullptr) const;
+  // The last step of read().
+  void answer(core::server::Ask ask, const core::server::QueryAnswer& answer, std::string_view missing,
+              Wrap wrap = nullptr) const;
   // A query with the common parameters of the request.
   core::Result<core::server::Query> query(core::server::Ask ask, std::string id) const;
   // Limits a list to the namespaces that the asker may read.
@@ -196,6 +205,7 @@ class Call {
 
  private:
   Response with_extra_headers(Response response) const;
+  void relay(const std::string& region, Request passed) const;
   net::relay::Hooks relay_hooks() const;
 
   const Api* api_;
@@ -208,6 +218,10 @@ class Call {
   std::shared_ptr<Gateway> past_;  // shared by the copies of the call; null: it is about the present
 };
 
+// Adds the headers that tell how fresh the answer to a read is.
+void add_meta(net::http::Headers& headers, const core::server::QueryAnswer& answer);
+// Whether the request asks for indented JSON.
+bool pretty(const Request& request);
 // The secret that the request shows; empty: none.
 std::string token_in(const Request& request);
 // Parses a boolean as Go does. Errc::rejected has Go's text.

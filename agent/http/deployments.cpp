@@ -58,7 +58,15 @@ void change(const Call& call, Verb verb, std::vector<std::string> groups = {}) {
 
 }  // namespace
 
-void fail_deployment(const Call& call) { change(call, Verb::fail); }
+// The body may be left out.
+void fail_deployment(const Call& call) {
+  if (call.request().body.empty()) return change(call, Verb::fail);
+  const auto body = body_as<DeploymentBody>(call);
+  if (!body.ok()) return call.fail(body.error());
+  if (!body->deployment.empty() && body->deployment != call.id())
+    return call.fail(400, "Deployment ID does not match");
+  change(call, Verb::fail);
+}
 
 void pause_deployment(const Call& call) {
   const auto body = deployment_body(call);

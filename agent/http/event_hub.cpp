@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/gateway_history.h"
 #include "agent/http/routes.h"
 #include "core/base/integer.h"
 
@@ -22,9 +23,13 @@ constexpr core::Duration kEventHeartbeat = 30s;
 // New events are gathered for kWaitForEach per stream, but at most for kWaitMost, before all streams
 // are served.
 constexpr core::Duration kWaitForEach = 10us, kWaitMost = 100ms;
+// The history keeps two earlier states; a third stream would take theirs away with every piece.
+constexpr std::size_t kCatchingUpMax = 2;
 
 // Topics of Nomad for which there are no events here. Requests for them are accepted.
 constexpr std::string_view kQuietTopics[] = {"*", "Operator"};
+
+bool is_of_rights(const StreamEvent& event) { return event.topic.starts_with("ACL"); }
 
 bool is_topic(std::string_view name) {
   const auto has = [&](const auto& names) {
@@ -68,53 +73,48 @@ bool Topics::want(const StreamEvent& event, const Asker& asker) const {
   return has("*") || has(event.topic);
 }
 
+bool Topics::excludes(const std::unordered_set<std::string_view>& named) const {
+  for (const auto& [topic, wanted] : keys)
+    for (const auto& key : wanted)
+      if (key == "*" || named.contains(key)) return false;
+  return true;
+}
+
 class EventHub::Stream : public std::enable_shared_from_this<Stream> {
  public:
-  Stream(EventHub& hub, const Call& call, Topics topics, std::uint64_t next)
-      : hub_(&hub), call_(call), topics_(std::move(topics)), next_(next) {}
+  Stream(EventHub& hub, const Call& call, Topics topics)
+      : hub_(&hub), call_(call), topics_(std::move(topics)) {}
 
-  // `missed`: the client wants writes that the ring no longer has. Clients of Nomad expect a stream then too.
-  void begin(bool missed) {
-    auto head = Response::empty(200);
-    if (missed) head.headers.set("X-Nomad-Events-Missed", "true");
-    head.headers.set("Content-Type", "application/json");
-    head.headers.set("Cache-Control", "no-cache");
-    call_.start(std::move(head));
+  void begin(core::Index from) {
     call_.responder().on_gone([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->leave();
     });
-    call_.responder().on_drained([weak = weak_from_this()] {
-      const auto self = weak.lock();
-      if (!self) return;
-      self->full_ = false;
-      self->pour();
-    });
-    end_with_token();
-    pour();
+    if (from.value == 0 || hub_->ring_.has_all_from(from)) return begin_in_ring(from, false);
+    if (hub_->history_ == nullptr || hub_->catching_up_ == kCatchingUpMax) return begin_in_ring(from, true);
+    ++hub_->catching_up_;
+    behind_ = from;
+    catch_up();
   }
 
   // If the client has fallen behind the ring, ends the stream: events are missing, and the client must
   // start again.
   void pour() {
-    if (hub_ == nullptr || full_) return;
+    if (hub_ == nullptr || full_ || behind_) return;
     auto& ring = hub_->ring_;
     if (next_ < ring.first() || expired()) return end();
-    while (hub_ != nullptr && next_ < ring.end()) {
-      auto& batch = ring.at(next_++);
-      if (changes_rights(batch)) look_again();
-      auto text = line(batch);
-      if (text.empty()) continue;
-      if (hub_ == nullptr) return;
-      quiet_ = false;
-      if (!call_.responder().write(std::move(text))) {
-        full_ = true;
-        return;
-      }
-    }
+    while (hub_ != nullptr && !full_ && next_ < ring.end()) send(ring.at(next_++));
+  }
+
+  // `named`: the keys of all events from position `from` on.
+  void skip_unless(const std::unordered_set<std::string_view>& named, std::uint64_t from) {
+    if (hub_ != nullptr && !behind_ && next_ >= from && topics_.excludes(named)) next_ = hub_->ring_.end();
   }
 
   // The identity of a task ends with its allocation, of which no ACL event tells.
   void beat() {
+    if (!started_) return;
+    // It keeps others from catching up.
+    if (behind_ && full_ && std::exchange(quiet_, true)) return end();
     if (call_.asker().identity != nullptr) look_again();
     if (hub_ != nullptr && !full_ && std::exchange(quiet_, true)) call_.responder().write("{}\n");
   }
@@ -122,14 +122,71 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   void end() {
     const auto hold = shared_from_this();
     leave();
-    call_.responder().finish();
+    started_ ? call_.responder().finish() : call_.fail(500, "the agent stops");
   }
   void leave() {
-    if (hub_ != nullptr) std::exchange(hub_, nullptr)->streams_.erase(shared_from_this());
+    if (hub_ == nullptr) return;
+    if (behind_) --hub_->catching_up_;
+    hub_->ring_.hold(hub_->streams_.size() > 1);
+    std::exchange(hub_, nullptr)->streams_.erase(shared_from_this());
   }
-  const Call& call() const { return call_; }
 
  private:
+  // `missed`: the client wants writes that are not kept. Clients of Nomad expect a stream then too.
+  void start(bool missed) {
+    started_ = true;
+    auto head = Response::empty(200);
+    if (missed) head.headers.set("X-Nomad-Events-Missed", "true");
+    head.headers.set("Content-Type", "application/json");
+    head.headers.set("Cache-Control", "no-cache");
+    call_.start(std::move(head));
+    call_.responder().on_drained([weak = weak_from_this()] {
+      const auto self = weak.lock();
+      if (!self || self->hub_ == nullptr || !std::exchange(self->full_, false)) return;
+      self->behind_ ? self->catch_up() : self->pour();
+    });
+    end_with_token();
+  }
+  void begin_in_ring(core::Index from, bool missed) {
+    next_ = hub_->ring_.from(from);
+    start(missed);
+    pour();
+  }
+
+  void catch_up() {
+    const auto& ring = hub_->ring_;
+    if (ring.has_all_from(*behind_)) {
+      for (next_ = ring.first(); next_ < ring.end() && ring.at(next_).index() < *behind_;) ++next_;
+      --hub_->catching_up_;
+      behind_.reset();
+      return pour();
+    }
+    hub_->history_->events(*behind_, [weak = weak_from_this()](const core::Result<History::Events>& found) {
+      if (const auto self = weak.lock(); self && self->hub_ != nullptr) self->send_past(found);
+    });
+  }
+  void send_past(const core::Result<History::Events>& found) {
+    if (!found.ok() && started_) return end();
+    if (!found.ok()) {
+      --hub_->catching_up_;
+      return begin_in_ring(*std::exchange(behind_, std::nullopt), true);
+    }
+    if (!started_) start(false);
+    if (call_.asker().identity != nullptr) look_again();  // changes of its rights are far ahead
+    for (auto write = found->writes->first(); write < found->writes->end() && hub_ != nullptr; ++write)
+      send(found->writes->at(write));
+    behind_ = found->next;
+    if (hub_ != nullptr && !full_) catch_up();
+  }
+
+  void send(EventBatch& batch) {
+    if (changes_rights(batch)) look_again();
+    auto text = line(batch);
+    if (text.empty() || hub_ == nullptr) return;
+    quiet_ = false;
+    if (!call_.responder().write(std::move(text))) full_ = true;
+  }
+
   bool expired() const {
     const auto& identity = call_.asker().identity;
     return identity != nullptr && identity->expired(hub_->loop_.wall());
@@ -156,8 +213,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   bool changes_rights(EventBatch& batch) const {
     if (call_.asker().identity == nullptr) return false;
     const auto& events = batch.events();
-    return std::any_of(events.begin(), events.end(),
-                       [](const StreamEvent& event) { return event.topic.starts_with("ACL"); });
+    return std::any_of(events.begin(), events.end(), is_of_rights);
   }
   // If the asker's rights have changed, ends the stream: the client must start again.
   void look_again() {
@@ -171,14 +227,20 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   EventHub* hub_;  // null once the stream has ended
   Call call_;
   Topics topics_;
-  std::uint64_t next_;                    // position in the ring
+  std::uint64_t next_ = 0;                // position in the ring
+  std::optional<core::Index> behind_;     // set while it catches up: the next write
+  bool started_ = false;                  // the head is sent
   bool full_ = false;                     // the client has not taken all that was sent
   bool quiet_ = false;                    // nothing was sent since the last heartbeat
   std::optional<net::uv::Timer> expiry_;  // of the token
 };
 
-EventHub::EventHub(net::uv::Loop& loop, core::server::EventRing& ring)
-    : loop_(loop), ring_(ring), pulse_(loop, [this] { pulse(); }), heartbeat_(loop, [this] { beat(); }) {}
+EventHub::EventHub(net::uv::Loop& loop, core::server::EventRing& ring, History* history)
+    : loop_(loop),
+      ring_(ring),
+      history_(history),
+      pulse_(loop, [this] { pulse(); }),
+      heartbeat_(loop, [this] { beat(); }) {}
 
 EventHub::~EventHub() {
   while (!streams_.empty()) (*streams_.begin())->end();
@@ -190,8 +252,22 @@ void EventHub::news() {
 }
 
 void EventHub::pulse() {
+  // Most streams of a crowd follow single objects, and need not look at every event.
+  const auto from = std::max(std::exchange(served_, ring_.end()), ring_.first());
+  std::unordered_set<std::string_view> named;
+  bool of_rights = false;
+  for (auto write = from; write < ring_.end(); ++write)
+    for (const auto& event : ring_.at(write).events()) {
+      named.insert(event.key);
+      named.insert(event.filter_keys.begin(), event.filter_keys.end());
+      of_rights |= is_of_rights(event);
+    }
   const std::vector<std::shared_ptr<Stream>> all(streams_.begin(), streams_.end());
-  for (const auto& stream : all) stream->pour();
+  for (const auto& stream : all) {
+    if (!of_rights) stream->skip_unless(named, from);
+    stream->pour();
+  }
+  ring_.trim();
 }
 
 void EventHub::beat() {
@@ -201,10 +277,11 @@ void EventHub::beat() {
 }
 
 void EventHub::listen(const Call& call, Topics topics, core::Index from) {
-  const auto stream = std::make_shared<Stream>(*this, call, std::move(topics), ring_.from(from));
+  const auto stream = std::make_shared<Stream>(*this, call, std::move(topics));
+  ring_.hold(true);
   streams_.insert(stream);
   if (!heartbeat_.armed()) heartbeat_.arm(loop_.now() + kEventHeartbeat);
-  stream->begin(from.value > 0 && !ring_.has_all_from(from));
+  stream->begin(from);
 }
 
 void event_stream(const Call& call) {

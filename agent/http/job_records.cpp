@@ -123,7 +123,7 @@ void job_actions(const Call& call) {
                              .add("TaskName", task.name)
                              .add("TaskGroupName", group.name);
                    w.end_array();
-                   call.ok(w.take(), answer.index);
+                   call.ok(w.take(), answer);
                  });
 }
 

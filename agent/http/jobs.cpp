@@ -124,7 +124,7 @@ core::Result<std::string> region_of(const Call& call, json::Value body, const co
   if (const auto found = body.find("Region"); found.present && !found.value.is_null())
     TRY(core::decode(found.value, region));
   if (region.empty()) region = call.request().query.get("region").value_or("");
-  if (region.empty()) region = job.region;
+  if (region.empty() && !call.before_v0_5()) region = job.region;
   return region.empty() || region == "global" ? call.api().self.region : region;
 }
 
@@ -245,7 +245,7 @@ void register_job(const Call& call) {
 
 void deregister_job(const Call& call) {
   const auto& request = call.request();
-  const auto purge = bool_parameter(request, "purge", call.old_client());
+  const auto purge = bool_parameter(request, "purge", call.before_v0_5());
   if (!purge.ok()) return call.fail(purge.error());
   if (*purge && !may(call.asker(), Right::purge_job, key_of(call, call.id()).ns))
     return call.fail(403, "Permission denied");

@@ -2,6 +2,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
+#include "core/model/last_drain.h"
 
 namespace agent::http {
 namespace {
@@ -45,16 +46,17 @@ struct DrainBody {
   }
 };
 
-// v0.1.2 switches draining on and off by a query parameter and sends no body.
+// Clients before v0.8 switch draining on and off by a query parameter and send no body.
 core::Result<core::server::DrainNode> old_drain(const Call& call, NodeId node) {
   const auto text = call.request().query.get("enable");
   if (!text || text->empty()) return core::Error{core::Errc::invalid, "missing enable value"};
   const auto enable = bool_parameter(call.request(), "enable", false);
   if (!enable.ok()) return core::Error{core::Errc::invalid, "invalid enable value"};
   core::server::DrainNode command{.node = std::move(node), .drain = std::nullopt, .mark_eligible = !*enable};
-  if (*enable)
-    command.drain = core::model::DrainStrategy{
-        .deadline = core::Duration(-1), .ignore_system_jobs = false, .force_deadline = {}, .started_at = {}};
+  if (!*enable) return command;
+  command.meta = {{core::model::kDrainMode, "true"}};
+  command.drain = core::model::DrainStrategy{
+      .deadline = core::Duration(-1), .ignore_system_jobs = false, .force_deadline = {}, .started_at = {}};
   return command;
 }
 

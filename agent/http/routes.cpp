@@ -116,15 +116,15 @@ constexpr Route kRoutes[] = {
      For::server},
 
     {"/v1/namespaces", kGet, Right::own, list_namespaces, kChosen, For::server},
-    {"/v1/namespace", kWrite, Right::management, set_namespace, "", For::server},
+    {"/v1/namespace", kWrite, Right::management, set_namespace, "", For::authority},
     {"/v1/namespace/:namespace", kGet, Right::see_namespace, get_namespace, "", For::server},
-    {"/v1/namespace/:namespace", kWrite, Right::management, set_namespace, "", For::server},
-    {"/v1/namespace/:namespace", kDelete, Right::management, delete_namespace, "", For::server},
+    {"/v1/namespace/:namespace", kWrite, Right::management, set_namespace, "", For::authority},
+    {"/v1/namespace/:namespace", kDelete, Right::management, delete_namespace, "", For::authority},
     {"/v1/node/pools", kGet, Right::pool_read, list_pools, kChosen, For::server},
-    {"/v1/node/pools", kWrite, Right::pool_write, set_pool, "", For::server},
+    {"/v1/node/pools", kWrite, Right::pool_write, set_pool, "", For::authority},
     {"/v1/node/pool/:pool", kGet, Right::pool_read, get_pool, "", For::server},
-    {"/v1/node/pool/:pool", kWrite, Right::pool_write, set_pool, "", For::server},
-    {"/v1/node/pool/:pool", kDelete, Right::pool_delete, delete_pool, "", For::server},
+    {"/v1/node/pool/:pool", kWrite, Right::pool_write, set_pool, "", For::authority},
+    {"/v1/node/pool/:pool", kDelete, Right::pool_delete, delete_pool, "", For::authority},
     {"/v1/node/pool/:pool/nodes", kGet, Right::node_read, pool_nodes,
      "filter reverse per_page next_token resources", For::server},
     {"/v1/node/pool/:pool/jobs", kGet, Right::list_jobs, pool_jobs, "filter reverse per_page next_token",
@@ -140,7 +140,7 @@ constexpr Route kRoutes[] = {
     {"/v1/node/:node/eligibility", kWrite, Right::node_write, set_eligibility},
     {"/v1/node/:node/purge", kWrite, Right::node_write, purge_node},
 
-    {"/v1/allocations", kGet, Right::read_job, list<Ask::allocs>,
+    {"/v1/allocations", kGet, Right::read_job, list_allocations,
      "filter reverse per_page next_token prefix resources task_states"},
     {"/v1/allocation/:alloc", kGet, Right::read_job, alloc},
     {"/v1/allocation/:alloc/stop", kWrite, Right::alloc_lifecycle, stop_allocation,
@@ -250,13 +250,13 @@ constexpr Route kRoutes[] = {
     {"/v1/regions", kGet, Right::none, regions, "", For::itself},
     {"/v1/event/stream", kGet, Right::own, event_stream, "topic*", For::server},
 
-    {"/v1/acl/bootstrap", kWrite, Right::none, bootstrap_acl, "", For::server},
+    {"/v1/acl/bootstrap", kWrite, Right::none, bootstrap_acl, "", For::authority},
     {"/v1/acl/policies", kGet, Right::own, list_policies, "prefix filter reverse per_page next_token",
      For::server},
     {"/v1/acl/policy/self", kGet, Right::own, list_policies, "", For::server},
     {"/v1/acl/policy/:policy", kGet, Right::own, get_policy, "", For::server},
-    {"/v1/acl/policy/:policy", kWrite, Right::management, set_policy, "", For::server},
-    {"/v1/acl/policy/:policy", kDelete, Right::management, delete_policy, "", For::server},
+    {"/v1/acl/policy/:policy", kWrite, Right::management, set_policy, "", For::authority},
+    {"/v1/acl/policy/:policy", kDelete, Right::management, delete_policy, "", For::authority},
     {"/v1/acl/tokens", kGet, Right::management, list_tokens,
      "prefix filter reverse per_page next_token global", For::server},
     {"/v1/acl/token", kWrite, Right::management, set_token, "", For::server},
@@ -268,21 +268,21 @@ constexpr Route kRoutes[] = {
     {"/v1/acl/token/:accessor", kDelete, Right::management, delete_token, "", For::server},
     {"/v1/acl/roles", kGet, Right::management, list_roles, "prefix filter reverse per_page next_token",
      For::server},
-    {"/v1/acl/role", kWrite, Right::management, set_role, "", For::server},
+    {"/v1/acl/role", kWrite, Right::management, set_role, "", For::authority},
     {"/v1/acl/role/name/:role", kGet, Right::management, get_role_by_name, "", For::server},
     {"/v1/acl/role/:role", kGet, Right::management, get_role, "", For::server},
-    {"/v1/acl/role/:role", kWrite, Right::management, set_role, "", For::server},
-    {"/v1/acl/role/:role", kDelete, Right::management, delete_role, "", For::server},
+    {"/v1/acl/role/:role", kWrite, Right::management, set_role, "", For::authority},
+    {"/v1/acl/role/:role", kDelete, Right::management, delete_role, "", For::authority},
     {"/v1/acl/auth-methods", kGet, Right::none, list_auth_methods, kChosen, For::server},
-    {"/v1/acl/auth-method", kWrite, Right::management, set_auth_method, "", For::server},
+    {"/v1/acl/auth-method", kWrite, Right::management, set_auth_method, "", For::authority},
     {"/v1/acl/auth-method/:method", kGet, Right::management, get_auth_method, "", For::server},
-    {"/v1/acl/auth-method/:method", kWrite, Right::management, set_auth_method, "", For::server},
-    {"/v1/acl/auth-method/:method", kDelete, Right::management, delete_auth_method, "", For::server},
+    {"/v1/acl/auth-method/:method", kWrite, Right::management, set_auth_method, "", For::authority},
+    {"/v1/acl/auth-method/:method", kDelete, Right::management, delete_auth_method, "", For::authority},
     {"/v1/acl/binding-rules", kGet, Right::management, list_binding_rules, kChosen, For::server},
-    {"/v1/acl/binding-rule", kWrite, Right::management, set_binding_rule, "", For::server},
+    {"/v1/acl/binding-rule", kWrite, Right::management, set_binding_rule, "", For::authority},
     {"/v1/acl/binding-rule/:rule", kGet, Right::management, get_binding_rule, "", For::server},
-    {"/v1/acl/binding-rule/:rule", kWrite, Right::management, set_binding_rule, "", For::server},
-    {"/v1/acl/binding-rule/:rule", kDelete, Right::management, delete_binding_rule, "", For::server},
+    {"/v1/acl/binding-rule/:rule", kWrite, Right::management, set_binding_rule, "", For::authority},
+    {"/v1/acl/binding-rule/:rule", kDelete, Right::management, delete_binding_rule, "", For::authority},
     {"/v1/acl/identity/client-introduction-token", kWrite, Right::node_write, introduce_node, "",
      For::server},
     {"/v1/acl/login", kWrite, Right::none, log_in, "", For::server},
@@ -362,6 +362,10 @@ void fail_without_id(const Call& call, const Route& route) {
   if (route.path.starts_with("/v1/volume/")) return call.fail(400, "missing volume ID");
   if (route.path.starts_with("/v1/plugin/")) return call.fail(400, "missing plugin ID");
   if (route.path.ends_with("/:profile")) return call.fail(404, "Invalid method");
+  if (route.path.starts_with("/v1/scaling/")) return call.fail(404, "policy not found");
+  if (route.path.starts_with("/v1/acl/policy/")) return call.fail(400, "Missing Policy Name");
+  if (route.path.ends_with("/:accessor")) return call.fail(400, "Missing Token Accessor");
+  if (route.path.ends_with("/:role")) return call.fail(400, "missing ACL role ID");
   if (route.path.ends_with("/:object")) return call.fail(400, "missing ID");
   if (route.path.ends_with("/:key")) return call.fail(400, "missing key ID");
   if (route.path.ends_with("/:method")) return call.fail(400, "missing ACL auth-method name");
@@ -413,8 +417,7 @@ void with_object(const Call& found, const Route& route, Ask object) {
 void carry_out(const Call& call, const Route& route) {
   if (const auto known = check_parameters(call.request(), route.parameters); !known.ok())
     return call.fail(known.error());
-  if (route.handle == not_there || route.handle == no_such_file_call || route.handle == enterprise)
-    return route.handle(call);
+  if (only_refuses(route)) return route.handle(call);
   if (route.path.find(':') != std::string_view::npos && call.id().empty())
     return fail_without_id(call, route);
   if (const auto object = resolved(route.path))
@@ -436,7 +439,9 @@ void answer(const Call& call, const Route& route) {
             foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or("")))
       return call.fail(403, *why);
   if (!here && call.elsewhere()) return;
-  if (route.answers == For::server && !api.self.server) return call.pass_on(api.self.region);
+  const bool for_server = route.answers == For::server || route.answers == For::authority;
+  if (for_server && !api.self.server) return call.pass_on(api.self.region);
+  if (route.answers == For::authority && call.passed_to_authority()) return;
   if (!api.acl && route.path.starts_with("/v1/acl/") && route.handle != get_own_token)
     return call.fail(400, "ACL support disabled");
   if (!api.acl || route.right == Right::none) return carry_out(call, route);
@@ -471,6 +476,10 @@ void preflight(const Call& call) {
 }  // namespace
 
 std::span<const Route> all_routes() { return kRoutes; }
+
+bool only_refuses(const Route& route) {
+  return route.handle == not_there || route.handle == no_such_file_call || route.handle == enterprise;
+}
 
 net::http::Router routes(const Api& api) {
   net::http::Router router;

@@ -12,11 +12,12 @@ namespace agent::http {
 
 // Which agent answers.
 enum class For {
-  region,  // any agent of the region that the request names
-  server,  // a server of that region
-  node,    // as `region`; web pages of any origin that have a token may read the answer
-  agent,   // this agent, and only to direct requests or those with a server_id
-  itself,  // the handler decides
+  region,     // any agent of the region that the request names
+  server,     // a server of that region
+  authority,  // a server of the region from which that one copies access control, namespaces and pools
+  node,       // as `region`; web pages of any origin that have a token may read the answer
+  agent,      // this agent, and only to direct requests or those with a server_id
+  itself,     // the handler decides
 };
 
 struct Route {
@@ -31,6 +32,8 @@ struct Route {
   For answers = For::region;
 };
 std::span<const Route> all_routes();
+// Whether it only says that the path is wrong, or that of a feature of Nomad Enterprise.
+bool only_refuses(const Route& route);
 
 // `api` outlives the router.
 net::http::Router routes(const Api& api);
@@ -125,6 +128,7 @@ void purge_node(const Call& call);
 void drain_node(const Call& call);
 void set_eligibility(const Call& call);
 // allocs.cpp
+void list_allocations(const Call& call);
 void stop_allocation(const Call& call);
 // metrics.cpp
 void metrics(const Call& call);

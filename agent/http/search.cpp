@@ -98,7 +98,8 @@ void answer(const Search& search) {
   w.key("KnownLeader");
   w.boolean(search.known_leader);
   w.end_object();
-  search.call.ok(w.take(), search.index);
+  search.call.ok(w.take(),
+                 {.json = {}, .index = search.index, .known_leader = search.known_leader, .next_token = {}});
 }
 
 void take(Search& search, std::string_view context, core::Result<QueryAnswer> found) {

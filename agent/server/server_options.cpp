@@ -54,6 +54,7 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.snapshot_every = static_cast<std::uint64_t>(given.snapshot_every);
   out.versions_kept = static_cast<std::size_t>(given.job_tracked_versions);
   out.submission_bytes_max = given.job_max_source_size.bytes().value();
+  out.token_lifetimes = {config.acl.token_min_expiration_ttl, config.acl.token_max_expiration_ttl};
   out.cluster_created = cluster_created;
   return out;
 }

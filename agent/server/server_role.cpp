@@ -199,6 +199,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        lender_->serve(dispatcher);
                        wrapping_->serve(dispatcher);
                        tunnels_->serve(dispatcher);
+                       serve_replication(dispatcher, *driver_, *queries_, *identities_);
                        serve_passed(dispatcher);
                      },
                      logger.named("rpc")));
@@ -218,6 +219,10 @@ core::Status ServerRole::start_gossip(const config::Config& config, const std::s
   start_keyrings(config, logger.named("keyring"));
   regions_ = std::make_unique<Regions>(loop_, *gossip_, region_, neighbour_options(config, credentials_),
                                        rng.fork());
+  if (const auto authority = config::authority_of(config); !authority.empty())
+    replicator_ = std::make_unique<Replicator>(
+        loop_, *driver_, *forwarder_, *regions_,
+        Replicator::Options{authority, config.acl.replication_token.text}, logger.named("replication"));
   departures_ = std::make_unique<Departures>(loop_, *driver_, *gossip_, logger.named("server"));
   autopilot_ = std::make_unique<Autopilot>(loop_, *driver_, *gossip_, autopilot_config(config),
                                            heartbeat_interval(config), logger.named("autopilot"));
@@ -265,6 +270,7 @@ void ServerRole::start_keyrings(const config::Config& config, const core::Logger
 }
 
 void ServerRole::reload(const config::Config& fresh) {
+  if (replicator_) replicator_->use_token(fresh.acl.replication_token.text);
   const auto* gossip = gossip_->keys();
   const auto keys = config::rpc_keys(fresh, gossip ? std::optional(*gossip) : std::nullopt);
   if (!keys.ok()) {

@@ -18,6 +18,7 @@
 #include "agent/server/cluster/joins.h"
 #include "agent/server/cluster/membership.h"
 #include "agent/server/cluster/regions.h"
+#include "agent/server/cluster/replication.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/keyrings.h"
@@ -73,7 +74,7 @@ class ServerRole {
   void join(const std::vector<std::string>& addresses, net::uv::Done<std::size_t> done) {
     joins_->join(addresses, std::move(done));
   }
-  // Applies the settings in `fresh` that can change at run time: the keys of RPC.
+  // Applies the settings in `fresh` that can change at run time: the keys of RPC, the token of replication.
   void reload(const config::Config& fresh);
   // Takes the new advertised addresses from `config` and announces them.
   void move(const config::Config& config);
@@ -155,6 +156,7 @@ class ServerRole {
   std::unique_ptr<NodeTunnels> tunnels_;
   std::unique_ptr<GossipHost> gossip_;
   std::unique_ptr<Regions> regions_;
+  std::unique_ptr<Replicator> replicator_;  // null: this region copies nothing
   std::unique_ptr<Departures> departures_;
   std::unique_ptr<Autopilot> autopilot_;
   std::unique_ptr<Joins> joins_;

@@ -21,7 +21,7 @@ std::size_t character_size(std::string_view text, std::size_t at) {
 
 std::size_t find_invalid(std::string_view text) {
   for (std::size_t i = 0; i < text.size();) {
-    const auto size = character_size(text, i);
+    const auto size = static_cast<unsigned char>(text[i]) < 0x80 ? 1 : character_size(text, i);
     if (size == 0) return i;
     i += size;
   }

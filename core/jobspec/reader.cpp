@@ -61,6 +61,10 @@ BodyReader::BodyReader(Evaluator& evaluator, const Expr& object, const Scope& sc
   }
 }
 
+void BodyReader::note(std::string_view name, std::string_view type) {
+  if (survey_ != nullptr) survey_->emplace(path_ + std::string(name), type);
+}
+
 bool BodyReader::matches(const Entry& entry, std::string_view name) const {
   return ascii::same_word(entry.name, name);
 }
@@ -183,6 +187,13 @@ void BodyReader::labelled(std::string_view name, const ReadLabelled& read) {
 }
 
 void BodyReader::each(std::string_view name, std::size_t labels_wanted, const Instance& read) {
+  if (survey_ != nullptr) {
+    const Body empty;
+    BodyReader in(evaluator_, empty, scope_);
+    in.survey_ = survey_;
+    in.path_ = path_ + std::string(name) + (labels_wanted > 0 ? ".NAME." : ".");
+    return read(std::vector<Label>(labels_wanted), in);
+  }
   for (const auto* entry : take(name)) {
     std::vector<Label> labels;
     if (entry->dynamic)

@@ -42,11 +42,34 @@ Status assign(const Value& value, std::vector<T>& out) {
   return Unit{};
 }
 
+// What a reader asks for: the type of each attribute by its path, such as "server.enabled".
+using Survey = std::map<std::string, std::string_view>;
+
+template <class T>
+constexpr std::string_view type_word() {
+  if constexpr (std::is_same_v<T, bool>)
+    return "boolean";
+  else if constexpr (std::is_arithmetic_v<T>)
+    return "number";
+  else if constexpr (std::is_same_v<T, Duration>)
+    return "duration";
+  else if constexpr (requires(T value) { value.has_value(); })
+    return type_word<typename T::value_type>();
+  else if constexpr (requires { typename T::mapped_type; })
+    return "map";
+  else
+    return requires(T value) { value.emplace_back(); }
+  ? "list" : "text";
+}
+
 class BodyReader {
  public:
   // REQUIRES: all arguments outlive the reader. `object` is an ObjectExpr that was written for a block.
   BodyReader(Evaluator& evaluator, const Body& body, const Scope& scope);
   BodyReader(Evaluator& evaluator, const Expr& object, const Scope& scope);
+
+  // From now on notes in `survey` what is asked for, and reads each block as if there were an empty one.
+  void survey_into(Survey& survey) { survey_ = &survey; }
 
   // Reads an attribute. Returns false, and leaves `out` unchanged, if it is absent, null or wrong. If a list
   // is given several times (where the grammar allows that), the elements are combined.
@@ -121,6 +144,7 @@ class BodyReader {
   };
   using Instance = std::function<void(std::span<const Label> labels, BodyReader& in)>;
 
+  void note(std::string_view name, std::string_view type);
   bool matches(const Entry& entry, std::string_view name) const;
   std::vector<Entry*> take(std::string_view name);
   void each(std::string_view name, std::size_t labels, const Instance& read);
@@ -140,10 +164,13 @@ class BodyReader {
   Range range_;
   std::vector<Entry> entries_;
   std::vector<std::string_view> known_;
+  Survey* survey_ = nullptr;
+  std::string path_;  // of the body in the survey, with a final dot
 };
 
 template <class T>
 bool BodyReader::attribute(std::string_view name, T& out) {
+  note(name, type_word<T>());
   T read = {};
   bool found = false;
   for (const auto* entry : take(name)) {

@@ -51,6 +51,7 @@ std::optional<Value> BodyReader::any(std::string_view name) {
 }
 
 Value::Map BodyReader::free_form(std::string_view name, Objects objects) {
+  note(name, "map");
   Value::Map out;
   const auto merge = [&](const Value::Map& from) {
     for (const auto& [key, value] : from) out.insert_or_assign(key, value);

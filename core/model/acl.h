@@ -63,6 +63,11 @@ struct AclRole {
 inline constexpr std::string_view kManagementToken = "management";
 inline constexpr std::string_view kClientToken = "client";
 
+// How soon and how late a new token may expire.
+struct TokenLifetimes {
+  Duration least = 1min, most = 24h;
+};
+
 struct AclToken {
   static constexpr RecordKind kKind = RecordKind::acl_token;
   std::string accessor_id, name, type;

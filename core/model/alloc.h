@@ -218,8 +218,8 @@ std::string alloc_name(const JobId& job, std::string_view group, std::uint64_t i
 // its list stub, as JSON text. Resources are included in the old and the new form.
 std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Shape shape = Shape::current);
 // `with_resources` adds AllocatedResources, as ?resources=true asks.
-std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type,
-                              bool with_resources = false);
+std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type, bool with_resources = false,
+                              bool with_task_states = true);
 // The text shown for the event: its own message if it has one, else one made from its type and details.
 std::string display_message(const TaskEvent& event);
 

@@ -147,7 +147,8 @@ std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Sha
   return shape == Shape::current ? w.take() : to_v0_1_2(w.view()).value();
 }
 
-std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type, bool with_resources) {
+std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type, bool with_resources,
+                              bool with_task_states) {
   json::Writer w;
   const auto member = [&](const char* name, const auto& value) {
     w.key(name);
@@ -170,7 +171,7 @@ std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type
   member("ClientStatus", alloc.client_status);
   member("ClientDescription", alloc.client_description);
   w.key("TaskStates");
-  w.raw(task_states_to_api(alloc.task_states));
+  w.raw(with_task_states ? task_states_to_api(alloc.task_states) : "null");
   w.key("DeploymentStatus");
   if (core::detail::is_zero(alloc.health))
     w.null();

@@ -49,6 +49,10 @@ class ClusterView final : public StateView {
     everywhere_.each(visit);
   }
   void each_eval(const std::function<void(const EvalPtr&)>& visit) const override { evals_.each(visit); }
+  void scan_allocs(std::string_view from,
+                   const std::function<bool(const Allocation&)>& visit) const override {
+    allocs_.scan(from, [&](const AllocPtr& alloc) { return visit(*alloc); });
+  }
   std::vector<AllocPtr> allocs_on(const NodeId& node) const override {
     return while_true(allocs_by_node_, {node.text, {}},
                       [&](const Allocation& a) { return a.node_id == node; });

@@ -8,6 +8,7 @@ constexpr std::string_view kSubsystem = "Drain";
 constexpr std::string_view kBegun = "Node drain strategy set";
 constexpr std::string_view kComplete = "Node drain complete";
 constexpr std::string_view kCalledOff = "Node drain disabled";
+constexpr std::string_view kEligibilitySet = "Node marked as ";
 
 }  // namespace
 
@@ -26,6 +27,16 @@ std::optional<LastDrain> last_drain(const NodeEvents& events) {
     if (event->message == kCalledOff) last->status = DrainStatus::canceled;
   }
   return last;
+}
+
+bool is_in_drain_mode(const NodeEvents& events) {
+  for (auto event = events.rbegin(); event != events.rend(); ++event) {
+    const auto& message = (*event)->message;
+    if (message == kCalledOff || message.starts_with(kEligibilitySet)) return false;
+    if ((*event)->subsystem == kSubsystem && (*event)->details.contains(kDrainMode)) return true;
+    if (message == kBegun) return false;
+  }
+  return false;
 }
 
 std::size_t least_missed(const NodeEvents& events) {

@@ -27,6 +27,11 @@ struct LastDrain {
 using NodeEvents = std::vector<Shared<NodeEvent>>;
 
 std::optional<LastDrain> last_drain(const NodeEvents& events);
+// Marks the drains of clients before v0.8, in LastDrain::meta. For those a drain is a mode of the node, which
+// stays on when the last allocation has left.
+inline constexpr const char* kDrainMode = "drain_mode";
+// Whether such a drain was begun, and neither ended nor followed by a change of eligibility.
+bool is_in_drain_mode(const NodeEvents& events);
 // The index of the event to drop when there are too many: the oldest one that last_drain() does not need.
 // REQUIRES: there is an event.
 std::size_t least_missed(const NodeEvents& events);

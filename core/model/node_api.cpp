@@ -179,7 +179,7 @@ void write_identity(JsonMembers& members, const Node& node) {
       .add("Name", node.name)
       .add("NodeClass", node.node_class)
       .add("NodePool", node.node_pool)
-      .add("Drain", node.drain.has_value())
+      .add("Drain", node.drain.has_value() || is_in_drain_mode(node.events))
       .add("SchedulingEligibility", node.eligibility)
       .add("Status", node.status)
       .add("StatusDescription", node.status_description)

@@ -38,6 +38,9 @@ class StateView {
     });
   }
   virtual void each_eval(const std::function<void(const EvalPtr&)>& visit) const = 0;
+  // Visits the allocations from this id on, while `visit` returns true. Only the view of the state itself
+  // can.
+  virtual void scan_allocs(std::string_view /*from*/, const std::function<bool(const Allocation&)>&) const {}
   virtual std::vector<AllocPtr> allocs_on(const NodeId& node) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const JobKey& job) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const EvalId& eval) const = 0;

@@ -8,6 +8,7 @@
 
 #include "core/base/rng.h"
 #include "core/base/uuid_order.h"
+#include "core/model/acl.h"
 #include "core/model/job_records.h"
 #include "core/server/types.h"
 
@@ -25,6 +26,7 @@ struct Setting {
   bool memory_max = true;         // SchedulerConfig::memory_oversubscription
   std::size_t versions_kept = 0;  // Config::versions_kept
   std::size_t submission_bytes_max = model::kSubmissionBytesMax;
+  model::TokenLifetimes token_lifetimes = {};
   const Proposals* proposals = nullptr;  // what `view` does not have yet
 };
 

@@ -16,8 +16,6 @@ using model::is_acl_name;
 using model::RecordKind;
 
 constexpr std::size_t kAclTextMax = 256;
-// Nomad's defaults.
-constexpr Duration kExpiresAfterLeast = 1min, kExpiresAfterMost = 24h;
 // How long a token is kept after it expired. It is removed when the next token is written.
 constexpr Duration kExpiredKept = 1h;
 constexpr std::size_t kForgottenAtOnce = 4096;
@@ -50,7 +48,7 @@ Status check_kind(const AclToken& token) {
   return given ? Status(Unit{}) : Status(bad("token", "client token missing policies or roles"));
 }
 
-Status set_expiration(AclToken& token, WallTime now) {
+Status set_expiration(AclToken& token, WallTime now, const model::TokenLifetimes& allowed) {
   if (!token.expiration_ttl.empty()) {
     auto ttl = parse_duration(token.expiration_ttl);
     if (!ttl.ok()) return bad("token", ttl.error().detail);
@@ -58,11 +56,11 @@ Status set_expiration(AclToken& token, WallTime now) {
   }
   if (!token.expiration_time.at.set()) return Unit{};
   const Duration left{token.expiration_time.at.ns - now.ns};
-  if (left < kExpiresAfterLeast)
-    return bad("token", "expiration time cannot be less than " + format_duration(kExpiresAfterLeast) +
+  if (left < allowed.least)
+    return bad("token", "expiration time cannot be less than " + format_duration(allowed.least) +
                             " in the future (was " + format_duration(left) + ")");
-  if (left > kExpiresAfterMost)
-    return bad("token", "expiration time cannot be more than " + format_duration(kExpiresAfterMost) +
+  if (left > allowed.most)
+    return bad("token", "expiration time cannot be more than " + format_duration(allowed.most) +
                             " in the future (was " + format_duration(left) + ")");
   return Unit{};
 }
@@ -84,7 +82,7 @@ Result<model::Record> checked_token(const model::Record& given, const Setting& s
   const auto stored = s.view.record({RecordKind::acl_token, token.accessor_id});
   if (!stored) {
     token.create_time.at = s.now;
-    TRY(set_expiration(token, s.now));
+    TRY(set_expiration(token, s.now, s.token_lifetimes));
     return model::to_record(std::move(token));
   }
   const auto before = model::from_record<AclToken>(*stored);

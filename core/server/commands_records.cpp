@@ -12,6 +12,7 @@
 #include "core/model/node_pool.h"
 #include "core/model/scheduler_config.h"
 #include "core/server/autopilot_settings.h"
+#include "core/server/replication.h"
 
 namespace core::server {
 namespace {
@@ -131,12 +132,13 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
 Result<Prepared> prepare(ChangeRecords&& command, Setting& s) {
   auto& event = command.change;
   for (auto& record : event.records) {
+    if (command.copied && is_replicated(record.kind)) continue;
     TRY(auto ready, checked_record(record, s));
     record = std::move(ready);
   }
   const auto asked = event.removed;
   for (const auto& record : asked) TRY(check_removal(record, s, event.removed));
-  if (std::any_of(event.records.begin(), event.records.end(), [](const auto& record) {
+  if (!command.copied && std::any_of(event.records.begin(), event.records.end(), [](const auto& record) {
         return record.kind == RecordKind::acl_token || record.kind == RecordKind::acl_secret;
       }))
     forget_expired(s, event.removed);

@@ -5,6 +5,11 @@
 #include <iterator>
 
 namespace core::server {
+namespace {
+
+constexpr std::size_t kHeldWritesMax = 16384;
+
+}  // namespace
 
 const std::vector<StreamEvent>& EventBatch::events() {
   for (const auto& change : std::exchange(changes_, {})) {
@@ -47,12 +52,16 @@ bool EventRing::add(const Applied& applied) {
   flush();
   // The newest write of the batch tells of them.
   if (auto plugins = plugins_.after(applied); !plugins.empty()) batches_.back()->add(std::move(plugins));
-  while (batches_.size() > most_) {
+  keep(held_ ? std::max(most_, kHeldWritesMax) : most_);
+  return applied.replaced || end() != before;
+}
+
+void EventRing::keep(std::size_t count) {
+  while (batches_.size() > count) {
     whole_from_ = std::max(whole_from_.value_or(Index{}), batches_.front()->index().next());
     batches_.pop_front();
     ++first_;
   }
-  return applied.replaced || end() != before;
 }
 
 std::uint64_t EventRing::from(Index index) const {

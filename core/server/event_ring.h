@@ -42,6 +42,10 @@ class EventRing {
 
   // True if there is something new for subscribers.
   bool add(const Applied& applied);
+  // While held, add() keeps many more writes, until trim(): subscribers that are served in turns must not
+  // fall behind in between.
+  void hold(bool held) { held_ = held; }
+  void trim() { keep(most_); }
 
   // Writes are numbered. at() REQUIRES: first() <= number < end().
   std::uint64_t first() const { return first_; }
@@ -54,7 +58,10 @@ class EventRing {
   bool has_all_from(Index index) const { return whole_from_ && index >= *whole_from_; }
 
  private:
+  void keep(std::size_t count);
+
   std::size_t most_;
+  bool held_ = false;
   std::uint64_t first_ = 0;
   std::optional<Index> whole_from_;  // unset until an entry is applied
   std::deque<std::unique_ptr<EventBatch>> batches_;

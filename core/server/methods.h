@@ -82,6 +82,10 @@ inline constexpr std::uint16_t kServersNotice = 24;
 inline constexpr std::uint16_t kHttpRequest = 30;
 // A tunnel to the HTTP API of a node (tunnel_api.h).
 inline constexpr std::uint16_t kOpenTunnel = 31;
+// From the leader of a region to a server of the authoritative one.
+struct FetchReplicated;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchReplicated> = 36;
 // Between servers.
 template <>
 inline constexpr std::uint16_t kMethodOf<Greeting> = 40;

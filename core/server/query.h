@@ -156,6 +156,8 @@ struct Query {
   bool resources = false;   // add resources to stubs; to those of jobs their metadata
   bool task_states = true;  // allocation stubs carry task states
   model::Shape shape = model::Shape::current;  // the release whose clients decode the answer
+  // Not on the wire. Of allocations: the state from which the page before was read, see QueryAnswer::state.
+  std::shared_ptr<const model::StateView> state = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Ask", &Query::ask);
@@ -189,6 +191,8 @@ struct QueryAnswer {
   bool known_leader = true;
   Duration last_contact{};  // since this server heard from the leader; 0 on the leader
   std::string next_token;
+  std::shared_ptr<const model::StateView> state =
+      {};  // not null: the next page can be read from the same state
 };
 
 // Whether the query filters or reverses a list. Servers of earlier releases ignore that and answer with the

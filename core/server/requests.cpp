@@ -130,6 +130,7 @@ Setting setting(State& s) {
           .memory_max = s.scheduler.memory_oversubscription,
           .versions_kept = s.config.versions_kept,
           .submission_bytes_max = s.config.submission_bytes_max,
+          .token_lifetimes = s.config.token_lifetimes,
           .proposals = &s.proposals};
 }
 

@@ -12,6 +12,7 @@
 #include "core/base/limits.h"
 #include "core/base/log.h"
 #include "core/base/rng.h"
+#include "core/model/acl.h"
 #include "core/model/job_records.h"
 #include "core/model/scheduler_config.h"
 #include "core/raft/raft.h"
@@ -46,6 +47,7 @@ struct Config {
   // Versions of a job that are kept, and the longest text of a job that is kept with its version.
   std::size_t versions_kept = limits::kJobVersionsKept;
   std::size_t submission_bytes_max = model::kSubmissionBytesMax;
+  model::TokenLifetimes token_lifetimes = {};
   // A snapshot is due after this many entries since the last.
   std::uint64_t snapshot_every = 65536;
   // Whether the recovered state holds the cluster's first event (ClusterCreated).

@@ -162,9 +162,11 @@ struct DeleteService {  // an operator removes a stale registration
 struct ChangeRecords {  // namespaces, node pools, ACLs
   static constexpr const char* kName = "Record.Change";
   model::RecordsChanged change;
+  bool copied = false;  // from the authoritative region, which has checked the records (replication.h)
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Change", &ChangeRecords::change);
+    visit("Copied", &ChangeRecords::copied);
   }
 };
 enum class DeploymentVerb { fail, pause, resume, promote, unblock };

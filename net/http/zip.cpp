@@ -30,31 +30,39 @@ bool refuses(std::string_view weight) {
 
 }  // namespace
 
-core::Result<core::Bytes> gzip(core::ByteView plain) {
-  constexpr std::size_t kPieceMax = std::numeric_limits<uInt>::max();
-  z_stream stream{};
-  if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, kWindowBits + kWithGzipHeader, kMemoryLevel,
+struct Gzip::State : z_stream {};
+
+Gzip::Gzip() : state_(std::make_unique<State>()) {
+  if (deflateInit2(state_.get(), Z_BEST_SPEED, Z_DEFLATED, kWindowBits + kWithGzipHeader, kMemoryLevel,
                    Z_DEFAULT_STRATEGY) != Z_OK)
-    return core::Error{core::Errc::io, "no memory to compress with"};
-  core::Bytes out(deflateBound(&stream, plain.size()), '\0');
-  std::size_t read = 0, written = 0;
-  int result = Z_OK;
-  while (result == Z_OK) {
-    const auto in = std::min(plain.size() - read, kPieceMax),
-               room = std::min(out.size() - written, kPieceMax);
-    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(plain.data() + read));
+    state_.reset();
+}
+
+Gzip::~Gzip() {
+  if (state_) deflateEnd(state_.get());
+}
+
+core::Result<core::Bytes> Gzip::add(core::ByteView plain, bool last) {
+  constexpr std::size_t kPieceMax = std::numeric_limits<uInt>::max();
+  if (!state_) return core::Error{core::Errc::io, "no memory to compress with"};
+  auto& stream = *state_;
+  core::Bytes out;
+  for (int result = Z_OK; last ? result != Z_STREAM_END : !plain.empty();) {
+    std::array<char, 16384> piece;
+    const auto in = std::min(plain.size(), kPieceMax);
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(plain.data()));
     stream.avail_in = static_cast<uInt>(in);
-    stream.next_out = reinterpret_cast<Bytef*>(out.data() + written);
-    stream.avail_out = static_cast<uInt>(room);
-    result = deflate(&stream, read + in == plain.size() ? Z_FINISH : Z_NO_FLUSH);
-    read += in - stream.avail_in;
-    written += room - stream.avail_out;
+    stream.next_out = reinterpret_cast<Bytef*>(piece.data());
+    stream.avail_out = piece.size();
+    result = deflate(&stream, last && in == plain.size() ? Z_FINISH : Z_NO_FLUSH);
+    if (result != Z_OK && result != Z_STREAM_END) return core::Error{core::Errc::io, "compressing failed"};
+    plain.remove_prefix(in - stream.avail_in);
+    out.append(piece.data(), piece.size() - stream.avail_out);
   }
-  deflateEnd(&stream);
-  if (result != Z_STREAM_END) return core::Error{core::Errc::io, "compressing failed"};
-  out.resize(written);
   return out;
 }
+
+core::Result<core::Bytes> gzip(core::ByteView plain) { return Gzip().add(plain, true); }
 
 core::Result<core::Bytes> gunzip(core::ByteView compressed) {
   z_stream stream{};

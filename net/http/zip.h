@@ -2,6 +2,7 @@
 // Compression with gzip (RFC 1952), whose results may be appended to each other.
 #pragma once
 
+#include <memory>
 #include <string_view>
 
 #include "core/base/bytes.h"
@@ -11,6 +12,19 @@ namespace net::http {
 
 // Fast rather than small: takes about 10 ms a megabyte of JSON.
 core::Result<core::Bytes> gzip(core::ByteView plain);
+
+// Compresses what comes in pieces into one gzip stream: not every client reads several in a row.
+class Gzip {
+ public:
+  Gzip();
+  ~Gzip();
+  // The next part of the result. REQUIRES: no call before had `last`.
+  core::Result<core::Bytes> add(core::ByteView plain, bool last);
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;  // null: there was no memory
+};
 
 // What gzip() made of something. Not for what others send: the result can be a thousand times as long.
 core::Result<core::Bytes> gunzip(core::ByteView compressed);

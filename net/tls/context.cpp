@@ -145,6 +145,7 @@ core::Result<ContextPtr> Context::of_server(const ServerOptions& options) {
   auto* context = native->context.get();
   // Clients resume with tickets, which only they keep.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_num_tickets(context, 1);
   constexpr std::string_view kName = "nomad";
   SSL_CTX_set_session_id_context(context, reinterpret_cast<const unsigned char*>(kName.data()), kName.size());
   if (options.prefer_own_ciphers) SSL_CTX_set_options(context, SSL_OP_CIPHER_SERVER_PREFERENCE);

@@ -113,6 +113,11 @@ Result<Replica*> Past::state_at(Index index, const Late& late, bool replayed) {
   return replica;
 }
 
+Result<core::server::Applied> Past::applied_after(Index index, const Late& late) {
+  TRY(state_at(index, late));
+  return advance(last_);
+}
+
 Status Past::note(const core::model::StateView& before, const core::server::Applied& applied) {
   const Journal::Range entries{applied.entries.front().id.index, applied.entries.back().id.index};
   const auto gap = journal_.gap_in(entries);

@@ -84,7 +84,8 @@ void note_scaling(const model::JobKey& job, model::GroupScaling scaling, Draft& 
   draft.put(model::with_event(key, draft.record(key), std::move(scaling)));
 }
 
-Status apply(model::JobScalingNoted event, Draft& draft, Applied&) {
+Status apply(model::JobScalingNoted event, Draft& draft, Applied& applied) {
+  if (const auto job = draft.job(event.job)) applied.job_modify_index = job->job_modify_index;
   const auto job = draft.job(event.job);
   if (!job) return Error{Errc::not_found, "job not found"};
   const auto* const group = job->group(event.scaling.group);

@@ -18,6 +18,7 @@
 #include "core/model/job.h"
 #include "core/model/job_summary.h"
 #include "core/model/shape.h"
+#include "core/model/view.h"
 #include "core/raft/types.h"
 #include "core/server/query.h"
 #include "store/sqlite.h"
@@ -54,6 +55,10 @@ core::Result<core::raft::SnapshotMeta> read_meta(Connection& db);
 // The index of the newest change. It differs from the log's index after a snapshot was restored (books.h).
 core::Result<core::Index> read_index(Connection& db);
 
+// The list of allocations from a state in memory, which needs no decoding for a filter, and stays the same
+// from page to page. REQUIRES: not query.reverse.
+core::Result<Answer> list_allocs(Connection& db, const core::model::StateView& view,
+                                 const core::server::Query& query);
 // The index at which the table last changed: X-Nomad-Index of a list of its objects.
 core::Result<core::Index> last_index(Connection& db, Table table);
 

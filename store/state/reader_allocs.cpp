@@ -82,8 +82,7 @@ Status append_whole(Connection& db, const ListOptions& options, const Chosen& ch
     TRY(const bool wanted, chosen.has(read.alloc));
     if (!wanted) continue;
     if (!page.begin_item(rows.text(0))) break;
-    if (!options.task_states) read.alloc.task_states.clear();
-    page.out() += model::alloc_stub_to_api(read.alloc, read.job_type, options.resources);
+    page.out() += model::alloc_stub_to_api(read.alloc, read.job_type, options.resources, options.task_states);
   }
   return core::ok_status();
 }
@@ -118,6 +117,27 @@ Result<Answer> list_allocs(Connection& db, const ListOptions& options) {
   };
   TRY(append_stubs(db, options, open, page));
   return std::move(page).finish(index);
+}
+
+// The database may be ahead of the view, and the index must not promise more than the list has.
+Result<Answer> list_allocs(Connection& db, const model::StateView& view, const core::server::Query& query) {
+  ASSERT(!query.reverse);
+  TRY(const auto prefix, uuid_prefix("alloc", query.prefix));
+  TRY(const auto chosen, Chosen::by({.filter = query.filter}));
+  TRY(const auto index, last_index(db, Table::allocs));
+  Page page(query.per_page);
+  Result<bool> wanted = true;
+  view.scan_allocs(std::max(prefix, query.next_token), [&](const model::Allocation& alloc) {
+    if (!alloc.id.text.starts_with(prefix)) return false;
+    if (query.ns != "*" && alloc.ns != query.ns) return true;
+    wanted = chosen.has(alloc);
+    if (!wanted.ok() || !*wanted) return wanted.ok();
+    if (!page.begin_item(alloc.id.text)) return false;
+    page.out() += model::alloc_stub_to_api(alloc, alloc.job->type, query.resources, query.task_states);
+    return true;
+  });
+  TRY(std::move(wanted));
+  return std::move(page).finish(std::min(index, view.index()));
 }
 
 Result<Answer> list_job_allocs(Connection& db, const model::JobKey& job, bool all,

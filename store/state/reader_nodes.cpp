@@ -16,12 +16,6 @@ std::string node_prefix(const std::string& prefix) {
   return uuid.ok() ? std::move(uuid).value() : prefix;
 }
 
-Result<std::string> last_drain_json(std::string_view events) {
-  model::NodeEvents told;
-  TRY(read_json(events, told));
-  return core::to_json(model::last_drain(told));
-}
-
 // For lists with members that the stored stub does not have, or with a filter on such members: decodes each
 // node.
 Result<Answer> list_whole(Connection& db, const Range& range, const Chosen& chosen,
@@ -75,17 +69,18 @@ Result<Answer> get_node(Connection& db, const core::NodeId& id, Shape shape) {
     if (found) {
       TRY(const auto row, read_row(kNodeTable, rows));
       TRY(const auto document, read_row(kNodeDocTable, rows, width(kNodeTable)));
-      TRY(const auto last_drain, last_drain_json(row.events.value_or("")));
+      model::NodeEvents events;
+      TRY(read_json(row.events.value_or(""), events));
       core::json::Writer w;
       core::JsonMembers(w, without(document.doc, {"LastDrain"}))
           .text("Status", row.status)
           .text("StatusDescription", row.status_description)
           .add("StatusUpdatedAt", row.status_updated_at / 1'000'000'000)
           .text("SchedulingEligibility", row.eligibility)
-          .add("Drain", row.drain.has_value())
+          .add("Drain", row.drain.has_value() || model::is_in_drain_mode(events))
           .raw("DrainStrategy", row.drain.value_or(""))
           .raw("Events", row.events.value_or(""))
-          .raw("LastDrain", last_drain)
+          .add("LastDrain", model::last_drain(events))
           .add("ModifyIndex", row.modify_index);
       answer.json = w.take();
       answer.index = {row.modify_index};

@@ -482,19 +482,61 @@ TEST_CASE("an event stream has only what its token may read", "[integration][acc
     CHECK(events_until(agent, team, query, "\r\n").starts_with("HTTP/1.1 403"));
 }
 
+TEST_CASE("an event stream begins at any index that the log has", "[integration][access]") {
+  Guarded g("server {\n  event_buffer_size = 3\n}\n");
+  const auto write = [&](int number) {
+    return g.agent.put("/v1/node/pools", R"({"Name":"pool-)" + std::to_string(number) + "\"}").index;
+  };
+  const auto from = [&](std::uint64_t index, const std::string& last) {
+    return events_until(g.agent, kSecret, "topic=NodePool&index=" + std::to_string(index), last);
+  };
+  std::vector<std::uint64_t> written;
+  while (written.size() < 10) written.push_back(write(static_cast<int>(written.size())));
+  const auto old = from(written[1], "pool-9");
+  CHECK_THAT(old, !Catch::Contains("Missed") && !Catch::Contains("pool-0"));
+  for (std::size_t number = 1, at = 0; number < 10; ++number) {
+    const auto key = R"("Key":"pool-)" + std::to_string(number);
+    at = old.find(key, at);
+    REQUIRE(at != old.npos);
+    CHECK(old.rfind(key) == at);
+  }
+  CHECK_THAT(from(0, "pool-9"), !Catch::Contains("Missed") && !Catch::Contains("pool-1"));
+}
+
+TEST_CASE("without ACLs an event stream catches up from the log too", "[integration][access]") {
+  Directory data;
+  Agent agent({.arguments = {"-dev"},
+               .config = "server { event_buffer_size = 1 }\n",
+               .data_dir = data.path(),
+               .ports = {}});
+  agent.start();
+  REQUIRE(ready(agent));
+  for (const std::string name : {"early", "late"})
+    REQUIRE(agent.put("/v1/node/pools", R"({"Name":")" + name + "\"}").status == 200);
+  CHECK_THAT(events_until(agent, "", "index=1", "\"late\""),
+             Catch::Contains("NodeRegistration") && Catch::Contains("\"early\""));
+}
+
 TEST_CASE("an event stream says when writes from its index on are no longer kept", "[integration][access]") {
   Guarded g("server {\n  event_buffer_size = 3\n}\n");
-  std::vector<std::uint64_t> written;
-  for (int i = 0; i < 5; ++i) {
-    const auto name = "pool-" + std::to_string(i);
-    written.push_back(g.agent.put("/v1/node/pools", R"({"Name":")" + name + "\"}").index);
-  }
-  const auto from = [&](std::uint64_t index) {
-    return events_until(g.agent, kSecret, "index=" + std::to_string(index), "pool-4");
+  const auto restored = g.agent.put("/v1/operator/snapshot", g.agent.get("/v1/operator/snapshot").body);
+  REQUIRE(restored.status == 200);
+  REQUIRE(g.agent.put("/v1/node/pools", R"({"Name":"second"})").status == 200);
+  CHECK_THAT(events_until(g.agent, kSecret, "index=" + std::to_string(restored.index), "second"),
+             Catch::Contains("X-Nomad-Events-Missed: true") && Catch::Contains("second"));
+}
+
+TEST_CASE("tokens last as long as the configuration allows", "[integration][access]") {
+  Guarded g;
+  const auto lasting = [&](const std::string& ttl) {
+    return g.agent.put("/v1/acl/token", R"({"Type":"management","ExpirationTTL":")" + ttl + "\"}").status;
   };
-  CHECK_THAT(from(written[1]), Catch::Contains("X-Nomad-Events-Missed: true") && Catch::Contains("pool-4"));
-  CHECK_THAT(from(written[4]), !Catch::Contains("Missed") && Catch::Contains("pool-4"));
-  CHECK_THAT(from(0), !Catch::Contains("Missed"));
+  CHECK(lasting("720h") == 400);
+  g.agent.signal(SIGTERM);
+  g.agent.wait();
+  g.agent.configure("acl {\n  enabled = true\n  token_max_expiration_ttl = \"1000h\"\n}\n");
+  g.agent.start();
+  CHECK(await([&] { return lasting("720h") == 200; }));
 }
 
 TEST_CASE("a namespace refuses jobs with a driver that it bars", "[integration][access]") {

@@ -88,6 +88,14 @@ void Regions::ask(const std::string& region, const net::http::Request& request,
   net::relay::ask(pool_, core::server::kHttpRequest, std::move(servers), request, responder, std::move(own));
 }
 
+void Regions::request(const std::string& region, net::rpc::Method method, core::Bytes body,
+                      core::Duration timeout, net::uv::Done<core::Bytes> done) {
+  auto servers = servers_of(region);
+  if (servers.empty()) return done(Error{Errc::rejected, "No path to region"});
+  pool_.request(std::move(servers), method, std::move(body), {.timeout = timeout, .repeatable = true},
+                std::move(done));
+}
+
 void Regions::heard(const core::gossip::MemberEvent& event) {
   if (event.change != Change::failed && event.change != Change::left && event.change != Change::reaped)
     return;

@@ -36,6 +36,9 @@ class Regions {
   void pass_to(const std::string& server, std::optional<net::uv::Address> in_raft,
                const net::http::Request& request, const net::http::Responder& responder,
                net::relay::Hooks hooks);
+  // An RPC request that may be repeated.
+  void request(const std::string& region, net::rpc::Method method, core::Bytes body, core::Duration timeout,
+               net::uv::Done<core::Bytes> done);
   // When a server failed or left: repeats the requests that wait for it at another server, if they are reads.
   void heard(const core::gossip::MemberEvent& event);
 

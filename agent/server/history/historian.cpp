@@ -189,6 +189,24 @@ class Historian final : public History {
         });
   }
 
+  // Indexes of the API are ahead of the log's by what the last restore added.
+  void events(Index from, net::uv::Done<Events> done) override {
+    const auto ahead = driver_.view()->index().value - driver_.status().applied.value;
+    ask<Events>({.at = {}, .stale = true}, std::move(done),
+                [from, ahead](store::history::Past& past, Index last, const Late& late) -> Result<Events> {
+                  const core::Error gone{core::Errc::not_found, "the log does not have that write"};
+                  if (from.value <= ahead || from.value - ahead > last.value) return gone;
+                  TRY(const auto applied, past.applied_after(Index{from.value - ahead - 1}, late));
+                  if (applied.replaced || applied.entries.front().index != from) return gone;
+                  Events out{std::make_shared<core::server::EventRing>(applied.entries.size()),
+                             applied.view->index().next()};
+                  out.writes->add(applied);
+                  for (auto write = out.writes->first(); write < out.writes->end(); ++write)
+                    out.writes->at(write).events();
+                  return out;
+                });
+  }
+
   void replay(View view, Done done) override {
     ask<std::string>(view, std::move(done), [](store::history::Past& past, Index at, const Late& late) {
       return replay_json(past, at, late, std::nullopt);

@@ -20,14 +20,18 @@ using core::server::Ask;
 using core::server::Query;
 using core::server::QueryAnswer;
 
-core::Result<QueryAnswer> from_rows(store::Connection& db, const Query& query) {
-  TRY(auto answer, store::state::answer(db, query));
+core::Result<QueryAnswer> converted(core::Result<store::state::Answer> read) {
+  TRY(auto answer, std::move(read));
   QueryAnswer out;
   if (answer.found)
     out.json = std::make_shared<const std::string>(core::json::with_controls_escaped(std::move(answer.json)));
   out.index = answer.index;
   out.next_token = std::move(answer.next_token);
   return out;
+}
+
+core::Result<QueryAnswer> from_rows(store::Connection& db, const Query& query) {
+  return converted(store::state::answer(db, query));
 }
 
 // So many instances of a service are encoded in less time than a round trip to a thread takes.
@@ -91,6 +95,8 @@ core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::S
 
 core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
                                       const Query& query) {
+  if (query.ask == Ask::allocs && !query.reverse)
+    return converted(store::state::list_allocs(db, view, query));
   if (const auto answers = in_view(query.ask)) return answers(view, query);
   return query.ask == Ask::service ? core::server::service_instances(view, query) : from_rows(db, query);
 }
@@ -242,7 +248,7 @@ void Queries::read_service(Ticket ticket) {
 }
 
 void Queries::read_list(Ticket ticket, const Query& query) {
-  auto question = question_of(query);
+  auto question = question_of(query) + (query.state ? to_string(query.state->index()) : "");
   auto& read = by_question_[question];
   if (!read) {
     read = std::make_shared<ListRead>(ListRead{query, std::move(question), {}});
@@ -260,8 +266,11 @@ void Queries::start_list_reads() {
     list_reads_.pop_front();
     by_question_.erase(read->question);
     const auto submitted = thread->worker.submit(
-        [db = thread->db, view = driver_.view(), query = read->query] {
-          return answer_from(*view, *db, query);
+        [db = thread->db, view = read->query.state ? read->query.state : driver_.view(),
+         query = read->query] {
+          auto answer = answer_from(*view, *db, query);
+          if (answer.ok() && query.ask == Ask::allocs && !answer->next_token.empty()) answer->state = view;
+          return answer;
         },
         lifetime_.guard([this, thread = thread.get(), read](const core::Result<QueryAnswer>& answer) {
           end_list_read(*thread, read, answer);

@@ -223,13 +223,17 @@ TEST_CASE("an agent that is not there is named, with how to start one", "[cli]")
                              "'nomad agent -dev'") != std::string::npos);
 }
 
-TEST_CASE("the reference page is what the declarations say", "[cli]") {
-  std::ifstream file("docs/commands.md");
-  const std::string page{std::istreambuf_iterator<char>(file), {}};
-  Shell shell;
-  CHECK(shell.run({"help", "-markdown"}) == 0);
-  INFO("build/nomad help -markdown > docs/commands.md");
-  CHECK(page == shell.ui.shown);
+TEST_CASE("the reference pages are what the declarations say", "[cli]") {
+  for (const auto& [flag, path] : {std::pair("-markdown", "docs/commands.md"),
+                                   {"-routes", "docs/routes.md"},
+                                   {"-settings", "docs/settings.md"}}) {
+    std::ifstream file(path);
+    const std::string page{std::istreambuf_iterator<char>(file), {}};
+    Shell shell;
+    CHECK(shell.run({"help", flag}) == 0);
+    INFO("build/nomad help " << flag << " > " << path);
+    CHECK(page == shell.ui.shown);
+  }
 }
 
 TEST_CASE("the version is the API's first, for who compares it, then the program's own", "[cli]") {

@@ -117,3 +117,14 @@ TEST_CASE("after a restore everybody begins anew", "[server][events]") {
   CHECK(ring.first() > next);
   CHECK(ring.first() == ring.end());
 }
+
+TEST_CASE("a ring that is held keeps a burst of writes until it is trimmed", "[server][events]") {
+  EventRing ring(1);
+  ring.hold(true);
+  ring.add(registered(5, "a"));
+  ring.add(registered(6, "b"));
+  CHECK(names_in(ring) == "a@5 b@6 ");
+  ring.trim();
+  CHECK(names_in(ring) == "b@6 ");
+  CHECK(!ring.has_all_from(Index{5}));
+}
