@@ -109,6 +109,9 @@ void history_of(std::uint64_t entries) {
   const auto at = "/v1/job/watched?at=" + std::to_string(*std::next(marks.begin()) - 1);
   time_request(agent, "state just before an old mark" + among + ", cold", at);
   time_request(agent, "state just before an old mark" + among + ", again", at);
+  const auto between = (*std::next(marks.begin()) + *std::next(marks.begin(), 2)) / 2;
+  time_request(agent, "state midway between two old marks" + among + ", cold",
+               "/v1/job/watched?at=" + std::to_string(between));
   row("most memory with an earlier state" + among, memory_of(agent.pid()).peak_mb, "MB");
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
-// With arguments, runs only these scenarios: start idle register heartbeat nodes read tasks logs exec
-// containers reattach artifact commits three failover handover form leave crowd place-100k place-10k
-// place-rate place-small lost system reconnect place-1m services dns templates jobs history-writes history
-// history-10m log state. BENCH_ROUNDS sets how often each is measured, every time with new agents (default 3;
-// the last four scenarios run once).
+// With arguments, runs only these scenarios: start idle register register-batch heartbeat nodes read tasks
+// logs exec containers reattach artifact commits three failover handover form leave crowd https woken events
+// slow list place-100k place-10k place-rate place-small lost system reconnect place-1m services dns templates
+// jobs history-writes history history-10m log state. BENCH_ROUNDS sets how often each is measured, every time
+// with new agents (default 3; the last four scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -13,6 +13,7 @@
 
 #include "core/base/fields.h"
 #include "core/server/methods.h"
+#include "tests/bench/load/api_load.h"
 #include "tests/bench/load/consensus.h"
 #include "tests/bench/load/crowd.h"
 #include "tests/bench/load/history.h"
@@ -131,6 +132,19 @@ void registrations() {
              [&] { return load(4000, 1); });
   throughput(server.agent, "durable job registrations over HTTP, 64 connections",
              [&] { return load(20000, 64); });
+}
+
+// Unlike services they get no deployments.
+void batch_registrations() {
+  Server server;
+  throughput(server.agent, "durable registrations of batch jobs, 64 connections", [&] {
+    return http_load(
+        server.agent.ports().http, 20000, 64,
+        [](std::uint64_t number) {
+          return HttpRequest{"/v1/jobs", integration::api_job("load-" + std::to_string(number), "exit 0")};
+        },
+        std::chrono::seconds(20));
+  });
 }
 
 void heartbeats() {
@@ -273,6 +287,7 @@ int main(int argc, char** argv) {
   const std::vector<std::pair<std::string, void (*)()>> scenarios{{"start", start},
                                                                   {"idle", idle},
                                                                   {"register", registrations},
+                                                                  {"register-batch", batch_registrations},
                                                                   {"heartbeat", heartbeats},
                                                                   {"nodes", connected_nodes},
                                                                   {"read", reads},
@@ -289,6 +304,11 @@ int main(int argc, char** argv) {
                                                                   {"form", form},
                                                                   {"leave", leave_of_leader},
                                                                   {"crowd", crowd},
+                                                                  {"https", https},
+                                                                  {"woken", woken_watchers},
+                                                                  {"events", event_streams},
+                                                                  {"slow", slow_connections},
+                                                                  {"list", long_lists},
                                                                   {"place-100k", hundred_thousand},
                                                                   {"place-10k", ten_thousand},
                                                                   {"place-rate", placement_rate},

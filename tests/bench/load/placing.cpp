@@ -6,6 +6,7 @@
 
 #include "core/model/job_summary.h"
 #include "core/server/methods.h"
+#include "net/http/client.h"
 #include "tests/bench/load/clients.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
@@ -134,6 +135,31 @@ void thousands(Site& site, std::uint64_t count, const std::string& what) {
 void hundred_thousand() {
   Site site;
   thousands(site, 100, "100 jobs of 1,000 on 5,000 nodes");
+}
+
+void long_lists() {
+  Site site;
+  const Jobs jobs{.name = "large", .jobs = 100, .count = 1000};
+  site.submit(jobs);
+  site.until(jobs, running);
+  site.agent.get("/v1/job/large-0/summary?wait=2s&index=999999999");  // the last writes reach the disk
+  const auto url = net::http::parse_url(site.agent.address(), 0).value();
+  std::size_t bytes = 0;
+  const auto read = [&](const std::string& query) {
+    site.begin();
+    const auto answer =
+        net::http::fetch_stream(url, {.target = "/v1/allocations" + query},
+                                [&](core::ByteView piece) { return bytes += piece.size(), true; });
+    site.expect(answer.ok() && answer->status == 200, "reading the list");
+    return site.seconds();
+  };
+  forget_peak(site.agent.pid());
+  const auto before = site.memory().resident_mb;
+  site.add("list of 100,000 allocations, rows", 100'000 / read(""), "/s");
+  site.add("list of 100,000 allocations, size", static_cast<double>(bytes) / 1e6, "MB");
+  site.add("list of 100,000 allocations, server's memory for it", site.memory().peak_mb - before, "MB");
+  site.add("the 1,000 of them that a filter chooses",
+           1000 * read("?filter=JobID%3D%3D%22large-7%22+and+ClientStatus%3D%3Drunning"), "ms");
 }
 
 void million() {

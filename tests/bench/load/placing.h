@@ -9,6 +9,8 @@ namespace bench {
 void hundred_thousand();
 // 1,000 jobs of 1,000 allocations, and a restart after kill -9. Takes minutes, and gigabytes of memory.
 void million();
+// Reads the list of 100,000 allocations, whole and with a filter.
+void long_lists();
 // One job of 10,000: batch, service, and service with two dynamic ports.
 void ten_thousand();
 // 100 jobs of 100: batch, and service.

@@ -88,6 +88,9 @@ Rate http_driven(int port, std::uint64_t count, const std::function<HttpRequest(
     net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
                             .target = std::move(request.target)};
     out.body = std::move(request.body);
+    out.tls = std::move(request.tls);
+    if (request.connect_anew) out.headers.set("Connection", "close");
+    out.connect_anew = request.connect_anew;
     client.send(server, std::move(out),
                 [done = std::move(done)](auto response) { done(response.ok() && response->status == 200); });
   });

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/model/node.h"
+#include "net/tls/context.h"
 #include "net/uv/address.h"
 
 namespace bench {
@@ -23,6 +24,8 @@ struct Rate {
 // Sends `count` requests, `in_flight` at a time, over persistent connections. After `limit` it sends no more.
 struct HttpRequest {
   std::string target, body;  // PUT with a body, GET without
+  net::tls::ContextPtr tls = {};
+  bool connect_anew = false;
 };
 Rate http_load(int port, std::uint64_t count, std::size_t in_flight,
                const std::function<HttpRequest(std::uint64_t)>& make,

@@ -45,16 +45,27 @@ std::uint64_t number_in(std::string_view head, std::string_view header) {
   return out;
 }
 
-bool ask(int file, std::uint64_t index) {
-  const auto request =
-      "GET /v1/jobs?wait=10m&index=" + std::to_string(index) + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
-  return ::send(file, request.data(), request.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(request.size());
+std::string list_after(std::uint64_t index) {
+  return "GET /v1/jobs?wait=10m&index=" + std::to_string(index) + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
 }
+void send_to(int file, std::string_view bytes) { ::send(file, bytes.data(), bytes.size(), MSG_NOSIGNAL); }
 
 }  // namespace
 
+// The first answer comes at once, with the current index.
 Watchers::Watchers(int port, std::size_t idle, std::size_t watching)
-    : epoll_(::epoll_create1(EPOLL_CLOEXEC)), connections_(idle + watching) {
+    : asks_again_(true), connections_(idle + watching) {
+  open(port, [idle](std::size_t number) { return number < idle ? "" : list_after(1); });
+}
+
+Watchers::Watchers(int port, std::size_t count, const std::function<std::string(std::size_t)>& request,
+                   std::chrono::milliseconds drip)
+    : drip_(drip), connections_(count) {
+  open(port, request);
+}
+
+void Watchers::open(int port, const std::function<std::string(std::size_t)>& request) {
+  epoll_ = ::epoll_create1(EPOLL_CLOEXEC);
   for (std::size_t i = 0; i < connections_.size(); ++i) {
     auto& connection = connections_[i];
     connection.file = connected(i, port);
@@ -62,7 +73,7 @@ Watchers::Watchers(int port, std::size_t idle, std::size_t watching)
     ++open_;
     epoll_event readable{.events = EPOLLIN, .data = {.ptr = &connection}};
     ::epoll_ctl(epoll_, EPOLL_CTL_ADD, connection.file, &readable);
-    if (i >= idle) ask(connection.file, 1);  // the first answer comes at once, with the current index
+    send_to(connection.file, request(i));
   }
   thread_ = std::thread([this] { run(); });
 }
@@ -77,8 +88,15 @@ Watchers::~Watchers() {
 
 void Watchers::run() {
   std::array<epoll_event, 256> ready{};
+  const bool drips = drip_.count() > 0;
+  const auto begun = Clock::now();
+  std::size_t dripped = 0;
   while (!over_) {
-    const int count = ::epoll_wait(epoll_, ready.data(), static_cast<int>(ready.size()), kWakeMs);
+    for (; drips && static_cast<double>(dripped) <
+                        Seconds(Clock::now() - begun) / drip_ * static_cast<double>(connections_.size());
+         ++dripped)
+      send_to(connections_[dripped % connections_.size()].file, "x");
+    const int count = ::epoll_wait(epoll_, ready.data(), static_cast<int>(ready.size()), drips ? 1 : kWakeMs);
     for (int i = 0; i < count; ++i)
       read(*static_cast<Connection*>(ready[static_cast<std::size_t>(i)].data.ptr));
   }
@@ -92,13 +110,18 @@ void Watchers::read(Connection& connection) {
     --open_;
     return;
   }
+  if (!asks_again_) {
+    last_seen_ = Clock::now();
+    ++seen_;
+    return;
+  }
   auto& text = connection.received;
   text.append(buffer.data(), static_cast<std::size_t>(got));
   const auto head = text.find("\r\n\r\n");
   if (head == text.npos || text.size() < head + 4 + number_in(text, "Content-Length: ")) return;
   const bool changed = text.starts_with("HTTP/1.1 200");
   ++(changed ? seen_ : refused_);
-  ask(connection.file, number_in(text, "X-Nomad-Index: "));
+  send_to(connection.file, list_after(number_in(text, "X-Nomad-Index: ")));
   text.clear();
 }
 

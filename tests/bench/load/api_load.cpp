@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/bench/load/api_load.h"
+
+#include <chrono>
+#include <string>
+
+#include "tests/bench/load/measure.h"
+#include "tests/bench/load/players.h"
+#include "tests/bench/load/watchers.h"
+#include "tests/integration/cluster.h"
+#include "tests/integration/jobs.h"
+#include "tests/integration/secluded.h"
+
+namespace bench {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::size_t kCrowd = 10000;
+
+struct ApiServer {
+  explicit ApiServer(const std::string& more = "", const net::tls::ContextPtr& tls = {})
+      : agent({.arguments = {},
+               .config = integration::without_consul() +
+                         "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nlog_level = \"WARN\"\n" +
+                         more,
+               .data_dir = data.path(),
+               .ports = {}}) {
+    agent.start();
+    const HttpRequest first{"/v1/jobs", integration::api_job("first", "sleep 1"), tls};
+    integration::await([&] { return http_load(port(), 1, 1, [&](auto) { return first; }).failed == 0; });
+  }
+  int port() const { return agent.ports().http; }
+
+  integration::Directory data;
+  integration::Agent agent;
+};
+
+std::string get(const std::string& target) {
+  return "GET " + target + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
+}
+std::string failures(const Rate& rate) { return "failed " + std::to_string(rate.failed); }
+
+}  // namespace
+
+void https() {
+  const integration::Directory keys;
+  integration::run({"sh", "-c", "cd \"$1\" && \"$2\" tls ca create && \"$2\" tls cert create -server", "sh",
+                    keys.path(), integration::nomad({})[0]});
+  const auto tls = net::tls::Context::of_client({.ca_file = keys.path() + "/nomad-agent-ca.pem"}).value();
+  const auto own = keys.path() + "/global-server-nomad";
+  const std::string unlimited = "limits { http_max_conns_per_client = 0 }\n";
+  const ApiServer plain(unlimited), secure(unlimited + "tls {\n  http = true\n  cert_file = \"" + own +
+                                               ".pem\"\n  key_file = \"" + own + "-key.pem\"\n}\n",
+                                           tls);
+  const auto reads = [](const ApiServer& server, std::uint64_t count, const HttpRequest& request) {
+    return http_load(server.port(), count, 16, [&](auto) { return request; });
+  };
+  const auto without = reads(plain, 100'000, {"/v1/job/first", ""}),
+             with = reads(secure, 100'000, {"/v1/job/first", "", tls});
+  row("reads of a job on 16 kept connections, plain", without.per_second, "/s", failures(without));
+  row("reads of a job on 16 kept connections, TLS against plain", 100 * with.per_second / without.per_second,
+      "%", failures(with));
+  const auto before = cpu_of(secure.agent.pid());
+  const auto anew = reads(secure, 4000, {"/v1/job/first", "", tls, true});
+  row("reads of a job, each on a new TLS connection", anew.per_second, "/s", failures(anew));
+  row("reads of a job, each on a new TLS connection, server CPU each",
+      (cpu_of(secure.agent.pid()) - before).count() / 4000 * 1e6, "us");
+}
+
+// The server has all queries when it answers one that was sent after them.
+void woken_watchers() {
+  allow_open_files();
+  const ApiServer server;
+  const auto& agent = server.agent;
+  const auto index = std::to_string(agent.put("/v1/namespace", R"({"Name":"a"})").index);
+  const Watchers watchers(server.port(), kCrowd,
+                          [&](auto) { return get("/v1/namespaces?wait=10m&index=" + index); });
+  agent.get("/v1/namespaces?wait=1s&index=" + index);
+  const auto begun = Clock::now();
+  agent.put("/v1/namespace", R"({"Name":"b"})");
+  integration::await([&] { return watchers.seen() >= kCrowd; });
+  row("a write until 10,000 blocked queries have their answers",
+      Seconds(watchers.last_seen() - begun).count() * 1000, "ms",
+      std::to_string(watchers.seen()) + " answers");
+}
+
+void event_streams() {
+  allow_open_files();
+  const ApiServer server;
+  const auto pool = [](std::uint64_t number) { return "pool-" + std::to_string(number); };
+  const Watchers streams(server.port(), kCrowd,
+                         [&](auto number) { return get("/v1/event/stream?topic=NodePool:" + pool(number)); });
+  integration::await([&] { return streams.seen() >= kCrowd; });
+  const auto begun = Clock::now();
+  const auto before = cpu_of(server.agent.pid());
+  const auto rate = http_load_paced(server.port(), kCrowd, 1ms, [&](std::uint64_t number) {
+    return HttpRequest{"/v1/node/pools", R"({"Name":")" + pool(number) + "\"}"};
+  });
+  integration::await([&] { return streams.seen() >= 2 * kCrowd; });
+  row("10,000 event streams of one object each, 1,000 writes a second: CPU of a core",
+      100 * (cpu_of(server.agent.pid()) - before) / Seconds(Clock::now() - begun), "%",
+      failures(rate) + ", " + std::to_string(streams.seen() - kCrowd) + " events");
+}
+
+void slow_connections() {
+  allow_open_files();
+  const ApiServer server;
+  const auto p99 = [&] {
+    return http_load_paced(server.port(), 2000, 2ms,
+                           [](auto) {
+                             return HttpRequest{"/v1/job/first", ""};
+                           })
+        .p99_ms;
+  };
+  const auto alone = p99();
+  const Watchers slow(
+      server.port(), kCrowd, [](auto) { return "GET /v1/jobs HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Slow: "; }, 1s);
+  row("500 requests a second, p99", alone, "ms");
+  row("the same beside 10,000 that each send a byte a second, p99", p99(), "ms",
+      std::to_string(slow.open()) + " connections");
+}
+
+}  // namespace bench
