@@ -1,0 +1,7 @@
+type      = "host"
+name      = "made"
+plugin_id = "mkdir"
+capability {
+  access_mode     = "single-node-writer"
+  attachment_mode = "file-system"
+}
