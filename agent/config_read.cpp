@@ -135,19 +135,11 @@ core::Result<Config> parse(std::string_view text, std::string_view filename, Tex
   return read_text(text, filename, notes, nullptr);
 }
 
-std::string settings_page() {
+core::jobspec::Survey all_keys() {
   core::jobspec::Survey survey;
   Texts notes;
   static_cast<void>(read_text("", "", notes, &survey));  // empty blocks may lack what is required
-  std::string out =
-      "<!-- SPDX-License-Identifier: MPL-2.0 -->\n# Settings\n\n"
-      "Printed by `nomad help -settings`: all keys that an agent reads. `server.enabled` is `enabled` in the "
-      "block `server`;\n"
-      "`NAME` is the label of a block. [Configuring an agent](configuration.md) has their meanings and "
-      "defaults.\n\n"
-      "| key | type |\n|---|---|\n";
-  for (const auto& [key, type] : survey) out += "| `" + key + "` | " + std::string(type) + " |\n";
-  return out;
+  return survey;
 }
 
 core::Result<Config> parse(std::string_view text, std::string_view filename) {

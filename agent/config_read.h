@@ -11,8 +11,8 @@ namespace agent::config {
 
 core::Result<Config> parse(std::string_view text, std::string_view filename, Texts& notes);
 core::Result<Config> parse(std::string_view text, std::string_view filename);
-// The reference page of all keys, in Markdown.
-std::string settings_page();
+// The keys that parse() reads, with their types.
+core::jobspec::Survey all_keys();
 
 // The blocks, one function each.
 void read_server(core::jobspec::BodyReader& in, Server& out, Texts& notes);

@@ -4,8 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "agent/config_read.h"
-#include "agent/http/routes_page.h"
+#include "agent/run.h"
 #include "cli/call.h"
 #include "cli/help.h"
 #include "cli/nearest.h"
@@ -56,9 +55,8 @@ int unknown(const Context& context, const std::vector<std::string>& arguments);
 
 int show_help(const Context& context, std::vector<std::string> about) {
   if (is_any(about.back(), {"-markdown", "--markdown"})) return context.ui.raw(help::page(commands())), 0;
-  if (is_any(about.back(), {"-routes", "--routes"})) return context.ui.raw(agent::http::routes_page()), 0;
-  if (is_any(about.back(), {"-settings", "--settings"}))
-    return context.ui.raw(agent::config::settings_page()), 0;
+  if (is_any(about.back(), {"-routes", "--routes"})) return context.ui.raw(::agent::routes_page()), 0;
+  if (is_any(about.back(), {"-settings", "--settings"})) return context.ui.raw(::agent::settings_page()), 0;
   std::erase_if(about, [](const std::string& word) { return word == "help" || word.starts_with('-'); });
   if (const auto* named = find(about))
     return context.ui.out(help::text(named->command->spec, named->name)), 0;

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/http/routes_page.h"
-
+// The reference page of the HTTP API, made of the table of routes.
 #include <algorithm>
 
 #include "agent/http/routes.h"
+#include "agent/run.h"
 
-namespace agent::http {
+namespace agent {
 namespace {
+
+using http::For;
+using http::Route;
 
 std::string method_names(net::http::Methods methods) {
   using net::http::Method;
@@ -48,7 +51,7 @@ std::string routes_page() {
       "  of the allocation or of `node_id`, or the `agent` that is asked.\n"
       "- A parameter with `*` may be repeated.\n\n"
       "| path | methods | right | for | parameters |\n|---|---|---|---|---|\n";
-  const auto all = all_routes();
+  const auto all = http::all_routes();
   std::vector<Route> sorted(all.begin(), all.end());
   std::stable_sort(sorted.begin(), sorted.end(),
                    [](const Route& a, const Route& b) { return a.path < b.path; });
@@ -60,4 +63,4 @@ std::string routes_page() {
   return out;
 }
 
-}  // namespace agent::http
+}  // namespace agent

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/json_text.h"
 #include "core/filter/expression.h"
 #include "core/filter/text.h"
-#include "core/base/json_text.h"
 
 namespace core::filter {
 namespace {
@@ -62,7 +62,8 @@ class Parser {
   }
   std::string expected() const {
     std::set<std::string> sorted;
-    for (const auto& [text, literal] : missed_) sorted.insert(literal ? json::quoted(text) : std::string(text));
+    for (const auto& [text, literal] : missed_)
+      sorted.insert(literal ? json::quoted(text) : std::string(text));
     std::vector<std::string> all(sorted.begin(), sorted.end());
     std::stable_partition(all.begin(), all.end(), [](const std::string& one) { return one != "EOF"; });
     std::string out;
