@@ -12,14 +12,15 @@
 namespace cli {
 
 bool Terminal::write(std::string_view bytes) {
-  if (lost_ != 0) return false;
-  errno = 0;
-  if (std::fwrite(bytes.data(), 1, bytes.size(), out_) == bytes.size() && std::fflush(out_) == 0) {
-    any_ = any_ || !bytes.empty();
-    return true;
+  // Not through stdio, which does not tell whether a reader took a part before it left.
+  while (lost_ == 0 && !bytes.empty()) {
+    const auto written = ::write(::fileno(out_), bytes.data(), bytes.size());
+    if (written < 0 && errno != EINTR) lost_ = errno;
+    if (written <= 0) continue;
+    any_ = true;
+    bytes.remove_prefix(static_cast<std::size_t>(written));
   }
-  lost_ = errno == 0 ? EIO : errno;
-  return false;
+  return lost_ == 0;
 }
 
 void Terminal::out(std::string_view line) { write(plain_lines(line) + "\n"); }
@@ -54,7 +55,6 @@ std::size_t Terminal::columns() const {
 }
 
 int Terminal::end(int code) {
-  if (std::fflush(out_) != 0 && lost_ == 0) lost_ = errno;
   // A closed pipe is fine if the reader got some output first, like `head`; else it is an error.
   if (lost_ == 0 || (lost_ == EPIPE && any_)) return code;
   err("Error writing the output: " + std::string(std::strerror(lost_)));

@@ -57,3 +57,14 @@ TEST_CASE("a reader that has read enough is no error, one that was never there i
     CHECK(terminal.end(0) == (read ? 0 : 1));
   }
 }
+
+TEST_CASE("a reader may leave in the middle of the first line", "[cli]") {
+  ::signal(SIGPIPE, SIG_IGN);
+  std::FILE* const head = ::popen("head -c 1 >/dev/null", "w");
+  REQUIRE(head != nullptr);
+  File err(std::tmpfile());
+  cli::Terminal terminal(stdin, head, err.stream);
+  CHECK(!terminal.raw(std::string(1 << 20, 'x')));
+  CHECK(terminal.end(0) == 0);
+  ::pclose(head);
+}
