@@ -62,7 +62,7 @@ TEST_CASE("two sessions agree, and carry bytes both ways, however these are spli
     from->send(text);
     from->finish();
     const auto sent = from->take_output();
-    CHECK(sent.find("xxx") == Bytes::npos);
+    CHECK(sent.find(text.substr(0, 16)) == Bytes::npos);
     Bytes received;
     bool finished = false;
     for (std::size_t at = 0; at < sent.size(); at += size) {
