@@ -230,7 +230,10 @@ TEST_CASE("a task waits for its variable, and starts again when that changes",
   // The list of variables may be a moment behind the variable itself, which makes a first line of its own.
   REQUIRE(await([&] { return logs().ends_with("one nomad/jobs/shopfalse\n"); }));
   REQUIRE(agent.cli({"var", "put", "-force", "nomad/jobs/shop", "k=two"}).code == 0);
-  CHECK(await([&] { return logs().ends_with("one nomad/jobs/shopfalse\ntwo nomad/jobs/shopfalse\n"); }));
+  // The restart for the list may still be due, and read the new value before the restart for that does.
+  const bool started_again = await([&] { return logs().ends_with("\ntwo nomad/jobs/shopfalse\n"); });
+  CAPTURE(logs(), agent.cli({"alloc", "status", newest_alloc(agent, "shop")}).out);
+  CHECK(started_again);
 }
 
 TEST_CASE("three servers tell variables whoever leads, and after all of them were started anew",
