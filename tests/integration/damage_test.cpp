@@ -8,6 +8,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <string_view>
 
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"
@@ -18,9 +19,15 @@ using namespace integration;
 
 namespace {
 
-std::string bytes(const std::string& path, std::streamoff offset, std::size_t size) {
-  std::string out(size, '\0');
-  std::ifstream(path, std::ios::binary).seekg(offset).read(out.data(), static_cast<std::streamsize>(size));
+// The first 5,000 bytes of a segment's records, without the batch that each names and the check over it: a
+// repair writes every entry as a batch of its own.
+std::string first_entries(const std::string& segment) {
+  constexpr std::string_view kMagic = "\xff\xc1\x52\xfe";
+  constexpr std::size_t kCheckAndBatch = 12;
+  std::string out(5000, '\0');
+  std::ifstream(segment, std::ios::binary).seekg(kSegmentHeader).read(out.data(), std::ssize(out));
+  for (auto at = out.find(kMagic); at != std::string::npos; at = out.find(kMagic, at + 1))
+    out.erase(at + kMagic.size(), kCheckAndBatch);
   return out;
 }
 
@@ -170,10 +177,10 @@ TEST_CASE("rot in the log of a running server is found and repaired while it run
   auto ids = write_everywhere(servers, 20, "kept");
   const int damaged = GENERATE(0, 1) == 0 ? servers.leader() : follower(servers);
   const auto segment = first_segment(servers.data_dir(damaged));
-  const auto before = bytes(segment, kSegmentHeader, 5000);
+  const auto before = first_entries(segment);
   flip(segment, kSegmentHeader + 1500);
   CHECK(servers[damaged].says("repaired with what another server had: damage=\"" + segment + ": offset "));
-  CHECK(bytes(segment, kSegmentHeader, 5000) == before);
+  CHECK(first_entries(segment) == before);
   for (const auto& id : write_jobs(servers, 5, "later")) ids.push_back(id);
   CHECK(servers[damaged].running());
   CHECK(has(servers, damaged, ids));
