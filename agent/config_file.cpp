@@ -131,6 +131,15 @@ core::Result<Config> load_noted(const std::string& path, Texts& notes) {
   return layer;
 }
 
+// Copying between regions needs several settings, which may stand in different files.
+void note_idle_replication(const Config& config, Texts& notes) {
+  if (!config.server.enabled || !authority_of(config).empty()) return;
+  if (config.server.authoritative_region != config.region)
+    notes.push_back("server.authoritative_region has no effect: regions copy only with acl.enabled");
+  else if (!config.acl.replication_token.empty())
+    notes.push_back("acl.replication_token has no effect: server.authoritative_region names no other region");
+}
+
 }  // namespace
 
 core::Result<Config> load_path(const std::string& path) {
@@ -158,6 +167,7 @@ core::Result<Config> load(const Flags& flags, Texts& notes) {
   if (config.node_name.empty()) config.node_name = host_name();
   TRY(resolve_addresses(config, addresses::this_host));
   complete(config);
+  note_idle_replication(config, notes);
   if (!config.atlas.infrastructure.empty() && !config.server.enabled)
     notes.push_back("atlas has no effect: it is for servers, and this agent is none");
   TRY(validate(config));

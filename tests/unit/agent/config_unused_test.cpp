@@ -7,6 +7,7 @@
 
 #include "agent/config_flags.h"
 #include "agent/config_lists.h"
+#include "agent/config_notes.h"
 #include "agent/config_read.h"
 
 using namespace agent::config;
@@ -375,6 +376,23 @@ TEST_CASE("what has no effect is named with the reason, once for each reason", "
   CHECK(notes("tls { rpc = true }").size() == 1);
   CHECK(notes("reporting { license { enabled = true } }") ==
         Texts{"reporting has no effect: it came with Nomad 1.7, and this release does not have it yet"});
+}
+
+TEST_CASE("a server that is half set up to copy from another region says so", "[agent][config]") {
+  const auto notes = [](std::string_view text) {
+    Flags flags;
+    flags.dev = true;
+    flags.layer = parse(text, "agent.hcl").value();
+    Texts out;
+    REQUIRE(load(flags, out).ok());
+    return out;
+  };
+  CHECK(notes("server { authoritative_region = \"eu\" }") ==
+        Texts{"server.authoritative_region has no effect: regions copy only with acl.enabled"});
+  CHECK(notes("acl { enabled = true replication_token = \"x\" }") ==
+        Texts{"acl.replication_token has no effect: server.authoritative_region names no other region"});
+  CHECK(notes("server { authoritative_region = \"eu\" }\nacl { enabled = true replication_token = \"x\" }")
+            .empty());
 }
 
 TEST_CASE("settings of later releases are told apart from spelling mistakes", "[agent][config]") {
