@@ -131,10 +131,9 @@ void answer(const Call& call, const Route& route) {
 // id of an allocation, which it cannot list or guess. Otherwise every page that a user visits could read the
 // files and logs of tasks. A preflight and the host's use of resources reveal nothing of them.
 bool is_safe_from_pages(const Call& call, const Route& route) {
-  constexpr std::size_t kUuidCharacters = 36;
   if (call.is(net::http::Method::options) || route.path == "/v1/client/stats") return true;
   if (call.api().acl && !call.asker().token.empty()) return true;
-  return resolved(route.path) == Ask::alloc && call.id().size() == kUuidCharacters;
+  return resolved(route.path) == Ask::alloc && core::is_uuid(call.id());
 }
 
 // Answers the CORS preflight that browsers send before a page of another origin may read an answer.

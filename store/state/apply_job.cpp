@@ -85,9 +85,9 @@ void note_scaling(const model::JobKey& job, model::GroupScaling scaling, Draft& 
 }
 
 Status apply(model::JobScalingNoted event, Draft& draft, Applied& applied) {
-  if (const auto job = draft.job(event.job)) applied.job_modify_index = job->job_modify_index;
   const auto job = draft.job(event.job);
   if (!job) return Error{Errc::not_found, "job not found"};
+  applied.job_modify_index = job->job_modify_index;
   const auto* const group = job->group(event.scaling.group);
   if (group == nullptr)
     return Error{Errc::invalid, "task group " + core::quoted(event.scaling.group) +
