@@ -19,16 +19,23 @@ using namespace integration;
 
 namespace {
 
-// The first 5,000 bytes of a segment's records, without the batch that each names and the check over it: a
-// repair writes every entry as a batch of its own.
-std::string first_entries(const std::string& segment) {
-  constexpr std::string_view kMagic = "\xff\xc1\x52\xfe";
-  constexpr std::size_t kCheckAndBatch = 12;
+std::string first_records(const std::string& segment) {
   std::string out(5000, '\0');
   std::ifstream(segment, std::ios::binary).seekg(kSegmentHeader).read(out.data(), std::ssize(out));
-  for (auto at = out.find(kMagic); at != std::string::npos; at = out.find(kMagic, at + 1))
-    out.erase(at + kMagic.size(), kCheckAndBatch);
   return out;
+}
+
+// Whether the records are the same, except that a repaired one is a batch of its own, with the check for
+// that.
+bool is_repair_of(std::string before, const std::string& after) {
+  constexpr std::string_view kMagic = "\xff\xc1\x52\xfe";
+  constexpr std::size_t kCheck = 4, kBatch = 8, kIndex = 24;  // offsets: docs/formats/log.md
+  for (auto at = after.find(kMagic); at < after.size() - kIndex - 8; at = after.find(kMagic, at + 1)) {
+    const auto batch = after.substr(at + kBatch, 8);
+    if (batch != before.substr(at + kBatch, 8) && batch == after.substr(at + kIndex, 8))
+      before.replace(at + kCheck, 12, after, at + kCheck, 12);
+  }
+  return before == after;
 }
 
 // Registers jobs through the current leader; returns their ids.
@@ -177,10 +184,10 @@ TEST_CASE("rot in the log of a running server is found and repaired while it run
   auto ids = write_everywhere(servers, 20, "kept");
   const int damaged = GENERATE(0, 1) == 0 ? servers.leader() : follower(servers);
   const auto segment = first_segment(servers.data_dir(damaged));
-  const auto before = first_entries(segment);
+  const auto before = first_records(segment);
   flip(segment, kSegmentHeader + 1500);
   CHECK(servers[damaged].says("repaired with what another server had: damage=\"" + segment + ": offset "));
-  CHECK(first_entries(segment) == before);
+  CHECK(is_repair_of(before, first_records(segment)));
   for (const auto& id : write_jobs(servers, 5, "later")) ids.push_back(id);
   CHECK(servers[damaged].running());
   CHECK(has(servers, damaged, ids));

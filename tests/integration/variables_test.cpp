@@ -231,7 +231,11 @@ TEST_CASE("a task waits for its variable, and starts again when that changes",
   REQUIRE(await([&] { return logs().ends_with("one nomad/jobs/shopfalse\n"); }));
   REQUIRE(agent.cli({"var", "put", "-force", "nomad/jobs/shop", "k=two"}).code == 0);
   // The restart for the list may still be due, and read the new value before the restart for that does.
-  const bool started_again = await([&] { return logs().ends_with("\ntwo nomad/jobs/shopfalse\n"); });
+  const std::string one = "one nomad/jobs/shopfalse\n", two = "two nomad/jobs/shopfalse\n";
+  const bool started_again = await([&] {
+    const auto told = logs();
+    return told.ends_with(one + two) || told.ends_with(one + two + two);
+  });
   CAPTURE(logs(), agent.cli({"alloc", "status", newest_alloc(agent, "shop")}).out);
   CHECK(started_again);
 }
