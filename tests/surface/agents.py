@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 """Agents of the program NOMAD_BIN on loopback, and the count of checks."""
+import contextlib
+import hashlib
 import http.client
 import os
 import random
 import signal
 import socket
+import sqlite3
 import subprocess
 import sys
 import time
@@ -12,6 +15,8 @@ import time
 PROGRAM = os.path.abspath(os.environ.get('NOMAD_BIN', 'build/nomad'))
 SECRET = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'  # of the first token
 PATIENCE = 30  # seconds
+# Above the ports that the scheduler hands out, and below those of the kernel.
+PORTS = random.sample(range(32001, 32766, 3), 255)
 
 
 def until(attempt, good):
@@ -23,15 +28,20 @@ def until(attempt, good):
 
 
 def free_ports():
-    """Three in a row, below those that the kernel and the scheduler hand out."""
+    """Three in a row, and never the same again."""
     while True:
-        first = random.randrange(12000, 19000, 3)
+        first = PORTS.pop()
         try:
             for port in range(first, first + 3):
                 socket.create_server(('127.0.0.1', port)).close()
             return first, first + 1, first + 2
         except OSError:
             continue
+
+
+def seclusion(directory):
+    """With this in its environment an agent finds no Consul and no container engine."""
+    return dict.fromkeys(('CONSUL_HTTP_ADDR', 'DOCKER_HOST', 'CONTAINER_HOST'), f'unix://{directory}/none.sock')
 
 
 class Answer:
@@ -44,7 +54,7 @@ class Answer:
 
 
 class Agent:
-    """Runs inside a `with`. It finds no Consul and no container engine."""
+    """Runs inside a `with`."""
 
     def __init__(self, directory, name, config):
         self.name, self.directory = name, os.path.join(directory, name)
@@ -57,8 +67,7 @@ class Agent:
                        f'log_file = "{self.directory}/agent.log"\nacl {{ enabled = true }}\n{config}')
 
     def __enter__(self):
-        nowhere = f'unix://{self.directory}/none.sock'
-        environment = dict(os.environ, CONSUL_HTTP_ADDR=nowhere, DOCKER_HOST=nowhere, CONTAINER_HOST=nowhere)
+        environment = os.environ | seclusion(self.directory)
         with open(self.directory + '/output', 'w') as output:
             self.process = subprocess.Popen([PROGRAM, 'agent', '-config', self.directory + '/agent.hcl'],
                                             env=environment, stdout=output, stderr=output)
@@ -72,23 +81,31 @@ class Agent:
         self.process.send_signal(signal.SIGTERM)
         self.process.wait()
 
-    def ask(self, method, target, body=None, token=SECRET, headers=None, head_only=False):
+    def ask(self, method, target, body=None, token=SECRET, headers=None, read=http.client.HTTPResponse.read):
         connection = http.client.HTTPConnection('127.0.0.1', self.http, timeout=PATIENCE)
         try:
             connection.request(method, target, body, {'X-Nomad-Token': token, **(headers or {})})
             answer = connection.getresponse()
-            return Answer(answer.status, answer.headers, b'' if head_only and answer.status < 300 else answer.read())
+            return Answer(answer.status, answer.headers, read(answer) if answer.status < 300 else answer.read())
         except (OSError, http.client.HTTPException) as error:
             return Answer(0, body=repr(error).encode())
         finally:
             connection.close()
 
+    def data_token(self, alloc):
+        """What the servers give to the node that takes over the data of an allocation of this one."""
+        with contextlib.closing(sqlite3.connect(f'file:{self.directory}/data/client/state.db?mode=ro', uri=True)) as db:
+            secret, = db.execute("select value from kept where key = 'node_secret'").fetchone()
+        return hashlib.sha256(f'{secret}\ndata of {alloc}'.encode()).hexdigest()
+
     def stop_tasks(self):
         """Tasks outlive their agent, so they are stopped before it, and their directories unmounted."""
-        nodes = self.ask('GET', '/v1/nodes').text
-        node = nodes.partition('"ID":"')[2].partition('"')[0]
-        self.ask('PUT', f'/v1/node/{node}/drain', '{"DrainSpec":{"Deadline":-1}}')
+        self.ask('PUT', f'/v1/node/{self.name}/drain', '{"DrainSpec":{"Deadline":-1}}')
         until(lambda: self.ask('PUT', '/v1/client/gc') and os.listdir(self.directory + '/data/alloc'), lambda left: not left)
+
+
+def help_text(*arguments):
+    return subprocess.run([PROGRAM, 'help', *arguments], capture_output=True, text=True, check=True).stdout
 
 
 def server(count, more=''):
