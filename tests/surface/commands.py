@@ -10,7 +10,8 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-from agents import CLIENT, PATIENCE, PROGRAM, SECRET, Agent, Count, server, until
+from agents import CLIENT, PATIENCE, PROGRAM, SECRET, Agent, Count, free_ports, help_text, seclusion, server, until
+from provider import Provider
 
 TRANSCRIPT = 'tests/surface/commands.txt'
 # `await TEXT COMMAND` repeats the command until it prints the text; `keep NAME COMMAND` sets $NAME to what it prints.
@@ -50,6 +51,20 @@ def fits(golden, text):
     return re.fullmatch(''.join(lines), text)
 
 
+def without_output(steps):
+    """The commands of the program, and their spellings of v0.1.2, that no step shows succeeding."""
+    page = help_text('-markdown')
+    names = re.findall(r'^## (.*)', page, re.M) + re.findall(r'^v0\.1\.2: `(.*)`', page, re.M)
+    assert names
+    shown = set()
+    for command, golden in steps:
+        if command.startswith(('await', 'keep')) or golden == '...\n' or ('[exit ' in golden and '# never: ' not in command):
+            continue
+        words = command.partition('nomad ')[2] + ' '
+        shown.add(max((name for name in names if words.startswith(name + ' ')), key=len, default=None))
+    return [name for name in names if name not in shown]
+
+
 def main():
     count = Count()
     head, *rest = re.split(r'^\$ (.*)\n', open(TRANSCRIPT).read(), flags=re.M)
@@ -59,11 +74,17 @@ def main():
         shutil.copytree('tests/surface/files', directory, dirs_exist_ok=True)
         os.symlink(PROGRAM, directory + '/nomad')
         open(directory + '/kept', 'w').close()
-        with Agent(directory, 'one', config) as agent:
+        provider = Provider(directory)
+        with (Agent(directory, 'one', config) as agent, Agent(directory, 'two', server(2)) as two,
+              Agent(directory, 'three', server(2, f'server_join {{ retry_join = ["127.0.0.1:{two.serf}"] }}')) as three):
             until(lambda: agent.ask('GET', '/v1/status/leader').status, lambda status: status == 200)
             environment = {'PATH': f'{directory}:/usr/bin:/bin', 'HOME': directory, 'TZ': 'UTC', 'NOMAD_TOKEN': SECRET,
                            'NOMAD_ADDR': f'http://127.0.0.1:{agent.http}', 'SERF': f'127.0.0.1:{agent.serf}',
-                           'AGENT': str(agent.process.pid)}
+                           'AGENT': str(agent.process.pid), **seclusion(directory),
+                           'TWO': f'http://127.0.0.1:{two.http}', 'TWO_RPC': f'127.0.0.1:{two.rpc}', 'THREE_RPC': f'127.0.0.1:{three.rpc}',
+                           'PROVIDER': provider.url, 'JWT': provider.token(), 'CALLBACK': f'127.0.0.1:{free_ports()[0]}',
+                           'PORTS': 'http = %d\nrpc = %d\nserf = %d' % free_ports(), 'NOMAD_VAR_python': sys.executable,
+                           'NOMAD_VAR_plugin': os.path.abspath('tests/surface/storage_plugin.py')}
             try:
                 printed = [output_of(command, directory, environment) for command, _ in steps]
             finally:
@@ -74,9 +95,7 @@ def main():
         count.check(command, [] if same else list(difflib.unified_diff(golden.splitlines(), text.splitlines(), lineterm=''))[2:])
     if '--update' in sys.argv:
         open(TRANSCRIPT, 'w').write(head)
-    shown = [command for command, _ in steps if not command.startswith(('await', 'keep'))]
-    count.check('every command is run', [name for name in re.findall(r'^## (.*)', open('docs/commands.md').read(), re.M)
-                                         if not any(re.search(f'nomad {name}( |$)', command) for command in shown)])
+    count.check('every command succeeds with known output', without_output(steps))
     count.end()
 
 
