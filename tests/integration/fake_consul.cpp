@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
+#include "core/base/json_text.h"
 #include "net/http/client.h"
 #include "net/http/server.h"
 #include "tests/integration/cluster.h"
@@ -30,6 +31,16 @@ struct Check {
   static void fields(Visit&& visit) {
     visit("CheckID", &Check::id);
     visit("Name", &Check::name);
+  }
+};
+
+// The result of a check that an agent runs.
+struct Report {
+  std::string status, output;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Status", &Report::status);
+    visit("Output", &Report::output);
   }
 };
 
@@ -78,6 +89,7 @@ class Consul {
 
   Response sound(const Request& request) {
     const std::string deregister = "/v1/agent/service/deregister/", catalog = "/v1/catalog/service/";
+    const std::string update = "/v1/agent/check/update/";
     if (request.path == "/v1/agent/self")
       return text(
           R"({"Config":{"Datacenter":"dc7","NodeName":"here","Revision":"c2f1","Server":true,"Version":"1.9.5"},"Member":{"Tags":{}},)"
@@ -93,6 +105,12 @@ class Consul {
       auto service = core::from_json<Service>(request.body);
       if (!service.ok()) return Response::text(400, service.error().detail);
       services_.insert_or_assign(service->id, *service);
+      return Response::empty(200);
+    }
+    if (request.path.starts_with(update)) {
+      const auto report = core::from_json<Report>(request.body);
+      if (!report.ok()) return Response::text(400, report.error().detail);
+      reports_.insert_or_assign(request.path.substr(update.size()), *report);
       return Response::empty(200);
     }
     if (request.path.starts_with(deregister) && services_.erase(request.path.substr(deregister.size())) == 1)
@@ -113,9 +131,11 @@ class Consul {
   std::string checks() const {
     std::string out;
     for (const auto& [id, service] : services_)
-      for (const auto& check : service.checks)
+      for (const auto& check : service.checks) {
+        const auto report = reports_.contains(check.id) ? reports_.at(check.id) : Report{status_, ""};
         out += (out.empty() ? "\"" : ",\"") + check.id + R"(":{"ServiceID":")" + id + R"(","Status":")" +
-               status_ + "\"}";
+               report.status + R"(","Output":)" + core::json::quoted(report.output) + "}";
+      }
     return "{" + out + "}";
   }
 
@@ -132,7 +152,8 @@ class Consul {
 
   std::string token_;
   FakeConsul::Mood mood_;
-  std::string status_ = "passing";  // of all checks
+  std::string status_ = "passing";  // of all checks without a report
+  std::map<std::string, Report> reports_;
   std::map<std::string, Service> services_;
   std::vector<std::string> asked_;
 };
@@ -182,6 +203,8 @@ std::string FakeConsul::get(const std::string& target) const {
 }
 
 std::string FakeConsul::services() const { return get("/v1/agent/services"); }
+
+std::string FakeConsul::checks() const { return get("/v1/agent/checks"); }
 
 std::size_t FakeConsul::registered(const std::string& name) const {
   const auto all = services();

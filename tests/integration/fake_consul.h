@@ -26,6 +26,8 @@ class FakeConsul {
   std::string config(const std::string& more = "") const;
   // Its response to /v1/agent/services.
   std::string services() const;
+  // Its response to /v1/agent/checks.
+  std::string checks() const;
   // The number of registered services with this name.
   std::size_t registered(const std::string& name) const;
   // The number of requests since its start whose target begins with this text.
