@@ -118,6 +118,7 @@ export default {
       variables: ['variables', 'Create a variable'],
       variable: ['variables/new', 'Add an item'],
       access: ['access-control', 'disabled'],
+      history: ['history/steady@default', 'because job steady version 0 submitted'],
       search: ['search/site', 'Groups'],
     };
     for (const [name, [path, text]] of Object.entries(pages)) {

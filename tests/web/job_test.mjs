@@ -149,4 +149,20 @@ export default {
     assert.equal(now.TaskGroups[0].Tasks[0].Resources.MemoryMB, 20);
     await agent.ask('DELETE', '/v1/job/rolling');
   },
+
+  async 'a job returns to a version that is chosen from its list'({tab, url, agent}) {
+    for (const memory of [20, 21, 22]) await agent.run(job('thrice', group('g', {count: 0, memory})));
+    await tab.open(`${url}/ui/jobs/thrice`);
+    await tab.click(`[...document.querySelectorAll("summary")]
+      .find(one => one.innerText.startsWith("Version 1,"))`);
+    await tab.shows('Return to version 1');
+    assert.ok(!(await tab.value('document.body.textContent')).includes('Return to version 2'));
+    await tab.press('Return to version 1');
+    await tab.shows('nomad job revert thrice 1');
+    await tab.press('Return to version 1');
+    const now = await agent.until('/v1/job/thrice', (one) => one.Version === 3);
+    assert.equal(now.TaskGroups[0].Tasks[0].Resources.MemoryMB, 21);
+    await tab.shows('Version 3, submitted');
+    await agent.ask('DELETE', '/v1/job/thrice?purge=true');
+  },
 };
