@@ -70,6 +70,7 @@ Secrets::Secrets(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder
       forwarder_(forwarder),
       wrapping_(wrapping),
       log_(std::move(logger)),
+      barrier_(loop, driver),
       again_(loop, [this] { look(); }) {
   forwarder_.complete_with([this](core::server::Command command, net::uv::Done<core::server::Command> done) {
     complete(std::move(command), std::move(done));
@@ -202,12 +203,11 @@ void Secrets::with_active(net::uv::Done<Active> done) {
   forwarder_.submit(core::server::AddRootKey{.key = {.key = {}, .only_first = true, .rekey = false}},
                     lifetime_.guard([this, done, once_more](const core::Result<core::server::Answer>& added) {
                       if (!added.ok() && added.error().code != Errc::conflict) return done(added.error());
-                      driver_.barrier(lifetime_.guard(
-                          [this, done, once_more](const core::Result<core::server::Answer>& current) {
-                            if (!current.ok()) return done(current.error());
-                            const auto there = active();
-                            there.ok() ? done(there) : wrapping_.gather(once_more);
-                          }));
+                      barrier_.pass(lifetime_.guard([this, done, once_more](const core::Status& current) {
+                        if (!current.ok()) return done(current.error());
+                        const auto there = active();
+                        there.ok() ? done(there) : wrapping_.gather(once_more);
+                      }));
                     }));
 }
 

@@ -72,6 +72,7 @@ class Secrets {
   Forwarder& forwarder_;
   WrappingKeys& wrapping_;
   core::Logger log_;
+  HeldBarrier barrier_;
   std::map<std::string, OpenedKey> opened_;
   core::server::Ticket watched_ = 0;
   unsigned gathered_ = 0;  // failed attempts in a row to get missing keys

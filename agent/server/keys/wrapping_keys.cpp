@@ -49,6 +49,12 @@ void WrappingKeys::secure(net::uv::Done<core::Unit> done) {
   if (secure_) return done(core::Unit{});
   waiting_.push_back(std::move(done));
   if (waiting_.size() > 1) return;
+  // A server that has just joined may not know yet who the other voters are.
+  barrier_.pass(lifetime_.guard(
+      [this](const core::Status& current) { current.ok() ? find_or_make() : secured(current); }));
+}
+
+void WrappingKeys::find_or_make() {
   if (keys_) return spread();
   // Another server may have made a key that is not in use yet.
   gather(lifetime_.guard([this](const core::Status& gathered) {

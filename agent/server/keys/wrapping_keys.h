@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/server/keys/held_barrier.h"
 #include "agent/server/raft_wire.h"
 #include "agent/server/server_driver.h"
 #include "core/base/log.h"
@@ -41,7 +42,7 @@ class WrappingKeys {
   // The primary key first. nullopt until this server has made or received one.
   const std::optional<net::secure::Keyring>& keys() const { return keys_; }
   // Makes sure that a key exists and that a majority of the servers has it. Errc::unavailable: too few
-  // servers answered.
+  // servers answered; no_leader.
   void secure(net::uv::Done<core::Unit> done);
   // Asks the other servers for keys that this one lacks. Done when all have answered or timed out.
   void gather(net::uv::Done<core::Unit> done);
@@ -50,12 +51,13 @@ class WrappingKeys {
 
  private:
   WrappingKeys(Lent lent, std::string path, core::Logger logger)
-      : lent_(lent), path_(std::move(path)), log_(std::move(logger)) {}
+      : lent_(lent), path_(std::move(path)), log_(std::move(logger)), barrier_(lent.loop, lent.driver) {}
   struct Round;
   // Sends our keys to the other servers and stores theirs. Returns how many voters have ours then.
   void share(net::uv::Done<std::size_t> done);
   void ended(const std::shared_ptr<Round>& round);
   void adopt(const std::vector<std::string>& keys, net::uv::Done<core::Unit> done);
+  void find_or_make();
   void make_first();
   void spread();
   void secured(const core::Status& status);
@@ -63,6 +65,7 @@ class WrappingKeys {
   Lent lent_;
   std::string path_;
   core::Logger log_;
+  HeldBarrier barrier_;
   std::optional<net::secure::Keyring> keys_;    // on disk
   std::optional<net::secure::Keyring> wanted_;  // keys_ and those that are being written
   std::deque<net::uv::Done<core::Unit>> waiting_;
