@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// Catch2's main for every test program. Ends with a line "failed: NAME" for each test that did and "N passed,
-// N failed".
+// Catch2's main for every test program. Ends with a line "failed: NAME: FIRST ASSERTION" for each test that
+// did, and "N passed, N failed".
 #define CATCH_CONFIG_RUNNER
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -12,13 +13,26 @@ namespace {
 
 struct Counter : Catch::TestEventListenerBase {
   using TestEventListenerBase::TestEventListenerBase;
+  bool assertionEnded(const Catch::AssertionStats& stats) override {
+    constexpr std::size_t kShown = 400;
+    const auto& result = stats.assertionResult;
+    if (result.isOk() || !first_failure.empty()) return true;
+    first_failure = std::string(result.getSourceInfo().file) + ":" +
+                    std::to_string(result.getSourceInfo().line) + ": " + result.getExpandedExpression();
+    for (const auto& info : stats.infoMessages) first_failure += "; " + info.message;
+    first_failure.resize(std::min(first_failure.size(), kShown));
+    std::replace(first_failure.begin(), first_failure.end(), '\n', ' ');
+    return true;
+  }
   void testCaseEnded(const Catch::TestCaseStats& stats) override {
-    if (stats.totals.testCases.failed != 0) names.push_back(stats.testInfo.name);
+    if (stats.totals.testCases.failed != 0) names.push_back(stats.testInfo.name + ": " + first_failure);
+    first_failure.clear();
   }
   void testRunEnded(const Catch::TestRunStats& stats) override {
     passed = stats.totals.testCases.passed + stats.totals.testCases.failedButOk;
     failed = stats.totals.testCases.failed;
   }
+  std::string first_failure;  // of the test that runs
   static inline std::size_t passed = 0;
   static inline std::size_t failed = 0;
   static inline std::vector<std::string> names;  // of those that failed
