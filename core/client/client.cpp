@@ -398,13 +398,16 @@ void Client::measure(Output& out) {
 // ---- without servers -----------------------------------------------------------------------------
 
 // A job may limit how long it runs on a node that has lost contact to the servers, because they will have
-// replaced it on another node by then.
+// replaced it on another node by then. Between two heartbeats no contact is lost, however short the limit is.
+// The servers begin to count only when the heartbeat is overdue, so the tasks still stop first.
 std::optional<Instant> Client::disconnect_deadline(const AllocRunner& runner) const {
   if (runner.done() || runner.stopping() || runner.alloc()->job == nullptr) return std::nullopt;
   const auto* group = runner.alloc()->job->group(runner.alloc()->task_group);
   const auto after = group == nullptr ? std::nullopt : model::absence(*group).stop_after;
   if (!after) return std::nullopt;
-  return contact_.heard_at().value_or(started_at_) + *after;
+  constexpr Duration kAnswerWithin = 5s;
+  const auto overdue = contact_.ttl() + std::min(*after, kAnswerWithin);
+  return contact_.heard_at().value_or(started_at_) + std::max(*after, overdue);
 }
 
 void Client::stop_disconnected(Now now, Output& out) {

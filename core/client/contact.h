@@ -28,6 +28,8 @@ class Contact {
   bool registered() const { return registered_; }
   // When a server last accepted a registration or heartbeat; nullopt if none has yet.
   std::optional<Instant> heard_at() const { return heard_at_; }
+  // The time from then until the next heartbeat.
+  Duration ttl() const { return ttl_; }
 
  private:
   enum class Waiting { nothing, for_register, for_heartbeat };  // at most one request is out

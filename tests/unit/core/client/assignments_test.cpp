@@ -135,6 +135,23 @@ TEST_CASE("work that must not outlive lost contact is stopped after the time its
   CHECK(node.take<KillTask>());
 }
 
+TEST_CASE("a limit below the time between heartbeats stops nothing while they are answered", "[client]") {
+  Spec spec;
+  spec.group().stop_after_client_disconnect = 2s;
+  Node node;
+  node.join();
+  node.feed(HeartbeatAnswered{10s});
+  node.run(9s);
+  node.assign({place(spec)}, 20);
+  node.start();
+  node.run(2s);
+  node.feed(HeartbeatAnswered{10s});
+  node.run(11s);
+  CHECK(!node.take<KillTask>());
+  node.run(1s);
+  CHECK(node.take<KillTask>());
+}
+
 TEST_CASE("what was seen is recorded with the first thing done about it", "[client]") {
   Node node;
   node.join();
