@@ -46,7 +46,7 @@ void read_restart(BodyReader& in, model::RestartPolicy& out) {
   in.attribute("interval", out.interval);
   in.attribute("delay", out.delay);
   in.attribute("mode", out.mode);
-  read_later(in, "RestartPolicy");
+  in.attribute("render_templates", out.render_templates);
 }
 
 void read_reschedule(BodyReader& in, model::ReschedulePolicy& out) {

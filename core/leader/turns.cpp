@@ -14,6 +14,14 @@ std::int64_t at_once(const model::Allocation& alloc) {
   return update == model::UpdateStrategy{} ? 1 : update.max_parallel;
 }
 
+// One that is starting does not work either, and may never: its replacement has the new files too. A failed
+// one counts until it is replaced, or else each failure would let the change break the next instance.
+bool is_down(const model::Allocation& other, std::uint64_t job_version) {
+  if (other.client_status != model::ClientStatus::failed)
+    return other.client_status == model::ClientStatus::pending;
+  return other.next_allocation.empty() && other.job_version == job_version;
+}
+
 }  // namespace
 
 Status Turns::take(const model::StateView& view, const model::Allocation& alloc, bool has_one, Instant now) {
@@ -22,13 +30,12 @@ Status Turns::take(const model::StateView& view, const model::Allocation& alloc,
     until_[alloc.id] = now + kLast;
     return Unit{};
   }
-  const Error not_now{Errc::conflict, "other instances of the group restart first"};
+  const Error not_now{Errc::conflict, "other instances of the group restart first, or do not work"};
   if (now < open_at_) return not_now;
-  // One that is starting does not work either, and may never: its replacement has the new files too.
   const auto others = view.allocs_of({alloc.ns, alloc.job_id});
   const auto away = std::count_if(others.begin(), others.end(), [&](const model::AllocPtr& other) {
     return other->task_group == alloc.task_group && other->id != alloc.id && !other->server_terminal() &&
-           (until_.contains(other->id) || other->client_status == model::ClientStatus::pending);
+           (until_.contains(other->id) || is_down(*other, alloc.job_version));
   });
   if (const auto most = at_once(alloc); most > 0 && away >= most) return not_now;
   until_[alloc.id] = now + kLast;

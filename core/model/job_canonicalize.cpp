@@ -72,6 +72,8 @@ void canonicalize_restart(RestartPolicy& policy, bool batch) {
   default_to(policy.interval, Duration(batch ? 24h : 30min));
   default_to(policy.delay, Duration(15s));
   default_to(policy.mode, std::string("fail"));
+  // Unset, as in jobs that earlier releases stored: submitting one of those again must change nothing.
+  if (policy.render_templates == false) policy.render_templates.reset();
 }
 
 // Fills what the task's policy leaves open from its group's policy.
@@ -81,6 +83,9 @@ void inherit_restart(std::optional<RestartPolicy>& policy, const RestartPolicy& 
   default_to(policy->interval, *group.interval);
   default_to(policy->delay, *group.delay);
   default_to(policy->mode, *group.mode);
+  if (policy->render_templates.value_or(false) == false && !group.render_templates)
+    policy->render_templates.reset();
+  if (!policy->render_templates) policy->render_templates = group.render_templates;
 }
 
 void canonicalize_reschedule(ReschedulePolicy& policy, bool batch) {

@@ -27,7 +27,6 @@ constexpr std::array kLater = std::to_array<Later>({
     {"Resources", "numa", "NUMA", refused, "none"},
     {"Resources", "secrets", "SecretsMB", warned},
     {"Port", "ignore_collision", "IgnoreCollision", warned},
-    {"RestartPolicy", "render_templates", "RenderTemplates", warned},
     {"LogConfig", "enabled", "Enabled", warned, "true",
      "has no effect: `disabled = true` discards a task's output"},
     {"Constraint", "weight", "Weight", warned, {}, "has no effect: only an affinity has a weight"},
@@ -91,7 +90,6 @@ std::string_view owner(const Task&) { return "Task"; }
 std::string_view owner(const Resources&) { return "Resources"; }
 std::string_view owner(const NetworkResource&) { return "Network"; }
 std::string_view owner(const Port&) { return "Port"; }
-std::string_view owner(const RestartPolicy&) { return "RestartPolicy"; }
 std::string_view owner(const LogConfig&) { return "LogConfig"; }
 std::string_view owner(const Constraint&) { return "Constraint"; }
 std::string_view owner(const Service&) { return "Service"; }

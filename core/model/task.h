@@ -73,13 +73,15 @@ struct RestartPolicy {
   std::optional<std::int64_t> attempts;
   std::optional<Duration> interval;
   std::optional<Duration> delay;
-  std::optional<std::string> mode;  // "fail" or "delay"
+  std::optional<std::string> mode;            // "fail" or "delay"
+  std::optional<bool> render_templates = {};  // anew for each restart
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Attempts", &RestartPolicy::attempts);
     visit("Interval", &RestartPolicy::interval);
     visit("Delay", &RestartPolicy::delay);
     visit("Mode", &RestartPolicy::mode);
+    visit("RenderTemplates", &RestartPolicy::render_templates);
   }
   friend bool operator==(const RestartPolicy& a, const RestartPolicy& b) { return same_fields(a, b); }
 };

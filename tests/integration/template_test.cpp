@@ -193,6 +193,45 @@ TEST_CASE("an agent that comes back restarts a task only if its files have chang
   CHECK(agent.cli({"job", "stop", "lasting"}).code == 0);
 }
 
+TEST_CASE("a change that makes the first instance fail does not reach the other", "[integration][template]") {
+  FakeKeys keys;
+  keys.start();
+  keys.put("colour", "blue");
+  Rig rig(keys.config());
+  auto job = templated("turns", R"(
+      restart { attempts = 0 }
+      template {
+        destination = "local/x"
+        data        = "{{ key \"colour\" }}\n"
+        change_mode = "rolling"
+        splay       = "0s"
+        wait { min = "0s" }
+      }
+)",
+                       "grep -q blue local/x && exec sleep 100000");
+  const std::string group = "group \"g\" {\n";
+  job.insert(job.find(group) + group.size(), R"(count = 2
+    update { min_healthy_time = "3s" }
+    reschedule {
+      delay          = "5s"
+      delay_function = "constant"
+    }
+)");
+  rig.run(job);
+  const auto count = [&](const std::string& status) {
+    return std::atoi(
+        rig.agent.sql("select count(*) from allocations where status = '" + status + "'").c_str());
+  };
+  REQUIRE(await([&] {
+    return rig.agent.get("/v1/job/turns/deployment").body.find("\"successful\"") != std::string::npos;
+  }));
+  keys.put("colour", "red");
+  REQUIRE(await([&] { return count("failed") >= 2; }, std::chrono::seconds(60)));
+  CHECK(
+      rig.agent.sql("select count(distinct name) from allocations where status = 'failed'").starts_with("1"));
+  CHECK(count("running") >= 1);
+}
+
 TEST_CASE("instances restart one after the other when their files change", "[integration][template]") {
   FakeKeys keys;
   keys.start();

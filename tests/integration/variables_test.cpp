@@ -161,6 +161,25 @@ TEST_CASE("a command ends when the lock cannot be renewed", "[integration][varia
   CHECK(dev.agent.cli({"var", "lock", "app/leader", "echo next"}).out == "next\n");
 }
 
+TEST_CASE("the first variable waits for the cluster to form, as any write does",
+          "[integration][variables][servers]") {
+  const std::vector<Ports> ports{free_ports(), free_ports()};
+  const Directory early_data, late_data;
+  const auto config = server_config(ports, 2);
+  Agent early({.arguments = {}, .config = config, .data_dir = early_data.path(), .ports = ports[0]});
+  Agent late({.arguments = {}, .config = config, .data_dir = late_data.path(), .ports = ports[1]});
+  early.start();
+  REQUIRE(await([&] { return early.get("/v1/agent/self").status == 200; }));
+  const auto begun = std::chrono::steady_clock::now();
+  const auto alone = early.put("/v1/var/app", R"({"Items":{"k":"v"}})");
+  CHECK(alone.status == 500);
+  CHECK(alone.body.find("leader") != std::string::npos);
+  CHECK(std::chrono::steady_clock::now() - begun >= std::chrono::seconds(4));
+  late.start();
+  REQUIRE(await([&] { return early.get("/v1/status/leader?stale").body.find(':') != std::string::npos; }));
+  CHECK(late.put("/v1/var/app", R"({"Items":{"k":"v"}})").status == 200);
+}
+
 TEST_CASE("a lock outlives the leader, and lapses when it is not renewed",
           "[integration][variables][locks][servers]") {
   Servers servers;
@@ -230,12 +249,8 @@ TEST_CASE("a task waits for its variable, and starts again when that changes",
   // The list of variables may be a moment behind the variable itself, which makes a first line of its own.
   REQUIRE(await([&] { return logs().ends_with("one nomad/jobs/shopfalse\n"); }));
   REQUIRE(agent.cli({"var", "put", "-force", "nomad/jobs/shop", "k=two"}).code == 0);
-  // The restart for the list may still be due, and read the new value before the restart for that does.
   const std::string one = "one nomad/jobs/shopfalse\n", two = "two nomad/jobs/shopfalse\n";
-  const bool started_again = await([&] {
-    const auto told = logs();
-    return told.ends_with(one + two) || told.ends_with(one + two + two);
-  });
+  const bool started_again = await([&] { return logs().ends_with(one + two); });
   CAPTURE(logs(), agent.cli({"alloc", "status", newest_alloc(agent, "shop")}).out);
   CHECK(started_again);
 }

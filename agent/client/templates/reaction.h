@@ -29,6 +29,8 @@ class Reactions {
   // to `splay`. Further changes in this time are handled together.
   void changed(const std::vector<const core::model::Template*>& files, core::Instant now);
   std::optional<core::Instant> next_deadline() const { return at_; }
+  // The task starts with the files as they are now: it need not react to earlier changes.
+  void forget() { next_ = {}, at_.reset(); }
   // Returns the reaction that is due, once.
   std::optional<Reaction> take(core::Instant now);
 

@@ -18,6 +18,11 @@ void RestartTurns::want(const core::client::TaskId& task) {
   timer_.arm(loop_.now());
 }
 
+void RestartTurns::inherit(const core::AllocId& alloc) {
+  turns_[alloc].has_one = true;
+  timer_.arm(loop_.now());
+}
+
 void RestartTurns::look() {
   for (auto at = turns_.begin(); at != turns_.end();) {
     const auto& [alloc, turn] = *at;
@@ -28,7 +33,8 @@ void RestartTurns::look() {
       ++at;
       continue;
     }
-    if (turn.has_one) hooks_.ask(alloc, true, true, [](const core::Status&) {});
+    // The turn of one that has ended is left to lapse: the servers may not know of its failure yet.
+    if (turn.has_one && stand == Stand::works) hooks_.ask(alloc, true, true, [](const core::Status&) {});
     at = turns_.erase(at);
   }
   if (!turns_.empty()) timer_.arm(loop_.now() + kAskTurnEvery);

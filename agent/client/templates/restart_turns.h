@@ -33,6 +33,8 @@ class RestartTurns {
   RestartTurns(net::uv::Loop& loop, Hooks hooks);
 
   void want(const core::client::TaskId& task);
+  // The allocation replaces another, which the new files may have broken: it has a turn until it works.
+  void inherit(const core::AllocId& alloc);
 
  private:
   struct Turn {

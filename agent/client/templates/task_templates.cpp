@@ -58,7 +58,10 @@ std::optional<Reaction> TaskTemplates::take_first() {
 }
 
 void TaskTemplates::answer(core::Result<Environment> result) {
-  if (const auto done = std::exchange(waiting_, nullptr)) done(std::move(result));
+  const auto done = std::exchange(waiting_, nullptr);
+  if (!done) return;
+  reactions_.forget();
+  done(std::move(result));
 }
 
 void TaskTemplates::render() {

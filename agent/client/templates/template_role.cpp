@@ -118,6 +118,12 @@ void TemplateRole::consul_is(bool there) {
 MakeStep TemplateRole::step() {
   return [this](TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
     if (spec.task->templates.empty()) return nullptr;
+    if (const auto& restart = spec.task->restart_policy; restart && restart->render_templates.value_or(false))
+      tasks_.erase(spec.id);
+    const auto rolling = [](const core::model::Template& file) { return file.change_mode == "rolling"; };
+    if (spec.run == 1 && !spec.alloc->previous_allocation.empty() &&
+        std::any_of(spec.task->templates.begin(), spec.task->templates.end(), rolling))
+      turns_.inherit(spec.id.alloc);
     return std::make_unique<AwaitTemplates>(loop_, templates_of(spec.alloc, *spec.task), spec,
                                             std::move(outlets));
   };

@@ -71,6 +71,17 @@ TEST_CASE("an instance that does not come up holds the others back", "[leader][t
   CHECK(group.take(0));
 }
 
+TEST_CASE("an instance that has failed holds the others back until it is replaced", "[leader][turns]") {
+  Group group(1);
+  auto failed = *group.allocs[2];
+  failed.client_status = ClientStatus::failed;
+  group.state.put(std::make_shared<const Allocation>(failed));
+  CHECK_FALSE(group.take(0));
+  failed.next_allocation = {test::uuid(77)};
+  group.state.put(std::make_shared<const Allocation>(failed));
+  CHECK(group.take(0));
+}
+
 TEST_CASE("a new leader waits for those who have a turn", "[leader][turns]") {
   Group group(1);
   group.turns = leader::Turns(group.now);

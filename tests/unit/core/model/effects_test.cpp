@@ -129,6 +129,7 @@ const std::set<std::string> kObeyed = {
     "TaskGroups.RestartPolicy.Attempts",
     "TaskGroups.RestartPolicy.Interval",
     "TaskGroups.RestartPolicy.Delay",
+    "TaskGroups.RestartPolicy.RenderTemplates",
     "TaskGroups.ReschedulePolicy.Delay",
     "TaskGroups.ReschedulePolicy.MaxDelay",
     "TaskGroups.ReschedulePolicy.Interval",
@@ -153,6 +154,7 @@ const std::set<std::string> kObeyed = {
     "TaskGroups.Tasks.RestartPolicy.Attempts",
     "TaskGroups.Tasks.RestartPolicy.Interval",
     "TaskGroups.Tasks.RestartPolicy.Delay",
+    "TaskGroups.Tasks.RestartPolicy.RenderTemplates",
     "TaskGroups.Tasks.Resources.CPU",
     "TaskGroups.Tasks.Resources.MemoryMB",
     // sched/ports.h and, inside the task, client/env_ports.h

@@ -70,10 +70,19 @@ TEST_CASE("an allocation keeps its turn until it works again", "[client][templat
   CHECK((asked[0].alloc == kFirst && asked[0].has_one && !asked[0].over));
   CHECK((asked[1].alloc == kSecond && !asked[1].has_one));
 
-  rig.stands[kFirst] = GENERATE(Stand::works, Stand::ended);
+  rig.stands[kFirst] = Stand::works;
   asked = rig.change(kSecond, "web");
   REQUIRE(asked.size() == 2);
   CHECK((asked[0].alloc == kFirst && asked[0].over));
   CHECK(rig.change(kSecond, "web").size() == 1);
   CHECK(rig.restarted.size() == 1);
+}
+
+TEST_CASE("an allocation that has ended lets its turn lapse", "[client][template][turns]") {
+  TurnRig rig;
+  rig.change(kFirst, "web").at(0).done(core::Unit{});
+  rig.stands[kFirst] = Stand::ended;
+  const auto asked = rig.change(kSecond, "web");
+  REQUIRE(asked.size() == 1);
+  CHECK(asked[0].alloc == kSecond);
 }
