@@ -139,6 +139,19 @@ TEST_CASE("a pulled image is removed after its last task, and one that the node 
   CHECK(has_image("homemade:1"));  // its task ended earlier
 }
 
+TEST_CASE("a name that an operator gave to a pulled image is kept", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  const auto pulled = published_image(5119);
+  const Node node("gc { image_delay = \"100ms\" }");
+  run_job(node.agent, group_job("first", "service", container(pulled, "exec sleep 600")));
+  REQUIRE(reaches(node.agent, "first", "running"));
+  engine().docker({"tag", pulled, "mine:1"});
+  CHECK(node.output_of("second", container("mine:1", "echo $IMAGE")) == pulled + "\n");
+  REQUIRE(node.agent.cli({"job", "stop", "-detach", "first"}).code == 0);
+  CHECK(await([&] { return !has_image(pulled); }, 60s));
+  CHECK(has_image("mine:1"));
+}
+
 // Two nodes share the wait, because creation_grace is at least a minute.
 TEST_CASE("a node removes only its own containers that belong to no task, and with dry_run only logs them",
           "[integration][docker]") {

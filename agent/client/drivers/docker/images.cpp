@@ -56,10 +56,10 @@ Images::Ticket Images::get(Wanted wanted, Say say, net::uv::Done<Found> done) {
 void Images::give_up(Ticket ticket) {
   for (auto it = pulls_.begin(); it != pulls_.end(); ++it) {
     auto& waiters = it->second.waiters;
-    const auto found = std::find_if(waiters.begin(), waiters.end(),
-                                    [&](const auto& waiter) { return waiter.ticket == ticket; });
-    if (found == waiters.end()) continue;
-    waiters.erase(found);
+    const auto mine = std::find_if(waiters.begin(), waiters.end(),
+                                   [&](const auto& waiter) { return waiter.ticket == ticket; });
+    if (mine == waiters.end()) continue;
+    waiters.erase(mine);
     if (!waiters.empty()) return;
     if (it->second.call) engine_.cancel(*it->second.call);  // this cancels the pull in the engine too
     pulls_.erase(it);
@@ -75,8 +75,7 @@ void Images::look_for(const std::string& key) {
                     if (!answer.ok() && answer.error().code == Errc::not_found) return log_in(key);
                     if (!answer.ok()) return finish(key, answer.error());
                     const auto image = core::from_json<ImageFound>(*answer);
-                    finish(key, image.ok() ? Result<Found>(Found{image->id, pulls_.at(key).wanted.name.text(),
-                                                                 kept_.contains(image->id)})
+                    finish(key, image.ok() ? Result<Found>(found(image->id, pulls_.at(key).wanted, false))
                                            : image.error());
                   });
 }
@@ -188,20 +187,27 @@ void Images::on_pulled(const std::string& key, const Result<core::Bytes>& answer
 
 void Images::inspect(const std::string& key, bool fetched, const Error& missing) {
   auto& pull = pulls_.at(key);
-  pull.call = engine_.ask(
-      {.target = image_path(pull.wanted.name.text()) + "/json"},
-      [this, key, fetched, missing](const Result<core::Bytes>& answer) {
-        if (!answer.ok())
-          return finish(key, answer.error().code == Errc::not_found ? missing : answer.error());
-        const auto image = core::from_json<ImageFound>(*answer);
-        if (!image.ok()) return finish(key, image.error());
-        const auto& wanted = pulls_.at(key);
-        if (!fetched)
-          for (const auto& waiter : wanted.waiters)
-            waiter.say("Image " + wanted.wanted.name.text() +
-                       " is in no registry: the one on this node is used");
-        finish(key, Found{image->id, wanted.wanted.name.text(), fetched || kept_.contains(image->id)});
-      });
+  pull.call =
+      engine_.ask({.target = image_path(pull.wanted.name.text()) + "/json"},
+                  [this, key, fetched, missing](const Result<core::Bytes>& answer) {
+                    if (!answer.ok())
+                      return finish(key, answer.error().code == Errc::not_found ? missing : answer.error());
+                    const auto image = core::from_json<ImageFound>(*answer);
+                    if (!image.ok()) return finish(key, image.error());
+                    const auto& wanted = pulls_.at(key);
+                    if (!fetched)
+                      for (const auto& waiter : wanted.waiters)
+                        waiter.say("Image " + wanted.wanted.name.text() +
+                                   " is in no registry: the one on this node is used");
+                    finish(key, found(image->id, wanted.wanted, fetched));
+                  });
+}
+
+// An image that a task has pulled may have further names, which an operator gave it.
+Images::Found Images::found(const std::string& id, const Wanted& wanted, bool fetched) const {
+  const auto name = wanted.name.text();
+  const auto kept = kept_.find(id);
+  return {id, name, fetched || (kept != kept_.end() && kept->second.names.contains(name))};
 }
 
 void Images::finish(const std::string& key, const Result<Found>& result) {

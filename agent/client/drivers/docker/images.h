@@ -73,6 +73,7 @@ class Images {
     std::optional<net::uv::Timer> removal;
   };
 
+  Found found(const std::string& id, const Wanted& wanted, bool fetched) const;
   void look_for(const std::string& key);
   void log_in(const std::string& key);
   void pull(const std::string& key, const std::optional<Login>& login);
