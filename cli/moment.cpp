@@ -81,6 +81,7 @@ bool reads_the_past(std::string_view command) {
                                            "node pool nodes",
                                            "node status",
                                            "operator replay",
+                                           "operator scheduler get-config",
                                            "operator sql",
                                            "plugin status",
                                            "scaling policy info",

@@ -13,10 +13,20 @@ namespace {
 constexpr std::size_t kChangesPerPage = 1000, kChangesPerPageMax = 10'000;
 
 // Of their routes, those that read take `at`.
-constexpr std::string_view kPathsWithPast[] = {
-    "/v1/job",     "/v1/node",    "/v1/allocation",     "/v1/evaluation", "/v1/deployment",
-    "/v1/service", "/v1/scaling", "/v1/namespace",      "/v1/vars",       "/v1/volume",
-    "/v1/plugin",  "/v1/history", "/v1/operator/replay"};
+constexpr std::string_view kPathsWithPast[] = {"/v1/job",
+                                               "/v1/node",
+                                               "/v1/allocation",
+                                               "/v1/evaluation",
+                                               "/v1/deployment",
+                                               "/v1/service",
+                                               "/v1/scaling",
+                                               "/v1/namespace",
+                                               "/v1/vars",
+                                               "/v1/volume",
+                                               "/v1/plugin",
+                                               "/v1/history",
+                                               "/v1/operator/replay",
+                                               "/v1/operator/scheduler/configuration"};
 constexpr std::string_view kReadsWithBody[] = {"/v1/search", "/v1/search/fuzzy", "/v1/jobs/statuses",
                                                "/v1/operator/sql"};
 

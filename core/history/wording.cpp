@@ -55,13 +55,23 @@ std::string changed_counts(const model::Job& was, const model::Job& now) {
   return out;
 }
 
+// Whether the node ends the task for the reason that this event gives.
+bool orders_end(const model::TaskEvent& event) {
+  return event.type == "Restart Signaled" || event.details.contains("kill_reason");
+}
+
 // The last event that says why the task ended, and not what became of it then.
 std::string end_of(const model::TaskState& task) {
   const auto ends = [](const model::TaskEvent& event) {
     return event.type == "Terminated" || event.type.find("Fail") != event.type.npos;
   };
   const auto found = std::find_if(task.events.rbegin(), task.events.rend(), ends);
-  if (found != task.events.rend()) return found->display_message;
+  if (found != task.events.rend()) {
+    const auto begin =
+        std::find_if(found, task.events.rend(), [](const auto& event) { return event.type == "Started"; });
+    const auto order = std::find_if(found, begin, orders_end);
+    return order != begin && found->type == "Terminated" ? order->display_message : found->display_message;
+  }
   const auto last = std::find_if(task.events.rbegin(), task.events.rend(),
                                  [](const auto& event) { return event.type != "Not Restarting"; });
   return last == task.events.rend() ? "" : last->display_message;

@@ -37,7 +37,8 @@ std::uint64_t available_memory(store::Env& env) {
 bool is_shown_of_the_past(const core::server::Query& query) {
   using core::model::RecordKind;
   if (query.ask == Ask::record || query.ask == Ask::records)
-    return query.kind == RecordKind::name_space || query.kind == RecordKind::node_pool;
+    return query.kind == RecordKind::name_space || query.kind == RecordKind::node_pool ||
+           query.kind == RecordKind::scheduler_config;
   return query.ask != Ask::variable && query.ask != Ask::root_keys && query.ask != Ask::identity;
 }
 
