@@ -9,6 +9,7 @@
 #include "agent/client/drivers/signals.h"
 #include "agent/client/fingerprint.h"
 #include "agent/client/record_store.h"
+#include "agent/client/task_result.h"
 #include "agent/client/volumes.h"
 #include "core/client/host_env.h"
 
@@ -444,7 +445,24 @@ void NodeDriver::told_by_task(cc::Input input) {
       loop_.defer([last] { last->reset(); });
     }
   }
+  if (auto* exited = std::get_if<cc::TaskExited>(&input)) return tell_exit(std::move(*exited));
   tell(std::move(input));
+}
+
+// The result is a part of the same input, so that no report shows the task as complete without it.
+void NodeDriver::tell_exit(cc::TaskExited exited) {
+  const auto placed = alloc(exited.task.alloc);
+  if (!placed || exited.result.exit_code != 0 || !may_have_result(*placed)) return tell(std::move(exited));
+  const auto submitted = disk_.submit(
+      [exited, local = directory(placed->id).dirs_of(exited.task.task).local,
+       now = loop_.wall()]() -> core::Result<cc::TaskExited> {
+        auto out = exited;
+        out.passed_on = read_result(local, now);
+        return out;
+      },
+      lifetime_.guard(
+          [this, exited](const core::Result<cc::TaskExited>& read) { tell(read.ok() ? *read : exited); }));
+  if (!submitted.ok()) tell(std::move(exited));
 }
 
 void NodeDriver::on(cc::KillTask& action) {

@@ -131,6 +131,7 @@ class NodeDriver final : public LocalNode {
   TaskSpec spec(const core::client::TaskId& id, std::uint64_t run, const core::model::AllocPtr& alloc);
   Driver* driver_of(const core::model::AllocPtr& alloc, const std::string& task);
   void told_by_task(core::client::Input input);
+  void tell_exit(core::client::TaskExited exited);
   void share_cores(const std::vector<core::AllocId>& looked_at);
   core::client::Now now() const { return {loop_.now(), loop_.wall()}; }
 

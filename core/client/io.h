@@ -119,6 +119,7 @@ struct TaskExited {
   TaskId task;
   std::uint64_t run = 0;
   ExitResult result;
+  std::optional<model::TaskEvent> passed_on = {};  // to the next job of a chain
 };
 // An event for users about a task. An empty task name stands for the first task of the group.
 struct TaskRemark {

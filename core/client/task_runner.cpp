@@ -306,6 +306,7 @@ void TaskRunner::on_lost(const TaskLost& in, Now now) {
 void TaskRunner::on_exited(const TaskExited& in, Now now) {
   if (in.run != run_ || !(has_process() || phase_ == Phase::attaching)) return;
   handle_.text.clear();
+  if (in.passed_on) tell(*in.passed_on);
   tell(events::terminated(in.result, now.wall));
   if (restart_wanted_ && !stop_wanted_) {
     restart_wanted_ = false;

@@ -22,12 +22,15 @@ std::string circle(const JobId& start, const std::map<JobId, JobId>& reached_fro
   return start.text + " -> " + out;
 }
 
-Status check_possible(const Awaited& awaited, const JobPtr& job) {
+// `may_follow`: the job that waits can be dispatched by the children of the other (chain.h).
+Status check_possible(const Awaited& awaited, const JobPtr& job, bool may_follow) {
   if (!job || job->stop) return Unit{};
   const auto refuse = [&](const std::string& why) {
     return Error{Errc::rejected, "after: " + quoted(job->id.text) + " " + why};
   };
-  if (job->starts_others()) return refuse("only starts other jobs; name the one that is to be waited for");
+  if (job->starts_others() && !(may_follow && awaited.state == AwaitedState::complete))
+    return refuse(
+        "only starts other jobs; name one of them, or let a parameterized job follow each that is complete");
   if (awaited.state == AwaitedState::complete && !job->ends())
     return refuse("is a " + job->type + " job, which is never complete; wait until it is healthy");
   return Unit{};
@@ -73,7 +76,8 @@ Status check_order(const Job& job, const std::function<JobPtr(const JobKey&)>& f
   };
   for (const auto& text : awaited_by(job)) {
     TRY(const auto awaited, read_awaited(text));
-    if (awaited.job != job.id) TRY(check_possible(awaited, find({job.ns, awaited.job})));
+    const bool may_follow = job.parameterized && std::count(job.after.begin(), job.after.end(), text) > 0;
+    if (awaited.job != job.id) TRY(check_possible(awaited, find({job.ns, awaited.job}), may_follow));
   }
   follow(job);
   while (!open.empty() && !reached_from.contains(job.id)) {

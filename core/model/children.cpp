@@ -2,6 +2,7 @@
 #include "core/model/children.h"
 
 #include <algorithm>
+#include <cstdio>
 
 #include "core/base/base64.h"
 #include "core/cron/expression.h"
@@ -90,6 +91,14 @@ Job periodic_child(const Job& parent, WallTime launch) {
   auto child = child_of(parent, periodic_id(parent, launch));
   child.periodic.reset();
   return child;
+}
+
+JobId dispatch_id(const Job& parent, const std::string& prefix, WallTime now, Rng& rng) {
+  char suffix[9];
+  std::snprintf(suffix, sizeof suffix, "%08x", static_cast<unsigned>(rng.next()));
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(Duration(now.ns)).count();
+  return {parent.id.text + "/dispatch-" + (prefix.empty() ? "" : prefix + "-") + std::to_string(seconds) +
+          "-" + suffix};
 }
 
 Job dispatched_child(const Job& parent, const Dispatch& dispatch) {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/rng.h"
 #include "core/model/job.h"
 
 namespace core::model {
@@ -43,6 +44,8 @@ struct Dispatch {
     visit("Priority", &Dispatch::priority);
   }
 };
+// "ID/dispatch-PREFIX-1700000000-0123abcd"; the prefix may be empty.
+JobId dispatch_id(const Job& parent, const std::string& prefix, WallTime now, Rng& rng);
 Job dispatched_child(const Job& parent, const Dispatch& dispatch);
 // Whether the parent accepts this payload, metadata and priority.
 Status check_dispatch(const Job& parent, const Dispatch& dispatch);

@@ -44,18 +44,22 @@ bool is_reached(AwaitedState state, const model::Job& job, const model::TaskGrou
   return !reached.empty() && std::includes(reached.begin(), reached.end(), others.begin(), others.end());
 }
 
-bool is_reached(const model::StateView& view, const std::string& ns, const std::string& text) {
+bool is_reached(AwaitedState state, const model::Job& job, const std::vector<AllocPtr>& allocs) {
+  return std::all_of(job.groups.begin(), job.groups.end(),
+                     [&](const model::TaskGroup& group) { return is_reached(state, job, group, allocs); });
+}
+
+bool is_reached(const model::StateView& view, const model::Job& waiting, const std::string& text) {
   const auto awaited = model::read_awaited(text);
   if (!awaited.ok()) return true;  // no job with such a text is registered
-  const model::JobKey key{ns, awaited->job};
+  const model::JobKey key{waiting.ns, awaited->job};
   const auto job = view.job(key);
-  if (!job || job->stop || job->starts_others()) return false;
+  // In a chain the dispatch has waited already, or a user has made it.
+  if (job && job->starts_others()) return waiting.dispatched;
+  if (!job || job->stop) return false;
   if (awaited->state == AwaitedState::complete && !job->ends()) return false;
   if (job->everywhere() && has_pending_eval(view, key)) return false;
-  const auto allocs = view.allocs_of(key);
-  return std::all_of(job->groups.begin(), job->groups.end(), [&](const model::TaskGroup& group) {
-    return is_reached(awaited->state, *job, group, allocs);
-  });
+  return is_reached(awaited->state, *job, view.allocs_of(key));
 }
 
 // Whether a deployment of the job's current version runs to which the group does not belong.
@@ -68,11 +72,15 @@ bool others_deploy(const model::StateView& view, const model::Job& job, const mo
 
 }  // namespace
 
+bool is_complete(const model::Job& job, const std::vector<AllocPtr>& allocs) {
+  return !job.stop && !job.starts_others() && is_reached(AwaitedState::complete, job, allocs);
+}
+
 std::vector<std::string> missing_for(const model::StateView& view, const model::Job& job,
                                      const model::TaskGroup& group) {
   auto out = model::awaited_by(job, group);
   if (out.empty()) return out;
-  std::erase_if(out, [&](const std::string& text) { return is_reached(view, job.ns, text); });
+  std::erase_if(out, [&](const std::string& text) { return is_reached(view, job, text); });
   if (out.empty() && others_deploy(view, job, group)) out.push_back(job.id.text + ":healthy");
   return out;
 }

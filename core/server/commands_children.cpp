@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Jobs that start others: launches of periodic jobs, and dispatches of parameterized ones.
 #include <algorithm>
-#include <cstdio>
 
 #include "core/server/commands.h"
 
@@ -9,14 +8,6 @@ namespace core::server {
 namespace {
 
 const Error kNoSuchJob{Errc::rejected, "job not found"};
-
-JobId dispatch_id(const model::Job& parent, const std::string& prefix, Setting& s) {
-  char suffix[9];
-  std::snprintf(suffix, sizeof suffix, "%08x", static_cast<unsigned>(s.rng.next()));
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(Duration(s.now.ns)).count();
-  return {parent.id.text + "/dispatch-" + (prefix.empty() ? "" : prefix + "-") + std::to_string(seconds) +
-          "-" + suffix};
-}
 
 // The prefix becomes a part of a job's id.
 Status check_prefix(const std::string& prefix) {
@@ -58,7 +49,7 @@ Result<Prepared> prepare(DispatchJob&& command, Setting& s) {
   TRY(model::check_dispatch(*job, command.dispatch));
   TRY(check_prefix(command.id_prefix));
   model::JobDispatched event{.parent = command.job, .dispatch = std::move(command.dispatch), .evals = {}};
-  event.dispatch.id = dispatch_id(*job, command.id_prefix, s);
+  event.dispatch.id = model::dispatch_id(*job, command.id_prefix, s.now, s.rng);
   const auto child = model::dispatched_child(*job, event.dispatch);
   Answer answer;
   answer.job_id = child.id;

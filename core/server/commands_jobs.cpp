@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/limits.h"
 #include "core/model/after.h"
+#include "core/model/job_eval.h"
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
 #include "core/model/scheduler_config.h"
@@ -66,16 +67,7 @@ void limit_submission(std::optional<model::JobSubmission>& submission, std::size
 }  // namespace
 
 model::Evaluation make_eval(const model::Job& job, std::string_view triggered_by, Setting& s) {
-  model::Evaluation eval;
-  eval.id = EvalId{s.eval_ids.draw(s.rng)};
-  eval.ns = job.ns;
-  eval.priority = job.priority;
-  eval.type = job.type;
-  eval.triggered_by = triggered_by;
-  eval.job_id = job.id;
-  eval.job_modify_index = job.modify_index;
-  eval.create_time = eval.modify_time = s.now;
-  return eval;
+  return model::new_eval(job, EvalId{s.eval_ids.draw(s.rng)}, triggered_by, s.now);
 }
 
 Status registration_allowed(bool by_management, const Setting& s) {

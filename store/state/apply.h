@@ -22,6 +22,9 @@ void note_scaling(const model::JobKey& job, model::GroupScaling scaling, Draft& 
 // apply_children.cpp
 Status apply(model::PeriodicLaunched event, Draft& draft, Applied& applied);
 Status apply(model::JobDispatched event, Draft& draft, Applied& applied);
+// Call after Draft::end_entry(). Dispatches the followers of the children that the entry has completed; as a
+// part of that entry, it happens once whichever server leads.
+void continue_chains(Draft& draft);
 Status apply(model::JobStabilitySet event, Draft& draft, Applied& applied);
 Status apply(model::JobVersionTagged event, Draft& draft, Applied& applied);
 Status apply(model::JobScalingNoted event, Draft& draft, Applied& applied);

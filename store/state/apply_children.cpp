@@ -2,6 +2,10 @@
 // Children of periodic and parameterized jobs. The proposer may have seen an older state. So it is decided
 // here whether a launch was already made, whether another child still runs, and which of two equal dispatch
 // requests came first.
+#include "core/base/digest.h"
+#include "core/model/chain.h"
+#include "core/model/job_eval.h"
+#include "core/sched/awaited.h"
 #include "store/state/apply.h"
 
 namespace store::state {
@@ -25,7 +29,41 @@ bool has_live_child(const model::Job& parent, const Draft& draft) {
          book->second.summary.children.pending + book->second.summary.children.running > 0;
 }
 
+// Every server draws the same ids. A dispatch that the follower refuses becomes a failed evaluation of it,
+// because no user waits for an answer.
+void follow(const model::Job& follower, const model::Job& complete, model::Dispatch dispatch, Draft& draft) {
+  if (draft.books().jobs[model::key(follower)].dispatched.contains(dispatch.token)) return;
+  core::Rng rng(core::checksum(complete.ns + "\n" + complete.id.text + "\n" + follower.id.text) +
+                draft.index().value);
+  dispatch.id = model::dispatch_id(follower, "", draft.time(), rng);
+  auto eval = model::new_eval(follower, {core::make_uuid(rng)}, model::trigger::kJobRegister, draft.time());
+  Applied unanswered;
+  if (const auto fits = model::check_dispatch(follower, dispatch); !fits.ok()) {
+    eval.status = model::EvalStatus::failed;
+    eval.status_description = "not dispatched after " + complete.id.text + ": " + fits.error().detail;
+    return put_evals({std::move(eval)}, draft, unanswered);
+  }
+  auto child = model::dispatched_child(follower, dispatch);
+  std::vector<model::Evaluation> evals;
+  if (!child.starts_others()) evals.push_back(std::move(eval));
+  put_child(std::move(child), std::move(evals), draft, unanswered);
+}
+
 }  // namespace
+
+void continue_chains(Draft& draft) {
+  const auto ended = draft.take_ended();
+  if (ended.empty()) return;
+  for (const auto& child : ended) {
+    const auto allocs = draft.allocs_of(model::key(*child));
+    if (!core::sched::is_complete(*child, allocs)) continue;
+    const auto result = model::result_of(allocs);
+    for (const auto& id : draft.books().jobs[{child->ns, {child->parent_id}}].followers)
+      if (const auto follower = draft.job({child->ns, id}); !follower->stop)
+        follow(*follower, *child, model::next_in_chain(*follower, *child, result), draft);
+  }
+  draft.end_entry();
+}
 
 Status apply(model::PeriodicLaunched event, Draft& draft, Applied& applied) {
   const auto parent = draft.job(event.parent);

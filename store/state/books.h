@@ -99,9 +99,12 @@ struct JobBook {
   std::set<core::EvalId> blocked;
   std::vector<Version> versions;                  // by job_modify_index
   std::map<std::string, core::JobId> dispatched;  // dispatched children by idempotency token
+  std::set<core::JobId> followers;                // jobs that name this one for a chain (core/model/chain.h)
 
   Version* version(Index job_modify_index);
-  bool empty() const { return allocs == 0 && evals == 0 && versions.empty() && dispatched.empty(); }
+  bool empty() const {
+    return allocs == 0 && evals == 0 && versions.empty() && dispatched.empty() && followers.empty();
+  }
 };
 
 // Totals of one kind of garbage collection since the cluster was created.

@@ -327,6 +327,14 @@ bool Draft::any_record(model::RecordKind kind, const std::function<bool(const mo
 }
 
 // Allocations never change their node.
+std::vector<model::AllocPtr> Draft::allocs_of(const model::JobKey& job) const {
+  auto out = before_.allocs_of(job);
+  std::erase_if(out, [&](const auto& alloc) { return dirty_.allocs.contains(alloc->id); });
+  for (const auto& [id, alloc] : dirty_.allocs)
+    if (alloc.now && alloc.now->job_id == job.id && alloc.now->ns == job.ns) out.push_back(alloc.now);
+  return out;
+}
+
 void Draft::each_alloc_on(const core::NodeId& node,
                           const std::function<void(const model::Allocation&)>& visit) const {
   for (const auto& alloc : before_.allocs_on(node))

@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/model/change.h"
@@ -83,6 +84,9 @@ class Draft {
   // Derives the status of every job that the entry affected.
   void end_entry();
 
+  // The children of followed jobs (core/model/chain.h) that have become dead since the last call.
+  std::vector<model::JobPtr> take_ended() { return std::exchange(ended_, {}); }
+
   Index index() const { return index_; }
   WallTime time() const { return time_; }
   // The entry has a request id: its proposer may send the same request again.
@@ -100,6 +104,7 @@ class Draft {
   model::RequestPtr request(const core::RequestId& id) const;
   model::DeploymentPtr deployment(const core::DeploymentId& id) const;
   std::vector<model::RegistrationPtr> services_of(const core::AllocId& alloc) const;
+  std::vector<model::AllocPtr> allocs_of(const model::JobKey& job) const;
   model::RecordPtr record(const model::RecordKey& key) const;
   // Whether `is` returns true for any object. Goes through all of them.
   bool any_job(const std::function<bool(const model::Job&)>& is) const;
@@ -183,6 +188,7 @@ class Draft {
   Dirty::JobMark& note_job(const model::JobKey& key, Extent extent);
   void put_status(const model::Job& current, model::JobStatus status);
   void note_dispatched(const model::JobKey& parent, const model::Job& child, bool there);
+  void note_follower(const model::Job& job, bool there);
   void put_changed(const model::JobPtr& next);
   template <class Change>
   bool change_version(const model::JobKey& key, std::uint64_t number, Change change);
@@ -206,6 +212,7 @@ class Draft {
   Dirty dirty_;
   std::map<core::DeploymentId, model::Deployment> counted_;  // deployments whose counts changed
   std::set<model::JobKey> touched_;                          // jobs whose status must be derived
+  std::vector<model::JobPtr> ended_;
   std::optional<core::Error> failure_;
 };
 

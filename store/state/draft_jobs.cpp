@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/chain.h"
 #include "store/state/draft.h"
 #include "store/state/marks.h"
 #include "store/state/summary.h"
@@ -44,6 +45,8 @@ void Draft::put_version(model::Job next, std::size_t evals_coming,
                     .create_index = index_,
                     .modify_index = index_};
   }
+  if (before) note_follower(*before, false);
+  note_follower(next, true);
   next.version = before ? before->version + 1 : 0;
   next.create_index = before ? before->create_index : index_;
   next.modify_index = next.job_modify_index = index_;
@@ -80,6 +83,10 @@ void Draft::put_status(const model::Job& current, model::JobStatus status) {
   next->status = status;
   next->modify_index = index_;
   count_child(*next, current.status, status);
+  if (status == model::JobStatus::dead && !next->parent_id.empty()) {
+    const auto parent = books_.jobs.find({next->ns, {next->parent_id}});
+    if (parent != books_.jobs.end() && !parent->second.followers.empty()) ended_.push_back(next);
+  }
   put_changed(std::move(next));
 }
 
@@ -156,6 +163,7 @@ void Draft::remove(const model::JobPtr& gone) {
   touch_table(Table::job_summary);
   touch_table(Table::job_versions);
   count_child(*gone, gone->status, std::nullopt);
+  note_follower(*gone, false);
   if (const auto scaling = record(model::scaling_record(key.ns, key.id.text))) remove(scaling);
   emit(model::JobRemoved{key, gone});
 }
@@ -180,6 +188,18 @@ void Draft::note_dispatched(const model::JobKey& parent, const model::Job& child
     dispatched.emplace(child.dispatch_token, child.id);
   else
     dispatched.erase(child.dispatch_token);
+}
+
+void Draft::note_follower(const model::Job& job, bool there) {
+  for (const auto& id : model::jobs_followed(job)) {
+    const model::JobKey first{job.ns, id};
+    touched_.insert(first);
+    auto& followers = books_.jobs[first].followers;
+    if (there)
+      followers.insert(job.id);
+    else
+      followers.erase(job.id);
+  }
 }
 
 void Draft::retire_versions(const model::JobKey& key, JobBook& book, std::size_t listed_kept) {

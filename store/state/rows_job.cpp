@@ -5,6 +5,7 @@
 // have defaults.
 #include <algorithm>
 
+#include "core/model/chain.h"
 #include "store/state/rows.h"
 #include "store/state/splice.h"
 
@@ -154,6 +155,7 @@ Status load_current(Connection& db, model::Cluster& cluster, Books& books) {
     job.launched = {row.launched};
     if (!job.dispatch_token.empty())
       books.jobs[{job.ns, {job.parent_id}}].dispatched.emplace(job.dispatch_token, job.id);
+    for (const auto& first : model::jobs_followed(job)) books.jobs[{job.ns, first}].followers.insert(job.id);
     const auto index = job.modify_index;
     loaded.add(index, model::JobChanged{std::make_shared<const model::Job>(std::move(job))});
     return core::ok_status();

@@ -169,6 +169,7 @@ struct StateMachine::State {
         return at(entry, std::move(status).error());
       if (draft->failure()) return at(entry, *draft->failure());
       draft->end_entry();
+      continue_chains(*draft);
       if (restores(entry) && applied.outcome.ok() && !applied.repeats)
         if (auto status = restore(entry, applied, batch); !status.ok())
           return at(entry, std::move(status).error());
