@@ -77,15 +77,6 @@ constexpr Unused kUnused[] = {
 #undef UNUSED
 // clang-format on
 
-// Only the leader schedules, and it has all schedulers.
-std::string missing_schedulers(const Texts& enabled) {
-  std::string out;
-  for (const char* type : {"service", "batch"})
-    if (!enabled.empty() && std::find(enabled.begin(), enabled.end(), type) == enabled.end())
-      out += (out.empty() ? "" : " and ") + std::string(type);
-  return out;
-}
-
 }  // namespace
 
 Texts without_effect(const Config& layer) {
@@ -103,10 +94,6 @@ Texts without_effect(const Config& layer) {
   for (const auto& [why, names] : by_reason)
     out.push_back(names + (names.find(", ") == names.npos ? " has" : " have") +
                   " no effect: " + std::string(why));
-  if (const auto missing = missing_schedulers(layer.server.enabled_schedulers); !missing.empty())
-    out.push_back("server.enabled_schedulers has no effect: the leader schedules " + missing + " jobs too");
-  if (layer.server.num_schedulers == 0)
-    out.push_back("server.num_schedulers = 0: while this server leads, no job is placed anywhere");
   if (const auto audit = audit_of(layer); audit.ok())
     for (const auto& name : audit->unused)
       out.push_back(name + " has no effect: the audit log is written if audit.file is set");

@@ -132,9 +132,8 @@ constexpr std::size_t kRpcKeysMax = 8;
 constexpr double kSchedulersMax = 256;
 
 Status check_schedulers(const Server& s) {
-  constexpr std::string_view kTypes[] = {"service", "batch", "system", "sysbatch", "_core"};
   for (const auto& type : s.enabled_schedulers)
-    if (std::find(std::begin(kTypes), std::end(kTypes), type) == std::end(kTypes))
+    if (type != "_core" && std::count(std::begin(kJobSchedulers), std::end(kJobSchedulers), type) == 0)
       return broken("server.enabled_schedulers: there is no scheduler \"" + type + "\"");
   const auto& config = s.default_scheduler_config;
   if (config.algorithm != "binpack" && config.algorithm != "spread")

@@ -114,6 +114,10 @@ class ServerDriver {
   // Ends this server. The next start rebuilds the damaged state.
   void state_damaged(const core::Error& error);
 
+  // See core::server::SchedulersMissing.
+  void schedulers_missing(std::set<std::string> types) {
+    feed(core::server::SchedulersMissing{std::move(types)});
+  }
   // Workers that may schedule while this server leads, and whether one does now.
   std::uint32_t scheduler_workers() const { return options_.server.workers; }
   bool schedules(std::uint32_t worker) const { return schedulers_.busy(worker); }

@@ -38,7 +38,8 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.raft.news_wait = kNewsWait;
   out.region = config.region;
   out.scheduler = scheduler_config(given.default_scheduler_config);
-  out.workers = static_cast<std::uint32_t>(given.num_schedulers.value_or(2));
+  // A leader without schedulers of its own still works for those of the other servers.
+  out.workers = given.num_schedulers > 0 ? static_cast<std::uint32_t>(*given.num_schedulers) : 2;
   out.min_heartbeat_ttl = given.min_heartbeat_ttl;
   out.max_heartbeats_per_second = given.max_heartbeats_per_second;
   out.heartbeat_grace = given.heartbeat_grace;

@@ -5,6 +5,7 @@
 
 #include "agent/config_keys.h"
 #include "agent/server/cluster/gossip_options.h"
+#include "agent/server/cluster/scheduler_types.h"
 #include "agent/server/cluster/server_tags.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
@@ -216,6 +217,8 @@ core::Status ServerRole::start_gossip(const config::Config& config, const std::s
       logger.named("gossip"));
   if (!started.ok()) return core::within("failed to start gossip", std::move(started).error());
   gossip_ = std::move(*started);
+  schedulers_off_ = schedulers_off(config.server);
+  look_for_schedulers();
   start_keyrings(config, logger.named("keyring"));
   regions_ = std::make_unique<Regions>(loop_, *gossip_, region_, neighbour_options(config, credentials_),
                                        rng.fork());
@@ -339,6 +342,17 @@ void ServerRole::on_members(const std::vector<core::gossip::MemberEvent>& events
       formation_->forget(server->rpc_address());
   }
   if (departures_) departures_->look();
+  if (gossip_) look_for_schedulers();
+}
+
+void ServerRole::look_for_schedulers() {
+  auto missing = schedulers_missing(schedulers_off_, gossip_->members(), region_);
+  if (missing == schedulers_missing_) return;
+  schedulers_missing_ = missing;
+  for (const auto& type : missing)
+    LOG(log_, warn, "no server has a scheduler for this type of jobs: they wait", {"type", type});
+  if (missing.empty()) LOG(log_, info, "jobs of all types are scheduled");
+  driver_->schedulers_missing(std::move(missing));
 }
 
 void ServerRole::leave(std::function<void()> done) {
@@ -385,7 +399,7 @@ void ServerRole::set_gauges() {
   job_gauges_->set(leads());
 }
 
-// Only the leader's workers have work. Each takes evaluations of every kind.
+// Only the leader's workers have work.
 std::string ServerRole::schedulers_json() const {
   core::json::Writer w;
   const auto text = [&](const char* key, std::string_view value) {
@@ -396,11 +410,14 @@ std::string ServerRole::schedulers_json() const {
   text("server_id", id_.text);
   w.key("schedulers");
   w.begin_array();
+  std::vector<std::string> types{"_core"};
+  for (const auto* type : config::kJobSchedulers)
+    if (!schedulers_off_.contains(type)) types.emplace_back(type);
   for (std::uint32_t worker = 0; worker < driver_->scheduler_workers(); ++worker) {
     w.begin_object();
     text("id", id_.text + "-" + std::to_string(worker));
     w.key("enabled_schedulers");
-    core::encode(w, std::vector<std::string>{"_core", "batch", "service", "sysbatch", "system"});
+    core::encode(w, types);
     text("started", core::format_rfc3339(started_));
     text("status", leads() ? "Started" : "Paused");
     text("workload_status", !leads()                     ? "Paused"

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -103,6 +104,7 @@ class ServerRole {
   bool has_leader() const { return driver_->status().leader.has_value(); }
   // The Raft configuration as /v1/operator/raft/configuration shows it.
   std::string raft_json() const;
+  bool unformed() const { return driver_->configuration().peers.empty(); }
   // The workers as /v1/agent/schedulers shows them.
   std::string schedulers_json() const;
   // The "nomad", "raft" and "serf" sections of the agent's stats.
@@ -123,14 +125,16 @@ class ServerRole {
   NodeTunnels::Hooks tunnel_hooks();
   void serve_passed(net::rpc::Dispatcher& dispatcher);
   void on_members(const std::vector<core::gossip::MemberEvent>& events);
+  void look_for_schedulers();
   void stopped();
 
   ServerGauges gauges_;
   store::PosixEnv env_;
   core::ServerId id_;
   std::string region_;
-  std::optional<net::secure::Keyring> keys_;               // moved to gossip when that starts
-  std::shared_ptr<net::secure::Credentials> credentials_;  // null: the cluster has no key
+  std::set<std::string> schedulers_off_, schedulers_missing_;  // on this server; on all of its region
+  std::optional<net::secure::Keyring> keys_;                   // moved to gossip when that starts
+  std::shared_ptr<net::secure::Credentials> credentials_;      // null: the cluster has no key
   core::WallTime started_;
   bool follows_keyring_ = true;                  // RPC has no keys of its own: it uses gossip's
   std::unique_ptr<net::rpc::ClientPool> peers_;  // connections to other servers

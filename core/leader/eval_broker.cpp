@@ -36,6 +36,7 @@ bool only_looks_again(const model::Evaluation& eval) {
 
 void EvalBroker::enqueue(model::EvalPtr eval, Instant now, WallTime wall) {
   ASSERT(!eval->terminal());
+  if (refused_.contains(eval->type)) return;
   const auto [it, fresh] = held_.try_emplace(eval->id);
   if (!fresh) return;
   const auto delay = asked_delay(*eval, wall);

@@ -16,6 +16,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "core/base/deadlines.h"
@@ -40,7 +41,10 @@ class EvalBroker {
   // `rng` draws tokens.
   explicit EvalBroker(Rng rng) : rng_(rng) {}
 
-  // Ignored when the broker holds the evaluation already. `wall` is what WaitUntil is compared with.
+  // Evaluations of these types are not taken from now on.
+  void refuse(std::set<std::string> types) { refused_ = std::move(types); }
+  // Ignored when the broker holds the evaluation already, or refuses its type. `wall` is what WaitUntil is
+  // compared with.
   void enqueue(model::EvalPtr eval, Instant now, WallTime wall);
   // The next evaluation, leased until now + kNackTimeout; nothing when none is ready.
   std::optional<Lease> dequeue(Instant now);
@@ -87,6 +91,7 @@ class EvalBroker {
   std::vector<model::EvalPtr> take(std::set<EvalId>& ended, Instant now);
 
   Rng rng_;
+  std::set<std::string> refused_;
   std::map<EvalId, Held> held_;
   std::set<Rank> ready_;
   std::map<model::JobKey, EvalId> active_;             // the job's evaluation that is ready or leased

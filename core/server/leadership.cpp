@@ -232,6 +232,7 @@ void begin_duties(State& s) {
                           .retry_max_plans_at = s.now + kRetryMaxPlans});
   plan_rebalance(s);
   auto& duties = *s.duties;
+  duties.broker.refuse(s.schedulers_missing);
   for (std::uint32_t worker = 0; worker < s.config.workers; ++worker) duties.idle_workers.insert(worker);
   s.view->each_eval([&](const model::EvalPtr& eval) {
     if (eval->status == model::EvalStatus::pending) duties.broker.enqueue(eval, s.now, s.wall);

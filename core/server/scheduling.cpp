@@ -119,6 +119,18 @@ void on_scheduled(State& s, Scheduled input) {
   }
 }
 
+void on_schedulers_missing(State& s, SchedulersMissing input) {
+  const auto before = std::exchange(s.schedulers_missing, std::move(input.types));
+  if (!s.duties || before == s.schedulers_missing) return;
+  s.duties->broker.refuse(s.schedulers_missing);
+  // Blocked evaluations too: the broker may have refused one when room became free.
+  s.view->each_eval([&](const model::EvalPtr& eval) {
+    if (eval->terminal() || !before.contains(eval->type) || s.schedulers_missing.contains(eval->type)) return;
+    s.duties->blocked.forget(*eval);
+    s.duties->broker.enqueue(eval, s.now, s.wall);
+  });
+}
+
 void submit_plans(State& s) {
   if (!s.duties) return;
   while (s.duties->check.in_flight() < limits::kPlansInFlightMax) {

@@ -72,6 +72,7 @@ struct State {
   // is everything applied that earlier leaders committed (Raft §8).
   std::optional<Term> elected;
   bool cluster_created = false;
+  std::set<std::string> schedulers_missing = {};  // types of jobs
   Index last_snapshot;
   std::optional<Error> disk_full;  // the answer to writes while the disk is full
   // A restore is in the log and not applied yet. Nothing else is proposed until then: it would be decided by
@@ -107,6 +108,7 @@ void on_applied(State& s, Applied input, Output& out);
 
 // scheduling.cpp
 void on_scheduled(State& s, Scheduled input);
+void on_schedulers_missing(State& s, SchedulersMissing input);
 // Checks the queued plans and proposes what fits, while not too many are in flight.
 void submit_plans(State& s);
 // Forgets in-flight plans that have been applied, and gives evaluations whose proposal was refused back to

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -408,8 +409,12 @@ struct RaftInput {
 struct DiskFull {
   std::optional<Error> reason;
 };
+// No server of the region has a scheduler for jobs of these types. Their evaluations wait until one has.
+struct SchedulersMissing {
+  std::set<std::string> types;
+};
 using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
-                           Woke, DiskFull>;
+                           Woke, DiskFull, SchedulersMissing>;
 
 // ---- out ----
 

@@ -4,6 +4,7 @@
 
 #include <set>
 #include "tests/integration/cluster.h"
+#include "tests/integration/gossip.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/servers.h"
 
@@ -212,4 +213,91 @@ TEST_CASE("a job waits until another is complete, and says so", "[kinds][after]"
   gate.file("open", "");
   CHECK(await([&] { return client_status(agent, "web") == "running"; }));
   CHECK(agent.cli({"job", "status", "web"}).out.find("waits for") == std::string::npos);
+}
+
+TEST_CASE("a dispatch chain passes its result on as meta", "[kinds][after][chain]") {
+  const Dev dev;
+  const auto& agent = dev.agent;
+  const auto run = [&](const std::string& job) { REQUIRE(agent.cli({"job", "run", "-"}, job).code == 0); };
+  const auto publish = [](const std::string& keys) {
+    return job_of("publish",
+                  "type = \"batch\"\n  after = [\"convert:complete\"]\n  parameterized { meta_required = " +
+                      keys + " }",
+                  "echo $NOMAD_META_name at $NOMAD_META_url");
+  };
+  run(job_of("convert", "type = \"batch\"\n  parameterized { meta_required = [\"name\"] }",
+             "echo url=/$NOMAD_META_name.png > $NOMAD_TASK_DIR/result.env"));
+  run(publish(R"(["name", "url", "size"])"));
+  REQUIRE(agent.cli({"job", "dispatch", "-detach", "-meta", "name=cat", "convert"}).code == 0);
+  REQUIRE(await([&] {
+    return agent.get("/v1/job/publish/evaluations").body.find("did not provide required meta keys: [size]") !=
+           std::string::npos;
+  }));
+
+  run(publish(R"(["name", "url"])"));
+  REQUIRE(
+      agent.cli({"job", "eval", "-detach", dev.state("select id from job where id like 'convert/%'")}).code ==
+      0);
+  const auto done = [&] {
+    return dev.state("select id from alloc where job_id like 'publish/%' and client_status = 'complete'");
+  };
+  REQUIRE(await([&] { return !done().empty(); }));
+  CHECK(agent.cli({"alloc", "logs", done()}).out == "cat at /cat.png\n");
+}
+
+TEST_CASE("a result that cannot be read is told in an event", "[kinds][chain]") {
+  const Dev dev;
+  const auto job =
+      job_of("convert", "type = \"batch\"\n  parameterized {}", "echo nonsense > $NOMAD_TASK_DIR/result.env");
+  REQUIRE(dev.agent.cli({"job", "run", "-"}, job).code == 0);
+  REQUIRE(dev.agent.cli({"job", "dispatch", "-detach", "convert"}).code == 0);
+  CHECK(await([&] {
+    return dev.agent.get("/v1/allocations").body.find("local/result.env is not passed on: line 1") !=
+           std::string::npos;
+  }));
+}
+
+TEST_CASE("a type of jobs is scheduled while any server of the region enables it", "[kinds][servers]") {
+  const Directory first_data, second_data;
+  Agent first({.arguments = {},
+               .config = alone("first", "bootstrap_expect = 1\n  enabled_schedulers = [\"service\"]\n"),
+               .data_dir = first_data.path(),
+               .ports = {}});
+  first.start();
+  REQUIRE(first.says("cluster leadership acquired"));
+  CHECK(first.said("no server has a scheduler for this type of jobs") == 3);
+  const auto pending = [&](const std::string& job) {
+    return first.get("/v1/job/" + job + "/evaluations").body.find("\"pending\"") != std::string::npos;
+  };
+  REQUIRE(first.cli({"job", "run", "-detach", "-"}, job_of("once", "type = \"batch\"", "true")).code == 0);
+  REQUIRE(first.cli({"job", "run", "-detach", "-"}, job_of("web", "", "true")).code == 0);
+  REQUIRE(await([&] { return !pending("web"); }));
+  CHECK(pending("once"));
+
+  Agent second({.arguments = {},
+                .config = alone("second", retry({serf_of(first.ports())})),
+                .data_dir = second_data.path(),
+                .ports = {}});
+  second.start();
+  CHECK(await([&] { return !pending("once"); }));
+}
+
+TEST_CASE("templates are rendered anew for a restart only if the policy says so", "[kinds][template]") {
+  const Dev dev;
+  for (const std::string anew : {"true", "false"}) {
+    const auto job =
+        job_of(anew, "type = \"batch\"", "cat local/x; echo changed > local/y; mv local/y local/x; exit 1",
+               "restart {\n attempts = 1\n delay = \"10ms\"\n render_templates = " + anew +
+                   "\n}\n template {\n data = \"rendered\\n\"\n destination = \"local/x\"\n}");
+    const auto ran = dev.agent.cli({"job", "run", "-detach", "-"}, job);
+    REQUIRE(ran.code == 0);
+    CHECK(ran.err.empty());
+    const auto failed = [&] {
+      return dev.state("select id from alloc where job_id = '" + anew +
+                       "' and client_status = 'failed' limit 1");
+    };
+    REQUIRE(await([&] { return !failed().empty(); }));
+    CHECK(dev.agent.cli({"alloc", "logs", failed()}).out ==
+          (anew == "true" ? "rendered\nrendered\n" : "rendered\nchanged\n"));
+  }
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config_ports.h"
+#include "agent/server/cluster/scheduler_types.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digest.h"
 #include "core/base/version.h"
@@ -42,7 +43,8 @@ core::Result<core::gossip::Tags> tags_of(const config::Config& config, const cor
                   .id = id,
                   .rpc_host = where.host,
                   .rpc_port = where.port,
-                  .expect = static_cast<std::uint64_t>(config.server.bootstrap_expect)});
+                  .expect = static_cast<std::uint64_t>(config.server.bootstrap_expect),
+                  .schedulers_off = schedulers_off(config.server)});
 }
 
 }  // namespace

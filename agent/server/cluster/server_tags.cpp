@@ -9,6 +9,8 @@ namespace agent::server {
 namespace {
 
 constexpr const char* kRole = "nomad";
+// Followed by a type of jobs. A server that schedules all types has no such tag.
+constexpr std::string_view kOff = "no_scheduler_";
 
 void encode_member(core::json::Writer& w, const core::gossip::Member& member) {
   const auto text = [&](std::string_view key, std::string_view value) {
@@ -48,6 +50,7 @@ core::gossip::Tags to_tags(const ServerTags& server) {
                           {"raft_vsn", "3"}};
   if (server.expect == 1) tags["bootstrap"] = "1";
   if (server.expect > 0) tags["expect"] = std::to_string(server.expect);
+  for (const auto& type : server.schedulers_off) tags[std::string(kOff) + type] = "1";
   return tags;
 }
 
@@ -69,6 +72,8 @@ std::optional<ServerTags> server_in(const core::gossip::Member& member) {
   if (out.id.empty() || out.region.empty() || !port || !expect) return std::nullopt;
   out.rpc_port = *port;
   out.expect = *expect;
+  for (const auto& [key, value] : member.tags)
+    if (key.starts_with(kOff)) out.schedulers_off.insert(key.substr(kOff.size()));
   return out;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "core/base/id.h"
@@ -16,7 +17,8 @@ struct ServerTags {
   core::ServerId id;
   std::string rpc_host;  // where its RPC is reached
   std::uint16_t rpc_port = 0;
-  std::uint64_t expect = 0;  // bootstrap_expect
+  std::uint64_t expect = 0;                   // bootstrap_expect
+  std::set<std::string> schedulers_off = {};  // types of jobs
 
   std::string rpc_address() const;
 };

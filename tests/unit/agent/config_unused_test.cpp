@@ -75,6 +75,7 @@ const std::set<std::string> kActs{
     "server.protocol_version",
     "server.raft_multiplier",
     "server.num_schedulers",
+    "server.enabled_schedulers",
     "server.encrypt",
     "server.node_gc_threshold",
     "server.job_gc_interval",
@@ -366,9 +367,6 @@ TEST_CASE("what has no effect is named with the reason, once for each reason", "
       notes("client { client_min_port = 14000 client_max_port = 14512 }") ==
       Texts{"client.client_min_port, client.client_max_port have no effect: this release loads no plugins"});
   CHECK(notes("vault { enabled = true }").empty());
-  CHECK(notes("server { enabled_schedulers = [\"batch\"] }") ==
-        Texts{"server.enabled_schedulers has no effect: the leader schedules service jobs too"});
-  CHECK(notes("server { enabled_schedulers = [\"service\", \"batch\", \"_core\"] }").empty());
   CHECK(notes("ui { enabled = false }").empty());
   CHECK(notes("server { rejoin_after_leave = true }").empty());
   CHECK(notes("server { rejoin_after_leave = false }").size() == 1);

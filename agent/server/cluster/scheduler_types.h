@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MPL-2.0
+// Which types of jobs a region schedules. Only the leader's workers schedule, so they stand in for all
+// servers: a type is scheduled if any server that is alive has it in `enabled_schedulers` and has workers.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "agent/config.h"
+#include "core/gossip/member_table.h"
+
+namespace agent::server {
+
+// The types for which a server with this configuration has no scheduler.
+std::set<std::string> schedulers_off(const config::Server& server);
+// The types for which no server of the region has one. `own`: schedulers_off() of the server that asks.
+std::set<std::string> schedulers_missing(std::set<std::string> own, const core::gossip::MemberTable& members,
+                                         const std::string& region);
+
+}  // namespace agent::server
