@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/checkers.h"
 
-#include <algorithm>
-#include <map>
 #include <set>
 
-#include "core/leader/launches.h"
-#include "core/model/children.h"
 #include "core/sched/awaited.h"
 #include "store/history/past.h"
+#include "tests/sim/job_checkers.h"
 
 namespace sim {
 namespace {
@@ -40,104 +37,6 @@ std::string check_node(const core::model::Node& node, const core::model::StateVi
   return dimension.empty() ? "" : node.name + " is over its " + std::string(dimension);
 }
 
-// No two live allocations of a job have the same name. A canary has the name of the allocation that it may
-// replace. Once it is promoted, only an allocation of an older version may still have this name.
-std::string check_names(const core::model::Job& job, const core::model::StateView& state) {
-  std::set<core::AllocId> promoted;
-  for (const auto& deployment : state.deployments_of(core::model::key(job)))
-    for (const auto& [name, group] : deployment->groups)
-      if (group.promoted) promoted.insert(group.placed_canaries.begin(), group.placed_canaries.end());
-  auto allocs = state.allocs_of(core::model::key(job));
-  std::stable_sort(allocs.begin(), allocs.end(),
-                   [](const auto& x, const auto& y) { return x->job_version < y->job_version; });
-  std::map<std::pair<std::string, core::NodeId>, std::uint64_t> bearers;  // the newest version with each name
-  for (const auto& alloc : allocs) {
-    if (alloc->terminal() || alloc->is_canary()) continue;
-    const auto [before, first] = bearers.try_emplace(
-        {alloc->name, job.everywhere() ? alloc->node_id : core::NodeId{}}, alloc->job_version);
-    if (!first && (before->second == alloc->job_version || !promoted.contains(alloc->id)))
-      return "two live allocations are called " + alloc->name;
-    before->second = alloc->job_version;
-  }
-  return "";
-}
-
-// A job has at most one active deployment, and that has no more canaries than configured. Until the canaries
-// are promoted, no other allocations of the new version are placed. Exceptions are allocations that existed
-// before and are updated in place, replacements of lost ones, and those of system jobs on further nodes.
-std::string check_deployments(const core::model::Job& job, const core::model::StateView& state) {
-  std::size_t active = 0;
-  for (const auto& deployment : state.deployments_of(core::model::key(job))) {
-    if (!deployment->active()) continue;
-    if (++active > 1) return job.id.text + " has two deployments at a time";
-    std::map<std::string, std::int64_t> canaries;
-    for (const auto& alloc : state.allocs_of(core::model::key(job))) {
-      if (alloc->terminal() || *alloc->deployment_id != deployment->id) continue;
-      const auto group = deployment->groups.find(alloc->task_group);
-      if (group == deployment->groups.end() || !group->second.awaits_promotion()) continue;
-      const auto before = state.alloc(alloc->previous_allocation);
-      const bool was_there =
-          alloc->create_index < deployment->create_index ||
-          (before ? before->desired_description != core::model::desired::kUpdating : job.everywhere());
-      if (alloc->is_canary() && ++canaries[alloc->task_group] > group->second.desired_canaries)
-        return job.id.text + " has too many canaries";
-      if (!alloc->is_canary() && !was_there) return alloc->name + " follows a canary that was not promoted";
-    }
-  }
-  return "";
-}
-
-// Launches follow the schedule without gaps, unless so many were missed at once that only the last one was
-// made up for.
-std::string check_launches(const core::model::Job& job, const core::model::StateView& state) {
-  std::set<core::WallTime> launches;
-  state.each_job([&](const auto& child) {
-    if (child->parent_id == job.id.text)
-      launches.insert({std::stoll(child->id.text.substr(child->id.text.rfind('-') + 1)) * 1'000'000'000});
-  });
-  const core::WallTime* before = nullptr;
-  for (const auto& launch : launches) {
-    const auto next = before != nullptr ? core::model::next_launch(job, *before) : std::nullopt;
-    if (next && *next != launch && launch - *before < (*next - *before) * core::leader::kMadeUpFor)
-      return job.id.text + " was launched at " + core::format_rfc3339(*before) + " and then at " +
-             core::format_rfc3339(launch);
-    before = &launch;
-  }
-  return "";
-}
-
-// Every node that accepts work runs the job.
-std::string check_everywhere(const core::model::Job& job, const core::model::StateView& state) {
-  std::set<core::NodeId> live;
-  for (const auto& alloc : state.allocs_of(core::model::key(job)))
-    if (!alloc->terminal()) live.insert(alloc->node_id);
-  if (job.stop) return live.empty() ? "" : job.id.text + " is stopped and still runs";
-  std::string breach;
-  state.each_node([&](const auto& node) {
-    if (node->takes_work() && !live.contains(node->id))
-      breach = job.id.text + " is not on " + node->name + " and nothing waits";
-  });
-  return breach;
-}
-
-// If a deployment fails before its canaries are promoted, nothing more of its version is placed: the job
-// waits for a new version.
-bool is_given_up(const core::model::Job& job, const core::model::StateView& state) {
-  const auto deployments = state.deployments_of(core::model::key(job));
-  return std::any_of(deployments.begin(), deployments.end(), [&job](const auto& deployment) {
-    const auto& groups = deployment->groups;
-    return is_of(*deployment, job) && deployment->status == core::model::DeploymentStatus::failed &&
-           std::any_of(groups.begin(), groups.end(),
-                       [](const auto& one) { return one.second.awaits_promotion(); });
-  });
-}
-
-bool waits_for_capacity(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto& eval : state.evals_of(core::model::key(job)))
-    if (!eval->terminal()) return true;
-  return false;
-}
-
 }  // namespace
 
 std::string check_acknowledged(const core::model::StateView& state, const Workload& told) {
@@ -160,8 +59,7 @@ std::string check_placements(const core::model::StateView& state) {
     if (breach.empty()) breach = check_node(*node, state);
   });
   state.each_job([&](const auto& job) {
-    if (breach.empty()) breach = check_names(*job, state);
-    if (breach.empty()) breach = check_deployments(*job, state);
+    if (breach.empty()) breach = check_job(*job, state);
   });
   return breach;
 }
@@ -177,23 +75,7 @@ std::string check_converged(const core::model::StateView& state) {
       breach = eval->job_id.text + " waits for jobs that are as far";
   });
   state.each_job([&](const auto& job) {
-    if (!breach.empty()) return;
-    if (job->starts_others()) return void(breach = check_launches(*job, state));
-    if (job->everywhere())
-      return void(breach = waits_for_capacity(*job, state) ? "" : check_everywhere(*job, state));
-    std::int64_t live = 0, done = 0;
-    for (const auto& alloc : state.allocs_of(core::model::key(*job))) {
-      if (!alloc->terminal()) ++live;
-      if (alloc->client_status == core::model::ClientStatus::complete) ++done;
-    }
-    const auto wanted = job->stop ? 0 : *job->groups[0].count;
-    if (live > wanted)
-      breach = job->id.text + " has " + std::to_string(live) + " live allocations, wants " +
-               std::to_string(wanted);
-    else if (live < wanted && job->type == "service" && !waits_for_capacity(*job, state) &&
-             !is_given_up(*job, state))
-      breach = job->id.text + " has " + std::to_string(live) + " of " + std::to_string(wanted) +
-               " allocations and nothing waits";
+    if (breach.empty()) breach = check_job_converged(*job, state);
   });
   return breach;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/options.h"
 
+#include "tests/sim/jobs.h"
+
 #include <iterator>
 
 namespace sim {
@@ -56,7 +58,7 @@ Options draw_options(core::Rng& rng, std::size_t servers) {
   const auto drawn = kServers[rng.below(std::size(kServers))];
   out.servers = servers != 0 ? servers : drawn;
   out.clients = 1 + rng.below(5);
-  out.jobs = 3 + rng.below(10);
+  out.jobs = 3 + rng.below(kKinds - 2);
   if (rng.chance(300)) out.node_cpu = rng.between(400, 2000);
   out.user_pause = milliseconds(rng.chance(150) ? 60 : rng.between(100, 600));
   out.timings.sync = up_to(rng, 20);

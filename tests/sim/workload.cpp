@@ -11,7 +11,7 @@ using core::model::ClientStatus;
 using core::server::Answer;
 
 constexpr core::Duration kReaderPause = 80ms;
-constexpr core::Duration kClientPause = 900ms;
+constexpr core::Duration kClientPause = 900ms, kOperatorPause = 3s;
 // The longest silence of a client; some are longer than the heartbeat TTL.
 constexpr core::Duration kSilenceMost = 20s;
 
@@ -19,17 +19,6 @@ std::string uuid(const char* prefix, std::size_t number) {
   auto tail = std::to_string(number);
   return std::string(prefix) + "-0000-4000-8000-" + std::string(12 - tail.size(), '0') + tail;
 }
-
-// One system job, which runs on every node, and one periodic job, whose definition never changes and which is
-// never stopped.
-constexpr std::size_t kSystemJob = 4, kPeriodicJob = 7;
-// One job with canaries and automatic promotion.
-constexpr std::size_t kCanaryJob = 5;
-
-// One service that waits for a batch job whenever either has a new version.
-constexpr std::size_t kWaitingJob = 1, kAwaitedJob = 3;
-
-core::JobId job_id(std::size_t number) { return core::JobId{"job-" + std::to_string(number)}; }
 
 core::model::Node node_of(std::size_t number, std::int64_t cpu) {
   core::model::Node node;
@@ -57,7 +46,7 @@ core::model::Node node_of(std::size_t number, std::int64_t cpu) {
 core::server::Query a_job() {
   core::server::Query query;
   query.ask = core::server::Ask::job;
-  query.id = job_id(0).text;
+  query.id = job_id(Kind::batch).text;
   return query;
 }
 
@@ -71,6 +60,7 @@ void Workload::start() {
     world_.after(rng_.jitter(kClientPause), [this, i] { client(i); });
   world_.after(options_.user_pause, [this] { user(); });
   world_.after(kReaderPause, [this] { reader(); });
+  world_.after(kOperatorPause, [this] { steer_deployments(); });
 }
 
 void Workload::submit(core::server::Command command, Told told) {
@@ -84,8 +74,10 @@ void Workload::submit(core::server::Command command, Told told) {
 
 void Workload::user() {
   if (!users_) return;
-  const auto job = static_cast<std::size_t>(rng_.below(options_.jobs));
-  if (rng_.chance(200) && job != kPeriodicJob)
+  const auto job = static_cast<Kind>(rng_.below(options_.jobs));
+  if (job == Kind::parameterized && rng_.chance(600))
+    submit(core::server::DispatchJob{.job = {"default", job_id(job)}, .dispatch = {}}, [](const Answer&) {});
+  else if (rng_.chance(200) && !is_never_stopped(job))
     stop_job(job);
   else if (rng_.chance(30))
     drain(rng_.below(options_.clients));
@@ -104,47 +96,28 @@ void Workload::reader() {
   world_.after(rng_.jitter(kReaderPause), [this] { reader(); });
 }
 
-void Workload::register_job(std::size_t number) {
-  core::model::Job job;
-  job.id = job_id(number);
-  job.datacenters = {"dc1"};
-  job.type = number == kSystemJob                        ? "system"
-             : number % 3 == 0 || number == kPeriodicJob ? "batch"
-                                                         : "service";
-  job.priority = 30 + 20 * static_cast<std::int64_t>(number % 3);
-  job.groups.resize(1);
-  auto& group = job.groups[0];
-  group.name = "g";
-  group.count = static_cast<std::int64_t>(1 + rng_.below(4));
-  group.tasks.resize(1);
-  auto& task = group.tasks[0];
-  task.name = "t";
-  task.driver = "mock_driver";
-  task.resources.emplace();
-  task.resources->cpu = 100 + static_cast<std::int64_t>(rng_.below(4)) * 100;
-  task.resources->memory_mb = 64;
-  if (number % 2 == 0) {
-    task.resources->networks.resize(1);
-    task.resources->networks[0].dynamic_ports.resize(1);
-    task.resources->networks[0].dynamic_ports[0].label = "http";
-  }
-  if (number == kSystemJob) {
-    group.count = 1;
-    job.update.max_parallel = 2;
-    job.update.canary = 50;  // percent
-    job.update.auto_promote = true;
-  }
-  if (number == kCanaryJob) {
-    job.update.max_parallel = 2;
-    job.update.canary = 1;
-    job.update.auto_promote = job.update.auto_revert = true;
-  }
-  if (number == kWaitingJob) job.after = {job_id(kAwaitedJob).text + ":complete"};
-  if (number == kPeriodicJob) {
-    job.periodic.emplace().spec = "*/5 * * * * * *";
-    group.count = 1;
-    task.resources->cpu = 100;
-  }
+// Pauses, fails, resumes and promotes deployments; after calm() only what lets them go on.
+void Workload::steer_deployments() {
+  using Verb = core::server::DeploymentVerb;
+  world_.after(rng_.jitter(kOperatorPause), [this] { steer_deployments(); });
+  const auto* server = cluster_.any();
+  if (!server) return;
+  std::vector<core::server::ChangeDeployment> changes;
+  server->server().view()->each_deployment([&](const core::model::DeploymentPtr& deployment) {
+    if (!deployment->active()) return;
+    const auto change = [&](Verb verb) { changes.push_back({deployment->id, verb, {}}); };
+    if (deployment->status == core::model::DeploymentStatus::paused)
+      change(Verb::resume);
+    else if (users_ && rng_.chance(100))
+      change(rng_.chance(500) ? Verb::pause : Verb::fail);
+    else if (deployment->job_id == job_id(Kind::promoted_by_hand))
+      change(Verb::promote);
+  });
+  for (auto& change : changes) submit(std::move(change), [](const Answer&) {});
+}
+
+void Workload::register_job(Kind kind) {
+  auto job = draw_job(kind, rng_);
   const auto id = job.id;
   submit(
       core::server::RegisterJob{
@@ -155,8 +128,8 @@ void Workload::register_job(std::size_t number) {
       });
 }
 
-void Workload::stop_job(std::size_t number) {
-  const auto id = job_id(number);
+void Workload::stop_job(Kind kind) {
+  const auto id = job_id(kind);
   submit(core::server::DeregisterJob{.job = {"default", id}, .purge = false},
          [this, id](const Answer& answer) {
            const auto it = known_jobs_.find(id);
@@ -214,7 +187,7 @@ void Workload::beat(std::size_t number) {
 }
 
 // Simulates the allocations: pending ones start running, batch allocations end after a while, some of them as
-// failed.
+// failed, and now and then a service fails.
 void Workload::report(const core::model::Node& self, const core::model::StateView& view) {
   core::server::UpdateAllocs update{.node = self.id, .secret_id = self.secret_id, .allocs = {}};
   const auto name = Ledger::report_name(++reports_);
@@ -225,14 +198,16 @@ void Workload::report(const core::model::Node& self, const core::model::StateVie
       next = ClientStatus::complete;
     else if (next == ClientStatus::pending)
       next = ClientStatus::running;
-    else if (alloc->job->type == "batch" && rng_.chance(300))
+    else if (alloc->job->ends() && rng_.chance(300))
       next = rng_.chance(200) ? ClientStatus::failed : ClientStatus::complete;
-    const bool healthy = next == ClientStatus::running && alloc->client_status == next &&
-                         !alloc->deployment_id->empty() && !alloc->health.healthy;
-    if (next == alloc->client_status && !healthy) continue;
+    else if (alloc->job->type == "service" && users_ && rng_.chance(10))
+      next = ClientStatus::failed;
+    const bool judged = next == ClientStatus::running && alloc->client_status == next &&
+                        !alloc->deployment_id->empty() && !alloc->health.healthy;
+    if (next == alloc->client_status && !judged) continue;
     update.allocs.push_back(
         {.id = alloc->id, .client_status = next, .client_description = name, .task_states = {}});
-    if (healthy) update.allocs.back().health.healthy = true;
+    if (judged) update.allocs.back().health.healthy = !is_broken(*alloc->job);
   }
   if (!update.allocs.empty()) submit(std::move(update), [](const Answer&) {});
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Users who register and stop jobs and drain nodes; readers who request linearizable reads from any server;
-// and clients that send heartbeats, run allocations, are silent for a while and register again. Records the
-// acknowledged writes, which must stay visible.
+// Users who register, dispatch and stop jobs, steer deployments and drain nodes; readers who request
+// linearizable reads from any server; and clients that send heartbeats, run allocations, are silent for a
+// while and register again. Records the acknowledged writes, which must stay visible.
 #pragma once
 
 #include <map>
@@ -10,6 +10,7 @@
 #include <string>
 
 #include "tests/sim/cluster.h"
+#include "tests/sim/jobs.h"
 
 namespace sim {
 
@@ -36,8 +37,9 @@ class Workload {
   void submit(core::server::Command command, Told told);
   void user();
   void reader();
-  void register_job(std::size_t job);
-  void stop_job(std::size_t job);
+  void steer_deployments();
+  void register_job(Kind kind);
+  void stop_job(Kind kind);
   void drain(std::size_t node);
   void bring_back(const core::NodeId& node);
   void client(std::size_t node);

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MPL-2.0
+// The jobs that users of a history register: one of every kind. A seed uses the first few of them.
+#pragma once
+
+#include "core/base/rng.h"
+#include "core/model/job.h"
+
+namespace sim {
+
+enum class Kind {
+  batch,
+  waiting,  // a service that waits for `awaited` whenever either has a new version
+  rolling,  // a service that reverts bad versions
+  awaited,
+  system,
+  canary,  // promotes itself
+  parameterized,
+  periodic,
+  follower,  // dispatched by each child of `parameterized`
+  sysbatch,
+  promoted_by_hand,
+  periodic_alone,  // prohibits overlap
+};
+inline constexpr std::size_t kKinds = 12;
+
+core::JobId job_id(Kind kind);
+// A new version of the job; some versions of services are broken.
+core::model::Job draw_job(Kind kind, core::Rng& rng);
+// Its allocations never become healthy.
+bool is_broken(const core::model::Job& job);
+// Periodic jobs and followers: checks rely on their running from the first registration on.
+bool is_never_stopped(Kind kind);
+
+}  // namespace sim
