@@ -346,6 +346,7 @@ http::Self Agent::self() {
     };
     self.regions = [this] { return server_->regions().names(); };
     self.raft_json = [this] { return server_->raft_json(); };
+    self.unformed = [this] { return server_->unformed(); };
     self.acl_reset = [this] { return acl_reset(); };
     self.autopilot = [this](bool stale, net::uv::Done<core::server::AutopilotReport> done) {
       server_->autopilot(stale, std::move(done));

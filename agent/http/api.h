@@ -82,6 +82,7 @@ struct Self {
   std::function<void(bool stale, net::uv::Done<core::server::AutopilotReport>)> autopilot = {};
   std::function<std::string()> schedulers_json = {};  // unset: no server here
   std::function<std::string()> leader_id = {};        // empty: there is none; unset: no server here
+  std::function<bool()> unformed = {};  // this server belongs to no cluster yet; unset: no server here
   // Runs an operator's SQL statement within the time allowed; unset: no server here.
   std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =
       {};

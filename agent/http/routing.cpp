@@ -86,12 +86,35 @@ void with_object(const Call& found, const Route& route, Ask object) {
   });
 }
 
+// "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.
+bool may_name_action(const Call& call) {
+  const std::string_view target = call.request().target;
+  const auto path = target.substr(0, target.find('?'));
+  return call.id().find('/') != std::string::npos && path.find("%2F") == path.npos &&
+         path.find("%2f") == path.npos;
+}
+
+void unless_action(const Call& call, const Route& route) {
+  core::server::Query query;
+  query.ask = Ask::job;
+  query.ns = place_of(call, route);
+  query.id = call.id();
+  call.gateway().query(std::move(query), [call, &route](const core::Result<core::server::QueryAnswer>& job) {
+    if (!job.ok()) return call.fail(job.error());
+    if (job->json) return route.handle(call);
+    call.fail(404, "job not found, and jobs have no action " +
+                       core::quoted(call.id().substr(call.id().rfind('/') + 1)));
+  });
+}
+
 void carry_out(const Call& call, const Route& route) {
   if (const auto known = check_parameters(call.request(), route.parameters); !known.ok())
     return call.fail(known.error());
   if (only_refuses(route)) return route.handle(call);
   if (route.path.find(':') != std::string_view::npos && call.id().empty())
     return fail_without_id(call, route);
+  // Reads and registrations say themselves that the job is missing or has another id.
+  if (route.handle == deregister_job && may_name_action(call)) return unless_action(call, route);
   if (const auto object = resolved(route.path))
     return resolve(call, *object,
                    [&route, object](const Call& found) { with_object(found, route, *object); });
@@ -117,6 +140,8 @@ void answer(const Call& call, const Route& route) {
   if (!api.acl && route.path.starts_with("/v1/acl/") && route.handle != get_own_token)
     return call.fail(400, "ACL support disabled");
   if (!api.acl || route.right == Right::none) return carry_out(call, route);
+  // There are no tokens before there is a cluster.
+  if (route.handle == agent_join && api.self.unformed && api.self.unformed()) return carry_out(call, route);
   // Servers know all rights. A client agent asks them only for requests that it must answer itself.
   if (!api.self.server && route.answers != For::agent && route.answers != For::node)
     return call.pass_on(api.self.region);

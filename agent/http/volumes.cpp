@@ -144,10 +144,10 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
   }
 
   void finish() {
-    if (!create_) return call_.ok_empty(index_);
     std::string all;
     for (const auto& one : made_) all += (all.empty() ? "" : ",") + one;
-    call_.ok("{\"Volumes\":[" + all + "],\"Index\":" + core::to_string(index_) + "}", index_);
+    call_.ok("{\"Volumes\":[" + all + "],\"Warnings\":\"\",\"Index\":" + core::to_string(index_) + "}",
+             index_);
   }
 
   Call call_;

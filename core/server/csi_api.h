@@ -96,7 +96,7 @@ constexpr bool is_about_storage(CsiVerb verb) { return verb >= CsiVerb::list; }
 struct CsiSnapshot {
   std::string id, external_source_id;
   std::int64_t size = 0;
-  WallTime create_time;
+  std::int64_t create_seconds = 0;  // since 1970
   bool ready = false;
   std::string source_id, plugin_id, name;
   std::map<std::string, std::string> parameters;
@@ -105,7 +105,7 @@ struct CsiSnapshot {
     visit("ID", &CsiSnapshot::id);
     visit("ExternalSourceVolumeID", &CsiSnapshot::external_source_id);
     visit("SizeBytes", &CsiSnapshot::size);
-    visit("CreateTime", &CsiSnapshot::create_time);
+    visit("CreateTime", &CsiSnapshot::create_seconds);
     visit("IsReady", &CsiSnapshot::ready);
     visit("SourceVolumeID", &CsiSnapshot::source_id);
     visit("PluginID", &CsiSnapshot::plugin_id);

@@ -37,6 +37,8 @@ bool has_steps(std::string_view path) {
   return false;
 }
 
+Response no_such_path() { return Response::text(404, "no such path"); }
+
 std::string names(Methods methods) {
   std::string out;
   for (const auto method : {Method::get, Method::head, Method::post, Method::put, Method::delete_,
@@ -106,7 +108,7 @@ const Router::Place* Router::find(std::string_view path) const {
 }
 
 void Router::dispatch(Request request, Responder responder) const {
-  if (!request.path.starts_with('/')) return responder.send(Response::empty(404));
+  if (!request.path.starts_with('/')) return responder.send(no_such_path());
   if (const auto route = fixed_.find(request.path); route != fixed_.end())
     return call(route->second, std::move(request), std::move(responder));
   const auto path = raw_path(request.target);
@@ -121,7 +123,7 @@ void Router::dispatch(Request request, Responder responder) const {
     return responder.send(Response::redirect(301, with_query(clean, request)));
   if (find(request.path + "/") != nullptr)
     return responder.send(Response::redirect(301, with_query(request.path + "/", request)));
-  responder.send(Response::empty(404));
+  responder.send(no_such_path());
 }
 
 }  // namespace net::http

@@ -5,7 +5,7 @@
 // its id is "ID/versions/TAG". A slash sent as %2F belongs to the id and
 // never separates segments. The handler finds the id, and nothing after it, in Request::rest().
 //
-// The router itself answers 404 without a body for an unknown path; 405 "Invalid method" for a method that
+// The router itself answers 404 "no such path" for an unknown path; 405 "Invalid method" for a method that
 // the path does not have; and 301 to the cleaned path for "//" and "..", or to "/v1/job/" for "/v1/job".
 #pragma once
 

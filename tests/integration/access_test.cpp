@@ -9,6 +9,7 @@
 
 #include "net/http/client.h"
 #include "net/http/server.h"
+#include "tests/integration/gossip.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/servers.h"
 #include "tests/integration/sockets.h"
@@ -554,4 +555,21 @@ TEST_CASE("a namespace refuses jobs with a driver that it bars", "[integration][
     CHECK(agent.get("/v1/job/barred?namespace=apps").status == 404);
   }
   CHECK(register_with(R"({"EnabledTaskDrivers":["raw_exec"]})").status == 200);
+}
+
+TEST_CASE("servers are joined without a token until they have a cluster", "[integration][acl]") {
+  const Directory first_data, second_data;
+  const auto config = [](const char* name) {
+    return alone(name, "bootstrap_expect = 2\n") + "acl { enabled = true }\n";
+  };
+  Agent first({.arguments = {}, .config = config("first"), .data_dir = first_data.path(), .ports = {}});
+  Agent second({.arguments = {}, .config = config("second"), .data_dir = second_data.path(), .ports = {}});
+  for (auto* server : {&first, &second}) {
+    server->start();
+    REQUIRE(server->says("member joined"));
+  }
+  const auto join = [&] { return first.put("/v1/agent/join?address=" + serf_of(second.ports()), ""); };
+  REQUIRE(await([&] { return holds(join().body, "\"num_joined\":1"); }));
+  REQUIRE(await([&] { return first.cli({"acl", "bootstrap"}).code == 0; }));
+  CHECK(join().status == 403);
 }

@@ -172,8 +172,8 @@ TEST_CASE("wrong parameters are 400, wrong methods 405, unknown paths 404", "[in
       {"/v1/job/", 500, "missing job ID"},
       {"/v1/system/gc", 405, "Invalid method"},
       {"/v1/jobs/parse", 405, "Invalid method"},
-      {"/v2/jobs", 404, ""},
-      {"/v1/jobs/", 404, ""},
+      {"/v2/jobs", 404, "no such path"},
+      {"/v1/jobs/", 404, "no such path"},
       {"/", 307, ""},
   }));
   CAPTURE(path);

@@ -82,8 +82,7 @@ core::server::CsiSnapshot shown(const SnapshotInfo& snapshot) {
   out.id = snapshot.snapshot_id;
   out.external_source_id = snapshot.source_volume_id;
   out.size = snapshot.size_bytes;
-  out.create_time =
-      core::WallTime{snapshot.creation_time.seconds * 1'000'000'000 + snapshot.creation_time.nanos};
+  out.create_seconds = snapshot.creation_time.seconds;
   out.ready = snapshot.ready_to_use;
   return out;
 }

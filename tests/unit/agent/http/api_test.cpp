@@ -55,8 +55,8 @@ TEST_CASE("wrong methods and unknown paths are refused in Nomad's words", "[http
       {Method::put, "/v1/client/fs/ls/a1", 405, "Invalid method"},
       {Method::get, "/v1/client/fs/nope/a1", 404, "Invalid method"},
       {Method::get, "/v1/client/allocation/a1/nope", 404, "resource not found"},
-      {Method::get, "/v1/nothing", 404, ""},
-      {Method::get, "/v1/jobs/", 404, ""},
+      {Method::get, "/v1/nothing", 404, "no such path"},
+      {Method::get, "/v1/jobs/", 404, "no such path"},
   }));
   CAPTURE(target);
   const auto answer = rig.http.call(method, target);
