@@ -9,6 +9,7 @@
 #include <memory>
 #include <utility>
 
+#include "agent/addresses/template.h"
 #include "agent/agent.h"
 #include "agent/client/artifacts/process.h"
 #include "agent/client/executor/executor.h"
@@ -348,5 +349,9 @@ core::Result<std::vector<std::string>> check_configuration(const std::vector<std
 
 int run_executor(int argc, char** argv) { return client::executor_main(argc, argv); }
 int run_artifacts() { return client::artifacts_main(); }
+
+core::Result<std::string> render_addresses(const std::string& text) {
+  return addresses::render(text, addresses::this_host());
+}
 
 }  // namespace agent

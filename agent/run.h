@@ -85,6 +85,9 @@ core::Status print_server_state(const std::string& data_dir,
 core::Status print_client_state(const std::string& data_dir,
                                 const std::function<void(std::string_view)>& out);
 
+// Renders an address template with the addresses of this host.
+core::Result<std::string> render_addresses(const std::string& text);
+
 // The reference pages of the routes and of the keys of the configuration, in Markdown.
 std::string routes_page();
 std::string settings_page();

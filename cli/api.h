@@ -90,6 +90,7 @@ class Api {
   std::size_t columns() const { return columns_; }
   // Where jobs are looked for that name no namespace.
   std::string name_space() const { return namespace_.empty() ? "default" : namespace_; }
+  void use_namespace(std::string name) { namespace_ = std::move(name); }
 
  private:
   net::http::Outgoing request(net::http::Method method, std::string_view path, Parameters parameters) const;

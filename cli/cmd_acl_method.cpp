@@ -233,7 +233,7 @@ core::Result<int> delete_rule(Call& call) {
 
 const std::vector<Flag> kMethodFlags{
     option("type", "type", "JWT: people show a token of the provider. OIDC: they sign in with a browser."),
-    option("token-locality", "word", "local or global. Only noted: each region has tokens of its own."),
+    option("token-locality", "word", "local, or global: its tokens are valid in all regions."),
     option("token-name-format", "text",
            "Names of the tokens that it makes, like '${auth_method_type}-${value.user}'."),
     option("max-token-ttl", "time", "How long these tokens are valid: 1m to 24h."),

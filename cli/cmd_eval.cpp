@@ -3,6 +3,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/monitor.h"
+#include "cli/web_page.h"
 #include "core/model/eval.h"
 
 namespace cli {
@@ -57,6 +58,7 @@ core::Result<int> eval_status(Call& call) {
   }
   const bool follow = call.has("monitor") || call.spelling == "eval-monitor";
   TRY(const auto id, call.resolve(follow ? "==> Error reading evaluation" : kFailing, kEvals));
+  offer_page(call, "evaluations/" + path_id(id));
   if (follow)
     return monitor(call.context, call.api, id,
                    {.old = call.old, .whole_ids = call.has("verbose"), .deployment = false});
@@ -73,6 +75,7 @@ core::Result<int> eval_list(Call& call) {
   for (const auto* flag : {"job", "status"})
     if (call.has(flag)) parameters.emplace_back(flag, call.text(flag));
   TRY(const auto reply, call.page(kFailing, "/v1/evaluations", std::move(parameters)));
+  offer_page(call, "evaluations");
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto evals, call.shown<std::vector<Evaluation>>(kFailing, reply.body.root()));
   if (evals.empty()) return call.out("No evals found"), 0;
@@ -134,14 +137,12 @@ Commands eval_commands() {
         "Lists evaluations",
         {},
         {option("job", "id", "Only of this job."), option("status", "status", "Only with this status."),
-         kFilter, kPerPage, kPageToken, kVerbose, kJson, kTemplate,
-         unused("ui", "", "there is no web page about evaluations")}},
+         kFilter, kPerPage, kPageToken, kVerbose, kJson, kTemplate, kUi}},
        eval_list},
       {{"eval status",
         "Shows an evaluation",
         {"[evaluation]"},
-        {flag("monitor", "Follow it until it is done."), kVerbose, kJson, kTemplate,
-         unused("ui", "", "there is no web page about evaluations")},
+        {flag("monitor", "Follow it until it is done."), kVerbose, kJson, kTemplate, kUi},
         "Shows an evaluation and what it could not place; as eval-monitor, it follows it. Without an "
         "evaluation, "
         "-json and -t print all.\n\n"

@@ -162,7 +162,7 @@ Commands job_file_commands() {
              option("template", "name",
                     "Write the job file that the variable nomad/job-templates/<name> has as \"template\"."),
              flag("list-templates", "List what -template may name, and write nothing."),
-             unused("connect", "", "there is no service mesh")},
+             unused("connect", "", "there is one example; docs/services.md shows the service mesh")},
             "Writes an example job file, example.nomad.hcl unless another name is given; as 'nomad init', "
             "example.nomad.",
             {},

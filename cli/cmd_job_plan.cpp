@@ -139,8 +139,8 @@ void show_submission(const Call& call, const Plan& plan, const std::string& warn
   out.add("Job Modify Index: " + index, Colour::bold);
   out.add("\nTo submit the job with version verification run:\n\nnomad job run -check-index " + index + " " +
           call.word(0) +
-          "\n\nWith that flag the job is run only if it has not been changed since: otherwise this\n"
-          "plan may no longer be what happens.\n");
+          "\n\nWith that flag the job is run only if it has not been changed since: otherwise\n"
+          "this plan may no longer be what happens.\n");
   print_coloured(call, out);
 }
 

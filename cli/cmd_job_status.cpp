@@ -22,7 +22,7 @@ using core::model::Job;
 // A job in the API's list, which has fewer fields.
 struct JobStub {
   core::JobId id;
-  std::string type;
+  std::string ns, type;
   std::int64_t priority = 0;
   core::model::JobStatus status{};
   bool stop = false, periodic = false, parameterized = false;
@@ -30,6 +30,7 @@ struct JobStub {
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &JobStub::id);
+    visit("Namespace", &JobStub::ns);
     visit("Type", &JobStub::type);
     visit("Priority", &JobStub::priority);
     visit("Status", &JobStub::status);
@@ -58,9 +59,12 @@ core::Result<int> list_jobs(const Call& call) {
   if (jobs.empty()) return call.old ? 0 : (call.out("No running jobs"), 0);
   std::vector<Row> rows{{"ID", "Type", "Priority", "Status"}};
   if (!call.old) rows[0].push_back("Submit Date");
+  const bool everywhere = !call.old && call.api.name_space() == "*";
+  if (everywhere) rows[0].insert(rows[0].begin() + 1, "Namespace");
   for (const auto& job : jobs) {
     rows.push_back({job.id.text, kind_of(job), std::to_string(job.priority), status_text(job)});
     if (!call.old) rows.back().push_back(absolute_time(job.submit_time));
+    if (everywhere) rows.back().insert(rows.back().begin() + 1, job.ns);
   }
   call.out(call.table(rows, {"Priority"}));
   return 0;
@@ -334,6 +338,10 @@ core::Result<int> show_other(const Call& call, const core::Error& no_job) {
 
 core::Result<int> job_status(Call& call) {
   if (call.words.empty()) return offer_page(call, "jobs"), list_jobs(call);
+  if (call.api.name_space() == "*") {
+    TRY(auto found, namespace_of_job(call.api, call.word(0)));
+    call.api.use_namespace(std::move(found));
+  }
   auto shown = show_job(call);
   // Scripts for v0.1.2 learn from the exit code whether a job exists. They know none of these flags.
   const bool only_jobs = call.spelling != "status" || (call.old && !call.as_data() && !call.has("verbose"));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Renders a task's template locally, without a cluster.
+#include "agent/run.h"
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
@@ -19,7 +20,9 @@ core::Result<int> render(Call& call) {
     data = std::move(*parsed);
   }
   TRY(const auto tried,
-      core::tmpl::try_template(text, data, {.read_file = read_file, .now = call.context.now()}));
+      core::tmpl::try_template(
+          text, data,
+          {.read_file = read_file, .addresses = agent::render_addresses, .now = call.context.now()}));
   if (!tried.missing.empty()) {
     std::string names;
     for (const auto& need : tried.missing) names += (names.empty() ? "" : ", ") + core::tmpl::to_text(need);

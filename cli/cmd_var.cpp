@@ -4,6 +4,7 @@
 #include "cli/commands.h"
 #include "cli/job_file.h"
 #include "cli/variable_file.h"
+#include "cli/web_page.h"
 #include "core/base/integer.h"
 #include "core/template/template.h"
 
@@ -19,7 +20,6 @@ constexpr Flag kOut = option(
     "out", "format",
     "How to show the variable: go-template, hcl, json, none or table. What is not for a terminal is JSON.");
 constexpr Flag kThrough = option("template", "template", "The template of -out=go-template.");
-constexpr Flag kNoPage = unused("ui", "", "there is no web page about variables");
 constexpr Flag kCheckIndex = option(
     "check-index", "n", "Only if the variable was last changed at this index; 0: only if there is none.");
 
@@ -180,6 +180,7 @@ core::Result<int> put(Call& call) {
   if (!reply.ok()) return core::within("Error creating variable", reply.error());
   if (reply->conflict) return conflict(call, wanted, *reply);
   TRY(const auto stored, call.shown<VariableMeta>("Error creating variable", reply->body.root()));
+  offer_page(call, variable_page(stored.path, stored.ns));
   const auto done = "Created variable " + core::quoted(stored.path) + " with modify index " +
                     core::to_string(stored.modify_index);
   if (format == "none") return call.out(done), 0;
@@ -196,6 +197,7 @@ core::Result<int> get(Call& call) {
   if (!reply.ok() && reply.error().code == Errc::not_found)
     return Error{Errc::not_found, "Variable not found"};
   if (!reply.ok()) return core::within("Error retrieving variable", reply.error());
+  offer_page(call, variable_page(path, call.text("namespace")));
   if (!call.has("item"))
     return format == "none" ? core::Result<int>(0) : show(call, format, reply->body.root());
   OpenVariable variable;
@@ -220,6 +222,7 @@ core::Result<int> list(Call& call) {
     parameters.front().second += '/';
   const auto reply = call.api.get("/v1/vars", std::move(parameters));
   if (!reply.ok()) return core::within("Error retrieving vars", reply.error());
+  offer_page(call, "variables");
   if (!reply->next_token.empty()) call.err("Next page token: " + reply->next_token);
   if (format == "json") return call.show_json(reply->body.root());
   if (format == "go-template") return through_template(call, reply->body.root());
@@ -289,7 +292,7 @@ Commands var_commands() {
             {kCheckIndex, flag("force", "Whatever the variable is now."),
              option("in", "format",
                     "Of a specification without a known ending, or from standard input: hcl or json."),
-             kOut, kThrough, flag("verbose", "Say on standard error what was done."), kNoPage},
+             kOut, kThrough, flag("verbose", "Say on standard error what was done."), kUi},
             "Writes the items of a variable; items that it had before and that are not named are gone. The "
             "path is the "
             "first word, unless a "
@@ -303,7 +306,7 @@ Commands var_commands() {
           {{"var get",
             "Shows a variable",
             {"path"},
-            {option("item", "key", "Only this item's value, as it is."), kOut, kThrough, kNoPage}},
+            {option("item", "key", "Only this item's value, as it is."), kOut, kThrough, kUi}},
            get},
           {{"var list",
             "Lists variables",
@@ -311,7 +314,7 @@ Commands var_commands() {
             {option("filter", "expression", "Only those that it chooses."),
              number("per-page", "So many at once."),
              option("page-token", "token", "Where the page before ended."),
-             option("out", "format", "go-template, json, table, or terse: only paths."), kThrough, kNoPage},
+             option("out", "format", "go-template, json, table, or terse: only paths."), kThrough, kUi},
             "Lists variables without their items."},
            list},
           {{"var purge", "Deletes a variable", {"path"}, {kCheckIndex}}, purge},

@@ -22,9 +22,12 @@ inline constexpr Kind kAllocs{"/v1/allocations", "allocation", "allocations", "/
 inline constexpr Kind kEvals{"/v1/evaluations", "evaluation", "evaluations", "/v1/evaluation/"};
 inline constexpr Kind kDeployments{"/v1/deployments", "deployment", "deployments", "/v1/deployment/"};
 
-// The full id. Nodes may also be given by name. Errc::not_found: no match; conflict: several matches, listed
-// in the detail; unavailable: the agent could not be reached, or refused.
+// The full id. Nodes and allocations ("web.site[0]") may also be given by name, deployments by their job.
+// Errc::not_found: no match; conflict: several matches, listed in the detail; unavailable: the agent could
+// not be reached, or refused.
 core::Result<std::string> resolve(const Api& api, const Kind& kind, const std::string& typed);
+// For the namespace "*": where the one job is that resolve() would find; "default" if there is none.
+core::Result<std::string> namespace_of_job(const Api& api, const std::string& typed);
 // The id of the agent's own node. Errc::not_found: the agent is not a client.
 core::Result<std::string> own_node(const Api& api);
 

@@ -19,6 +19,11 @@ std::string job_page(std::string_view id, std::string_view ns) {
   return "jobs/" + path_id(id) + "@" + path_id(ns.empty() ? "default" : ns);
 }
 
+// The paths of variables need no escaping.
+std::string variable_page(std::string_view path, std::string_view ns) {
+  return "variables/var/" + std::string(path) + "@" + path_id(ns.empty() ? "default" : ns);
+}
+
 core::Status open_browser(const std::string& address) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);

@@ -12,6 +12,7 @@ namespace cli {
 // The address of a page; with an empty path, of the first one.
 core::Result<std::string> page_address(const Api& api, std::string_view path);
 std::string job_page(std::string_view id, std::string_view ns);
+std::string variable_page(std::string_view path, std::string_view ns);
 
 // Starts a browser and does not wait for it. Errc::not_found: there is none.
 core::Status open_browser(const std::string& address);

@@ -8,9 +8,10 @@ namespace {
 
 using Env = std::map<std::string, std::string>;
 
+bool is_v6(const std::string& ip) { return ip.find(':') != std::string::npos; }
+
 std::string address(const std::string& ip, std::int64_t port) {
-  const bool v6 = ip.find(':') != std::string::npos;
-  return (v6 ? "[" + ip + "]" : ip) + ":" + std::to_string(port);
+  return (is_v6(ip) ? "[" + ip + "]" : ip) + ":" + std::to_string(port);
 }
 
 template <class Visit>
@@ -25,6 +26,7 @@ void add_own(const model::NetworkResource& network, Env& env) {
     const auto host = std::to_string(port.value);
     const auto inside = port.to > 0 ? std::to_string(port.to) : host;
     env["NOMAD_IP_" + label] = network.ip;
+    env[(is_v6(network.ip) ? "NOMAD_IPv6_" : "NOMAD_IPv4_") + label] = network.ip;
     env["NOMAD_PORT_" + label] = inside;
     env["NOMAD_ADDR_" + label] = address(network.ip, port.value);
     env["NOMAD_HOST_PORT_" + label] = host;

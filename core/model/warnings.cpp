@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/connect.h"
 #include "core/model/service.h"
 #include "core/model/warnings_unfit.h"
 
@@ -30,7 +31,7 @@ bool set(Duration value, Duration usual) { return value != Duration{} && value !
 void check_services(const std::vector<Service>& services, Notes notes) {
   for (const auto& service : services) {
     const auto name = quoted(service.name);
-    notes.add(service.provider.empty(),
+    notes.add(service.provider.empty() && !sidecar_of(service),  // a sidecar needs Consul
               "service " + name +
                   " names no provider: it is registered in Consul where its node has that, "
                   "else natively (nomad service list)");
