@@ -35,7 +35,8 @@ using integration::Agent;
 using integration::await;
 using integration::Directory;
 
-// HashiCorp Nomad, as a peer, advertises the loopback address only when it is told to.
+// HashiCorp Nomad, as a peer, advertises the loopback address only when it is told to. Unless it is
+// told not to, it also looks for a newer release, and asks the metadata services of clouds.
 constexpr const char* kServerConfig = R"(
 bind_addr = "127.0.0.1"
 advertise {
@@ -52,8 +53,16 @@ limits {
   http_max_conns_per_client = 0
 }
 log_level = "WARN"
+disable_update_check = true
 )";
-constexpr const char* kDevConfig = "limits { rpc_max_conns_per_client = 0 }\nlog_level = \"WARN\"\n";
+constexpr const char* kDevConfig = R"(
+client {
+  options = { "fingerprint.denylist" = "env_aws,env_azure,env_digitalocean,env_gce" }
+}
+limits { rpc_max_conns_per_client = 0 }
+log_level = "WARN"
+disable_update_check = true
+)";
 
 bool leads(const Agent& agent) { return agent.get("/v1/status/leader").status == 200; }
 
