@@ -216,7 +216,7 @@ unit-programs: $(UNIT_TESTS)
 SIM_SEEDS ?= 200
 TRANSCRIPTS := $(if $(call sources,tests/transcripts),$(OUT)/transcripts)
 test: build/nomad $(UNIT_TESTS) $(TRANSCRIPTS) $(OUT)/sim $(OUT)/integration
-	@NOMAD_BIN='$(CURDIR)/$(if $(SAN),$(OUT)/nomad,build/nomad)' tests/run.sh $(filter-out build/nomad,$^) tests/surface/api.py tests/surface/commands.py tests/web/pages.sh
+	@NOMAD_BIN='$(CURDIR)/$(if $(SAN),$(OUT)/nomad,build/nomad)' tests/run.sh $(filter-out build/nomad,$^) tests/surface/api.py tests/surface/commands.py tests/install.sh tests/web/pages.sh
 ifneq ($(SAN),)
 test: $(OUT)/nomad
 endif

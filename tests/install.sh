@@ -1,0 +1,38 @@
+#!/bin/sh
+# SPDX-License-Identifier: MPL-2.0
+# What `make install` puts into a folder of its own, whose name has a space. NOMAD_BIN: the program.
+passed=0
+failed=0
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+root="$work/a root"
+to=$root/usr/local
+
+check() {
+  what=$1; shift
+  if "$@" >"$work/out" 2>&1; then
+    passed=$((passed + 1))
+  else
+    failed=$((failed + 1))
+    cat "$work/out"
+    echo "failed: install: $what"
+  fi
+}
+put() { DESTDIR=$root agent/package/install.sh "$NOMAD_BIN"; }
+lacks() { ! grep -r "$@"; }
+
+check "it succeeds" put
+check "the program runs" "$to/bin/nomad" version
+check "the unit starts that program" grep -q '^ExecStart=/usr/local/bin/nomad agent' "$to/lib/systemd/system/nomad.service"
+check "no folder is left unnamed" lacks -E '@(BIN|SYSCONF|DOC)@' "$to/lib" "$to/share/man"
+for page in man1/nomad.1 man8/nomad-agent.8; do check "$page is a manual page" grep -q '^\.Dt' "$to/share/man/$page"; done
+check "bash completes" bash -c '. "$1" && complete -p nomad' - "$to/share/bash-completion/completions/nomad"
+check "zsh has completions" grep -q '^#compdef nomad' "$to/share/zsh/site-functions/_nomad"
+check "fish has completions" grep -q '^complete ' "$to/share/fish/vendor_completions.d/nomad.fish"
+check "the manual is there" test -s "$to/share/doc/nomad/operating.md"
+check "the example configuration is valid" "$to/bin/nomad" config validate "$root/etc/nomad.d"
+echo '# mine' >"$root/etc/nomad.d/nomad.hcl"
+put
+check "a configuration that is there stays" grep -qx '# mine' "$root/etc/nomad.d/nomad.hcl"
+echo "$passed passed, $failed failed"
+[ "$failed" = 0 ]
