@@ -217,7 +217,7 @@ class GroupPass {
   }
 
   // A promoted canary replaces the older allocation with the same name at once, because it has been running
-  // in addition to the count.
+  // in addition to the count. So it does if that has failed, and waits to be rescheduled.
   void give_way() {
     const auto version = [](const Allocation& alloc) {
       return std::pair(alloc.job ? alloc.job->create_index : Index{}, alloc.job_version);
@@ -232,7 +232,8 @@ class GroupPass {
         if (!alloc->terminal()) newest[alloc->name] = std::max(newest[alloc->name], version(*alloc));
     for (auto* list : {&kept_, &migrating_})
       std::erase_if(*list, [&](const AllocPtr& alloc) {
-        if (alloc->terminal() || version(*alloc) == newest[alloc->name]) return false;
+        const bool done = alloc->terminal() && alloc->client_status != ClientStatus::failed;
+        if (done || version(*alloc) >= newest[alloc->name]) return false;
         out_.stops.push_back({alloc, model::desired::kNotNeeded});
         return true;
       });

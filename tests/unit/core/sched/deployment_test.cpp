@@ -197,6 +197,21 @@ TEST_CASE("canaries run beside the others until they are promoted", "[sched][dep
   CHECK(r.deployment(*job)->status == DeploymentStatus::successful);
 }
 
+TEST_CASE("a promoted canary takes the place of an older allocation that has failed",
+          "[sched][deployment][canary]") {
+  Release r;
+  r.begin(web(2).with(updated(1, 1)));
+  const auto job = r.add(web(2, 200).with(updated(1, 1)));
+  const auto old = r.live(*job);
+  r.run(*job);
+  r.one_is_healthy(*job);
+  for (const auto& alloc : old)
+    if (name_index(alloc->name) == 0) r.set_client(alloc->id, ClientStatus::failed);
+  r.promote(*r.deployment(*job));
+  r.run(*job, kWatcher);
+  CHECK(names(r.live(*job)) == std::vector<std::string>{"api[0]", "api[1]"});
+}
+
 TEST_CASE("as many canaries as there are allocations take over at once", "[sched][deployment][canary]") {
   Release r;
   r.begin(web(3).with(updated(3, 3)));
