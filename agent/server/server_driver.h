@@ -138,7 +138,8 @@ class ServerDriver {
     return {.leader = leader_ ? &*leader_ : nullptr,
             .leads = leads(),
             .about_to_lead = about_to_lead(),
-            .alone = alone()};
+            .alone = alone(),
+            .applying = server_.applying()};
   }
   core::server::ClusterStatus cluster() const;
   const std::string& cluster_id() const { return state_.cluster_id(); }
@@ -175,7 +176,8 @@ class ServerDriver {
   core::raft::Configuration configuration_;  // in force
   std::unordered_map<core::server::Ticket, StatusDone>
       operations_;  // changes of peers and transfers under way
-  core::server::Ticket next_ticket_ = 1;
+  // Begins at a random number: the leader's answer to a read of the previous process may still arrive.
+  core::server::Ticket next_ticket_ = 1 + (core::Rng(options_.seed).next() >> 16);
   struct Waiting {
     AnswerDone done;
     core::metrics::Sample took;

@@ -30,6 +30,7 @@ struct Leadership {
   bool leads = false;                // this server, which has applied all that earlier leaders committed
   bool about_to_lead = false;        // it is elected, but has not applied all of that yet
   bool alone = false;                // it is the only voter, so no other server could lead
+  bool applying = false;             // it knows of committed entries that it has not applied yet
 };
 
 class Forwarding {

@@ -36,9 +36,10 @@ Reading::Move Reading::start(Ticket ticket, Asked asked, const Leadership& seen,
 }
 
 // A leader that is the only voter has applied all that it acknowledged, and no other server can have
-// acknowledged anything.
+// acknowledged anything. But a server without a vote may have applied an entry first and shown it to a
+// reader: while the leader is still applying, it would answer the next reader with an older state.
 Reading::Move Reading::fresh(Ticket ticket, const Leadership& seen, Instant now) {
-  if (seen.leads && seen.alone) return go_on(ticket, now);
+  if (seen.leads && seen.alone && !seen.applying) return go_on(ticket, now);
   if (serves(seen)) return Confirm{};
   return wait_for_leader(ticket, asked_.at(ticket).leader_until, now);
 }

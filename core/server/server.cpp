@@ -90,6 +90,8 @@ std::optional<Instant> Server::next_deadline() const {
 
 raft::StatusReport Server::status() const { return state_->raft.status(); }
 bool Server::leads() const { return state_->duties.has_value(); }
+bool Server::applying() const { return state_->applied < state_->raft.commit(); }
+
 Index Server::applied() const { return state_->applied; }
 const std::shared_ptr<const model::StateView>& Server::view() const { return state_->view; }
 const model::SchedulerConfig& Server::scheduler_config() const { return state_->scheduler; }

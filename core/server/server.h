@@ -71,6 +71,8 @@ class Server {
   // This server is the leader, and has applied all that earlier leaders committed.
   bool leads() const;
   Index applied() const;
+  // Entries are committed that are not applied yet.
+  bool applying() const;
   const std::shared_ptr<const model::StateView>& view() const;
   // The settings in force.
   const model::SchedulerConfig& scheduler_config() const;

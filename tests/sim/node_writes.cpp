@@ -30,7 +30,8 @@ core::server::Leadership Node::leadership() const {
   return {.leader = leader_ ? &*leader_ : nullptr,
           .leads = leads,
           .about_to_lead = leader_ == id_ && !leads,
-          .alone = configuration.voters() == 1 && configuration.is_voter(id_)};
+          .alone = configuration.voters() == 1 && configuration.is_voter(id_),
+          .applying = server_->applying()};
 }
 
 void Node::take(Write write) {

@@ -74,6 +74,13 @@ TEST_CASE("a leader that is the only voter need not confirm anything", "[server]
   CHECK(is<Reading::Finish>(reading.confirm(2, kAlone, kStart)));
 }
 
+TEST_CASE("the only voter first applies what a server without a vote may have shown already", "[server]") {
+  Reading reading{core::Rng(1)};
+  auto seen = kAlone;
+  seen.applying = true;
+  CHECK(is<Reading::Confirm>(reading.ask(1, {}, seen, kStart)));
+}
+
 TEST_CASE("a query waits for a leader, and is confirmed as soon as there is one", "[server]") {
   Reading reading{core::Rng(1)};
   const auto* seen = GENERATE(&kLeaderless, &kElected);
