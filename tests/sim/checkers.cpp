@@ -64,7 +64,7 @@ std::string check_placements(const core::model::StateView& state) {
   return breach;
 }
 
-std::string check_converged(const core::model::StateView& state) {
+std::string check_converged(const core::model::StateView& state, core::WallTime now) {
   std::string breach;
   state.each_eval([&](const auto& eval) {
     if (breach.empty() && eval->status == core::model::EvalStatus::pending &&
@@ -75,7 +75,7 @@ std::string check_converged(const core::model::StateView& state) {
       breach = eval->job_id.text + " waits for jobs that are as far";
   });
   state.each_job([&](const auto& job) {
-    if (breach.empty()) breach = check_job_converged(*job, state);
+    if (breach.empty()) breach = check_job_converged(*job, state, now);
   });
   return breach;
 }

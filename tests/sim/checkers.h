@@ -19,7 +19,7 @@ std::string check_acknowledged(const core::model::StateView& state, const Worklo
 std::string check_placements(const core::model::StateView& state);
 // I11: after healing, every evaluation is complete or waits for a stated reason, and every job has the
 // allocations that it wants, or an evaluation that says why not.
-std::string check_converged(const core::model::StateView& state);
+std::string check_converged(const core::model::StateView& state, core::WallTime now);
 // I7: a new state machine that replays all committed entries reaches the same state as every server.
 std::string check_replay(const Cluster& cluster, const Ledger& ledger);
 // The state at an earlier entry, as a server makes it of its own files, is that of a server that stopped

@@ -62,15 +62,16 @@ void History::wait_for_the_slow() {
   }
 }
 
-// The clock may launch a periodic job at this very moment.
+// The clock may launch a periodic job at this very moment, and its child then writes a few entries.
 void History::wait_for_launches() {
-  constexpr core::Duration kRound = std::chrono::seconds(1);
-  constexpr int kRounds = 3;
-  const auto* leader = cluster_.leader();
-  for (int i = 0; i < kRounds && leader && !check_converged(*leader->server().view()).empty(); ++i) {
+  constexpr core::Duration kRound = std::chrono::milliseconds(100);
+  constexpr int kRounds = 100;
+  const auto at_rest = [this](const Node& leader) {
+    return least_applied() == ledger_.entries().size() &&
+           check_converged(*leader.server().view(), leader.wall()).empty();
+  };
+  for (int i = 0; i < kRounds && cluster_.leader() && !at_rest(*cluster_.leader()); ++i)
     world_.run_until(world_.now() + kRound);
-    leader = cluster_.leader();
-  }
 }
 
 // No value while a server is down.
@@ -95,7 +96,7 @@ void History::check_end() {
     if (!configuration.is_voter(node->id())) return world_.fail(node->name() + " has no vote after healing");
   const auto& view = *leader->server().view();
   for (const auto& breach :
-       {check_acknowledged(view, workload_), check_placements(view), check_converged(view),
+       {check_acknowledged(view, workload_), check_placements(view), check_converged(view, leader->wall()),
         check_replay(cluster_, ledger_), check_past(cluster_, ledger_)})
     if (!breach.empty()) return world_.fail(breach);
   if (lockers_.acquired() == 0) world_.fail("nobody could acquire the lock after healing");

@@ -168,6 +168,26 @@ bool waits_for_capacity(const core::model::Job& job, const core::model::StateVie
   return false;
 }
 
+// A version that is not healthy stands until its deadline, which a jump of the clocks may have put far ahead.
+bool awaits_deadline(const core::model::Job& job, const core::model::StateView& state, core::WallTime now) {
+  for (const auto& deployment : state.deployments_of(core::model::key(job))) {
+    const auto& group = deployment->groups.begin()->second;
+    if (deployment->active() && group.unhealthy_allocs > 0 && group.require_progress_by.at > now) return true;
+  }
+  return false;
+}
+
+// Allocations that fail in a deployment that has failed are not replaced.
+std::int64_t left_failed(const core::model::Job& job, const core::model::StateView& state) {
+  const auto allocs = state.allocs_of(core::model::key(job));
+  return std::count_if(allocs.begin(), allocs.end(), [&](const auto& alloc) {
+    const auto deployment = state.deployment(*alloc->deployment_id);
+    return alloc->client_status == core::model::ClientStatus::failed && !alloc->server_terminal() &&
+           deployment && is_of(*deployment, job) &&
+           deployment->status == core::model::DeploymentStatus::failed;
+  });
+}
+
 std::string check_count(const core::model::Job& job, const core::model::StateView& state) {
   const auto allocs = state.allocs_of(core::model::key(job));
   const auto live =
@@ -176,24 +196,40 @@ std::string check_count(const core::model::Job& job, const core::model::StateVie
   const auto has =
       job.id.text + " has " + std::to_string(live) + " of " + std::to_string(wanted) + " allocations";
   if (live > wanted) return has;
-  if (live < wanted && job.type == "service" && !waits_for_capacity(job, state) && !is_given_up(job, state))
+  if (live + left_failed(job, state) < wanted && job.type == "service" && !waits_for_capacity(job, state) &&
+      !is_given_up(job, state))
     return has + " and nothing waits";
   return "";
+}
+
+// The breach with what it takes to understand it: the job's newest deployment and its live allocations.
+std::string explained(std::string breach, const core::model::Job& job, const core::model::StateView& state) {
+  if (breach.empty()) return breach;
+  breach += "; version " + std::to_string(job.version);
+  for (const auto& deployment : state.deployments_of(core::model::key(job)))
+    if (is_of(*deployment, job)) breach += ", deployment " + std::string(core::to_word(deployment->status));
+  for (const auto& alloc : state.allocs_of(core::model::key(job)))
+    if (!alloc->terminal())
+      breach += "; " + alloc->name + " of version " + std::to_string(alloc->job_version) + " from entry " +
+                core::to_string(alloc->create_index) + (alloc->is_canary() ? ", a canary" : "");
+  return breach;
 }
 
 }  // namespace
 
 std::string check_job(const core::model::Job& job, const core::model::StateView& state) {
   for (const auto check : {check_names, check_deployments, check_pace, check_overlap})
-    if (auto breach = check(job, state); !breach.empty()) return breach;
+    if (auto breach = check(job, state); !breach.empty()) return explained(std::move(breach), job, state);
   return "";
 }
 
-std::string check_job_converged(const core::model::Job& job, const core::model::StateView& state) {
+std::string check_job_converged(const core::model::Job& job, const core::model::StateView& state,
+                                core::WallTime now) {
   if (job.periodic) return job.periodic->prohibit_overlap ? "" : check_launches(job, state);
   if (job.starts_others()) return check_chain(job, state);
+  if (awaits_deadline(job, state, now)) return "";
   if (job.everywhere()) return waits_for_capacity(job, state) ? "" : check_everywhere(job, state);
-  return check_count(job, state);
+  return explained(check_count(job, state), job, state);
 }
 
 }  // namespace sim

@@ -12,6 +12,8 @@ namespace sim {
 // At any time: names, canaries, the pace of updates, and children that must not overlap.
 std::string check_job(const core::model::Job& job, const core::model::StateView& state);
 // After healing: the job has the allocations or children that it wants, or an evaluation says why not.
-std::string check_job_converged(const core::model::Job& job, const core::model::StateView& state);
+// `now`: the leader's clock.
+std::string check_job_converged(const core::model::Job& job, const core::model::StateView& state,
+                                core::WallTime now);
 
 }  // namespace sim

@@ -256,8 +256,7 @@ void Node::change_peers(core::raft::PeerChange change, ChangeDone done) {
 }
 
 void Node::feed(core::server::Input input) {
-  const core::WallTime wall{world_.wall().ns + clock_ahead_.count()};
-  auto out = server_->step(std::move(input), clock(), wall);
+  auto out = server_->step(std::move(input), clock(), wall());
   carry_out(out);
   wake();
 }
@@ -288,8 +287,10 @@ void Node::wake() {
 void Node::carry_out(core::server::Output& out) {
   for (auto& raft : out.raft) carry_out(raft);
   if (out.diverged) world_.fail(name_ + " diverged");
-  if (out.leadership && out.leadership->role == core::raft::Role::leader)
+  if (out.leadership && out.leadership->role == core::raft::Role::leader) {
+    world_.say(name_ + " leads in term " + std::to_string(out.leadership->term.value));
     ledger_.on_leader(id_, out.leadership->term);
+  }
   if (out.leadership && !out.leadership->leader) ledger_.on_leader_lost(id_);
   for (auto& batch : out.schedule)
     later(options_.timings.schedule,

@@ -70,6 +70,7 @@ class Node {
   bool disk_failed() const { return disk_failed_; }
   void set_full(bool full);
   void set_clock(core::Duration ahead) { clock_ahead_ = ahead; }
+  core::WallTime wall() const { return world_.wall() + clock_ahead_; }
   // `on_change` is called before each change on disk.
   using OnChange = std::function<void(const test::FaultyDisk::Operation&)>;
   void on_change(OnChange watcher) { watcher_ = std::move(watcher); }
