@@ -28,18 +28,13 @@ bool may_have_result(const core::model::Allocation& alloc) {
 }
 
 std::optional<core::model::TaskEvent> read_result(const std::string& local_dir, core::WallTime now) {
-  auto values = values_in(local_dir);
+  const auto values = values_in(local_dir);
   if (!values.ok() && values.error().code == core::Errc::not_found) return std::nullopt;
   if (!values.ok())
     return core::client::events::remark(
         "Result Refused", "local/" + std::string(kFile) + " is not passed on: " + values.error().detail, now);
-  std::string keys;
-  for (const auto& [key, value] : *values) keys += (keys.empty() ? "" : ", ") + key;
-  if (keys.empty()) return std::nullopt;
-  return core::model::TaskEvent{.type = core::model::kResultEvent,
-                                .time = now,
-                                .display_message = "Passes on " + keys,
-                                .details = std::move(*values)};
+  if (values->empty()) return std::nullopt;
+  return core::model::result_event(*values, now);
 }
 
 }  // namespace agent::client

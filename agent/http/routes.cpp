@@ -23,7 +23,7 @@ void list(const Call& call) {
 }
 template <Ask ask>
 void job(const Call& call) {
-  call.read(ask, call.id(), "job not found");
+  call.read(ask, call.id(), ask == Ask::job && may_name_action(call) ? kNoJobOrAction : "job not found");
 }
 void list_jobs(const Call& call) {
   auto query = call.query(Ask::jobs, "");

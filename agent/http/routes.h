@@ -241,6 +241,9 @@ void save_snapshot(const Call& call);
 void restore_snapshot(const Call& call);
 void operator_log(const Call& call);
 void operator_sql(const Call& call);
+// routing.cpp: "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.
+bool may_name_action(const Call& call);
+inline constexpr std::string_view kNoJobOrAction = "job not found, and jobs have no such action";
 // rendezvous.cpp
 void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);

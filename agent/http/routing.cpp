@@ -86,14 +86,6 @@ void with_object(const Call& found, const Route& route, Ask object) {
   });
 }
 
-// "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.
-bool may_name_action(const Call& call) {
-  const std::string_view target = call.request().target;
-  const auto path = target.substr(0, target.find('?'));
-  return call.id().find('/') != std::string::npos && path.find("%2F") == path.npos &&
-         path.find("%2f") == path.npos;
-}
-
 void unless_action(const Call& call, const Route& route) {
   core::server::Query query;
   query.ask = Ask::job;
@@ -102,8 +94,7 @@ void unless_action(const Call& call, const Route& route) {
   call.gateway().query(std::move(query), [call, &route](const core::Result<core::server::QueryAnswer>& job) {
     if (!job.ok()) return call.fail(job.error());
     if (job->json) return route.handle(call);
-    call.fail(404, "job not found, and jobs have no action " +
-                       core::quoted(call.id().substr(call.id().rfind('/') + 1)));
+    call.fail(404, kNoJobOrAction);
   });
 }
 
@@ -170,6 +161,13 @@ void preflight(const Call& call) {
 }
 
 }  // namespace
+
+bool may_name_action(const Call& call) {
+  const std::string_view target = call.request().target;
+  const auto path = target.substr(0, target.find('?'));
+  return call.id().find('/') != std::string::npos && path.find("%2F") == path.npos &&
+         path.find("%2f") == path.npos;
+}
 
 net::http::Router routes(const Api& api) {
   net::http::Router router;

@@ -7,6 +7,21 @@
 #include "core/model/after.h"
 
 namespace core::model {
+namespace {
+
+// The prefix keeps a task's own keys apart from the details that have a meaning, such as "exit_code".
+constexpr std::string_view kResultType = "Result", kKeyPrefix = "result.";
+
+}  // namespace
+
+TaskEvent result_event(const std::map<std::string, std::string>& values, WallTime now) {
+  TaskEvent out{.type = std::string(kResultType), .time = now, .display_message = "Passes on", .details = {}};
+  for (const auto& [key, value] : values) {
+    out.display_message += (out.details.empty() ? " " : ", ") + key;
+    out.details[std::string(kKeyPrefix) + key] = value;
+  }
+  return out;
+}
 
 std::vector<JobId> jobs_followed(const Job& job) {
   std::vector<JobId> out;
@@ -26,8 +41,9 @@ std::map<std::string, std::string> result_of(std::vector<AllocPtr> allocs) {
     if (alloc->client_status != ClientStatus::complete) continue;
     for (const auto& [task, state] : alloc->task_states)
       for (const auto& event : state.events)
-        if (event.type == kResultEvent)
-          for (const auto& [key, value] : event.details) out[key] = value;
+        for (const auto& [key, value] : event.details)
+          if (event.type == kResultType && key.starts_with(kKeyPrefix))
+            out[key.substr(kKeyPrefix.size())] = value;
   }
   return out;
 }

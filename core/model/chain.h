@@ -14,8 +14,8 @@
 
 namespace core::model {
 
-// The type of the task event whose details are what the task passes on.
-inline constexpr const char* kResultEvent = "Result";
+// The task event that holds what a task passes on.
+TaskEvent result_event(const std::map<std::string, std::string>& values, WallTime now);
 
 // The jobs whose children dispatch this one; none if it is not parameterized.
 std::vector<JobId> jobs_followed(const Job& job);

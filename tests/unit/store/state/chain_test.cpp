@@ -46,11 +46,11 @@ struct Chain : test::Scene {
       j.parameterized = wanted;
     }));
   }
-  AllocsUpdatedByClient completing(std::uint64_t n, Meta result = {}) const {
+  AllocsUpdatedByClient completing(std::uint64_t n, const Meta& result = {}) const {
     auto event = reporting(n, ClientStatus::complete);
     auto& task = event.allocs[0].task_states["task"];
     task.state = TaskStatus::dead;
-    task.events = {{.type = kResultEvent, .time = {}, .display_message = "", .details = std::move(result)}};
+    task.events = {result_event(result, {})};
     return event;
   }
 };
