@@ -43,6 +43,11 @@ core::model::Node node_of(std::size_t number, std::int64_t cpu) {
   return node;
 }
 
+// One in five fails. A client that reports the end again, having seen an older state, must say the same.
+ClientStatus end_of(const core::AllocId& batch) {
+  return core::checksum(batch.text) % 5 == 0 ? ClientStatus::failed : ClientStatus::complete;
+}
+
 core::server::Query a_job() {
   core::server::Query query;
   query.ask = core::server::Ask::job;
@@ -199,7 +204,7 @@ void Workload::report(const core::model::Node& self, const core::model::StateVie
     else if (next == ClientStatus::pending)
       next = ClientStatus::running;
     else if (alloc->job->ends() && rng_.chance(300))
-      next = rng_.chance(200) ? ClientStatus::failed : ClientStatus::complete;
+      next = end_of(alloc->id);
     else if (alloc->job->type == "service" && users_ && rng_.chance(10))
       next = ClientStatus::failed;
     const bool judged = next == ClientStatus::running && alloc->client_status == next &&
