@@ -34,6 +34,12 @@ bool takes_free_name(const model::Placement& placement) {
   return placement.previous_allocation.empty() && !placement.canary;
 }
 
+bool has_canaries(const model::Job& job) {
+  return std::any_of(job.groups.begin(), job.groups.end(), [&](const auto& group) {
+    return (group.update ? *group.update : job.update).canary > 0;
+  });
+}
+
 // Removes the placements on refused nodes, and the stops of the allocations that they were to replace.
 // Returns the nodes on which these go on running: another placement may have counted on their room.
 std::set<NodeId> cut(model::Plan& plan, const std::set<NodeId>& refused) {
@@ -92,12 +98,13 @@ bool PlanCheck::runs_on(const model::Allocation& alloc, const Parts& parts,
                       [&](const Share& other) { return other.part->gone.contains(alloc.id); });
 }
 
-// The allocations whose names the plan gives to new ones that replace nothing.
+// The allocations whose names the plan may give to new ones: to those that replace nothing, and to those
+// that replace what a promoted canary has the name of.
 PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::StateView& view) {
   Bearers out;
   const auto job = view.job(plan.job);
-  if (!job || job->everywhere() ||
-      std::none_of(plan.placements.begin(), plan.placements.end(), takes_free_name))
+  if (!job || job->everywhere()) return out;
+  if (!has_canaries(*job) && std::none_of(plan.placements.begin(), plan.placements.end(), takes_free_name))
     return out;
   for (auto& alloc : view.allocs_of(plan.job))
     if (!alloc->terminal() && !alloc->is_canary()) out.emplace(alloc->name, std::move(alloc));
@@ -109,13 +116,12 @@ PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::S
 bool PlanCheck::replaces_living(const Part& part, const Parts& parts, const Bearers& bearers,
                                 const model::StateView& view) const {
   return std::any_of(part.placements.begin(), part.placements.end(), [&](const auto* placement) {
-    if (!placement->previous_allocation.empty()) {
-      const auto previous = view.alloc(placement->previous_allocation);
-      return previous && runs_on(*previous, parts, view);
-    }
-    if (!takes_free_name(*placement)) return false;
+    const auto previous = view.alloc(placement->previous_allocation);
+    if (previous && runs_on(*previous, parts, view)) return true;
+    if (placement->canary || (!previous && !takes_free_name(*placement))) return false;
     const auto [first, last] = bearers.equal_range(placement->name);
     return std::any_of(first, last, [&](const auto& bearer) {
+      if (previous && bearer.second->job_version <= previous->job_version) return false;
       return bearer.second->id != placement->id && runs_on(*bearer.second, parts, view);
     });
   });

@@ -173,6 +173,25 @@ TEST_CASE("a name whose bearer still runs is not given to another", "[leader][pl
   CHECK(PlanCheck().check(plan(job, {placed}, {old}), state).whole);
 }
 
+TEST_CASE("what a promoted canary has the name of is not replaced while that runs", "[leader][plan]") {
+  const auto job = JobBuilder("web").with([](Job& j) { j.update.canary = 1; }).share();
+  const auto node = NodeBuilder(1).share();
+  const auto old = of(job, node, 1);
+  const auto namesake = [&](std::uint64_t n, const AllocId& previous) {
+    auto alloc = *of(job, node, n);
+    alloc.name = old->name;
+    alloc.job_version = old->job_version + 1;
+    alloc.previous_allocation = previous;
+    return std::make_shared<const Allocation>(alloc);
+  };
+  const auto promoted = namesake(2, {}),
+             placed = namesake(3, old->id);  // as if `promoted` had been preempted
+  MemoryState state;
+  state.put(node).put(job).put(old).put(promoted);
+  CHECK(PlanCheck().check(plan(job, {placed}, {old}), state).refused.size() == 1);
+  CHECK(PlanCheck().check(plan(job, {placed}, {old, promoted}), state).whole);
+}
+
 TEST_CASE("all at once means all or nothing", "[leader][plan]") {
   const auto job = JobBuilder("half").task("t", 2000, 100).with([](Job& j) { j.all_at_once = true; }).share();
   const auto node = NodeBuilder(1).share(), gone = NodeBuilder(2).share();
