@@ -259,7 +259,7 @@ struct Writer::State {
     return out;
   }
   void put(char c) { *push(1) = c; }
-  void put(std::string_view text) { text.copy(push(text.size()), text.size()); }
+  void put(std::string_view text) { copy(text, push(text.size())); }
 
   void before_value() {
     if (follows) put(',');
@@ -279,7 +279,7 @@ struct Writer::State {
     if (!is_plain(text)) return put(json::quoted(text));
     char* const out = push(text.size() + 2);
     out[0] = '"';
-    text.copy(out + 1, text.size());
+    copy(text, out + 1);
     out[text.size() + 1] = '"';
   }
 
@@ -291,6 +291,18 @@ struct Writer::State {
   }
 
  private:
+  // Two moves that overlap take less time than a call of memcpy.
+  template <std::size_t kBytes>
+  static void copy_ends(std::string_view text, char* out) {
+    std::memcpy(out, text.data(), kBytes);
+    std::memcpy(out + text.size() - kBytes, text.data() + text.size() - kBytes, kBytes);
+  }
+  static void copy(std::string_view text, char* out) {
+    if (text.size() < 4 || text.size() > 32) return void(text.copy(out, text.size()));
+    text.size() >= 16  ? copy_ends<16>(text, out)
+    : text.size() >= 8 ? copy_ends<8>(text, out)
+                       : copy_ends<4>(text, out);
+  }
   void grow(std::size_t count) {
     room = std::max(room * 2, size + count);
     auto more = std::make_unique_for_overwrite<char[]>(room);
@@ -359,9 +371,13 @@ std::string_view Writer::view() const { return {state_->begin(), state_->size}; 
 
 std::string Writer::take() {
   std::string out(view());
+  clear();
+  return out;
+}
+
+void Writer::clear() {
   state_->size = 0;
   state_->follows = false;
-  return out;
 }
 
 Result<std::string> pretty(std::string_view json) {

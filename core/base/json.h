@@ -109,6 +109,8 @@ class Writer {
   // The text so far. REQUIRES for take(): one complete value; the writer is empty afterwards.
   std::string_view view() const;
   std::string take();
+  // Empties the writer, which keeps its memory.
+  void clear();
 
  private:
   struct State;

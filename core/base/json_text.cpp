@@ -13,13 +13,17 @@ namespace {
 
 constexpr std::uint64_t repeat(std::uint64_t byte) { return byte * 0x0101010101010101; }
 
+template <class Word>
+Word load(std::string_view text, std::size_t at) {
+  Word word = 0;
+  std::memcpy(&word, text.data() + at, sizeof word);
+  return word;
+}
+
 // The eight bytes at the offset; after the end of the text, spaces.
 std::uint64_t word_at(std::string_view text, std::size_t at) {
   auto word = repeat(' ');
-  if (text.size() - at >= sizeof word) {
-    std::memcpy(&word, text.data() + at, sizeof word);
-    return word;
-  }
+  if (text.size() - at >= sizeof word) return load<std::uint64_t>(text, at);
   // A copy of a length that is not known when compiling is a call, and stalls the load that follows it.
   for (auto i = text.size(); i > at; --i) word = word << 8 | static_cast<unsigned char>(text[i - 1]);
   return word;
@@ -28,6 +32,12 @@ std::uint64_t word_at(std::string_view text, std::size_t at) {
 // Not zero if a byte of the word is below `limit`, which is at most 0x80.
 constexpr std::uint64_t has_below(std::uint64_t word, std::uint64_t limit) {
   return (word - repeat(limit)) & ~word & repeat(0x80);
+}
+
+// Not zero if a byte of the word is not ASCII, or needs an escape.
+constexpr std::uint64_t special_bytes(std::uint64_t word) {
+  return (word & repeat(0x80)) | has_below(word, 0x20) | has_below(word ^ repeat('"'), 1) |
+         has_below(word ^ repeat('\\'), 1);
 }
 
 void append_escape(std::string& out, unsigned char c) {
@@ -165,13 +175,17 @@ Status check_depth(std::string_view text, const Glance& seen, std::size_t limit)
   return ok_status();
 }
 
+// Most texts are short. Their end is read in words that overlap, not byte by byte.
 bool is_plain(std::string_view text) {
-  std::uint64_t special = 0;
-  for (std::size_t at = 0; at < text.size(); at += sizeof special) {
-    const auto word = word_at(text, at);
-    special |= (word & repeat(0x80)) | has_below(word, 0x20) | has_below(word ^ repeat('"'), 1) |
-               has_below(word ^ repeat('\\'), 1);
+  const auto size = text.size();
+  if (size < sizeof(std::uint32_t)) return special_bytes(word_at(text, 0)) == 0;
+  if (size < sizeof(std::uint64_t)) {
+    const std::uint64_t first = load<std::uint32_t>(text, 0);
+    return special_bytes(first << 32 | load<std::uint32_t>(text, size - sizeof(std::uint32_t))) == 0;
   }
+  auto special = special_bytes(load<std::uint64_t>(text, size - sizeof(std::uint64_t)));
+  for (std::size_t at = 0; at + sizeof special < size; at += sizeof special)
+    special |= special_bytes(load<std::uint64_t>(text, at));
   return special == 0;
 }
 

@@ -134,18 +134,20 @@ std::string format_rfc3339(WallTime t) {
   const auto days = floor_div(seconds, 86'400);
   const auto in_day = seconds - days * 86'400;
   const std::chrono::year_month_day date{std::chrono::sys_days{std::chrono::days{days}}};
-  char text[64];
-  std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d", static_cast<int>(date.year()),
-                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                static_cast<int>(in_day / 3600), static_cast<int>(in_day / 60 % 60),
-                static_cast<int>(in_day % 60));
-  std::string out = text;
-  if (nanos != 0) {
-    auto digits = std::to_string(nanos + 1'000'000'000).substr(1);
-    digits.erase(digits.find_last_not_of('0') + 1);
-    out += "." + digits;
-  }
-  return out + "Z";
+  std::string out = "0000-00-00T00:00:00.000000000Z";
+  const auto digits = [&out](std::size_t last, std::int64_t number) {
+    for (; number > 0; number /= 10) out[last--] = static_cast<char>('0' + number % 10);
+  };
+  digits(3, static_cast<int>(date.year()));  // a WallTime is between the years 1677 and 2262
+  digits(6, static_cast<unsigned>(date.month()));
+  digits(9, static_cast<unsigned>(date.day()));
+  digits(12, in_day / 3600);
+  digits(15, in_day / 60 % 60);
+  digits(18, in_day % 60);
+  digits(28, nanos);
+  out.resize(nanos == 0 ? out.find('.') : out.find_last_not_of("0Z") + 1);
+  out += 'Z';
+  return out;
 }
 
 Result<WallTime> parse_rfc3339(std::string_view text) {

@@ -220,6 +220,8 @@ std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Sha
 // `with_resources` adds AllocatedResources, as ?resources=true asks.
 std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type, bool with_resources = false,
                               bool with_task_states = true);
+void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view job_type,
+                      bool with_resources, bool with_task_states);
 // The text shown for the event: its own message if it has one, else one made from its type and details.
 std::string display_message(const TaskEvent& event);
 

@@ -130,7 +130,7 @@ std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Sha
     if (core::detail::is_zero(member) && name != "Metrics") return;
     w.key(name);
     if constexpr (std::is_same_v<Member, std::map<std::string, TaskState>>)
-      w.raw(task_states_to_api(member));
+      write_task_states(w, member);
     else
       encode(w, member);
   });
@@ -147,10 +147,9 @@ std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Sha
   return shape == Shape::current ? w.take() : to_v0_1_2(w.view()).value();
 }
 
-std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type, bool with_resources,
-                              bool with_task_states) {
-  json::Writer w;
-  const auto member = [&](const char* name, const auto& value) {
+void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view job_type,
+                      bool with_resources, bool with_task_states) {
+  const auto member = [&](std::string_view name, const auto& value) {
     w.key(name);
     encode(w, value);
   };
@@ -162,7 +161,8 @@ std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type
   member("NodeID", alloc.node_id);
   member("NodeName", alloc.node_name);
   member("JobID", alloc.job_id);
-  member("JobType", std::string(job_type));
+  w.key("JobType");
+  w.string(job_type);
   member("JobVersion", alloc.job_version);
   member("TaskGroup", alloc.task_group);
   member("DesiredStatus", alloc.desired_status);
@@ -171,7 +171,7 @@ std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type
   member("ClientStatus", alloc.client_status);
   member("ClientDescription", alloc.client_description);
   w.key("TaskStates");
-  w.raw(with_task_states ? task_states_to_api(alloc.task_states) : "null");
+  with_task_states ? write_task_states(w, alloc.task_states) : w.null();
   w.key("DeploymentStatus");
   if (core::detail::is_zero(alloc.health))
     w.null();
@@ -191,6 +191,12 @@ std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type
     write_allocated(w, alloc);
   }
   w.end_object();
+}
+
+std::string alloc_stub_to_api(const Allocation& alloc, std::string_view job_type, bool with_resources,
+                              bool with_task_states) {
+  json::Writer w;
+  write_alloc_stub(w, alloc, job_type, with_resources, with_task_states);
   return w.take();
 }
 

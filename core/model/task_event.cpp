@@ -113,14 +113,17 @@ void write_old_member(json::Writer& w, const OldMember& member, const std::strin
 }
 
 void write_event(json::Writer& w, const TaskEvent& event) {
-  auto told = event;
-  told.display_message = display_message(event);
   w.begin_object();
-  core::encode_members(w, told);
-  for (const auto& member : kOldMembers)
-    if (const auto found = event.details.find(std::string(member.detail));
-        found != event.details.end() && !found->second.empty())
-      write_old_member(w, member, found->second);
+  each_field(event, [&](const char* name, const auto& member) {
+    w.key(name);
+    if constexpr (std::is_same_v<decltype(member), const std::string&>)
+      w.string(&member == &event.display_message ? display_message(event) : member);
+    else
+      core::encode(w, member);
+  });
+  for (const auto& [detail, text] : event.details)
+    for (const auto& member : kOldMembers)
+      if (member.detail == detail && !text.empty()) write_old_member(w, member, text);
   w.end_object();
 }
 
@@ -133,9 +136,8 @@ void write_events(json::Writer& w, const std::vector<TaskEvent>& events) {
 
 }  // namespace
 
-std::string task_states_to_api(const std::map<std::string, TaskState>& states) {
-  if (states.empty()) return "null";
-  json::Writer w;
+void write_task_states(json::Writer& w, const std::map<std::string, TaskState>& states) {
+  if (states.empty()) return w.null();
   w.begin_object();
   for (const auto& [task, state] : states) {
     w.key(task);
@@ -152,6 +154,11 @@ std::string task_states_to_api(const std::map<std::string, TaskState>& states) {
     w.end_object();
   }
   w.end_object();
+}
+
+std::string task_states_to_api(const std::map<std::string, TaskState>& states) {
+  json::Writer w;
+  write_task_states(w, states);
   return w.take();
 }
 

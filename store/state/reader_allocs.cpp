@@ -127,13 +127,19 @@ Result<Answer> list_allocs(Connection& db, const model::StateView& view, const c
   TRY(const auto index, last_index(db, Table::allocs));
   Page page(query.per_page);
   Result<bool> wanted = true;
+  core::json::Writer row;
   view.scan_allocs(std::max(prefix, query.next_token), [&](const model::Allocation& alloc) {
     if (!alloc.id.text.starts_with(prefix)) return false;
     if (query.ns != "*" && alloc.ns != query.ns) return true;
     wanted = chosen.has(alloc);
     if (!wanted.ok() || !*wanted) return wanted.ok();
     if (!page.begin_item(alloc.id.text)) return false;
-    page.out() += model::alloc_stub_to_api(alloc, alloc.job->type, query.resources, query.task_states);
+    model::write_alloc_stub(row, alloc, alloc.job->type, query.resources, query.task_states);
+    // Rows are of similar sizes: this saves copying a page each time it grows.
+    if (page.out().size() == 1)
+      page.out().reserve(std::min<std::size_t>(query.per_page, 1000) * row.view().size() * 9 / 8);
+    page.out() += row.view();
+    row.clear();
     return true;
   });
   TRY(std::move(wanted));

@@ -137,3 +137,17 @@ TEST_CASE("an error behind a mended text has its place in the original", "[json]
   REQUIRE(more.ok());
   CHECK(more->end_offset() == 6);
 }
+
+TEST_CASE("a byte that needs an escape is found at each place of a text of each length", "[json]") {
+  for (std::size_t size = 0; size <= 40; ++size) {
+    std::string plain;
+    while (plain.size() < size) plain += static_cast<char>('0' + plain.size());
+    json::Writer w;
+    w.string(plain);
+    CHECK(w.view() == '"' + plain + '"');
+    CHECK(json::is_plain(plain));
+    for (std::size_t at = 0; at < size; ++at)
+      for (const char special : {'"', '\\', '\x1f', '\0', '\x80'})
+        if (json::is_plain(std::string(plain).replace(at, 1, 1, special))) FAIL(size << " " << at);
+  }
+}

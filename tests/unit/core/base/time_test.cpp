@@ -46,7 +46,8 @@ TEST_CASE("durations print as Go prints them", "[time]") {
 
 TEST_CASE("RFC 3339 text survives a round trip", "[time]") {
   const auto text = GENERATE(as<std::string>{}, "2026-11-22T10:57:29.754Z", "1970-01-01T00:00:00Z",
-                             "2024-02-29T23:59:59.000000001Z", "1969-12-31T23:59:59Z");
+                             "2024-02-29T23:59:59.000000001Z", "1969-12-31T23:59:59Z",
+                             "2030-10-10T10:10:10.1Z", "2030-10-20T20:00:00Z");
   const auto parsed = core::parse_rfc3339(text);
   REQUIRE(parsed.ok());
   CHECK(core::format_rfc3339(*parsed) == text);
