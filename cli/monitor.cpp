@@ -19,6 +19,25 @@ using core::model::Evaluation;
 // The timeout of each blocking query; Nomad's monitor polls once a second.
 constexpr const char* kWait = "1s";
 
+struct Remedies {
+  std::map<std::string, std::vector<std::string>> by_group;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Remedies", &Remedies::by_group);
+  }
+};
+
+// An evaluation does not say what would help; a plan of its job does. Who may not plan it gets nothing.
+Remedies remedies_for(const Api& api, const Evaluation& eval) {
+  const auto path = "/v1/job/" + path_id(eval.job_id.text);
+  const auto job = api.get(path, {{"namespace", eval.ns}});
+  if (!job.ok()) return {};
+  const auto plan = api.put(path + "/plan", "{\"Job\":" + std::string(job->body.root().text()) + "}",
+                            {{"namespace", eval.ns}});
+  Remedies out;
+  return plan.ok() && decode_shown(plan->body.root(), out).ok() ? out : Remedies{};
+}
+
 class Monitor {
  public:
   Monitor(const Context& context, const Api& api, MonitorOptions options)
@@ -144,11 +163,13 @@ class Monitor {
     }
     if (options_.old) return info(text), 2;
     info(text + " but failed to place all allocations:");
+    auto remedies = remedies_for(api_, eval_).by_group;
     for (const auto& [group, metric] : eval_.failed_groups) {
       const auto failures = metric.coalesced_failures + 1;
       detail("Task Group " + core::quoted(group) + " (failed to place " + std::to_string(failures) +
              " allocation" + (failures > 1 ? "s" : "") + "):");
       for (const auto& line : metric_lines(metric, "  ")) detail(line);
+      for (const auto& remedy : remedies[group]) detail("  Would help: " + remedy);
     }
     if (!eval_.blocked_eval.empty())
       detail("Evaluation " + shown(eval_.blocked_eval.text) +

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "core/sched/feasible.h"
@@ -87,6 +88,26 @@ void add_nodes(const Fleet& fleet, const model::Job& job, std::size_t group, con
   if (barred != nullptr) out.push_back("node " + quoted(barred->node->name) + ", if it took work");
 }
 
+// Drivers that no node in reach has, with what a node says about them.
+void add_drivers(const Fleet& fleet, const model::Job& job, std::size_t group,
+                 std::vector<std::string>& out) {
+  std::set<std::string> drivers;
+  for (const auto& task : job.groups[group].tasks) drivers.insert(task.driver);
+  for (const auto& driver : drivers) {
+    bool lacking = false, present = false;
+    std::string cause;
+    for (const auto& host : fleet.hosts()) {
+      const auto& node = *host.node;
+      if (node.away() || !in_reach(job, node)) continue;
+      (has_driver(node, driver) ? present : lacking) = true;
+      const auto info = node.drivers->find(driver);
+      if (cause.empty() && info != node.drivers->end() && !info->second.health_description.empty())
+        cause = " (on node " + quoted(node.name) + ": " + info->second.health_description + ")";
+    }
+    if (lacking && !present) out.push_back("a node with the driver " + quoted(driver) + cause);
+  }
+}
+
 bool fits(const Fleet& fleet, const model::Job& job, std::size_t group, const SelectOptions& options,
           Rng& rng) {
   const auto peers = fleet.view().allocs_of(model::key(job));
@@ -120,6 +141,7 @@ void add_constraints(const Fleet& fleet, const model::Job& job, std::size_t grou
 std::vector<std::string> remedies(const Fleet& fleet, const model::Job& job, std::size_t group,
                                   SelectOptions options, Rng& rng) {
   std::vector<std::string> out;
+  add_drivers(fleet, job, group, out);
   if (job.everywhere()) return out;
   options.preemption = {};
   const auto peers = fleet.view().allocs_of(model::key(job));

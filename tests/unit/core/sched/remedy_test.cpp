@@ -69,3 +69,19 @@ TEST_CASE("what excludes further allocations of the job is a constraint, too", "
   s.run(*s.add(job));
   CHECK(s.remedies(job) == Texts{"to leave out the constraint \"distinct_hosts\""});
 }
+
+TEST_CASE("a driver that no node has is named, with a node's reason", "[sched][remedy]") {
+  Scene s;
+  const auto needing = [](const std::string& driver) {
+    return JobBuilder().task("t", 100, 100).with([&](Job& job) { job.groups[0].tasks[0].driver = driver; });
+  };
+  s.add(s.node(1, "a", 1000, 1000).with([](Node& node) {
+    node.drivers.change(
+        [](auto& drivers) { drivers["java"].health_description = "there is no program \"java\""; });
+  }));
+  CHECK(s.remedies(needing("java")) ==
+        Texts{R"(a node with the driver "java" (on node "a": there is no program "java"))"});
+  CHECK(s.remedies(needing("other")) == Texts{R"(a node with the driver "other")"});
+  s.add(s.node(2, "b", 90, 1000).driver("java"));
+  CHECK(s.remedies(needing("java")) == Texts{"10 MHz more on node \"b\""});
+}
