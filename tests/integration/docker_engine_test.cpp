@@ -49,19 +49,20 @@ std::string container(const std::string& image, const std::string& script, const
 
 bool has_image(const std::string& name) { return !engine().docker({"images", "-q", name}).empty(); }
 
-// Makes an image with an id of its own: "busy:1", with its name in the variable IMAGE.
-void make_image(const std::string& name) {
-  const auto source = engine().docker({"create", "busy:1", "true"});
+// Makes an image with an id of its own: "busy:1", after a script, with its name in the variable IMAGE.
+void make_image(const std::string& name, const std::string& script = "") {
+  const auto source = engine().docker({"create", "--network=none", "busy:1", "sh", "-c", script});
+  if (!script.empty()) engine().docker({"start", "-a", source});
   engine().docker({"commit", "--change", "ENV IMAGE=" + name, source, name});
   engine().docker({"rm", source});
   REQUIRE(has_image(name));
 }
 
 // Starts a registry, and returns the name of an image that only the registry has.
-std::string published_image(int port) {
+std::string published_image(int port, const std::string& script = "") {
   const auto name = "127.0.0.1:" + std::to_string(port) + "/published:1";
   engine().start_registry(port, false);
-  make_image(name);
+  make_image(name, script);
   REQUIRE_THAT(engine().docker({"push", name}), Contains("digest: "));
   engine().docker({"rmi", name});
   REQUIRE_FALSE(has_image(name));
@@ -137,6 +138,32 @@ TEST_CASE("a pulled image is removed after its last task, and one that the node 
   CHECK(node.output_of("second", container(pulled, "echo $IMAGE")) == pulled + "\n");
   CHECK(await([&] { return !has_image(pulled); }, 60s));
   CHECK(has_image("homemade:1"));  // its task ended earlier
+}
+
+TEST_CASE("a pulled image is kept if the gc options say so", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  const auto kept = published_image(5121), removed = published_image(5122);
+  const Node keeping("gc {\nimage = false\nimage_delay = \"100ms\"\n}"),
+      tidy("gc { image_delay = \"100ms\" }");
+  keeping.output_of("first", container(kept, "true"));
+  tidy.output_of("second", container(removed, "true"));
+  CHECK(await([&] { return !has_image(removed); }, 60s));
+  CHECK(has_image(kept));  // its task ended earlier
+}
+
+TEST_CASE("a task event tells how far a slow pull is", "[integration][docker]") {
+  if (skipped(engine().missing())) return;
+  const auto image = published_image(5123, "head -c 3200000 /dev/urandom >/noise");
+  const Node node;
+  const auto slowed = engine().within({"tc", "qdisc", "add", "dev", "lo", "root", "tbf", "rate", "800kbit",
+                                       "burst", "200kb", "latency", "5s"});
+  if (skipped(slowed.code == 0 ? "" : "this kernel cannot slow down a network device")) return;
+  run_job(node.agent, group_job("slow", "batch", container(image, "test -s /noise")));
+  const auto events = [&] { return node.agent.get("/v1/job/slow/allocations").body; };
+  await([&] { return events().find("Pulling image") != std::string::npos; }, 60s);
+  engine().within({"tc", "qdisc", "del", "dev", "lo", "root"});
+  CHECK_THAT(events(), Contains("Pulling image " + image + ": ") && Contains(" layers"));
+  CHECK(reaches(node.agent, "slow", "complete"));
 }
 
 TEST_CASE("a name that an operator gave to a pulled image is kept", "[integration][docker]") {

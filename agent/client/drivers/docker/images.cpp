@@ -16,7 +16,8 @@ using core::Error;
 using core::Result;
 using net::http::Method;
 
-constexpr core::Duration kLook = std::chrono::seconds(10);  // interval for checking a pull
+constexpr core::Duration kLook = std::chrono::seconds(5);  // interval for checking a pull
+// Progress is told at the first look, then rarely, because a task keeps only its last ten events.
 constexpr core::Duration kToldEvery = std::chrono::minutes(2);
 constexpr std::size_t kPieceBytes = 256 << 10;
 
@@ -145,7 +146,7 @@ void Images::pull(const std::string& key, const std::optional<Login>& login) {
         heard.progress.feed(piece);
       },
       [this, key](const Result<core::Bytes>& answer) { on_pulled(key, answer); });
-  pull.heard_at = pull.told_at = loop_.now();
+  pull.heard_at = pull.tell_at = loop_.now();
   watch(key);
 }
 
@@ -160,10 +161,10 @@ void Images::watch(const std::string& key) {
       return finish(key, Error{Errc::timeout, "nothing has come of it for " +
                                                   core::format_duration(settings_.pull_activity_timeout)});
     }
-    if (now - watched.told_at >= kToldEvery) {
-      watched.told_at = now;
+    if (now >= watched.tell_at) {
+      watched.tell_at = now + kToldEvery;
       for (const auto& waiter : watched.waiters)
-        waiter.say("Image " + watched.wanted.name.text() + " is coming: " + watched.progress.text());
+        waiter.say("Pulling image " + watched.wanted.name.text() + ": " + watched.progress.text());
     }
     watched.watch->arm(now + kLook);
   });

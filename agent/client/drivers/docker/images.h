@@ -65,7 +65,7 @@ class Images {
     std::optional<Engine::Call> call;
     PullProgress progress;
     std::optional<net::uv::Timer> watch;
-    core::Instant heard_at, told_at;
+    core::Instant heard_at, tell_at;
   };
   struct Kept {
     std::set<std::string> names;  // names under which tasks pulled it
