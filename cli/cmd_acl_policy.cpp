@@ -15,13 +15,27 @@ using core::model::AclRole;
 
 constexpr std::string_view kListingPolicies = "Error listing ACL policies";
 
+std::string text_of(const core::model::Workload& tasks) {
+  auto out = "namespace " + core::quoted(tasks.ns);
+  if (!tasks.job.empty()) out = "job " + core::quoted(tasks.job) + " in " + out;
+  if (!tasks.group.empty()) out = "group " + core::quoted(tasks.group) + " of " + out;
+  return (tasks.task.empty() ? "all tasks" : "task " + core::quoted(tasks.task)) + " of " + out;
+}
+
 core::Result<int> apply_policy(Call& call) {
+  for (const auto& [flag, needed] : {std::pair{"task", "group"}, {"group", "job"}, {"job", "namespace"}})
+    if (call.has(flag) && call.text(needed).empty())
+      return call.misused("-" + std::string(needed) + " is required if -" + flag + " is set");
   AclPolicy policy;
+  // Only the flag counts: NOMAD_NAMESPACE must not give the policy to all tasks there.
+  if (call.has("namespace"))
+    policy.tasks = {call.text("namespace"), call.text("job"), call.text("group"), call.text("task")};
   policy.name = call.word(0);
   policy.description = call.text("description");
   TRY(policy.rules, read_file(call.word(1)));
   TRY(call.put("Error writing ACL policy", "/v1/acl/policy/" + path_id(policy.name), core::to_json(policy)));
   call.out("Successfully wrote \"" + policy.name + "\" ACL policy!");
+  if (policy.tasks) call.out("It applies to " + text_of(*policy.tasks) + ".");
   return 0;
 }
 
@@ -55,6 +69,11 @@ core::Result<int> show_policy(Call& call) {
                             {"Description", policy.description},
                             {"CreateIndex", std::to_string(policy.create_index)},
                             {"ModifyIndex", std::to_string(policy.modify_index)}}));
+  if (const auto& tasks = policy.tasks)
+    call.out("\nAssociated Workload\n" + call.key_values({{"Namespace", tasks->ns},
+                                                          {"JobID", tasks->job},
+                                                          {"Group", tasks->group},
+                                                          {"Task", tasks->task}}));
   // Decode again without escaping, so that the line breaks of the rules are kept.
   AclPolicy written;
   TRY(core::decode(reply.body.root(), written));
@@ -156,8 +175,12 @@ Commands acl_policy_commands() {
       {{"acl policy apply",
         "Writes a policy",
         {"name", "path"},
-        {option("description", "text", "What it is for.")},
-        "Writes a policy by the rules in a file (or '-'): docs/access.md shows some."},
+        {option("description", "text", "What it is for."),
+         option("job", "id", "Only the tasks of this job have it; needs -namespace."),
+         option("group", "name", "Only those of this group of the job."),
+         option("task", "name", "Only this task of the group.")},
+        "Writes a policy by the rules in a file (or '-'): docs/access.md shows some. With -namespace, the "
+        "tasks there have the policy without a token."},
        apply_policy},
       {{"acl policy delete", "Deletes a policy", {"name"}, {}}, delete_policy},
       {{"acl policy info", "Shows a policy with its rules", {"name"}, {kJson, kTemplate}}, show_policy},

@@ -15,15 +15,6 @@ using core::model::AclRole;
 using core::model::RecordKind;
 using core::server::QueryAnswer;
 
-struct PolicyBody : AclPolicy {
-  core::json::Raw job_acl;  // for workload identities
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    AclPolicy::fields(visit);
-    visit("JobACL", &PolicyBody::job_acl);
-  }
-};
-
 // Adds the parsed rules, which dashboards show.
 std::string with_rules(const std::string& policy) {
   const auto read = core::from_json<AclPolicy>(policy);
@@ -51,15 +42,12 @@ void get_policy(const Call& call) {
 }
 
 void set_policy(const Call& call) {
-  auto policy = body_as<PolicyBody>(call);
+  auto policy = body_as<AclPolicy>(call);
   if (!policy.ok()) return call.fail(policy.error());
   if (policy->name != call.id()) return call.fail(400, "ACL policy name does not match request path");
-  if (policy->job_acl.filled())
-    return call.fail(400, "policy 0 invalid: JobACL is not supported by this release");
   if (const auto rules = core::acl::parse_policy(policy->rules); !rules.ok())
     return call.fail(400, "policy 0 invalid: " + rules.error().detail);
-  call.change(
-      {.only_if = {}, .records = {core::model::to_record(AclPolicy(std::move(*policy)))}, .removed = {}});
+  call.change({.only_if = {}, .records = {core::model::to_record(std::move(*policy))}, .removed = {}});
 }
 
 void delete_policy(const Call& call) {

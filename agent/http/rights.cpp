@@ -2,7 +2,6 @@
 #include "agent/http/rights.h"
 
 #include "agent/http/event_hub.h"
-#include "core/model/auth_method.h"
 
 namespace agent::http {
 
@@ -12,6 +11,7 @@ using core::acl::PoolAct;
 bool may(const Asker& asker, Right right, std::string_view where) {
   if (asker.free()) return true;
   const auto& rights = asker.identity->rights;
+  if (right == Right::read_service && rights.is_of_task()) return true;
   if (const auto any_of = capabilities_of(right); any_of != 0)
     return where == "*" ? rights.may_somewhere(any_of) : rights.may(where, any_of);
   switch (right) {
@@ -50,8 +50,7 @@ bool may(const Asker& asker, Right right, std::string_view where) {
 }
 
 bool may_variable(const Asker& asker, const core::model::VariableKey& key, core::acl::VariableAct act) {
-  return asker.free() || (!key.path.starts_with(core::model::kAuthSecrets) &&
-                          asker.identity->rights.variable(key.ns, key.path, act));
+  return asker.free() || asker.identity->rights.variable(key.ns, key.path, act);
 }
 
 // As in Nomad, who may read an object may see its events.

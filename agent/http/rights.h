@@ -37,6 +37,7 @@ enum class Right {
   scale_job,
   read_scaling,
   gc_allocation,
+  read_service,
   delete_service,
   alloc_lifecycle,
   alloc_exec,
@@ -68,7 +69,7 @@ enum class Right {
   variables_read,
   variables_write,  // by path
 };
-constexpr std::array<std::string_view, 52> words(Right) {
+constexpr std::array<std::string_view, 53> words(Right) {
   return {"",
           "none",
           "own",
@@ -92,6 +93,7 @@ constexpr std::array<std::string_view, 52> words(Right) {
           "scale-job",
           "read-job-scaling",
           "gc-allocation",
+          "read-service",
           "delete-service-registration",
           "alloc-lifecycle",
           "alloc-exec",
@@ -131,6 +133,7 @@ constexpr core::acl::Capabilities capabilities_of(Right right) {
     case Right::list_jobs:
       return bit(Capability::list_jobs);
     case Right::read_job:
+    case Right::read_service:
       return bit(Capability::read_job);
     case Right::submit_job:
       return submit_or(Capability::register_job);
@@ -253,7 +256,6 @@ struct Asker {
 
 // `where`: the namespace or the node pool concerned; "*": all that the asker may see.
 bool may(const Asker& asker, Right right, std::string_view where);
-// Secrets that the servers keep as variables are only for management tokens.
 bool may_variable(const Asker& asker, const core::model::VariableKey& key, core::acl::VariableAct act);
 
 }  // namespace agent::http

@@ -198,17 +198,8 @@ void variables(const Call& call) {
   if (!query.ok()) return call.fail(query.error());
   call.gateway().query(std::move(*query), [call](const core::Result<QueryAnswer>& answer) {
     if (!answer.ok()) return call.fail(answer.error());
-    auto all = core::from_json<std::vector<model::VariableMeta>>(*answer->json);
-    if (!all.ok()) return call.fail(all.error());
-    std::erase_if(*all, [&](const auto& one) {
-      return !may_variable(call.asker(), {one.ns, one.path}, core::acl::VariableAct::list);
-    });
-    auto response = Response::json(net::http::Body(all->empty() ? std::string("[]") : core::to_json(*all)));
-    response.headers.set("X-Nomad-Index", core::to_string(answer->index));
-    response.headers.set("X-Nomad-KnownLeader", answer->known_leader ? "true" : "false");
-    response.headers.set("X-Nomad-LastContact", "0");
-    if (!answer->next_token.empty()) response.headers.set("X-Nomad-NextToken", answer->next_token);
-    call.send(std::move(response));
+    auto listed = core::acl::listable_variables(call.asker().identity->rights, *answer->json);
+    listed.ok() ? call.ok(std::move(*listed), *answer) : call.fail(listed.error());
   });
 }
 

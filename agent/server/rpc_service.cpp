@@ -65,6 +65,19 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
       std::move(origin));
 }
 
+// A task's rights are looked at last, because they may change while a query blocks.
+core::Result<std::string> RpcService::shown_of(const cs::Query& asked, const std::string* whole) {
+  if (guarded_ && cs::asks_for_variables(asked)) {
+    const auto task = identities_.of_task(asked.task);
+    if (asked.ask == cs::Ask::variables)
+      return core::acl::listable_variables(task->rights, whole != nullptr ? *whole : "[]");
+    if (!task->rights.variable(asked.ns, asked.id, core::acl::VariableAct::read))
+      return Error{Errc::denied, "Permission denied"};
+  }
+  if (whole == nullptr) return std::string();
+  return guarded_ ? cs::answer_for_node(asked, *whole) : *whole;
+}
+
 void RpcService::query(core::ByteView body, Done done) {
   auto asked = decode_body<cs::Query>(body);
   if (!asked.ok()) return done(asked.error());
@@ -82,12 +95,9 @@ void RpcService::query(core::ByteView body, Done done) {
     return done(Error{Errc::denied, "Permission denied"});
   if (const auto may = guarded_ ? cs::check_query(*driver_.view(), *asked) : core::ok_status(); !may.ok())
     return done(may.error());
-  queries_.ask(*asked, [guarded = guarded_, asked = *asked,
-                        done = std::move(done)](core::Result<cs::QueryAnswer> answer) {
+  queries_.ask(*asked, [this, asked = *asked, done = std::move(done)](core::Result<cs::QueryAnswer> answer) {
     if (!answer.ok()) return done(answer.error());
-    auto json = !answer->json ? core::Result<std::string>(std::string())
-                : guarded     ? cs::answer_for_node(asked, *answer->json)
-                              : core::Result<std::string>(*answer->json);
+    auto json = shown_of(asked, answer->json.get());
     if (!json.ok()) return done(json.error());
     cs::QueryReply reply{.found = answer->json != nullptr,
                          .json = std::move(*json),

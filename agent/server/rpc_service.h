@@ -89,6 +89,8 @@ class RpcService {
  private:
   void fetch(core::ByteView body, Done done);
   void query(core::ByteView body, Done done);
+  // What a client gets of the answer to its query; `whole` is null if the object does not exist.
+  core::Result<std::string> shown_of(const core::server::Query& asked, const std::string* whole);
   void status(core::ByteView body, Done done);
   void sign(core::ByteView body, Done done);
   void derive(core::ByteView body, Done done);

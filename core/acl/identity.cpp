@@ -48,11 +48,22 @@ Result<Report> look_up(const model::StateView& view, const std::string& secret_d
   return out;
 }
 
+Report look_up(const model::StateView& view, const model::Workload& task) {
+  Report out;
+  out.task = task;
+  view.each_record(RecordKind::acl_policy, [&](const model::RecordPtr& record) {
+    auto policy = model::from_record<model::AclPolicy>(*record);
+    if (policy.tasks && policy.tasks->includes(task)) out.policies.push_back(std::move(policy));
+  });
+  return out;
+}
+
 IdentityPtr identify(const Report& report) {
   auto out = std::make_shared<Identity>();
   out->accessor = report.accessor;
   out->name = report.name;
   out->expires = report.expires;
+  if (report.task) out->rights = Rights::of_task(*report.task);
   if (report.manages) out->rights = Rights::management();
   for (const auto& policy : report.policies) {
     out->policies.push_back(policy.name);

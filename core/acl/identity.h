@@ -18,8 +18,9 @@ namespace core::acl {
 struct Report {
   std::string accessor, name;  // empty: anonymous
   bool manages = false;
-  Timestamp expires;                       // unset: never expires
-  std::vector<model::AclPolicy> policies;  // of the token and of its roles
+  Timestamp expires;                         // unset: never expires
+  std::vector<model::AclPolicy> policies;    // of the token and of its roles
+  std::optional<model::Workload> task = {};  // that the token was signed for
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AccessorID", &Report::accessor);
@@ -27,6 +28,7 @@ struct Report {
     visit("Management", &Report::manages);
     visit("ExpirationTime", &Report::expires);
     visit("Policies", &Report::policies);
+    visit("Task", &Report::task);
   }
 };
 
@@ -43,6 +45,8 @@ using IdentityPtr = std::shared_ptr<const Identity>;
 // An empty `secret_digest` means a request without a token: it has the rights of the policy "anonymous", if
 // that exists. Errc::denied if the token does not exist.
 Result<Report> look_up(const model::StateView& view, const std::string& secret_digest);
+// A task has the policies that are attached to it.
+Report look_up(const model::StateView& view, const model::Workload& task);
 IdentityPtr identify(const Report& report);
 
 }  // namespace core::acl

@@ -2,7 +2,10 @@
 #include "core/acl/rights.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "core/model/auth_method.h"
+#include "core/model/variable.h"
 #include "core/sched/text.h"
 
 namespace core::acl {
@@ -58,6 +61,12 @@ Rights Rights::management() {
   return out;
 }
 
+Rights Rights::of_task(model::Workload task) {
+  Rights out;
+  out.task_ = std::move(task);
+  return out;
+}
+
 void Rights::Weighed::add(const std::optional<LevelRule>& rule) {
   if (!rule) return;
   denied = denied || rule->policy == "deny";
@@ -97,7 +106,7 @@ bool Rights::may_somewhere(Capabilities any_of) const {
 }
 
 bool Rights::knows(std::string_view ns) const {
-  if (manages_ || allowed_in(namespaces_, ns) != 0) return true;
+  if (manages_ || allowed_in(namespaces_, ns) != 0 || (task_ && task_->ns == ns)) return true;
   const auto* variables = rule_for(variables_, ns);
   return variables != nullptr &&
          std::any_of(variables->begin(), variables->end(), [](const auto& rule) { return rule.second != 0; });
@@ -113,13 +122,23 @@ bool Rights::volume(std::string_view name, bool read_only) const {
   return manages_ || (allowed_in(volumes_, name) & (read_only ? kReadOnly | kReadWrite : kReadWrite)) != 0;
 }
 
-// The right to read includes the right to list.
+// The right to read includes the right to list. Only a rule with the exact path takes a task's own variable
+// from it.
 bool Rights::variable(std::string_view ns, std::string_view path, VariableAct act) const {
-  if (manages_) return true;
+  if (manages_ || path.starts_with(model::kAuthSecrets)) return manages_;
   const auto one = [](VariableAct which) { return Capabilities{1} << static_cast<unsigned>(which); };
   const auto wanted = one(act) | (act == VariableAct::list ? one(VariableAct::read) : 0);
   const auto* rules = rule_for(variables_, ns);
+  const bool own =
+      task_ && task_->ns == ns && task_->owns_variable(path) && (wanted & one(VariableAct::read)) != 0;
+  if (own && (rules == nullptr || !rules->contains(path))) return true;
   return rules != nullptr && (allowed_in(*rules, path) & wanted) != 0;
+}
+
+Result<std::string> listable_variables(const Rights& rights, std::string_view json) {
+  TRY(auto all, from_json<std::vector<model::VariableMeta>>(json, {.bytes = json.size()}));
+  std::erase_if(all, [&](const auto& one) { return !rights.variable(one.ns, one.path, VariableAct::list); });
+  return all.empty() ? std::string("[]") : to_json(all);
 }
 
 }  // namespace core::acl

@@ -7,10 +7,12 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/acl/policy.h"
+#include "core/model/workload.h"
 
 namespace core::acl {
 
@@ -21,9 +23,12 @@ class Rights {
  public:
   // The rights of a management token: everything.
   static Rights management();
+  // What a task may do without a policy: read its own variables, and services.
+  static Rights of_task(model::Workload task);
   void add(const Policy& policy);
 
   bool manages() const { return manages_; }
+  bool is_of_task() const { return task_.has_value(); }
   // Whether at least one of the capabilities is allowed in the namespace.
   bool may(std::string_view ns, Capabilities any_of) const;
   // Whether at least one is allowed in some namespace, whether that exists or not.
@@ -34,6 +39,7 @@ class Rights {
   // Whether a job may mount the host volume of that name.
   bool volume(std::string_view name, bool read_only) const;
   // Whether the act is allowed for the variable at `path`. To list variables, `path` may be a prefix.
+  // Secrets that the servers keep as variables are only for management tokens.
   bool variable(std::string_view ns, std::string_view path, VariableAct act) const;
 
   bool agent(Level wanted) const { return manages_ || agent_.allows(wanted); }
@@ -52,9 +58,13 @@ class Rights {
   using Rules = std::map<std::string, Capabilities, std::less<>>;
 
   bool manages_ = false;
+  std::optional<model::Workload> task_;
   Rules namespaces_, pools_, volumes_;
   std::map<std::string, Rules, std::less<>> variables_;  // by namespace, then path
   Weighed agent_, node_, operator_, quota_, plugin_;
 };
+
+// Takes from a list of variables, as the API has it, those that the rights do not allow to list.
+Result<std::string> listable_variables(const Rights& rights, std::string_view json);
 
 }  // namespace core::acl

@@ -5,11 +5,13 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/model/record.h"
+#include "core/model/workload.h"
 
 namespace core::model {
 
@@ -24,12 +26,14 @@ inline bool is_acl_name(std::string_view name) {
 struct AclPolicy {
   static constexpr RecordKind kKind = RecordKind::acl_policy;
   std::string name, description, rules;
+  std::optional<Workload> tasks;  // that have it without a token
   std::string hash;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &AclPolicy::name);
     visit("Description", &AclPolicy::description);
     visit("Rules", &AclPolicy::rules);
+    visit("JobACL", &AclPolicy::tasks);
     visit("Hash", &AclPolicy::hash);
   }
   std::string_view record_name() const { return name; }

@@ -77,12 +77,6 @@ Status check_variable_items(const Items& items) {
   return ok_status();
 }
 
-bool is_variable_of(const std::string& path, const std::string& job, const std::string& group,
-                    const std::string& task) {
-  const std::string all = "nomad/jobs", of_job = all + "/" + job, of_group = of_job + "/" + group;
-  return path == all || path == of_job || path == of_group || path == of_group + "/" + task;
-}
-
 RootKeyPtr active_key(const std::vector<RootKeyPtr>& keys, WallTime now) {
   const auto rank = [](const RootKeyPtr& key) {
     return std::tie(key->publish_time, key->create_index, key->id);

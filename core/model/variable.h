@@ -122,11 +122,6 @@ struct OpenVariable : VariableMeta {
   }
 };
 
-// Whether a task may read the variable without an ACL policy: those of its job, of its group and of the task,
-// and the one that all jobs share.
-bool is_variable_of(const std::string& path, const std::string& job, const std::string& group,
-                    const std::string& task);
-
 // A root key as the replicated state stores it: encrypted with a key that every server has in a local file.
 struct RootKey {
   std::string id;

@@ -65,6 +65,14 @@ Status set_expiration(AclToken& token, WallTime now, const model::TokenLifetimes
   return Unit{};
 }
 
+Status check_tasks(const model::Workload& tasks) {
+  if (tasks.group.empty() && !tasks.task.empty()) return bad("policy", "group must be set to set task");
+  if (tasks.job.empty() && !tasks.group.empty()) return bad("policy", "job ID must be set to set group");
+  if (tasks.ns.empty()) return bad("policy", "namespace must be set to set job ID");
+  if (tasks.ns == "*") return bad("policy", "tasks of one namespace can have a policy, not those of all");
+  return Unit{};
+}
+
 // The record of a token's secret is removed together with the token.
 void add_secrets(const std::string& accessor, const Setting& s, std::vector<model::RecordKey>& removed) {
   s.view.each_record(RecordKind::acl_secret, [&](const model::RecordPtr& record) {
@@ -102,6 +110,8 @@ Result<model::Record> checked_policy(const model::Record& given) {
   if (!is_acl_name(policy.name)) return bad("policy", "invalid name '" + policy.name + "'");
   if (policy.description.size() > kAclTextMax)
     return bad("policy", "description longer than " + std::to_string(kAclTextMax));
+  if (policy.tasks == model::Workload{}) policy.tasks.reset();
+  if (policy.tasks) TRY(check_tasks(*policy.tasks));
   return model::to_record(std::move(policy));
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/identity_claims.h"
 
+#include "core/model/workload.h"
+
 #include <algorithm>
 
 namespace core::server {
@@ -24,12 +26,6 @@ Result<model::WorkloadIdentity> identity_of(const model::Task& task, const std::
 
 }  // namespace
 
-std::vector<std::string> own_variables(const std::string& job, const std::string& group,
-                                       const std::string& task) {
-  const std::string all = "nomad/jobs", of_job = all + "/" + job, of_group = of_job + "/" + group;
-  return {all, of_job, of_group, of_group + "/" + task};
-}
-
 Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task_name,
                          const std::string& name, const IdentitySettings& settings,
                          const std::string& token_id, WallTime now) {
@@ -37,8 +33,7 @@ Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task
   if (task == nullptr) return Error{Errc::not_found, "task not found"};
   TRY(const auto identity, identity_of(*task, name, settings));
   TRY(const auto vault, model::vault_access(*task));
-  // A child of a periodic or parameterized job has its parent's name here, because policies name the parent.
-  const auto job = alloc.job->parent_id.empty() ? alloc.job_id.text : std::string(alloc.job->parent_id);
+  const auto job = model::workload_of(alloc, task_name).job;
   const auto seconds = now.ns / 1'000'000'000;
   const auto expires = identity.ttl > Duration::zero() ? WallTime{now.ns + identity.ttl.count()} : WallTime{};
   json::Writer w;

@@ -20,19 +20,15 @@ struct Claims {
 };
 // The claims that the cluster itself reads when a task presents its token.
 struct TaskClaims {
-  std::string audience, job, task;
+  std::string audience, task;
   AllocId alloc;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("aud", &TaskClaims::audience);
-    visit("nomad_job_id", &TaskClaims::job);
     visit("nomad_task", &TaskClaims::task);
     visit("nomad_allocation_id", &TaskClaims::alloc);
   }
 };
-// The variables that a task reads without further rights (model::is_variable_of).
-std::vector<std::string> own_variables(const std::string& job, const std::string& group,
-                                       const std::string& task);
 // Errors in Nomad's words: "task not found", "identity not found". `token_id` is random.
 Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task, const std::string& identity,
                          const IdentitySettings& settings, const std::string& token_id, WallTime now);

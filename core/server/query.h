@@ -11,6 +11,7 @@
 
 #include "core/base/fields.h"
 #include "core/model/shape.h"
+#include "core/model/workload.h"
 #include "core/server/types.h"
 
 namespace core::server {
@@ -150,6 +151,7 @@ struct Query {
   bool all = false;  // of a job's allocations: also those of an earlier job with this id
   NodeId node;       // of a variable: the node that reads it for a task
   std::string secret_id;
+  model::Workload task;     // that task
   std::string choose;       // of a service's instances: "N|KEY", the same N for the same key
   std::string wish;         // JSON: for job_plan a DryRun, for job_submission the version, for nodes "os"
                             // to add its name, for others see view_answers.h
@@ -177,6 +179,7 @@ struct Query {
     visit("All", &Query::all);
     visit("NodeID", &Query::node);
     visit("SecretID", &Query::secret_id);
+    visit("Task", &Query::task);
     visit("Choose", &Query::choose);
     visit("Wish", &Query::wish);
     visit("Resources", &Query::resources);

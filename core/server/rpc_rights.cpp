@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/model/variable.h"
 #include "core/server/methods.h"
 
 namespace core::server {
@@ -36,19 +35,15 @@ constexpr RpcRequest kRpcRequests[] = {
 // Enough to tell whether the beginning of an id is unique.
 constexpr std::uint64_t kIdsForNodeMax = 2;
 
-// A node may read the variables that its tasks may read, since it renders their templates.
-bool is_for_task_on_node(const model::StateView& view, const Query& query) {
-  const auto& path = query.ask == Ask::variable ? query.id : query.prefix;
-  for (const auto& alloc : view.allocs_on(query.node)) {
-    const auto* group = alloc->ns == query.ns && !alloc->client_terminal() && alloc->job
-                            ? alloc->job->group(alloc->task_group)
-                            : nullptr;
-    if (group == nullptr) continue;
-    const auto job = alloc->job->parent_id.empty() ? alloc->job_id.text : std::string(alloc->job->parent_id);
-    for (const auto& task : group->tasks)
-      if (model::is_variable_of(path, job, alloc->task_group, task.name)) return true;
-  }
-  return false;
+bool runs_on(const model::StateView& view, const model::Workload& task, const NodeId& node) {
+  const auto allocs = view.allocs_on(node);
+  return std::any_of(allocs.begin(), allocs.end(), [&](const model::AllocPtr& alloc) {
+    if (alloc->client_terminal() || !alloc->job || model::workload_of(*alloc, task.task) != task)
+      return false;
+    const auto* group = alloc->job->group(alloc->task_group);
+    return group != nullptr && std::any_of(group->tasks.begin(), group->tasks.end(),
+                                           [&](const model::Task& one) { return one.name == task.task; });
+  });
 }
 
 // Whether the list only completes an id. Any other filter than `member == "text"` could reveal, guess by
@@ -60,7 +55,7 @@ bool completes_id(const Query& query, const std::string& member) {
          (query.filter.starts_with(begin) && query.filter.find('"', begin.size()) == query.filter.size() - 1);
 }
 
-bool is_needed_by_node(const model::StateView& view, const Query& query) {
+bool is_needed_by_node(const Query& query) {
   switch (query.ask) {
     case Ask::service:  // for templates and DNS
     case Ask::services:
@@ -72,9 +67,9 @@ bool is_needed_by_node(const model::StateView& view, const Query& query) {
       return completes_id(query, "Name");
     case Ask::allocs:
       return completes_id(query, "Namespace");
-    case Ask::variable:
+    case Ask::variable:  // for the templates of a task
     case Ask::variables:
-      return is_for_task_on_node(view, query);
+      return !query.task.task.empty() && query.filter.empty() && query.per_page == 0;
     default:
       return false;
   }
@@ -114,7 +109,10 @@ Status check_query(const model::StateView& view, const Query& query) {
   const Error refused{Errc::denied, "Permission denied"};
   if (query.node.empty()) return refused;
   TRY(check_node(view, query.node, query.secret_id));
-  if (!is_needed_by_node(view, query)) return refused;
+  if (!is_needed_by_node(query)) return refused;
+  // Not a refusal: this server may be behind the one that has told the node of the task.
+  if (asks_for_variables(query) && !runs_on(view, query.task, query.node))
+    return Error{Errc::not_found, "no such task is known to run on the node"};
   return Unit{};
 }
 

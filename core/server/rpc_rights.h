@@ -33,7 +33,11 @@ Caller caller_of(std::uint16_t method);
 // Errc::not_found if there is no such node, denied if the secret is not its own.
 Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret);
 
-// With ACLs: whether the sender may ask this. Errors as above.
+inline bool asks_for_variables(const Query& query) {
+  return query.ask == Ask::variable || query.ask == Ask::variables;
+}
+// With ACLs: whether the sender may ask this. Errors as above. Of variables it may have what the query's task
+// may read, which the caller has to see to.
 Status check_query(const model::StateView& view, const Query& query);
 // With ACLs: what the sender gets of the answer. Of allocations and other nodes it is only what leads to
 // their agents: an allocation contains its job, with everything in its environment and templates.

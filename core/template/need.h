@@ -3,6 +3,7 @@
 // fetch it: they return what they need, and are rendered again when it is known.
 #pragma once
 
+#include <array>
 #include <map>
 #include <string>
 #include <tuple>
@@ -29,16 +30,17 @@ struct Need {
     nomad_service
   };
   Source source = Source::key;
-  std::string path = {};               // key, prefix, name of a service or node, path of a secret
-  std::string datacenter = {};         // of Consul; for data of this cluster, a region
-  std::string space = {};              // a namespace of this cluster
-  std::string near = {};               // sort by the distance from this node; "_agent" is the agent asked
-  std::vector<std::string> data = {};  // what is written to get the secret, "k=v"
+  std::string path = {};                   // key, prefix, name of a service or node, path of a secret
+  std::string datacenter = {};             // of Consul; for data of this cluster, a region
+  std::string space = {};                  // a namespace of this cluster
+  std::string near = {};                   // sort by the distance from this node; "_agent" is the agent asked
+  std::vector<std::string> data = {};      // what is written to get the secret, "k=v"
+  std::array<std::string, 4> reader = {};  // of variables: the namespace, job, group and name of the task
   // The path or the data contains a secret that the template has read, so messages must not show them. Not
   // compared: the data that is needed is the same.
   bool has_secret = false;
 
-  auto compared() const { return std::tie(source, path, datacenter, space, near, data); }
+  auto compared() const { return std::tie(source, path, datacenter, space, near, data, reader); }
   friend auto operator<=>(const Need& a, const Need& b) { return a.compared() <=> b.compared(); }
   friend bool operator==(const Need& a, const Need& b) { return a.compared() == b.compared(); }
 };

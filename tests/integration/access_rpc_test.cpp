@@ -114,6 +114,9 @@ TEST_CASE("with ACLs each RPC request is refused to all but its callers", "[inte
   CHECK_THAT(caller.ask(of_node(cs::Ask::node, server.node)),
              Catch::Contains("HTTPAddr") && !Catch::Contains("Attributes"));
   CHECK_THAT(caller.ask(of_node(cs::Ask::node, own.id.text)), Catch::Contains("DrainStrategy"));
+  auto of_others = of_node(cs::Ask::variable, "nomad/jobs/private");
+  of_others.task = {"default", "private", "g", "t"};
+  CHECK(caller.ask(of_others) == "no such task is known to run on the node");
   auto list = of_node(cs::Ask::allocs, "");
   list.per_page = 2;
   CHECK(caller.ask(list) == R"([{"ID":")" + server.alloc + "\"}]");

@@ -317,6 +317,57 @@ TEST_CASE("with ACLs a task reads the variables of its job and no others, and no
   CHECK_THAT(agent.get("/v1/allocations").body + agent.log(), !Catch::Contains("horse"));
 }
 
+TEST_CASE("a policy that is attached to a job gives its templates and its token more variables",
+          "[integration][template][variables][access]") {
+  Single single(absent_consul() + "acl {\n  enabled = true\n}\n");
+  auto& agent = single.agent;
+  const std::string token = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+  REQUIRE(await([&] { return agent.cli({"acl", "bootstrap", "-"}, token).code == 0; }));
+  agent.ask_with(token);
+  REQUIRE(ready(agent));
+  for (const std::string path : {"shared/db", "nomad/jobs/shop", "nomad/jobs/shop2", "private"})
+    REQUIRE(await([&] { return agent.cli({"var", "put", path, "k=horse"}).code == 0; }));
+  const std::string rules =
+      "namespace \"default\" {\nvariables {\npath \"shared/*\" { capabilities = [\"read\"] }\n}\n}\n";
+  CHECK_THAT(agent.cli({"acl", "policy", "apply", "-job=shop", "shared", "-"}, rules).err,
+             Catch::Contains("-namespace is required if -job is set"));
+  CHECK_THAT(agent
+                 .put("/v1/acl/policy/p",
+                      R"({"Name":"p","Rules":"node { policy = \"read\" }","JobACL":{"JobID":"j"}})")
+                 .body,
+             Catch::Contains("namespace must be set to set job ID"));
+  CHECK_THAT(
+      agent.cli({"acl", "policy", "apply", "-namespace=default", "-job=shop", "shared", "-"}, rules).out,
+      Catch::Contains(R"(It applies to all tasks of job "shop" in namespace "default".)"));
+  CHECK_THAT(agent.cli({"acl", "policy", "info", "shared"}).out, Catch::Contains("JobID     = shop"));
+
+  const auto files = file("local/x", "{{ with nomadVar \"shared/db\" }}{{ .k }}{{ end }}") +
+                     file("local/list", "{{ range nomadVarList }}{{ .Path }};{{ end }}") +
+                     "identity { env = true }\n";
+  submit(agent, {.id = "shop",
+                 .in_task = files,
+                 .command = "printf %s $NOMAD_TOKEN >local/token; echo yes >local/ready; exec sleep 1000"});
+  submit(agent, {.id = "shop2", .in_task = files});
+  CHECK(line_in(agent, "shop", "local/x", "horse") == "horse");
+  const std::string listed = "nomad/jobs/shop;shared/db;";
+  CHECK(line_in(agent, "shop", "local/list", listed) == listed);
+  CHECK(
+      has(agent, "/v1/job/shop2/allocations", "nomad.var.block(shared/db@default.global) is not permitted"));
+
+  REQUIRE(line_in(agent, "shop", "local/ready", "yes") == "yes");
+  const auto own =
+      agent.get("/v1/client/fs/cat/" + newest_alloc(agent, "shop") + "?path=main/local/token").body;
+  agent.ask_with(own);
+  CHECK(agent.get("/v1/var/shared/db").status == 200);
+  CHECK(agent.get("/v1/services").status == 200);
+  CHECK(agent.get("/v1/var/private").status == 403);
+  CHECK(agent.get("/v1/job/shop").status == 403);
+  agent.ask_with(token);
+  REQUIRE(agent.cli({"acl", "policy", "delete", "shared"}).code == 0);
+  agent.ask_with(own);
+  CHECK(agent.get("/v1/var/shared/db").status == 403);
+}
+
 TEST_CASE("templates list and read secrets of a Vault with https, which other users of the host cannot read",
           "[integration][template][vault]") {
   FakeVault vault;

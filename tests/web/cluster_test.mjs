@@ -135,6 +135,16 @@ export default {
       const made =
           (await agent.ask('GET', '/v1/acl/tokens', undefined, secret)).find((one) => one.Name === 'wall');
       assert.deepEqual(made.Policies, ['watcher']);
+      // A policy that is saved again stays attached to its tasks.
+      const JobACL = {Namespace: 'default', JobID: 'late', Group: '', Task: ''};
+      await agent.ask(
+          'PUT', '/v1/acl/policy/own', {Name: 'own', Rules: 'node { policy = "read" }', JobACL}, secret);
+      await tab.open(`${agent.url}/ui/access-control/policies/own`);
+      await tab.shows('-namespace=default -job=late');
+      await tab.press('Save');
+      await tab.shows('Saved.');
+      assert.deepEqual((await agent.ask('GET', '/v1/acl/policy/own', undefined, secret)).JobACL, JobACL);
+      await tab.press('Access');
       await tab.press('Forget token');
       await tab.until(`!!document.querySelector("input[type=password]")`);
       // Who may only read sees what is allowed, and is told so when changing something.

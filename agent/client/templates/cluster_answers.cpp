@@ -67,6 +67,7 @@ std::optional<core::server::Query> cluster_query(const Need& need, std::uint64_t
   out.ask = *ask;
   (need.source == Need::Source::variables ? out.prefix : out.id) = need.path;
   if (!need.space.empty()) out.ns = need.space;
+  out.task = {need.reader[0], need.reader[1], need.reader[2], need.reader[3]};
   out.stale = true;
   out.min_index = index;
   out.wait = wait;

@@ -28,6 +28,7 @@ struct TemplateSources::Watch {
   Need need;
   std::uint64_t index = 0;
   unsigned failures = 0;  // consecutive failures
+  bool denied = false;    // by the last answer
   std::function<void()> give_up;
   net::uv::Timer again;
   net::uv::Lifetime lifetime;
@@ -70,8 +71,9 @@ void TemplateSources::reconsider() {
 
 bool TemplateSources::denies(const core::client::TaskId& task, const Need& need) const {
   const auto follower = followers_.find(task);
-  return follower != followers_.end() && follower->second.asked.contains(need) &&
-         !follower->second.by_name.contains(need);
+  if (follower == followers_.end()) return false;
+  const auto meant = follower->second.by_name.find(need);
+  return meant != follower->second.by_name.end() && watches_.at(meant->second)->denied;
 }
 
 core::tmpl::Known TemplateSources::known_to(const core::client::TaskId& task) const {
@@ -100,6 +102,8 @@ void TemplateSources::ask(Watch& watch) {
 }
 
 void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
+  const bool denied = is_variable(watch.need) && !answer.ok() && answer.error().code == core::Errc::denied;
+  const bool was_denied = std::exchange(watch.denied, denied);
   if (!answer.ok()) {
     if (watch.failures++ == 0)
       LOG(log_, warn, "no answer for a template; what was known stays", {"wants", to_text(watch.need)},
@@ -107,7 +111,9 @@ void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
            watch.need.has_secret ? "not shown, because it may quote a secret" : answer.error().detail});
     const auto delay =
         std::min(kFirstRetry * (std::int64_t{1} << std::min(watch.failures - 1, 10U)), kLastRetry);
-    return watch.again.arm(loop_.now() + delay);
+    watch.again.arm(loop_.now() + delay);
+    if (denied && !was_denied) tell_followers(Need(watch.need));
+    return;
   }
   if (std::exchange(watch.failures, 0) > 0)
     LOG(log_, info, "templates are answered again", {"wants", to_text(watch.need)});
@@ -124,6 +130,11 @@ void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
     ask(watch);
   if (!is_new) return;
   known_.insert_or_assign(need, std::move(answer->value));
+  tell_followers(need);
+}
+
+// They may end watches.
+void TemplateSources::tell_followers(const Need& need) {
   std::vector<std::function<void()>> told;
   for (const auto& [_, follower] : followers_)
     if (follower.needs.contains(need)) told.push_back(follower.on_news);

@@ -22,6 +22,11 @@ inline bool is_secret(const core::tmpl::Need& need) {
   return need.source == core::tmpl::Need::Source::secret || need.source == core::tmpl::Need::Source::secrets;
 }
 
+inline bool is_variable(const core::tmpl::Need& need) {
+  return need.source == core::tmpl::Need::Source::variable ||
+         need.source == core::tmpl::Need::Source::variables;
+}
+
 class TemplateSources {
  public:
   using Need = core::tmpl::Need;
@@ -30,7 +35,7 @@ class TemplateSources {
   using Ask = std::function<std::function<void()>(const Need& need, std::uint64_t index,
                                                   net::uv::Done<SourceAnswer> done)>;
   // Converts a need of a task's template to the need to query, for example by adding the namespace. Empty:
-  // the task may not read it. If no function is set, needs are used unchanged.
+  // the task is gone. If no function is set, needs are used unchanged.
   using Meant = std::function<std::optional<Need>(const core::client::TaskId& task, const Need& need)>;
   TemplateSources(net::uv::Loop& loop, Ask ask, core::Logger logger, Meant meant = {});
   ~TemplateSources();
@@ -44,13 +49,14 @@ class TemplateSources {
 
   // All known items that this task needs.
   core::tmpl::Known known_to(const core::client::TaskId& task) const;
-  // Whether the task needs the item and may not read it.
+  // Whether the task needs the item, and the servers have refused it.
   bool denies(const core::client::TaskId& task, const Need& need) const;
 
  private:
   struct Watch;
   void ask(Watch& watch);
   void heard(Watch& watch, core::Result<SourceAnswer> answer);
+  void tell_followers(const Need& need);
   void drop_unneeded();
 
   net::uv::Loop& loop_;

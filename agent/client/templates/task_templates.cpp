@@ -13,7 +13,7 @@ namespace {
 constexpr core::Duration kTellAfter = std::chrono::seconds(3);
 constexpr std::size_t kNamesTold = 3;
 constexpr const char* kReadable =
-    "with ACLs a task reads only nomad/jobs, and below it the paths of its job, its group and itself";
+    "beyond the variables of its job, its group and itself, a task needs a policy (acl policy apply -job)";
 constexpr core::Duration kQuietMin = std::chrono::seconds(5), kQuietMax = std::chrono::minutes(4);
 
 // All templates are rendered together, so the longest times apply.

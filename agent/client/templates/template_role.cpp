@@ -9,7 +9,7 @@
 #include "agent/discovery/consul_options.h"
 #include "core/client/health.h"
 #include "core/client/task_events.h"
-#include "core/model/variable.h"
+#include "core/model/workload.h"
 
 namespace agent::client {
 namespace {
@@ -77,7 +77,6 @@ TemplateRole::TemplateRole(net::uv::Loop& loop, const config::Config& config, Ga
       cluster_(cluster),
       vault_(vault),
       region_(config.region),
-      guarded_(config.acl.enabled),
       log_(logger.named("template")),
       rng_(rng),
       settings_(config.client.templates),
@@ -246,25 +245,21 @@ RestartTurns::Stand TemplateRole::stand(const core::AllocId& id, core::WallTime 
   return served ? Stand::works : Stand::broken;
 }
 
-// Services and variables are read from the job's namespace, unless the template names another. The servers
-// let a node read the variables of all its tasks, so access of the single task is checked here.
+// Services and variables are read from the job's namespace, unless the template names another. Servers decide
+// by the task which variables it may read.
 std::optional<core::tmpl::Need> TemplateRole::meant(const cc::TaskId& task, core::tmpl::Need need) const {
   using Source = core::tmpl::Need::Source;
   if (!has_consul_ && (need.source == Source::service || need.source == Source::services))
     need = {.source = need.source == Source::service ? Source::nomad_service : Source::nomad_services,
             .path = need.path,
             .has_secret = need.has_secret};
-  const bool variable = need.source == Source::variable || need.source == Source::variables;
-  if (!variable && need.source != Source::nomad_service && need.source != Source::nomad_services) return need;
+  if (!is_variable(need) && need.source != Source::nomad_service && need.source != Source::nomad_services)
+    return need;
   const auto alloc = node_->alloc(task.alloc);
   if (!alloc || !alloc->job) return std::nullopt;
   if (need.space.empty()) need.space = alloc->ns;
-  if (!variable || !guarded_) return need;
-  const auto job = alloc->job->parent_id.empty() ? alloc->job_id.text : std::string(alloc->job->parent_id);
-  const bool all_jobs = need.source == Source::variables && need.path == "nomad/jobs";
-  if (all_jobs || need.space != alloc->ns ||
-      !core::model::is_variable_of(need.path, job, alloc->task_group, task.task))
-    return std::nullopt;
+  if (const auto reader = core::model::workload_of(*alloc, task.task); is_variable(need))
+    need.reader = {reader.ns, reader.job, reader.group, reader.task};
   return need;
 }
 

@@ -45,7 +45,6 @@ class TemplateRole {
   Gateway& cluster_;
   VaultRole& vault_;
   std::string region_;
-  bool guarded_;  // ACLs are enabled, so access to variables is checked
   core::Logger log_;
   core::Rng rng_;
   config::TemplateSettings settings_;

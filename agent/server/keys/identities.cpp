@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/model/identity.h"
-#include "core/model/variable.h"
 #include "core/server/identity_claims.h"
 #include "net/secure/keys.h"
 
@@ -41,21 +40,24 @@ core::Result<core::acl::Report> Identities::task_of(std::string_view token) cons
   const auto shown = core::from_json<core::server::TaskClaims>(*claims);
   if (!shown.ok() || shown->audience != core::model::kOwnAudience) return refused;
   const auto alloc = driver_.view()->alloc(shown->alloc);
-  if (!alloc || alloc->client_terminal()) return refused;
-  core::acl::Report out{.accessor = {},
-                        .name = "task " + shown->task + " of allocation " + alloc->id.text,
-                        .manages = false,
-                        .expires = {},
-                        .policies = {}};
-  std::string paths;
-  for (const auto& path : core::server::own_variables(shown->job, alloc->task_group, shown->task))
-    if (core::model::check_variable_path(path).ok())
-      paths += "path " + core::quoted(path) + " { capabilities = [\"read\", \"list\"] }\n";
-  core::model::AclPolicy own;
-  own.name = "task";
-  own.rules = "namespace " + core::quoted(alloc->ns) + " {\nvariables {\n" + paths + "}\n}\n";
-  out.policies.push_back(std::move(own));
+  if (!alloc || !alloc->job || alloc->client_terminal()) return refused;
+  auto out = core::acl::look_up(*driver_.view(), core::model::workload_of(*alloc, shown->task));
+  out.name = "task " + shown->task + " of allocation " + alloc->id.text;
   return out;
+}
+
+void Identities::forget_if_changed() {
+  const auto index = driver_.view()->records_index();
+  if (std::exchange(known_at_, index) == index && known_.size() + known_tasks_.size() < kKnownMax) return;
+  known_.clear();
+  known_tasks_.clear();
+}
+
+core::acl::IdentityPtr Identities::of_task(const core::model::Workload& task) {
+  forget_if_changed();
+  auto& known = known_tasks_[task];
+  if (!known) known = core::acl::identify(core::acl::look_up(*driver_.view(), task));
+  return known;
 }
 
 core::Result<core::acl::IdentityPtr> Identities::find(std::string_view secret) {
@@ -63,8 +65,7 @@ core::Result<core::acl::IdentityPtr> Identities::find(std::string_view secret) {
     TRY(const auto task, task_of(secret));
     return core::acl::identify(task);
   }
-  const auto index = driver_.view()->records_index();
-  if (std::exchange(known_at_, index) != index || known_.size() >= kKnownMax) known_.clear();
+  forget_if_changed();
   if (const auto known = known_.find(secret); known != known_.end()) return living(known->second);
   TRY(const auto found, report(digest_of(secret)));
   return known_.emplace(secret, core::acl::identify(found)).first->second;

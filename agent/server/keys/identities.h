@@ -3,6 +3,7 @@
 // record of the state (policies, tokens, ...), so most requests need only one hash lookup.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -26,13 +27,14 @@ class Identities {
   // What the state says about a token, for agents that have no state. `shown`: the digest of its secret, or
   // the whole identity of a task. Looked up again as by identify().
   void report(const std::string& shown, net::uv::Done<core::acl::Report> done);
+  core::acl::IdentityPtr of_task(const core::model::Workload& task);
 
  private:
   core::Result<core::acl::Report> report(const std::string& shown) const;
   core::Result<core::acl::IdentityPtr> find(std::string_view secret);
-  // Accepts the workload identity that servers signed for a task: while the task runs, it may read its
-  // own variables.
+  // Accepts the workload identity that servers signed for a task, while the task runs.
   core::Result<core::acl::Report> task_of(std::string_view token) const;
+  void forget_if_changed();
   // Whether another server may know more than this one.
   bool may_be_behind() const { return !driver_.leads() || !driver_.alone(); }
   core::Result<core::acl::IdentityPtr> living(const core::acl::IdentityPtr& identity) const;
@@ -46,6 +48,7 @@ class Identities {
   Queries& queries_;
   Secrets& secrets_;
   std::unordered_map<std::string, core::acl::IdentityPtr, Hash, std::equal_to<>> known_;  // by secret
+  std::map<core::model::Workload, core::acl::IdentityPtr> known_tasks_;
   core::Index known_at_;
   net::uv::Lifetime lifetime_;
 };

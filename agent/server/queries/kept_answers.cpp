@@ -33,6 +33,7 @@ std::string question_of(Query query) {
   query.wait = {};
   query.node = {};
   query.secret_id.clear();
+  query.task = {};
   return core::to_compact_json(query);
 }
 

@@ -11,6 +11,12 @@ const kExample = `namespace "default" {
   policy = "read"
 }`;
 
+// Those that attach the policy to its tasks.
+const flagsOf = ({JobACL: tasks}) =>
+    Object.entries({namespace: tasks?.Namespace, job: tasks?.JobID, group: tasks?.Group, task: tasks?.Task})
+        .filter(([, value]) => value)
+        .map(([flag, value]) => `-${flag}=${value}`);
+
 async function read(state, name) {
   try {
     const policy = await (await request('GET', address`/v1/acl/policy/${name}`)).json();
@@ -25,9 +31,9 @@ async function read(state, name) {
 async function save(state, event) {
   event.preventDefault();
   Object.assign(state, {error: null, saved: false});
-  const {Name, Description, Rules} = state.policy;
+  const {Name, Description, Rules, JobACL} = state.policy;
   try {
-    await change('PUT', address`/v1/acl/policy/${Name}`, {Name, Description, Rules});
+    await change('PUT', address`/v1/acl/policy/${Name}`, {Name, Description, Rules, JobACL});
     state.saved = true;
     if (state.isNew) m.route.set('/access-control');
   } catch (error) {
@@ -48,6 +54,7 @@ export const Policy = {
     if (error?.needsToken) return m(TokenForm, {error});
     return [
       title(isNew ? 'Create a policy' : `Policy ${policy.Name}`),
+      policy.JobACL && m('p', 'Tasks have it without a token: ', m('code', flagsOf(policy).join(' '))),
       m('form', {onsubmit: (event) => save(state, event), oninput: () => (state.saved = false)},
         [
           isNew && field(policy, 'Name', 'Name', {required: true}),
@@ -66,7 +73,7 @@ export const Policy = {
           m.route.set('/access-control');
         },
       }),
-      inShell('nomad', 'acl', 'policy', 'apply', policy.Name || 'NAME', 'FILE'),
+      inShell('nomad', 'acl', 'policy', 'apply', ...flagsOf(policy), policy.Name || 'NAME', 'FILE'),
     ];
   },
 };

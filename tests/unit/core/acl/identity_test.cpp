@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include <set>
+
 #include "core/acl/identity.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
@@ -94,4 +96,59 @@ TEST_CASE("a management token may everything, until it expires", "[acl]") {
   CHECK(who->rights.manages());
   CHECK_FALSE(who->expired(WallTime{999}));
   CHECK(who->expired(WallTime{1000}));
+}
+
+TEST_CASE("a task has the policies that are attached to it, its group, its job or its namespace", "[acl]") {
+  Register r;
+  const auto attach = [&](const std::string& name, std::optional<Workload> tasks) {
+    r.put(to_record(AclPolicy{.name = name,
+                              .description = {},
+                              .rules = R"(node { policy = "read" })",
+                              .tasks = std::move(tasks),
+                              .hash = {}}));
+  };
+  attach("anonymous", std::nullopt);
+  attach("of-namespace", Workload{"shop", "", "", ""});
+  attach("of-job", Workload{"shop", "web", "", ""});
+  attach("of-group", Workload{"shop", "web", "site", ""});
+  attach("of-task", Workload{"shop", "web", "site", "server"});
+  const auto policies = [&](const Workload& task) {
+    const auto names = acl::identify(acl::look_up(r.state, task))->policies;
+    return std::set<std::string>(names.begin(), names.end());
+  };
+  using Names = std::set<std::string>;
+  CHECK(policies({"shop", "web", "site", "server"}) ==
+        Names{"of-namespace", "of-job", "of-group", "of-task"});
+  CHECK(policies({"shop", "web", "site", "helper"}) == Names{"of-namespace", "of-job", "of-group"});
+  CHECK(policies({"shop", "web", "other", "server"}) == Names{"of-namespace", "of-job"});
+  CHECK(policies({"shop", "web2", "site", "server"}) == Names{"of-namespace"});
+  CHECK(policies({"default", "web", "site", "server"}).empty());
+}
+
+TEST_CASE("a task reads its own variables unless a rule with their exact path says otherwise", "[acl]") {
+  auto rights = acl::Rights::of_task({"shop", "web", "site", "server"});
+  const auto reads = [&](const std::string& path) {
+    return rights.variable("shop", path, acl::VariableAct::read);
+  };
+  for (const auto* own :
+       {"nomad/jobs", "nomad/jobs/web", "nomad/jobs/web/site", "nomad/jobs/web/site/server"})
+    CHECK(reads(own));
+  for (const auto* other :
+       {"nomad/jobs/web2", "nomad/jobs/web/other", "nomad/jobs/web/site/server/x", "shared"})
+    CHECK_FALSE(reads(other));
+  CHECK_FALSE(rights.variable("default", "nomad/jobs/web", acl::VariableAct::read));
+  CHECK_FALSE(rights.variable("shop", "nomad/jobs/web", acl::VariableAct::write));
+
+  rights.add(acl::parse_policy(R"(namespace "shop" {
+    variables {
+      path "*" { capabilities = ["read"] }
+      path "nomad/jobs/*" { capabilities = ["deny"] }
+      path "nomad/jobs/web" { capabilities = ["deny"] }
+    }
+  })")
+                 .value());
+  CHECK(reads("shared"));
+  CHECK(reads("nomad/jobs/web/site"));
+  CHECK_FALSE(reads("nomad/jobs/web"));
+  CHECK_FALSE(reads("nomad/auth-methods/work"));
 }

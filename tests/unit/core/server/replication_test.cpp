@@ -19,7 +19,8 @@ model::Record token(const std::string& accessor, bool global) {
   return to_record(out);
 }
 model::Record policy(const std::string& name, const std::string& rules = "") {
-  return to_record(model::AclPolicy{.name = name, .description = {}, .rules = rules, .hash = {}});
+  return to_record(
+      model::AclPolicy{.name = name, .description = {}, .rules = rules, .tasks = {}, .hash = {}});
 }
 model::Record name_space(const std::string& name) {
   model::Namespace out;

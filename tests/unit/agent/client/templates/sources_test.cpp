@@ -198,8 +198,21 @@ TEST_CASE("watches move when needs come to mean something else", "[client][templ
   sources.reconsider();
   REQUIRE(asked.size() == 2);
   CHECK(asked[1].source == Need::Source::nomad_service);
-  CHECK_FALSE(sources.denies(task, kDb));
-  meaning.reset();
-  sources.reconsider();
-  CHECK(sources.denies(task, kDb));
+}
+
+TEST_CASE("a task is told when the servers refuse a variable, but not when they cannot answer",
+          "[client][template]") {
+  Rig rig;
+  int news = 0;
+  const core::client::TaskId task{{"a1"}, "web"};
+  const Need theirs{.source = Need::Source::variable, .path = "theirs"},
+      unknown{.source = Need::Source::variable, .path = "unknown"};
+  rig.sources.follow(task, {theirs, unknown}, [&] { ++news; });
+  CHECK_FALSE(rig.sources.denies(task, theirs));
+  rig.asked.at(1).done(core::Error{core::Errc::not_found, "no such task is known to run on the node"});
+  CHECK(news == 0);
+  rig.asked.at(0).done(core::Error{core::Errc::denied, "Permission denied"});
+  CHECK(news == 1);
+  CHECK(rig.sources.denies(task, theirs));
+  CHECK_FALSE(rig.sources.denies(task, unknown));
 }
