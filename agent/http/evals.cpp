@@ -137,14 +137,13 @@ void evaluation(const Call& call) {
     of_job.ask = Ask::job_evals;
     of_job.id = eval->job_id;
     of_job.ns = eval->ns;
-    call.gateway().query(std::move(of_job), [call, whole = found->json,
-                                             index = found->index](const core::Result<QueryAnswer>& others) {
+    call.gateway().query(std::move(of_job), [call, found = *found](const core::Result<QueryAnswer>& others) {
       if (!others.ok()) return call.fail(others.error());
       const std::string_view listed = others->json ? *others->json : std::string_view("[]");
       const auto all = core::from_json<std::vector<RelatedEval>>(listed, {.bytes = listed.size()});
       if (!all.ok()) return call.fail(all.error());
       const auto linked = related_to(call.id(), *all);
-      call.ok(with_member(*whole, "RelatedEvals", linked.empty() ? "[]" : core::to_json(linked)), index);
+      call.ok(with_member(*found.json, "RelatedEvals", linked.empty() ? "[]" : core::to_json(linked)), found);
     });
   });
 }
@@ -156,7 +155,8 @@ void count_evaluations(const Call& call) {
     const auto all = core::json::parse(*answer.json, {.bytes = answer.json->size()});
     const auto count = all.ok() ? all->root().size() : 0;
     return "{\"Count\":" + std::to_string(count) + ",\"Index\":" + core::to_string(answer.index) +
-           ",\"LastContact\":0,\"KnownLeader\":" + (answer.known_leader ? "true" : "false") + "}";
+           ",\"LastContact\":" + std::to_string(answer.last_contact.count()) +
+           ",\"KnownLeader\":" + (answer.known_leader ? "true" : "false") + "}";
   });
 }
 

@@ -325,7 +325,7 @@ void job_versions(const Call& call) {
           return call.fail(
               404, given ? "job has no version " + std::to_string(version)
                          : "tag " + core::quoted(tag) + " not found on job " + core::quoted(call.id()));
-        call.ok(versions_answer(answer, diffs_from(*base, versions)), answer.index);
+        call.ok(versions_answer(answer, diffs_from(*base, versions)), answer);
       });
 }
 

@@ -69,6 +69,7 @@ struct Search {
   std::map<std::string, bool, std::less<>> truncated;
   core::Index index;
   bool known_leader = true;
+  core::Duration last_contact{};  // the longest of all answers
   std::size_t waiting = 0;
   std::optional<core::Error> failed;
 };
@@ -94,12 +95,15 @@ void answer(const Search& search) {
   w.key("Index");
   w.uint64(search.index.value);
   w.key("LastContact");
-  w.uint64(0);
+  core::encode(w, search.last_contact);
   w.key("KnownLeader");
   w.boolean(search.known_leader);
   w.end_object();
-  search.call.ok(w.take(),
-                 {.json = {}, .index = search.index, .known_leader = search.known_leader, .next_token = {}});
+  search.call.ok(w.take(), {.json = {},
+                            .index = search.index,
+                            .known_leader = search.known_leader,
+                            .last_contact = search.last_contact,
+                            .next_token = {}});
 }
 
 void take(Search& search, std::string_view context, core::Result<QueryAnswer> found) {
@@ -120,6 +124,7 @@ void take(Search& search, std::string_view context, core::Result<QueryAnswer> fo
   truncated = !found->next_token.empty();
   search.index = std::max(search.index, found->index);
   search.known_leader = search.known_leader && found->known_leader;
+  search.last_contact = std::max(search.last_contact, found->last_contact);
 }
 
 // A filter for the namespaces or node pools that the asker may see.

@@ -165,6 +165,8 @@ Result<Prepared> prepare(DeleteEvals&& command, Setting& s) {
     return Error{Errc::invalid, "request includes " + std::to_string(command.evals.size()) +
                                     " evaluation IDs, must be " + std::to_string(limits::kReapIdsMax) +
                                     " or fewer"};
+  for (const auto& id : command.evals)
+    if (!s.view.eval(id)) return Error{Errc::not_found, "eval not found: " + id.text};
   return Prepared(Write{model::Reaped{.collected_by = "eval-delete",
                                       .evals = std::move(command.evals),
                                       .allocs = {},
@@ -181,6 +183,7 @@ Result<Prepared> prepare(const StopAlloc& command, Setting& s) {
   // Allocations of system jobs and canaries have no other place to go to: they are stopped and placed anew.
   const bool elsewhere = command.reschedule && !alloc->job->everywhere() && !alloc->health.canary;
   (elsewhere ? wish.force_reschedule : wish.migrate) = true;
+  if (elsewhere) wish.reschedule = true;  // what clients of the API look at
   if (command.no_shutdown_delay) wish.no_shutdown_delay = true;
   event.evals.push_back(make_eval(*alloc->job, model::trigger::kAllocStop, s));
   Answer answer;

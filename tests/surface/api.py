@@ -154,8 +154,10 @@ class Round:
             yield 'absent', int(call.notes.get('absent', 404)), self.send(call, target, body)
 
     def blocking_faults(self, call, answer):
-        if call.method != 'GET' or 'X-Nomad-KnownLeader' not in answer.headers or 'instant' in call.notes:
+        if call.method != 'GET' or 'X-Nomad-Index' not in answer.headers or 'instant' in call.notes:
             return []
+        if 'X-Nomad-KnownLeader' not in answer.headers:
+            return ['an index without X-Nomad-KnownLeader']
         begun = time.monotonic()
         late = self.send(call, with_parameter(call.target, f'index=999999999&wait={WAIT_MS}ms'))
         waited = time.monotonic() - begun >= (WAIT_MS - 1) / 1000

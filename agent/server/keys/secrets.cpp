@@ -196,19 +196,30 @@ core::Result<Secrets::Active> Secrets::active() {
 void Secrets::with_active(net::uv::Done<Active> done) {
   auto now = active();
   if (now.ok()) return done(std::move(now));
-  const auto once_more = lifetime_.guard([this, done](const core::Status&) { done(active()); });
-  if (now.error().code != Errc::not_found) return wrapping_.gather(once_more);
-  // Another server may be making the first key at the same moment. The later command fails with a conflict,
-  // and the key is in the state then.
+  if (now.error().code != Errc::not_found)
+    return wrapping_.gather(lifetime_.guard([this, done](const core::Status&) { done(active()); }));
+  await_first_.push_back(std::move(done));
+  if (await_first_.size() == 1) make_first_key();
+}
+
+// Another server may be making it at the same moment. The later command fails with a conflict, and the key is
+// in the state then.
+void Secrets::make_first_key() {
+  const auto in_state = lifetime_.guard([this](const core::Status& current) {
+    if (!current.ok()) return first_key_made(current.error());
+    if (const auto there = active(); there.ok()) return first_key_made(there);
+    wrapping_.gather(lifetime_.guard([this](const core::Status&) { first_key_made(active()); }));
+  });
   forwarder_.submit(core::server::AddRootKey{.key = {.key = {}, .only_first = true, .rekey = false}},
-                    lifetime_.guard([this, done, once_more](const core::Result<core::server::Answer>& added) {
-                      if (!added.ok() && added.error().code != Errc::conflict) return done(added.error());
-                      barrier_.pass(lifetime_.guard([this, done, once_more](const core::Status& current) {
-                        if (!current.ok()) return done(current.error());
-                        const auto there = active();
-                        there.ok() ? done(there) : wrapping_.gather(once_more);
-                      }));
+                    lifetime_.guard([this, in_state](const core::Result<core::server::Answer>& added) {
+                      if (!added.ok() && added.error().code != Errc::conflict)
+                        return first_key_made(added.error());
+                      barrier_.pass(in_state);
                     }));
+}
+
+void Secrets::first_key_made(const core::Result<Active>& key) {
+  for (const auto& done : std::exchange(await_first_, {})) done(key);
 }
 
 void Secrets::complete(core::server::Command command, net::uv::Done<core::server::Command> done) {
@@ -318,7 +329,14 @@ core::Result<std::string> Secrets::claims(std::string_view token) {
   });
 }
 
-core::Result<QueryAnswer> Secrets::keys(Ask ask) {
+void Secrets::keys(Ask ask, net::uv::Done<QueryAnswer> done) {
+  if (ask != Ask::public_keys || !driver_.view()->root_keys().empty()) return done(present_keys(ask));
+  with_active([this, ask, done = std::move(done)](const core::Result<Active>& first) {
+    first.ok() ? done(present_keys(ask)) : done(first.error());
+  });
+}
+
+QueryAnswer Secrets::present_keys(Ask ask) {
   const auto view = driver_.view();
   const auto all = view->root_keys();
   const auto used = core::model::active_key(all, loop_.wall());

@@ -45,8 +45,9 @@ class Secrets {
   // The claims of a token that one of our keys signed. Errc::denied.
   core::Result<std::string> claims(std::string_view token);
   // Ask::root_keys: the keys' metadata for operators. Ask::public_keys: the public keys that verify tokens,
-  // as a JWK set (RFC 7517).
-  core::Result<core::server::QueryAnswer> keys(core::server::Ask ask);
+  // as a JWK set (RFC 7517). Makes the first key if there is none: verifiers are set up before any task has a
+  // token, and refuse an empty set or keep it for long.
+  void keys(core::server::Ask ask, net::uv::Done<core::server::QueryAnswer> done);
 
  private:
   struct Active {
@@ -56,8 +57,11 @@ class Secrets {
   core::Result<OpenedKey> opened(const core::model::RootKey& sealed);
   core::Result<OpenedKey> opened(const std::string& id);
   core::Result<Active> active();
+  core::server::QueryAnswer present_keys(core::server::Ask ask);
   // The key that encrypts now. Makes the first one if there is none.
   void with_active(net::uv::Done<Active> done);
+  void make_first_key();
+  void first_key_made(const core::Result<Active>& key);
   void seal_items(core::server::SetVariable command, net::uv::Done<core::server::Command> done);
   void make_key(core::server::AddRootKey command, net::uv::Done<core::server::Command> done);
   void seal_key(core::server::AddRootKey command, const OpenedKey& key,
@@ -74,6 +78,7 @@ class Secrets {
   core::Logger log_;
   HeldBarrier barrier_;
   std::map<std::string, OpenedKey> opened_;
+  std::vector<net::uv::Done<Active>> await_first_;
   core::server::Ticket watched_ = 0;
   unsigned gathered_ = 0;  // failed attempts in a row to get missing keys
   bool gathering_ = false, sealing_anew_ = false, rotating_ = false;

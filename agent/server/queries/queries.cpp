@@ -219,7 +219,9 @@ void Queries::read(Ticket ticket) {
     return end_read(ticket, settings());
   if (const auto answers = in_view(query.ask)) return look_through(ticket, query, answers);
   if (query.ask == Ask::root_keys || query.ask == Ask::public_keys)
-    return end_read(ticket, secrets_.keys(query.ask));
+    return secrets_.keys(query.ask, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
+      end_read(ticket, std::move(keys));
+    }));
   driver_.when_stored(lifetime_.guard([this, ticket](const core::Status& stored) {
     const auto& asked = open_.at(ticket).query;
     if (!stored.ok() && !asked.stale) return end_read(ticket, stored.error());

@@ -217,6 +217,7 @@ TEST_CASE("a job's failed allocations can be replaced at once, and running ones 
   CHECK(stopped.allocs.at(runs->id).no_shutdown_delay == true);
   const auto one = office.written<AllocTransitionsSet>(server::StopAlloc{runs->id, true, true});
   CHECK(one.allocs.at(runs->id).force_reschedule == true);
+  CHECK(one.allocs.at(runs->id).reschedule == true);
   CHECK_FALSE(one.allocs.at(runs->id).migrate);
 }
 
