@@ -130,13 +130,16 @@ void Agent::reopen_audit() {
         {"error", opened.error()});
 }
 
-net::http::Handler Agent::audited(net::http::Handler handler) {
-  if (!audit_) return handler;
-  return [this, handler = std::move(handler)](net::http::Request request, net::http::Responder responder) {
-    http::audit(*api_, request, responder,
-                [weak = std::weak_ptr<AuditFile>(audit_)](const std::string& line) {
-                  if (const auto file = weak.lock()) file->add(line);
-                });
+net::http::Handler Agent::logged(net::http::Handler handler) {
+  return [this, log = log_.named("http"), handler = std::move(handler)](net::http::Request request,
+                                                                        net::http::Responder responder) {
+    LOG(log, debug, "request", {"method", net::http::to_string(request.method)},
+        {"path", http::path_to_log(request.path)});
+    if (audit_)
+      http::audit(*api_, request, responder,
+                  [weak = std::weak_ptr<AuditFile>(audit_)](const std::string& line) {
+                    if (const auto file = weak.lock()) file->add(line);
+                  });
     handler(std::move(request), std::move(responder));
   };
 }
@@ -191,7 +194,7 @@ core::Status Agent::start_http() {
         {"error", why});
   };
   http_ = std::make_unique<net::http::Server>(
-      loop_, audited([this](net::http::Request request, net::http::Responder responder) {
+      loop_, logged([this](net::http::Request request, net::http::Responder responder) {
         router_->dispatch(std::move(request), std::move(responder));
       }),
       options);
@@ -213,8 +216,8 @@ void Agent::start_tunnels(net::http::ServerOptions options) {
   options.connections_per_address_max = http::Streams::kTalksMax;  // one server asks for many users
   for_tunnels_ = std::make_unique<net::http::Server>(
       loop_,
-      audited([router = http::routes_of_node(*router_)](net::http::Request request,
-                                                        net::http::Responder responder) {
+      logged([router = http::routes_of_node(*router_)](net::http::Request request,
+                                                       net::http::Responder responder) {
         router.dispatch(std::move(request), std::move(responder));
       }),
       std::move(options));
@@ -226,7 +229,7 @@ void Agent::start_tunnels(net::http::ServerOptions options) {
 // What is sent through a socket does not leave the host, so it is not encrypted.
 void Agent::start_task_api(net::http::ServerOptions options) {
   options.tls = nullptr;
-  for_tasks_ = std::make_unique<net::http::Server>(loop_, audited(http::for_tasks(*api_, *router_)),
+  for_tasks_ = std::make_unique<net::http::Server>(loop_, logged(http::for_tasks(*api_, *router_)),
                                                    std::move(options));
   client_->on_task_connection([this](const core::AllocId& alloc, net::uv::Stream stream) {
     for_tasks_->serve(std::move(stream), {.ip = alloc.text, .port = 0});
@@ -257,7 +260,7 @@ void Agent::start_relay() {
     server_->pass_to(server, request, responder, std::move(hooks));
   };
   answerer_ = std::make_unique<net::relay::Answerer>(
-      audited([this](net::http::Request request, net::http::Responder responder) {
+      logged([this](net::http::Request request, net::http::Responder responder) {
         router_->dispatch(std::move(request), std::move(responder));
       }));
   server_->on_passed([this](const net::rpc::Inbound& inbound) {
@@ -352,6 +355,8 @@ http::Self Agent::self() {
       server_->autopilot(stale, std::move(done));
     };
     self.schedulers_json = [this] { return server_->schedulers_json(); };
+    self.schedulers = [this] { return server_->schedulers(); };
+    self.set_schedulers = [this](config::Schedulers wish) { server_->set_schedulers(std::move(wish)); };
     self.leader_id = [this] { return server_->leader().value_or(core::ServerId{}).text; };
     self.sql = [this](std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {
       server_->sql().ask(std::move(sql), stale, allowed, std::move(done));
@@ -403,6 +408,7 @@ void Agent::stop(std::function<void()> done) {
                           put_down] {  // shared by both callbacks
     if (--*left == 0) put_down();
   };
+  if (events_) events_->end_streams();
   discovery_->stop(part_done);
   if (server_)
     server_->stop(part_done);

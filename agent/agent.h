@@ -64,7 +64,7 @@ class Agent {
         core::Logger logger);
   core::Status start_roles(std::function<void(const core::Error&)> on_failed);
   core::Status start_audit();
-  net::http::Handler audited(net::http::Handler handler);
+  net::http::Handler logged(net::http::Handler handler);  // in the log, and the audit log if there is one
   core::Status start_http();
   void start_tunnels(net::http::ServerOptions options);
   void start_task_api(net::http::ServerOptions options);

@@ -60,9 +60,6 @@ struct Rebalance {  // not in Nomad
   }
 };
 
-// What `enabled_schedulers` may name, beside "_core", which is always on.
-inline constexpr const char* kJobSchedulers[] = {"batch", "service", "sysbatch", "system"};
-
 struct Server {
   bool enabled = false;
   std::string authoritative_region, data_dir;

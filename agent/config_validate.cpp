@@ -10,6 +10,7 @@
 #include "agent/config_audit.h"
 #include "agent/config_drivers.h"
 #include "agent/config_lists.h"
+#include "agent/config_schedulers.h"
 #include "agent/log_syslog.h"
 #include "core/base/log.h"
 #include "core/model/held.h"
@@ -128,13 +129,8 @@ Status check_key(const Secret& key) {
 // Enough to change keys. When a stranger connects, each key costs one attempt to verify it.
 constexpr std::size_t kRpcKeysMax = 8;
 
-// Each scheduler is a thread.
-constexpr double kSchedulersMax = 256;
-
 Status check_schedulers(const Server& s) {
-  for (const auto& type : s.enabled_schedulers)
-    if (type != "_core" && std::count(std::begin(kJobSchedulers), std::end(kJobSchedulers), type) == 0)
-      return broken("server.enabled_schedulers: there is no scheduler \"" + type + "\"");
+  if (const auto own = Schedulers::of(s).check(); !own.ok()) return broken("server." + own.error().detail);
   const auto& config = s.default_scheduler_config;
   if (config.algorithm != "binpack" && config.algorithm != "spread")
     return broken("scheduler_algorithm must be \"binpack\" or \"spread\", not \"" + config.algorithm + "\"");
@@ -150,8 +146,6 @@ Status check_server(const Server& s) {
                   "' too high. Must be in range: [1, 1]");
   TRY(check_range("raft_multiplier", static_cast<double>(s.raft_multiplier), 1, 10));
   if (s.bootstrap_expect < 0) return broken("bootstrap_expect must not be negative");
-  TRY(check_range("server.num_schedulers", static_cast<double>(s.num_schedulers.value_or(0)), 0,
-                  kSchedulersMax));
   TRY(check_schedulers(s));
   if (s.event_buffer_size.value_or(0) < 0)
     return broken("Invalid Config, event_buffer_size must be non-negative");

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/config_schedulers.h"
 #include "agent/gateway.h"
 #include "agent/http/rights.h"
 #include "core/base/json.h"
@@ -80,8 +81,10 @@ struct Self {
   std::function<core::Index()> acl_reset = {};
   // How the leader judges the servers; with `stale`, what this server knows. Unset: no server here.
   std::function<void(bool stale, net::uv::Done<core::server::AutopilotReport>)> autopilot = {};
-  std::function<std::string()> schedulers_json = {};  // unset: no server here
-  std::function<std::string()> leader_id = {};        // empty: there is none; unset: no server here
+  std::function<std::string()> schedulers_json = {};  // these three are unset if there is no server here
+  std::function<config::Schedulers()> schedulers = {};
+  std::function<void(config::Schedulers)> set_schedulers = {};
+  std::function<std::string()> leader_id = {};  // empty: there is none; unset: no server here
   std::function<bool()> unformed = {};  // this server belongs to no cluster yet; unset: no server here
   // Runs an operator's SQL statement within the time allowed; unset: no server here.
   std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =

@@ -95,4 +95,9 @@ void audit(const Api& api, const Request& request, const Responder& responder,
   });
 }
 
+std::string_view path_to_log(std::string_view path) {
+  constexpr std::string_view kOfToken = "/v1/acl/token/";
+  return path.starts_with(kOfToken) ? kOfToken : path;
+}
+
 }  // namespace agent::http

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "agent/http/api.h"
 
@@ -13,5 +14,8 @@ namespace agent::http {
 // the head of it, or has been given up.
 void audit(const Api& api, const Request& request, const Responder& responder,
            std::function<void(const std::string&)> write);
+
+// For the agent's log: without the end of a path that names a token, where people also put its secret.
+std::string_view path_to_log(std::string_view path);
 
 }  // namespace agent::http

@@ -242,7 +242,9 @@ EventHub::EventHub(net::uv::Loop& loop, core::server::EventRing& ring, History* 
       pulse_(loop, [this] { pulse(); }),
       heartbeat_(loop, [this] { beat(); }) {}
 
-EventHub::~EventHub() {
+EventHub::~EventHub() { end_streams(); }
+
+void EventHub::end_streams() {
   while (!streams_.empty()) (*streams_.begin())->end();
 }
 

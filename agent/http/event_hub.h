@@ -44,6 +44,8 @@ class EventHub {
   // Call when there are new events in the ring.
   void news();
   void listen(const Call& call, Topics topics, core::Index from);
+  // Ends all streams in good order, so that listeners can tell a stop of the agent from a broken connection.
+  void end_streams();
   std::size_t listeners() const { return streams_.size(); }
 
  private:

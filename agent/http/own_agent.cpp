@@ -17,42 +17,14 @@ namespace {
 
 constexpr std::string_view kNoSchedulers = "only servers have schedulers";
 
-struct SchedulersBody {
+struct SchedulersBody : config::Schedulers {
   std::string server_id;
-  std::uint64_t workers = 0;
-  std::vector<std::string> kinds;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("server_id", &SchedulersBody::server_id);
-    visit("num_schedulers", &SchedulersBody::workers);
-    visit("enabled_schedulers", &SchedulersBody::kinds);
+    Schedulers::fields(visit);
   }
 };
-
-struct SchedulerNames {
-  std::vector<std::string> kinds;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("enabled_schedulers", &SchedulerNames::kinds);
-  }
-};
-struct SchedulerList {
-  std::string server_id;
-  std::vector<SchedulerNames> schedulers;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("server_id", &SchedulerList::server_id);
-    visit("schedulers", &SchedulerList::schedulers);
-  }
-};
-
-SchedulersBody schedulers_of(const Self& self) {
-  const auto all = core::from_json<SchedulerList>(self.schedulers_json());
-  if (!all.ok()) return {};
-  return {.server_id = all->server_id,
-          .workers = all->schedulers.size(),
-          .kinds = all->schedulers.empty() ? std::vector<std::string>() : all->schedulers.front().kinds};
-}
 
 // Whether this is the id of the agent's own node, or enough of it. An agent that passes a request on has
 // found out whose name or which beginning of an id it is.
@@ -120,20 +92,19 @@ void agent_schedulers(const Call& call) {
 
 void schedulers_config(const Call& call) {
   const auto& self = call.api().self;
-  self.schedulers_json ? call.ok(core::to_json(schedulers_of(self))) : call.fail(400, kNoSchedulers);
+  if (!self.schedulers) return call.fail(400, kNoSchedulers);
+  const auto now = self.schedulers();
+  call.ok(core::to_json(SchedulersBody{{now.workers, now.on()}, self.server_id}));
 }
 
 void set_schedulers_config(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.schedulers_json) return call.fail(400, kNoSchedulers);
-  auto wish = body_as<SchedulersBody>(call);
+  if (!self.set_schedulers) return call.fail(400, kNoSchedulers);
+  const auto wish = body_as<SchedulersBody>(call);
   if (!wish.ok()) return call.fail(wish.error());
-  auto now = schedulers_of(self);
-  std::sort(now.kinds.begin(), now.kinds.end());
-  std::sort(wish->kinds.begin(), wish->kinds.end());
-  if (wish->workers != now.workers || wish->kinds != now.kinds)
-    return call.fail(501,
-                     "schedulers do not change while the agent runs: set server.num_schedulers and restart");
+  if (const auto valid = wish->check(); !valid.ok())
+    return call.fail(400, "Invalid request: " + valid.error().detail);
+  self.set_schedulers({wish->workers, wish->enabled});
   schedulers_config(call);
 }
 

@@ -30,7 +30,7 @@ bool is_small(const core::server::ScheduleBatch& batch) {
 
 }  // namespace
 
-SchedulerPool::SchedulerPool(net::uv::Loop& loop, unsigned workers, core::leader::GcConfig gc,
+SchedulerPool::SchedulerPool(net::uv::Loop& loop, core::leader::GcConfig gc,
                              std::function<void(core::server::Scheduled)> on_scheduled)
     : loop_(loop),
       gc_(gc),
@@ -38,8 +38,7 @@ SchedulerPool::SchedulerPool(net::uv::Loop& loop, unsigned workers, core::leader
         busy_.erase(done.worker);
         tell(std::move(done));
       }),
-      begin_(loop, [this] { begin(); }),
-      worker_(loop, {.name = "scheduler", .threads = workers}) {}
+      begin_(loop, [this] { begin(); }) {}
 
 void SchedulerPool::run(core::server::ScheduleBatch batch) {
   busy_.insert(batch.worker);
@@ -61,7 +60,9 @@ core::server::Scheduled SchedulerPool::schedule(const core::server::ScheduleBatc
 }
 
 void SchedulerPool::hand_over(core::server::ScheduleBatch batch) {
-  const auto submitted = worker_.submit(
+  auto& thread =
+      threads_.try_emplace(batch.worker, loop_, net::uv::Worker::Options{.name = "scheduler"}).first->second;
+  const auto submitted = thread.submit(
       [this, batch = std::move(batch)]() -> core::Result<core::server::Scheduled> { return schedule(batch); },
       lifetime_.guard(
           [this](core::Result<core::server::Scheduled> done) { on_scheduled_(std::move(done).value()); }));

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -21,10 +22,9 @@ namespace agent::server {
 
 class SchedulerPool {
  public:
-  SchedulerPool(net::uv::Loop& loop, unsigned workers, core::leader::GcConfig gc,
+  SchedulerPool(net::uv::Loop& loop, core::leader::GcConfig gc,
                 std::function<void(core::server::Scheduled)> on_scheduled);
 
-  // REQUIRES: at most `workers` batches at a time, as core/server hands them out.
   void run(core::server::ScheduleBatch batch);
   // Whether this worker has a batch now.
   bool busy(std::uint32_t worker) const { return busy_.contains(worker); }
@@ -40,7 +40,7 @@ class SchedulerPool {
   std::vector<core::server::ScheduleBatch> batches_;  // submitted in this turn
   std::set<std::uint32_t> busy_;
   net::uv::Deferred begin_;
-  net::uv::Worker worker_;
+  std::map<std::uint32_t, net::uv::Worker> threads_;  // by worker; started for its first large batch
   net::uv::Lifetime lifetime_;
 };
 

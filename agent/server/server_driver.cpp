@@ -80,7 +80,7 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
                [this] {
                  if (on_write_) on_write_();
                }}),
-      schedulers_(loop, options_.server.workers, gc_config(options_.server),
+      schedulers_(loop, gc_config(options_.server),
                   [this](core::server::Scheduled scheduled) {
                     for (const auto& result : scheduled.results)
                       if (!result.core) meters().scheduler(result.type).add(result.took);

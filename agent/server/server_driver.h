@@ -120,6 +120,10 @@ class ServerDriver {
   }
   // Workers that may schedule while this server leads, and whether one does now.
   std::uint32_t scheduler_workers() const { return options_.server.workers; }
+  void set_scheduler_workers(std::uint32_t workers) {
+    options_.server.workers = workers;
+    feed(core::server::WorkersChanged{workers});
+  }
   bool schedules(std::uint32_t worker) const { return schedulers_.busy(worker); }
   bool leads() const { return server_.leads(); }
   const core::ServerId& self() const { return options_.server.raft.self; }

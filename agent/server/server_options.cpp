@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/server_options.h"
 
+#include "agent/config_schedulers.h"
+
 namespace agent::server {
 namespace {
 
@@ -38,8 +40,7 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.raft.news_wait = kNewsWait;
   out.region = config.region;
   out.scheduler = scheduler_config(given.default_scheduler_config);
-  // A leader without schedulers of its own still works for those of the other servers.
-  out.workers = given.num_schedulers > 0 ? static_cast<std::uint32_t>(*given.num_schedulers) : 2;
+  out.workers = config::Schedulers::of(given).threads();
   out.min_heartbeat_ttl = given.min_heartbeat_ttl;
   out.max_heartbeats_per_second = given.max_heartbeats_per_second;
   out.heartbeat_grace = given.heartbeat_grace;

@@ -178,7 +178,7 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
       loop_, env_, *driver_, *forwarder_, *queries_,
       Archives::Options{.directory = config.server.data_dir + "/archives", .region = config.region},
       rng.fork(), logger.named("server"));
-  membership_ = std::make_unique<Membership>(*driver_, *peers_, *wire_, id_);
+  membership_ = std::make_unique<Membership>(loop_, *driver_, *peers_, *wire_);
   lender_ = std::make_unique<Lender>(*driver_);
   log_repair_ = std::make_unique<LogRepair>(loop_, env_, config.server.data_dir, *driver_, *peers_, *wire_,
                                             id_, logger.named("server"));
@@ -217,7 +217,7 @@ core::Status ServerRole::start_gossip(const config::Config& config, const std::s
       logger.named("gossip"));
   if (!started.ok()) return core::within("failed to start gossip", std::move(started).error());
   gossip_ = std::move(*started);
-  schedulers_off_ = schedulers_off(config.server);
+  schedulers_ = config::Schedulers::of(config.server);
   look_for_schedulers();
   start_keyrings(config, logger.named("keyring"));
   regions_ = std::make_unique<Regions>(loop_, *gossip_, region_, neighbour_options(config, credentials_),
@@ -299,7 +299,14 @@ void ServerRole::move(const config::Config& config) {
   ASSERT(gossip.ok());  // as it was at the start
   wire_->move(rpc);
   formation_->move(rpc);
-  gossip_->move(std::move(gossip->gossip));
+  gossip_->announce(gossip->gossip.endpoint, with_schedulers_off(gossip->gossip.tags, schedulers_.off()));
+}
+
+void ServerRole::set_schedulers(config::Schedulers schedulers) {
+  schedulers_ = std::move(schedulers);
+  driver_->set_scheduler_workers(schedulers_.threads());
+  gossip_->announce(gossip_->self().endpoint, with_schedulers_off(gossip_->self().tags, schedulers_.off()));
+  look_for_schedulers();
 }
 
 void ServerRole::pass_to(const std::string& server, const net::http::Request& request,
@@ -346,7 +353,7 @@ void ServerRole::on_members(const std::vector<core::gossip::MemberEvent>& events
 }
 
 void ServerRole::look_for_schedulers() {
-  auto missing = schedulers_missing(schedulers_off_, gossip_->members(), region_);
+  auto missing = schedulers_missing(schedulers_.off(), gossip_->members(), region_);
   if (missing == schedulers_missing_) return;
   schedulers_missing_ = missing;
   for (const auto& type : missing)
@@ -410,14 +417,11 @@ std::string ServerRole::schedulers_json() const {
   text("server_id", id_.text);
   w.key("schedulers");
   w.begin_array();
-  std::vector<std::string> types{"_core"};
-  for (const auto* type : config::kJobSchedulers)
-    if (!schedulers_off_.contains(type)) types.emplace_back(type);
   for (std::uint32_t worker = 0; worker < driver_->scheduler_workers(); ++worker) {
     w.begin_object();
     text("id", id_.text + "-" + std::to_string(worker));
     w.key("enabled_schedulers");
-    core::encode(w, types);
+    core::encode(w, schedulers_.on());
     text("started", core::format_rfc3339(started_));
     text("status", leads() ? "Started" : "Paused");
     text("workload_status", !leads()                     ? "Paused"

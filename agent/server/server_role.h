@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "agent/config.h"
+#include "agent/config_schedulers.h"
 #include "agent/server/archives.h"
 #include "agent/server/cluster/autopilot.h"
 #include "agent/server/cluster/departures.h"
@@ -105,6 +106,9 @@ class ServerRole {
   // The Raft configuration as /v1/operator/raft/configuration shows it.
   std::string raft_json() const;
   bool unformed() const { return driver_->configuration().peers.empty(); }
+  const config::Schedulers& schedulers() const { return schedulers_; }
+  // Holds until the agent is restarted. REQUIRES: their check() passes.
+  void set_schedulers(config::Schedulers schedulers);
   // The workers as /v1/agent/schedulers shows them.
   std::string schedulers_json() const;
   // The "nomad", "raft" and "serf" sections of the agent's stats.
@@ -132,9 +136,10 @@ class ServerRole {
   store::PosixEnv env_;
   core::ServerId id_;
   std::string region_;
-  std::set<std::string> schedulers_off_, schedulers_missing_;  // on this server; on all of its region
-  std::optional<net::secure::Keyring> keys_;                   // moved to gossip when that starts
-  std::shared_ptr<net::secure::Credentials> credentials_;      // null: the cluster has no key
+  config::Schedulers schedulers_;
+  std::set<std::string> schedulers_missing_;               // on all servers of the region
+  std::optional<net::secure::Keyring> keys_;               // moved to gossip when that starts
+  std::shared_ptr<net::secure::Credentials> credentials_;  // null: the cluster has no key
   core::WallTime started_;
   bool follows_keyring_ = true;                  // RPC has no keys of its own: it uses gossip's
   std::unique_ptr<net::rpc::ClientPool> peers_;  // connections to other servers

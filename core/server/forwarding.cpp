@@ -19,8 +19,12 @@ bool is_report(const Command& command) {
 
 Forwarding::Move Forwarding::submit(Ticket ticket, const Command& command, const Leadership& seen,
                                     Instant now) {
-  const auto id = is_report(command) ? RequestId{} : ids_.next();
-  return start(ticket, {.id = id, .until = now + kHold, .asked = {}}, seen, now);
+  if (is_report(command)) return submit_once(ticket, seen, now);
+  return start(ticket, {.id = ids_.next(), .until = now + kHold, .asked = {}}, seen, now);
+}
+
+Forwarding::Move Forwarding::submit_once(Ticket ticket, const Leadership& seen, Instant now) {
+  return start(ticket, {.id = {}, .until = now + kHold, .asked = {}}, seen, now);
 }
 
 // If this server has just been elected, it first applies what earlier leaders committed. That takes

@@ -67,6 +67,8 @@ class Forwarding {
 
   // A command enters the cluster at this server.
   Move submit(Ticket ticket, const Command& command, const Leadership& seen, Instant now);
+  // The same for a request that has no id: it is only sent again if it was certainly not carried out.
+  Move submit_once(Ticket ticket, const Leadership& seen, Instant now);
   // Another server takes this one for the leader and has sent a command. It is not sent any further.
   Move take_over(Ticket ticket, RequestId id, const Leadership& seen, Instant now);
   // The command of the last move was answered, or could not be sent.

@@ -227,13 +227,12 @@ void begin_duties(State& s) {
                           .variable_locks = {},
                           .turns = leader::Turns(s.now),
                           .gc = leader::GcSchedule(gc_config(s.config), s.now),
-                          .idle_workers = {},
+                          .busy_workers = {},
                           .again = {},
                           .retry_max_plans_at = s.now + kRetryMaxPlans});
   plan_rebalance(s);
   auto& duties = *s.duties;
   duties.broker.refuse(s.schedulers_missing);
-  for (std::uint32_t worker = 0; worker < s.config.workers; ++worker) duties.idle_workers.insert(worker);
   s.view->each_eval([&](const model::EvalPtr& eval) {
     if (eval->status == model::EvalStatus::pending) duties.broker.enqueue(eval, s.now, s.wall);
     if (eval->status == model::EvalStatus::blocked) keep_blocked(s, eval);

@@ -100,11 +100,17 @@ void collect(State& s, ScheduleResult& result) {
   s.duties->broker.remove(result.eval);
 }
 
+std::optional<std::uint32_t> idle_worker(const State& s) {
+  for (std::uint32_t worker = 0; worker < s.config.workers; ++worker)
+    if (!s.duties->busy_workers.contains(worker)) return worker;
+  return std::nullopt;
+}
+
 }  // namespace
 
 void on_scheduled(State& s, Scheduled input) {
   if (!s.duties) return;  // made for a term that is over
-  s.duties->idle_workers.insert(input.worker);
+  s.duties->busy_workers.erase(input.worker);
   for (auto& result : input.results) {
     if (!s.duties->broker.outstanding(result.eval, result.token)) continue;
     if (result.core)
@@ -154,7 +160,7 @@ void settle_plans(State& s, Output& out) {
 void hand_out_evals(State& s, Output& out) {
   if (!s.duties || s.now < s.duties->next_batch) return;
   auto& duties = *s.duties;
-  while (!duties.idle_workers.empty()) {
+  while (const auto worker = idle_worker(s)) {
     auto tasks = take_again(duties);
     while (!s.scheduler.pause_eval_broker && tasks.size() < s.config.evals_per_batch) {
       auto lease = duties.broker.dequeue(s.now);
@@ -166,8 +172,8 @@ void hand_out_evals(State& s, Output& out) {
     }
     if (tasks.empty()) return;
     duties.next_batch = s.now + kBatchInterval;
-    const auto worker = duties.idle_workers.extract(duties.idle_workers.begin()).value();
-    out.schedule.push_back({.worker = worker,
+    duties.busy_workers.insert(*worker);
+    out.schedule.push_back({.worker = *worker,
                             .tasks = std::move(tasks),
                             .view = s.view,
                             .in_flight = duties.check.plans_in_flight(),
@@ -183,7 +189,7 @@ std::optional<Instant> next_hand_out(const State& s) {
   const bool again_due = std::any_of(again.begin(), again.end(),
                                      [&](const auto& one) { return !duties.check.is_in_flight(one.after); });
   const bool ready = duties.broker.ready() > 0 && !s.scheduler.pause_eval_broker;
-  if (duties.idle_workers.empty() || (!ready && !again_due)) return std::nullopt;
+  if (!idle_worker(s) || (!ready && !again_due)) return std::nullopt;
   return duties.next_batch;
 }
 

@@ -67,6 +67,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(Woke&) const {}
     void operator()(DiskFull& in) const { on_disk_full(s, in, out); }
     void operator()(SchedulersMissing& in) const { on_schedulers_missing(s, std::move(in)); }
+    void operator()(WorkersChanged& in) const { s.config.workers = in.workers; }
   };
   std::visit(Dispatch{s, out}, input);
   if (const auto deadline = s.raft.next_deadline(); deadline && *deadline <= now)

@@ -40,7 +40,7 @@ struct Duties {
   leader::VariableLocks variable_locks;
   leader::Turns turns;
   leader::GcSchedule gc;
-  std::set<std::uint32_t> idle_workers;
+  std::set<std::uint32_t> busy_workers;
   // Evaluations whose plan was accepted only in part. They are scheduled again once that part is applied.
   struct Again {
     ScheduleTask task;

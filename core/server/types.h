@@ -413,8 +413,12 @@ struct DiskFull {
 struct SchedulersMissing {
   std::set<std::string> types;
 };
+// An operator has changed Config::workers. Those that are too many finish their batch.
+struct WorkersChanged {
+  std::uint32_t workers = 1;
+};
 using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
-                           Woke, DiskFull, SchedulersMissing>;
+                           Woke, DiskFull, SchedulersMissing, WorkersChanged>;
 
 // ---- out ----
 

@@ -280,6 +280,17 @@ TEST_CASE("a type of jobs is scheduled while any server of the region enables it
                 .ports = {}});
   second.start();
   CHECK(await([&] { return !pending("once"); }));
+
+  // The leader hears by gossip what an operator changes on another server.
+  const auto set = [](const Agent& server, const std::string& wish) {
+    return server.put("/v1/agent/schedulers/config", wish).status == 200;
+  };
+  REQUIRE(set(second, R"({"num_schedulers":0})"));
+  REQUIRE(await([&] { return first.said("no server has a scheduler for this type of jobs") == 6; }));
+  REQUIRE(first.cli({"job", "run", "-detach", "-"}, job_of("again", "type = \"batch\"", "true")).code == 0);
+  CHECK(pending("again"));
+  REQUIRE(set(first, R"({"num_schedulers":1,"enabled_schedulers":["batch"]})"));
+  CHECK(await([&] { return !pending("again"); }));
 }
 
 TEST_CASE("templates are rendered anew for a restart only if the policy says so", "[kinds][template]") {

@@ -2,11 +2,13 @@
 // What operators and their tools ask of agents: autopilot, hosts, compressed answers, one-time tokens.
 #include <catch2/catch.hpp>
 
+#include <csignal>
 #include <filesystem>
 
 #include "core/base/json.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/servers.h"
+#include "tests/integration/sockets.h"
 
 using namespace integration;
 
@@ -19,6 +21,7 @@ bool has(const std::string& text, const std::string& part) { return text.find(pa
 
 std::string member(const std::string& json, const std::string& name) {
   const auto document = core::json::parse(json);
+  INFO(json);
   REQUIRE(document.ok());
   return std::string(document->root().find(name).value.text());
 }
@@ -79,6 +82,33 @@ TEST_CASE("the servers' health tells how many may fail, and that one did", "[int
   CHECK(has(follower.cli({"operator", "autopilot", "health"}).out, "Healthy          = false"));
 }
 
+TEST_CASE("what operators ask of the leader waits for an election", "[integration][operators]") {
+  Servers servers;
+  const int leader = servers.leader();
+  REQUIRE(leader >= 0);
+  Agent& follower = servers[(leader + 1) % 3];
+  REQUIRE(await([&] { return follower.get("/v1/operator/autopilot/health").status == 200; }));
+  const auto transfer = [&](int to) {
+    const auto address = rpc_of(servers.ports()[static_cast<std::size_t>(to % 3)]);
+    return follower.put("/v1/operator/raft/transfer-leadership?address=" + address, "");
+  };
+  // A server is known as the leader a moment before it has applied the log and can answer.
+  for (int round = 1; round <= 30; ++round) {
+    for (const auto& answer : {transfer(leader + round), follower.get(kAutopilot)}) {
+      INFO(answer.body);
+      REQUIRE(answer.status == 200);
+    }
+  }
+
+  const int lost = (leader + 2) % 3;
+  REQUIRE(transfer(lost).status == 200);
+  REQUIRE(follower.get(kAutopilot).status == 200);
+  servers.kill(lost);
+  const auto answer = transfer(leader + 1);
+  INFO(answer.body);
+  CHECK(answer.status == 200);
+}
+
 TEST_CASE("an agent compresses long answers for who asks, and only those", "[integration][operators]") {
   Single one;
   const auto ask = [&](const std::string& path, const std::string& encoding) {
@@ -103,7 +133,35 @@ TEST_CASE("an agent tells about its host and schedulers, without secrets", "[int
   CHECK(has(one.agent.get("/v1/agent/schedulers").body, R"("status":"Started")"));
   const auto config = one.agent.get("/v1/agent/schedulers/config").body;
   CHECK(one.agent.put("/v1/agent/schedulers/config", config).status == 200);
-  CHECK(one.agent.put("/v1/agent/schedulers/config", R"({"num_schedulers":77})").status == 501);
+  CHECK(one.agent.put("/v1/agent/schedulers/config", R"({"num_schedulers":777})").status == 400);
+  CHECK(one.agent.put("/v1/agent/schedulers/config", R"({"enabled_schedulers":["other"]})").status == 400);
+  CHECK(one.agent.get("/v1/agent/schedulers/config").body == config);
+  const auto changed = one.agent.put("/v1/agent/schedulers/config", R"({"num_schedulers":7})");
+  CHECK(member(changed.body, "num_schedulers") == "7");
+  CHECK(core::json::parse(member(one.agent.get("/v1/agent/schedulers").body, "schedulers"))->root().size() ==
+        7);
+}
+
+TEST_CASE("a new cluster has a public key for who asks, and the log tells of the request",
+          "[integration][operators]") {
+  Single one;
+  const auto keys = one.agent.get("/.well-known/jwks.json").body;
+  CHECK(core::json::parse(member(keys, "keys"))->root().size() == 1);
+  CHECK(one.agent.get("/.well-known/jwks.json").body == keys);
+  one.agent.get(std::string("/v1/acl/token/") + kFirstSecret);
+  CHECK(one.agent.says("method=GET path=/.well-known/jwks.json"));
+  CHECK(one.agent.says("path=/v1/acl/token/"));
+  CHECK_FALSE(has(one.agent.log(), kFirstSecret));
+}
+
+TEST_CASE("an agent that stops ends its event streams in good order", "[integration][operators]") {
+  Single one;
+  Socket listener(one.agent.ports().http);
+  REQUIRE(listener.send("GET /v1/event/stream?topic=NodePool HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+  REQUIRE(has(listener.read_until("\r\n\r\n"), "200 OK"));
+  one.agent.signal(SIGTERM);
+  REQUIRE(listener.closes());
+  CHECK(listener.received().ends_with("\r\n0\r\n\r\n"));
 }
 
 TEST_CASE("a one-time token gives the token it stands for, once", "[integration][operators]") {

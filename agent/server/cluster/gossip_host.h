@@ -41,9 +41,9 @@ class GossipHost {
   void join(std::vector<core::gossip::Endpoint> at, net::uv::Done<std::size_t> done);
   // Calls `done` once the other servers had time to hear of it. Call this only once.
   void leave(std::function<void()> done);
-  // Takes the new endpoint and tags from `config` and announces them.
-  void move(core::gossip::Config config) {
-    feed(core::gossip::Moved{std::move(config.endpoint), std::move(config.tags)});
+  // Tells the others of this member's new endpoint or tags.
+  void announce(core::gossip::Endpoint endpoint, core::gossip::Tags tags) {
+    feed(core::gossip::Moved{std::move(endpoint), std::move(tags)});
   }
   void force_leave(const std::string& name, bool prune);
 

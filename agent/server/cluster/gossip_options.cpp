@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/config_ports.h"
-#include "agent/server/cluster/scheduler_types.h"
+#include "agent/config_schedulers.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digest.h"
 #include "core/base/version.h"
@@ -44,7 +44,7 @@ core::Result<core::gossip::Tags> tags_of(const config::Config& config, const cor
                   .rpc_host = where.host,
                   .rpc_port = where.port,
                   .expect = static_cast<std::uint64_t>(config.server.bootstrap_expect),
-                  .schedulers_off = schedulers_off(config.server)});
+                  .schedulers_off = config::Schedulers::of(config.server).off()});
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
 #include "net/rpc/answer.h"
@@ -52,15 +51,30 @@ core::Result<core::raft::Peer> Membership::find(const ServerName& name) const {
 }
 
 template <class Answer, class Ask>
-void Membership::pass_on(Ask ask, net::uv::Done<Answer> done) {
-  pass_to_leader(driver_, wire_, pool_, std::move(ask), {.timeout = kTimeout},
-                 lifetime_.guard([done = std::move(done)](const core::Result<core::Bytes>& body) {
-                   done(net::rpc::decoded<Answer>(body));
-                 }));
+void Membership::on_leader(Ask ask, net::uv::Done<Answer> done) {
+  const bool passed_on = std::exchange(ask.passed_on, true);
+  requests_.submit(
+      {.passed_on = passed_on,
+       .method = core::server::kMethodOf<Ask>,
+       .body = core::to_compact_json(ask),
+       .options = {.timeout = kTimeout, .repeatable = std::is_same_v<Ask, AskAutopilot>},
+       .carry_out = [this, ask, done] { carry_out(ask, done); },
+       .answered = [done](const core::Result<core::Bytes>& body) { done(net::rpc::decoded<Answer>(body)); }});
 }
 
 void Membership::remove(RemoveServer which, net::uv::Done<core::Unit> done) {
-  if (!driver_.leads()) return pass_on<core::Unit>(std::move(which), std::move(done));
+  on_leader<core::Unit>(std::move(which), std::move(done));
+}
+
+void Membership::hand_over(HandOver ask, net::uv::Done<HandedOver> done) {
+  on_leader<HandedOver>(std::move(ask), std::move(done));
+}
+
+void Membership::report(AskAutopilot ask, net::uv::Done<AutopilotReport> done) {
+  on_leader<AutopilotReport>(ask, std::move(done));
+}
+
+void Membership::carry_out(const RemoveServer& which, net::uv::Done<core::Unit> done) {
   const auto peer = find(which.which);
   if (!peer.ok()) return done(peer.error());
   driver_.change_peers(core::raft::RemovePeer{peer->id}, [done = std::move(done)](core::Status status) {
@@ -71,10 +85,9 @@ void Membership::remove(RemoveServer which, net::uv::Done<core::Unit> done) {
   });
 }
 
-void Membership::hand_over(HandOver ask, net::uv::Done<HandedOver> done) {
-  if (!driver_.leads()) return pass_on<HandedOver>(std::move(ask), std::move(done));
+void Membership::carry_out(const HandOver& ask, net::uv::Done<HandedOver> done) {
   HandedOver out;
-  const auto self = find({.id = self_, .address = {}});
+  const auto self = find({.id = driver_.self(), .address = {}});
   if (self.ok()) out.from = name_of(*self);
   std::optional<core::ServerId> target;
   if (!ask.to.id.text.empty() || !ask.to.address.empty()) {
@@ -82,7 +95,7 @@ void Membership::hand_over(HandOver ask, net::uv::Done<HandedOver> done) {
     if (!peer.ok()) return done(peer.error());
     target = peer->id;
     out.to = name_of(*peer);
-    out.noop = peer->id == self_;
+    out.noop = peer->id == driver_.self();
   }
   driver_.transfer(target, lifetime_.guard([this, out = std::move(out),
                                             done = std::move(done)](core::Status status) mutable {
@@ -93,36 +106,25 @@ void Membership::hand_over(HandOver ask, net::uv::Done<HandedOver> done) {
   }));
 }
 
-void Membership::report(AskAutopilot ask, net::uv::Done<AutopilotReport> done) {
-  if (!driver_.leads() || !report_) return pass_on<AutopilotReport>(ask, std::move(done));
+void Membership::carry_out(const AskAutopilot&, net::uv::Done<AutopilotReport> done) {
+  if (!report_) return done(Error{Errc::unavailable, "this server is still starting"});
   done(report_());
 }
 
+template <class Answer, class Ask>
 void Membership::serve(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kMethodOf<RemoveServer>, net::rpc::kServers,
-                        lifetime_.guard([this](net::rpc::Inbound inbound) {
-                          auto ask = core::from_json<RemoveServer>(inbound.body);
-                          if (ask.ok())
-                            remove(std::move(*ask), answer_to<core::Unit>(inbound.reply));
-                          else
-                            inbound.reply.fail(ask.error());
+  dispatcher.on_request(core::server::kMethodOf<Ask>, net::rpc::kServers,
+                        lifetime_.guard([this](const net::rpc::Inbound& inbound) {
+                          auto ask = core::from_json<Ask>(inbound.body);
+                          if (!ask.ok()) return inbound.reply.fail(ask.error());
+                          on_leader<Answer>(std::move(*ask), answer_to<Answer>(inbound.reply));
                         }));
-  dispatcher.on_request(core::server::kMethodOf<HandOver>, net::rpc::kServers,
-                        lifetime_.guard([this](net::rpc::Inbound inbound) {
-                          auto ask = core::from_json<HandOver>(inbound.body);
-                          if (ask.ok())
-                            hand_over(std::move(*ask), answer_to<HandedOver>(inbound.reply));
-                          else
-                            inbound.reply.fail(ask.error());
-                        }));
-  dispatcher.on_request(core::server::kMethodOf<AskAutopilot>, net::rpc::kServers,
-                        lifetime_.guard([this](net::rpc::Inbound inbound) {
-                          const auto ask = core::from_json<AskAutopilot>(inbound.body);
-                          if (ask.ok())
-                            report(*ask, answer_to<AutopilotReport>(inbound.reply));
-                          else
-                            inbound.reply.fail(ask.error());
-                        }));
+}
+
+void Membership::serve(net::rpc::Dispatcher& dispatcher) {
+  serve<core::Unit, RemoveServer>(dispatcher);
+  serve<HandedOver, HandOver>(dispatcher);
+  serve<AutopilotReport, AskAutopilot>(dispatcher);
 }
 
 }  // namespace agent::server

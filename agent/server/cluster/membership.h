@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 // Carries out what operators ask of the set of servers: remove one, make another one the leader, or tell how
-// they do. Only the leader can do it; other servers forward the request to it, once.
+// they do. Only the leader can do it; other servers forward the request to it.
 #pragma once
 
 #include <functional>
 #include <utility>
 
-#include "agent/server/raft_wire.h"
+#include "agent/server/cluster/leader_requests.h"
 #include "agent/server/server_driver.h"
 #include "core/server/peer_api.h"
-#include "net/rpc/client_pool.h"
 #include "net/rpc/dispatcher.h"
 #include "net/uv/lifetime.h"
 
@@ -18,8 +17,8 @@ namespace agent::server {
 class Membership {
  public:
   // All outlive it.
-  Membership(ServerDriver& driver, net::rpc::ClientPool& pool, RaftWire& wire, core::ServerId self)
-      : driver_(driver), pool_(pool), wire_(wire), self_(std::move(self)) {}
+  Membership(net::uv::Loop& loop, ServerDriver& driver, net::rpc::ClientPool& pool, RaftWire& wire)
+      : driver_(driver), requests_(loop, driver, pool, wire) {}
 
   // Answered once the removal is committed. Errors: no_leader, not_found (no such server), busy (another
   // change is under way), unavailable.
@@ -36,14 +35,18 @@ class Membership {
 
  private:
   template <class Answer, class Ask>
-  void pass_on(Ask ask, net::uv::Done<Answer> done);
+  void on_leader(Ask ask, net::uv::Done<Answer> done);
+  template <class Answer, class Ask>
+  void serve(net::rpc::Dispatcher& dispatcher);
+  // As the leader.
+  void carry_out(const core::server::RemoveServer& which, net::uv::Done<core::Unit> done);
+  void carry_out(const core::server::HandOver& ask, net::uv::Done<core::server::HandedOver> done);
+  void carry_out(const core::server::AskAutopilot& ask, net::uv::Done<core::server::AutopilotReport> done);
   // The peer with that id or address. Errc::not_found in Nomad's words.
   core::Result<core::raft::Peer> find(const core::server::ServerName& name) const;
 
   ServerDriver& driver_;
-  net::rpc::ClientPool& pool_;
-  RaftWire& wire_;
-  core::ServerId self_;
+  LeaderRequests requests_;
   std::function<core::server::AutopilotReport()> report_;
   net::uv::Lifetime lifetime_;
 };

@@ -5,14 +5,6 @@
 
 namespace agent::server {
 
-std::set<std::string> schedulers_off(const config::Server& server) {
-  if (server.num_schedulers != 0 && server.enabled_schedulers.empty()) return {};
-  std::set<std::string> out(std::begin(config::kJobSchedulers), std::end(config::kJobSchedulers));
-  if (server.num_schedulers != 0)
-    for (const auto& type : server.enabled_schedulers) out.erase(type);
-  return out;
-}
-
 std::set<std::string> schedulers_missing(std::set<std::string> own, const core::gossip::MemberTable& members,
                                          const std::string& region) {
   members.for_each([&](const core::gossip::Member& member) {

@@ -6,14 +6,11 @@
 #include <set>
 #include <string>
 
-#include "agent/config.h"
 #include "core/gossip/member_table.h"
 
 namespace agent::server {
 
-// The types for which a server with this configuration has no scheduler.
-std::set<std::string> schedulers_off(const config::Server& server);
-// The types for which no server of the region has one. `own`: schedulers_off() of the server that asks.
+// The types for which no server of the region has one. `own`: those for which the server that asks has none.
 std::set<std::string> schedulers_missing(std::set<std::string> own, const core::gossip::MemberTable& members,
                                          const std::string& region);
 

@@ -50,7 +50,12 @@ core::gossip::Tags to_tags(const ServerTags& server) {
                           {"raft_vsn", "3"}};
   if (server.expect == 1) tags["bootstrap"] = "1";
   if (server.expect > 0) tags["expect"] = std::to_string(server.expect);
-  for (const auto& type : server.schedulers_off) tags[std::string(kOff) + type] = "1";
+  return with_schedulers_off(std::move(tags), server.schedulers_off);
+}
+
+core::gossip::Tags with_schedulers_off(core::gossip::Tags tags, const std::set<std::string>& types) {
+  std::erase_if(tags, [](const auto& tag) { return tag.first.starts_with(kOff); });
+  for (const auto& type : types) tags[std::string(kOff) + type] = "1";
   return tags;
 }
 

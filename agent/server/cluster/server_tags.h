@@ -24,6 +24,7 @@ struct ServerTags {
 };
 
 core::gossip::Tags to_tags(const ServerTags& server);
+core::gossip::Tags with_schedulers_off(core::gossip::Tags tags, const std::set<std::string>& types);
 // nullopt: the member is not a server of ours.
 std::optional<ServerTags> server_in(const core::gossip::Member& member);
 

@@ -46,7 +46,7 @@ TEST_CASE("a batch is scheduled after what was deferred before it, large or smal
   support::TestLoop loop;
   bool answered = false;
   std::vector<server::Scheduled> told;
-  agent::server::SchedulerPool pool(loop.loop, 1, {}, [&](server::Scheduled scheduled) {
+  agent::server::SchedulerPool pool(loop.loop, {}, [&](server::Scheduled scheduled) {
     CHECK(answered);
     told.push_back(std::move(scheduled));
     loop.stop();
@@ -65,7 +65,7 @@ TEST_CASE("batches given one after the other are all answered, each by its worke
           "[agent][server][scheduler]") {
   support::TestLoop loop;
   std::vector<std::uint32_t> told;
-  agent::server::SchedulerPool pool(loop.loop, 2, {}, [&](const server::Scheduled& scheduled) {
+  agent::server::SchedulerPool pool(loop.loop, {}, [&](const server::Scheduled& scheduled) {
     told.push_back(scheduled.worker);
     if (told.size() == 2) loop.stop();
   });
