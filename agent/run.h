@@ -55,7 +55,8 @@ struct SnapshotFile {
 // Reads and checks the whole file. Errc::corrupt: damaged, or not a snapshot; not_found, permission, io.
 core::Result<SnapshotFile> inspect_snapshot(const std::string& path);
 // Writes the state in the snapshot as one JSON object, piece by piece. Errors as above.
-core::Status print_state(const std::string& path, const std::function<void(std::string_view)>& out);
+core::Status print_state(const std::string& path, std::string_view filter,
+                         const std::function<void(std::string_view)>& out);
 
 struct SnapshotState {
   std::shared_ptr<const core::model::StateView> view;

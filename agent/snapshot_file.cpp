@@ -46,12 +46,12 @@ core::Result<SnapshotFile> inspect_snapshot(const std::string& path) {
   return out;
 }
 
-core::Status print_state(const std::string& path, const Out& out) {
+core::Status print_state(const std::string& path, std::string_view filter, const Out& out) {
   store::PosixEnv env;
   TRY(const auto file, env.open(path, store::Open::read));
   TRY(const auto trailer, store::snapshot::read_trailer(*file));
   TRY(auto db, checked(*file, trailer));
-  return write_state(db, out);
+  return write_state(db, out, filter);
 }
 
 core::Result<SnapshotState> load_snapshot(const std::string& path) {

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/write_state.h"
 
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "core/base/json.h"
+#include "core/filter/filter.h"
+#include "core/model/alloc.h"
+#include "core/model/node.h"
 #include "store/state/reader.h"
 
 namespace agent {
@@ -11,39 +16,57 @@ namespace {
 
 namespace state = store::state;
 
-// Writes `"name":[...]` with the API's JSON of each object that `sql` selects.
-template <class Get>
-core::Status print_objects(store::Connection& db, std::string_view name, std::string_view sql, const Out& out,
-                           const Get& get) {
+using Filter = std::optional<core::filter::Filter>;
+
+template <class T>
+core::Result<bool> is_selected(const Filter& filter, const std::string& json) {
+  if (!filter) return true;
+  TRY(const auto object, core::from_json<T>(json, {.bytes = json.size()}));
+  const auto matches = filter->matches(object);
+  return matches.ok() && *matches;
+}
+
+// Writes `"name":[...]` with the API's JSON of each T that `sql` and the filter select.
+template <class T, class Get>
+core::Status print_objects(store::Connection& db, std::string_view name, std::string_view sql,
+                           const Filter& filter, const Out& out, const Get& get) {
   out(",\n\"" + std::string(name) + "\":[");
   TRY(auto rows, db.query(sql));
-  for (bool first = true;; first = false) {
+  for (bool first = true;;) {
     TRY(const bool more, rows.step());
     if (!more) break;
     TRY(const state::Answer object, get(rows));
-    out((first ? "\n" : ",\n") + object.json);
+    TRY(const bool wanted, is_selected<T>(filter, object.json));
+    if (wanted) out((std::exchange(first, false) ? "\n" : ",\n") + object.json);
   }
   out("]");
   return core::ok_status();
 }
 
-core::Status print_all(store::Connection& db, const Out& out) {
+core::Status print_all(store::Connection& db, const Filter& filter, const Out& out) {
   using Row = const store::Query&;
-  TRY(print_objects(db, "Nodes", "SELECT id FROM node ORDER BY id", out,
-                    [&](Row row) { return state::get_node(db, core::NodeId{std::string(row.text(0))}); }));
-  TRY(print_objects(db, "Jobs", "SELECT namespace, id FROM job ORDER BY namespace, id", out, [&](Row row) {
-    return state::get_job(db, {std::string(row.text(0)), core::JobId{std::string(row.text(1))}});
-  }));
-  TRY(print_objects(db, "Evals", "SELECT id FROM eval ORDER BY id", out,
-                    [&](Row row) { return state::get_eval(db, core::EvalId{std::string(row.text(0))}); }));
-  return print_objects(db, "Allocs", "SELECT id FROM alloc ORDER BY id", out, [&](Row row) {
-    return state::get_alloc(db, core::AllocId{std::string(row.text(0))});
-  });
+  TRY(print_objects<core::model::Node>(
+      db, "Nodes", "SELECT id FROM node ORDER BY id", filter, out,
+      [&](Row row) { return state::get_node(db, core::NodeId{std::string(row.text(0))}); }));
+  TRY(print_objects<core::model::Job>(
+      db, "Jobs", "SELECT namespace, id FROM job ORDER BY namespace, id", filter, out, [&](Row row) {
+        return state::get_job(db, {std::string(row.text(0)), core::JobId{std::string(row.text(1))}});
+      }));
+  TRY(print_objects<core::model::Evaluation>(
+      db, "Evals", "SELECT id FROM eval ORDER BY id", filter, out,
+      [&](Row row) { return state::get_eval(db, core::EvalId{std::string(row.text(0))}); }));
+  return print_objects<core::model::Allocation>(
+      db, "Allocs", "SELECT id FROM alloc ORDER BY id", filter, out,
+      [&](Row row) { return state::get_alloc(db, core::AllocId{std::string(row.text(0))}); });
 }
 
 }  // namespace
 
-core::Status write_state(store::Connection& db, const Out& out) {
+core::Status write_state(store::Connection& db, const Out& out, std::string_view filter) {
+  Filter parsed;
+  if (!filter.empty()) {
+    TRY(parsed, core::filter::Filter::parse(filter));
+  }
   TRY(const auto meta, state::read_meta(db));
   TRY(const auto index, state::read_index(db));
   TRY(const auto cluster, db.get_text("SELECT cluster_id FROM meta"));
@@ -62,7 +85,7 @@ core::Status write_state(store::Connection& db, const Out& out) {
   auto head = w.take();
   head.pop_back();
   out(head);
-  TRY(print_all(db, out));
+  TRY(print_all(db, parsed, out));
   out("}\n");
   return core::ok_status();
 }

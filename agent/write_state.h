@@ -11,6 +11,7 @@
 namespace agent {
 
 using Out = std::function<void(std::string_view)>;
-core::Status write_state(store::Connection& db, const Out& out);
+// A filter leaves out the objects that it does not select, and those that lack a member that it names.
+core::Status write_state(store::Connection& db, const Out& out, std::string_view filter = {});
 
 }  // namespace agent

@@ -109,8 +109,8 @@ core::Result<int> restore_snapshot(Call& call) {
 }
 
 core::Result<int> snapshot_state(Call& call) {
-  const auto printed =
-      ::agent::print_state(call.word(0), [&](std::string_view bytes) { call.context.ui.raw(bytes); });
+  const auto printed = ::agent::print_state(call.word(0), call.text("filter"),
+                                            [&](std::string_view bytes) { call.context.ui.raw(bytes); });
   if (!printed.ok()) return core::within("Error reading snapshot", printed.error());
   return 0;
 }
@@ -160,7 +160,7 @@ Commands operator_snapshot_commands() {
       {{"operator snapshot state",
         "Prints the state in a snapshot",
         {"file"},
-        {},
+        {option("filter", "expression", "Only the objects that it selects, like 'JobID == web'.")},
         "Prints the state in a snapshot as JSON: nodes, jobs, evaluations, allocations. No agent is needed.",
         {},
         {},

@@ -53,6 +53,25 @@ mount_options {
 # parameters { type = "ssd" }
 )";
 
+constexpr std::string_view kVolumeJson = R"({
+  "id": "database",
+  "name": "database",
+  "type": "csi",
+  "plugin_id": "plugin",
+  "capacity_min": "10GiB",
+  "capacity_max": "20GiB",
+  "capability": [{"access_mode": "single-node-writer", "attachment_mode": "file-system"}],
+  "mount_options": {"fs_type": "ext4", "mount_flags": ["noatime"]}
+}
+)";
+constexpr std::string_view kHostVolumeJson = R"({
+  "name": "database",
+  "type": "host",
+  "plugin_id": "mkdir",
+  "capability": [{"access_mode": "single-node-writer", "attachment_mode": "file-system"}]
+}
+)";
+
 struct ShownVolume {
   std::string id, name, ns, external_id, plugin_id, provider, provider_version, access_mode, attachment_mode;
   std::string state, failure;
@@ -115,10 +134,12 @@ core::Status check_type(const Call& call, bool may_be_host = true) {
 // ---- files ------------------------------------------------------------------------------------------
 
 core::Result<int> init_volume(Call& call) {
-  const auto path = call.words.empty() ? std::string("volume.hcl") : call.word(0);
+  const bool json = call.has("json"), host = call.text("type") == "host";
+  const auto path = !call.words.empty() ? call.word(0) : json ? "volume.json" : "volume.hcl";
   TRY(check_type(call));
-  TRY(create_file(path, call.text("type") == "host" ? kHostVolumeExample : kVolumeExample,
-                  "Volume specification '" + path + "'"));
+  const auto example =
+      host ? (json ? kHostVolumeJson : kHostVolumeExample) : (json ? kVolumeJson : kVolumeExample);
+  TRY(create_file(path, example, "Volume specification '" + path + "'"));
   call.out("Example volume specification written to " + path);
   return 0;
 }
@@ -399,7 +420,8 @@ Commands volume_commands() {
       {{"volume init",
         "Writes an example volume file",
         {"[file]"},
-        {option("type", "type", "\"csi\", as without this flag, or \"host\".")},
+        {option("type", "type", "\"csi\", as without this flag, or \"host\"."),
+         flag("json", "Write it as JSON, to volume.json.")},
         "Writes an example of a volume specification, volume.hcl unless another name is given.",
         {},
         {},

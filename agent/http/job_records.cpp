@@ -12,7 +12,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/integer.h"
-#include "core/base/json_members.h"
+#include "core/filter/filter.h"
 
 namespace agent::http {
 namespace {
@@ -68,6 +68,16 @@ void answer_with_tag(const Call& call, const NamedTag& wanted, core::Index writt
       });
 }
 
+struct ListedAction : core::model::Action {
+  std::string task, group;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    Action::fields(visit);
+    visit("TaskName", &ListedAction::task);
+    visit("TaskGroupName", &ListedAction::group);
+  }
+};
+
 }  // namespace
 
 void job_submission(const Call& call) {
@@ -109,22 +119,17 @@ void untag_version(const Call& call) {
 }
 
 void job_actions(const Call& call) {
-  read_then<Job>(call, Ask::job, "job not found",
-                 [call](const Job& job, const core::server::QueryAnswer& answer) {
-                   core::json::Writer w;
-                   w.begin_array();
-                   for (const auto& group : job.groups)
-                     for (const auto& task : group.tasks)
-                       for (const auto& action : task.actions)
-                         core::JsonMembers(w)
-                             .add("Name", action.name)
-                             .add("Command", action.command)
-                             .add("Args", action.args)
-                             .add("TaskName", task.name)
-                             .add("TaskGroupName", group.name);
-                   w.end_array();
-                   call.ok(w.take(), answer);
-                 });
+  read_then<Job>(
+      call, Ask::job, "job not found", [call](const Job& job, const core::server::QueryAnswer& answer) {
+        std::vector<ListedAction> all;
+        for (const auto& group : job.groups)
+          for (const auto& task : group.tasks)
+            for (const auto& action : task.actions) all.push_back({action, task.name, group.name});
+        const auto chosen =
+            core::filter::selected(call.request().query.get("filter").value_or(""), std::move(all));
+        if (!chosen.ok()) return call.fail(400, chosen.error().detail);
+        call.ok(chosen->empty() ? "[]" : core::to_json(*chosen), answer);
+      });
 }
 
 }  // namespace agent::http

@@ -4,6 +4,8 @@
 
 #include <memory>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "core/filter/datum.h"
 
@@ -27,5 +29,18 @@ class Filter {
   explicit Filter(std::shared_ptr<const Expression> expression) : expression_(std::move(expression)) {}
   std::shared_ptr<const Expression> expression_;
 };
+
+// Those of a short list that the filter selects; all if it is empty. Errors as above.
+template <class T>
+Result<std::vector<T>> selected(std::string_view filter, std::vector<T> all) {
+  if (filter.empty()) return all;
+  TRY(const auto parsed, Filter::parse(filter));
+  std::vector<T> out;
+  for (auto& one : all) {
+    TRY(const bool wanted, parsed.matches(one));
+    if (wanted) out.push_back(std::move(one));
+  }
+  return out;
+}
 
 }  // namespace core::filter

@@ -71,7 +71,8 @@ core::Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id,
 
 core::Result<Answer> list_jobs(Connection& db, const ListOptions& options);
 core::Result<Answer> get_job(Connection& db, const core::model::JobKey& job, core::model::Shape shape = {});
-core::Result<Answer> list_job_versions(Connection& db, const core::model::JobKey& job);
+core::Result<Answer> list_job_versions(Connection& db, const core::model::JobKey& job,
+                                       const ListOptions& options = {});
 // The text that a version of the job was written in. `version`: its number.
 core::Result<Answer> get_job_submission(Connection& db, const core::model::JobKey& job,
                                         std::string_view version);
@@ -147,7 +148,7 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
     case Ask::job:
       return get_job(db, job, query.shape);
     case Ask::job_versions:
-      return list_job_versions(db, job);
+      return list_job_versions(db, job, list);
     case Ask::job_submission:
       return get_job_submission(db, job, query.wish);
     case Ask::job_summary:

@@ -52,6 +52,13 @@ std::string full_columns() {
   return "SELECT " + alloc_columns() + " FROM alloc a JOIN alloc_doc d ON d.alloc = a.seq";
 }
 
+// The end of a statement whose parameters from `first` on are the range. "+" keeps SQLite from choosing the
+// index of ids over that of the condition before.
+std::string page_of(const Range& range, int first) {
+  return " AND +a.id >= ?" + std::to_string(first) + " AND +a.id < ?" + std::to_string(first + 1) +
+         " ORDER BY a.id" + range.order;
+}
+
 Result<AllocReader::Read> read_with_job(const Query& row, AllocReader& allocs, EmbeddedJobs& jobs) {
   TRY(auto read, allocs.read(row));
   TRY(read.alloc.job, jobs.job(read.alloc.job_key(), read.job_modify_index));
@@ -156,12 +163,12 @@ Result<Answer> list_job_allocs(Connection& db, const model::JobKey& job, bool al
     since = born.value_or(0);
   }
   TRY(const auto index, table_index(db, Table::allocs));
+  const auto range = range_of("", options);
   Page page(options.per_page);
   const auto open = [&](const std::string& from) {
-    return db.query(from +
-                        " WHERE a.namespace = ?1 AND a.job_id = ?2 AND a.create_index >= ?3 ORDER BY a.id" +
-                        range_of("", options).order,
-                    job.ns, job.id.text, since);
+    return db.query(
+        from + " WHERE a.namespace = ?1 AND a.job_id = ?2 AND a.create_index >= ?3" + page_of(range, 4),
+        job.ns, job.id.text, since, range.from, range.below);
   };
   TRY(append_stubs(db, options, open, page));
   if (options.shape == Shape::v0_1_2) TRY(append_failed(db, job, page));
@@ -171,9 +178,10 @@ Result<Answer> list_job_allocs(Connection& db, const model::JobKey& job, bool al
 Result<Answer> list_eval_allocs(Connection& db, const core::EvalId& id, const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::allocs));
+  const auto range = range_of("", options);
   Page page(options.per_page);
   const auto open = [&](const std::string& from) {
-    return db.query(from + " WHERE a.eval_id = ?1 ORDER BY a.id" + range_of("", options).order, id.text);
+    return db.query(from + " WHERE a.eval_id = ?1" + page_of(range, 2), id.text, range.from, range.below);
   };
   TRY(append_stubs(db, options, open, page));
   if (options.shape == Shape::v0_1_2) TRY(append_failed(db, id, page));
@@ -185,14 +193,15 @@ Result<Answer> list_deployment_allocs(Connection& db, const core::DeploymentId& 
                                       const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::allocs));
+  const auto range = range_of("", options);
   Page page(options.per_page);
   const auto open = [&](const std::string& from) {
     return db.query(
         from +
             " JOIN deployment o ON a.namespace = o.namespace AND a.job_id = o.job_id WHERE o.id = ?1 AND "
-            "a.deployment_id = ?1 ORDER BY a.id" +
-            range_of("", options).order,
-        id.text);
+            "a.deployment_id = ?1" +
+            page_of(range, 2),
+        id.text, range.from, range.below);
   };
   TRY(append_stubs(db, options, open, page));
   return std::move(page).finish(index);
@@ -211,10 +220,8 @@ Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id, const Li
   AllocReader allocs;
   EmbeddedJobs jobs(db);
   Page page(options.per_page);
-  TRY(auto rows,
-      db.query(
-          full_columns() + " WHERE a.node_id = ?1 AND +a.id >= ?2 AND +a.id < ?3 ORDER BY a.id" + range.order,
-          id.text, range.from, range.below));
+  TRY(auto rows, db.query(full_columns() + " WHERE a.node_id = ?1" + page_of(range, 2), id.text, range.from,
+                          range.below));
   for (;;) {
     TRY(const bool more, rows.step());
     if (!more) break;

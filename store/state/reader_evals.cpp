@@ -58,10 +58,12 @@ Result<Answer> list_job_evals(Connection& db, const model::JobKey& job, const Li
   TRY(const auto chosen, Chosen::by(options));
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::evals));
-  Page page(0);
-  TRY(auto rows, db.query(select_sql(kEvalTable) + " WHERE namespace = ?1 AND job_id = ?2 ORDER BY id" +
-                              range_of("", options).order,
-                          job.ns, job.id.text));
+  const auto range = range_of("", options);
+  Page page(options.per_page);
+  TRY(auto rows, db.query(select_sql(kEvalTable) +
+                              " WHERE namespace = ?1 AND job_id = ?2 AND +id >= ?3 AND +id < ?4 ORDER BY id" +
+                              range.order,
+                          job.ns, job.id.text, range.from, range.below));
   TRY(append_each(rows, chosen, options.shape, page));
   return std::move(page).finish(index);
 }

@@ -121,7 +121,8 @@ Result<Answer> get_job(Connection& db, const model::JobKey& job, Shape shape) {
   return missing(index);
 }
 
-Result<Answer> list_job_versions(Connection& db, const model::JobKey& job) {
+Result<Answer> list_job_versions(Connection& db, const model::JobKey& job, const ListOptions& options) {
+  TRY(const auto chosen, Chosen::by(options));
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   Page page(0);
   Index newest;
@@ -133,6 +134,8 @@ Result<Answer> list_job_versions(Connection& db, const model::JobKey& job) {
       if (!more) break;
       TRY(const auto version, read_version_of_job(rows));
       newest = std::max(newest, version.modify_index);
+      TRY(const bool wanted, chosen.has(version));
+      if (!wanted) continue;
       page.begin_item({});
       page.out() += model::job_to_api(version);
     }

@@ -7,6 +7,7 @@
 #include "core/base/base64.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/filter/filter.h"
 #include "net/secure/jwt.h"
 
 namespace agent::server {
@@ -329,14 +330,14 @@ core::Result<std::string> Secrets::claims(std::string_view token) {
   });
 }
 
-void Secrets::keys(Ask ask, net::uv::Done<QueryAnswer> done) {
-  if (ask != Ask::public_keys || !driver_.view()->root_keys().empty()) return done(present_keys(ask));
-  with_active([this, ask, done = std::move(done)](const core::Result<Active>& first) {
-    first.ok() ? done(present_keys(ask)) : done(first.error());
+void Secrets::keys(const core::server::Query& query, net::uv::Done<QueryAnswer> done) {
+  if (query.ask != Ask::public_keys || !driver_.view()->root_keys().empty()) return done(present_keys(query));
+  with_active([this, query, done = std::move(done)](const core::Result<Active>& first) {
+    first.ok() ? done(present_keys(query)) : done(first.error());
   });
 }
 
-QueryAnswer Secrets::present_keys(Ask ask) {
+core::Result<QueryAnswer> Secrets::present_keys(const core::server::Query& query) {
   const auto view = driver_.view();
   const auto all = view->root_keys();
   const auto used = core::model::active_key(all, loop_.wall());
@@ -362,7 +363,9 @@ QueryAnswer Secrets::present_keys(Ask ask) {
   }
   open.end_array();
   open.end_object();
-  return in_json(ask == Ask::public_keys ? open.take() : metas.empty() ? "[]" : core::to_json(metas), index);
+  if (query.ask == Ask::public_keys) return in_json(open.take(), index);
+  TRY(const auto chosen, core::filter::selected(query.filter, std::move(metas)));
+  return in_json(chosen.empty() ? "[]" : core::to_json(chosen), index);
 }
 
 }  // namespace agent::server

@@ -47,7 +47,7 @@ class Secrets {
   // Ask::root_keys: the keys' metadata for operators. Ask::public_keys: the public keys that verify tokens,
   // as a JWK set (RFC 7517). Makes the first key if there is none: verifiers are set up before any task has a
   // token, and refuse an empty set or keep it for long.
-  void keys(core::server::Ask ask, net::uv::Done<core::server::QueryAnswer> done);
+  void keys(const core::server::Query& query, net::uv::Done<core::server::QueryAnswer> done);
 
  private:
   struct Active {
@@ -57,7 +57,7 @@ class Secrets {
   core::Result<OpenedKey> opened(const core::model::RootKey& sealed);
   core::Result<OpenedKey> opened(const std::string& id);
   core::Result<Active> active();
-  core::server::QueryAnswer present_keys(core::server::Ask ask);
+  core::Result<core::server::QueryAnswer> present_keys(const core::server::Query& query);
   // The key that encrypts now. Makes the first one if there is none.
   void with_active(net::uv::Done<Active> done);
   void make_first_key();

@@ -219,7 +219,7 @@ void Queries::read(Ticket ticket) {
     return end_read(ticket, settings());
   if (const auto answers = in_view(query.ask)) return look_through(ticket, query, answers);
   if (query.ask == Ask::root_keys || query.ask == Ask::public_keys)
-    return secrets_.keys(query.ask, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
+    return secrets_.keys(query, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
       end_read(ticket, std::move(keys));
     }));
   driver_.when_stored(lifetime_.guard([this, ticket](const core::Status& stored) {

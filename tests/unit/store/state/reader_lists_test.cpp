@@ -132,6 +132,11 @@ TEST_CASE("pages follow one another without gap or repetition", "[state][reader]
   };
   CHECK(walk([&](const auto& o) { return list_allocs(r.reader, o); }) ==
         parsed(list_allocs(r.reader, {})).column("ID"));
+  const auto of_job = parsed(list_job_allocs(r.reader, s.key, false)).column("ID");
+  REQUIRE(of_job.size() == 5);
+  CHECK(walk([&](const auto& o) { return list_job_allocs(r.reader, s.key, false, o); }) == of_job);
+  CHECK(walk([&](const auto& o) { return list_job_evals(r.reader, s.key, o); }) ==
+        parsed(list_job_evals(r.reader, s.key)).column("ID"));
   CHECK(walk([&](const auto& o) { return list_nodes(r.reader, o); }) ==
         parsed(list_nodes(r.reader, {})).column("ID"));
   CHECK(walk([&](const auto& o) { return list_jobs(r.reader, o); }) ==
