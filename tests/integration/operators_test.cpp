@@ -5,6 +5,7 @@
 #include <csignal>
 #include <filesystem>
 
+#include "core/base/fields.h"
 #include "core/base/json.h"
 #include "tests/integration/jobs.h"
 #include "tests/integration/servers.h"
@@ -152,6 +153,17 @@ TEST_CASE("a new cluster has a public key for who asks, and the log tells of the
   CHECK(one.agent.says("method=GET path=/.well-known/jwks.json"));
   CHECK(one.agent.says("path=/v1/acl/token/"));
   CHECK_FALSE(has(one.agent.log(), kFirstSecret));
+}
+
+TEST_CASE("who waits for a change of the root keys hears of a removal", "[integration][operators]") {
+  Single one;
+  const std::string keyring = "/v1/operator/keyring/";
+  const auto old = core::from_json<std::string>(
+      member(member(one.agent.put(keyring + "rotate", "").body, "Key"), "KeyID"));
+  REQUIRE(one.agent.put(keyring + "rotate", "").status == 200);
+  const auto before = one.agent.get(keyring + "keys").index;
+  REQUIRE(one.agent.remove(keyring + "key/" + old.value() + "?force=true").status == 200);
+  CHECK(one.agent.get(keyring + "keys").index > before);
 }
 
 TEST_CASE("an agent that stops ends its event streams in good order", "[integration][operators]") {

@@ -32,6 +32,15 @@ struct Single {
   Agent agent;
 };
 
+// Returns the management token, with which the agent is asked from now on.
+std::string bootstrap(Agent& agent) {
+  std::string token = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+  REQUIRE(await([&] { return agent.cli({"acl", "bootstrap", "-"}, token).code == 0; }));
+  agent.ask_with(token);
+  REQUIRE(ready(agent));
+  return token;
+}
+
 }  // namespace
 
 TEST_CASE("services, checks, DNS and templates outlast the loss of the leader and of all servers",
@@ -297,10 +306,7 @@ TEST_CASE("with ACLs a task reads the variables of its job and no others, and no
           "[integration][template][variables][access]") {
   Single single(absent_consul() + "acl {\n  enabled = true\n}\n");
   auto& agent = single.agent;
-  const std::string token = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
-  REQUIRE(await([&] { return agent.cli({"acl", "bootstrap", "-"}, token).code == 0; }));
-  agent.ask_with(token);
-  REQUIRE(ready(agent));
+  bootstrap(agent);
   for (const std::string job : {"shop", "clumsy"})
     REQUIRE(await([&] { return agent.cli({"var", "put", "nomad/jobs/" + job, "k=horse"}).code == 0; }));
   const auto reading = [](const std::string& job, const std::string& use) {
@@ -321,10 +327,7 @@ TEST_CASE("a policy that is attached to a job gives its templates and its token 
           "[integration][template][variables][access]") {
   Single single(absent_consul() + "acl {\n  enabled = true\n}\n");
   auto& agent = single.agent;
-  const std::string token = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
-  REQUIRE(await([&] { return agent.cli({"acl", "bootstrap", "-"}, token).code == 0; }));
-  agent.ask_with(token);
-  REQUIRE(ready(agent));
+  const auto token = bootstrap(agent);
   for (const std::string path : {"shared/db", "nomad/jobs/shop", "nomad/jobs/shop2", "private"})
     REQUIRE(await([&] { return agent.cli({"var", "put", path, "k=horse"}).code == 0; }));
   const std::string rules =

@@ -341,14 +341,13 @@ core::Result<QueryAnswer> Secrets::present_keys(const core::server::Query& query
   const auto view = driver_.view();
   const auto all = view->root_keys();
   const auto used = core::model::active_key(all, loop_.wall());
-  core::Index index;
+  const auto index = view->index();  // not that of the newest key: a removal would not raise it
   std::vector<KeyMeta> metas;
   core::json::Writer open;
   open.begin_object();
   open.key("keys");
   open.begin_array();
   for (const auto& key : all) {
-    index = std::max(index, key->modify_index);
     const auto state = key == used                                  ? "active"
                        : key->publish_time > loop_.wall()           ? "prepublished"
                        : key->rekeying && is_in_use(*view, key->id) ? "rekeying"
