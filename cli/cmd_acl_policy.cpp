@@ -28,14 +28,18 @@ core::Result<int> apply_policy(Call& call) {
       return call.misused("-" + std::string(needed) + " is required if -" + flag + " is set");
   AclPolicy policy;
   // Only the flag counts: NOMAD_NAMESPACE must not give the policy to all tasks there.
-  if (call.has("namespace"))
+  if (!call.text("namespace").empty())
     policy.tasks = {call.text("namespace"), call.text("job"), call.text("group"), call.text("task")};
   policy.name = call.word(0);
   policy.description = call.text("description");
   TRY(policy.rules, read_file(call.word(1)));
   TRY(call.put("Error writing ACL policy", "/v1/acl/policy/" + path_id(policy.name), core::to_json(policy)));
   call.out("Successfully wrote \"" + policy.name + "\" ACL policy!");
-  if (policy.tasks) call.out("It applies to " + text_of(*policy.tasks) + ".");
+  if (!policy.tasks) return 0;
+  call.out("It applies to " + text_of(*policy.tasks) + ".");
+  const auto space = call.api.get("/v1/namespace/" + path_id(policy.tasks->ns));
+  if (!space.ok() && space.error().code == core::Errc::not_found)
+    call.err("Warning: there is no namespace " + core::quoted(policy.tasks->ns) + " yet.");
   return 0;
 }
 

@@ -342,6 +342,10 @@ TEST_CASE("a policy that is attached to a job gives its templates and its token 
   CHECK_THAT(
       agent.cli({"acl", "policy", "apply", "-namespace=default", "-job=shop", "shared", "-"}, rules).out,
       Catch::Contains(R"(It applies to all tasks of job "shop" in namespace "default".)"));
+  CHECK_THAT(agent.cli({"acl", "policy", "apply", "-namespace=defualt", "slip", "-"}, rules).err,
+             Catch::Contains("there is no namespace \"defualt\""));
+  CHECK(agent.cli({"acl", "policy", "apply", "-namespace=", "loose", "-"}, rules).out ==
+        "Successfully wrote \"loose\" ACL policy!\n");
   CHECK_THAT(agent.cli({"acl", "policy", "info", "shared"}).out, Catch::Contains("JobID     = shop"));
 
   const auto files = file("local/x", "{{ with nomadVar \"shared/db\" }}{{ .k }}{{ end }}") +
