@@ -65,7 +65,9 @@ core::Status print_all(store::Connection& db, const Filter& filter, const Out& o
 core::Status write_state(store::Connection& db, const Out& out, std::string_view filter) {
   Filter parsed;
   if (!filter.empty()) {
-    TRY(parsed, core::filter::Filter::parse(filter));
+    auto read = core::filter::Filter::parse(filter);
+    if (!read.ok()) return core::within("the filter is not valid", read.error());
+    parsed = std::move(*read);
   }
   TRY(const auto meta, state::read_meta(db));
   TRY(const auto index, state::read_index(db));
