@@ -83,6 +83,17 @@ void count_vote(State& s, const ServerId& from, Output& out) {
   }
 }
 
+// A server that may not stand runs the timer too, while it knows a leader. Raft does not tell a server that
+// it was removed; losing the leader is the only sign, and makes it ask (core/server/forming.h).
+bool needs_timer(const State& s) { return !s.lead && (s.may_stand() || s.leader.has_value()); }
+
+void forget_leader(State& s, Output& out) {
+  LOG(s.logger, debug, "heard of no leader, and may not stand", {"term", s.hard.term});
+  s.election_deadline.reset();
+  s.leader.reset();
+  refuse_forwarded(s, out);
+}
+
 void step_down(State& s, bool superseded, Output& out) {
   LOG(s.logger, info, "no longer leader", {"term", s.hard.term});
   drop_reads(s, out);
@@ -95,7 +106,7 @@ void step_down(State& s, bool superseded, Output& out) {
 
 void arm_election(State& s) {
   s.election_deadline.reset();
-  if (!s.may_stand() || s.lead) return;
+  if (!needs_timer(s)) return;
   // Raft §5.2: randomised, so that votes rarely split.
   s.election_deadline = s.now + s.config.election_timeout + s.rng.jitter(s.config.election_timeout);
 }
@@ -115,12 +126,12 @@ void arm_founding_election(State& s) {
 
 void rearm_election(State& s) {
   if (!s.started || s.lead) return;
-  if (s.may_stand() != s.election_deadline.has_value()) arm_election(s);
+  if (needs_timer(s) != s.election_deadline.has_value()) arm_election(s);
 }
 
 void on_election_deadline(State& s, Output& out) {
   ASSERT(!s.lead);
-  ASSERT(s.may_stand());
+  if (!s.may_stand()) return forget_leader(s, out);
   if (s.is_alone()) {
     // The only voter needs no pre-vote. It is elected as soon as its own vote is durable.
     s.election_deadline.reset();

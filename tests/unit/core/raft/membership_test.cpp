@@ -76,6 +76,22 @@ TEST_CASE("a non-voter is fed, and promoted when asked", "[raft][raft-4.2.1]") {
   CHECK(cluster.status(leader).configuration.voters() == 2);
 }
 
+TEST_CASE("a non-voter forgets a leader that is silent, and does not stand", "[raft]") {
+  RaftCluster cluster({});
+  cluster.start(1);
+  const auto leader = cluster.elect();
+  const auto fresh = cluster.start_another();
+  REQUIRE(succeeds(cluster, cluster.change(leader, AddPeer{{fresh, "b:4647", false}})));
+  cluster.run_for(10s);
+  REQUIRE(cluster.status(fresh).leader == leader);
+  cluster.isolate(fresh);
+  CHECK(cluster.run_until([&]() { return !cluster.status(fresh).leader; }, 10s));
+  cluster.run_for(10s);
+  CHECK(cluster.status(fresh).role == Role::follower);
+  cluster.heal();
+  CHECK(cluster.run_until([&]() { return cluster.status(fresh).leader == leader; }));
+}
+
 TEST_CASE("no change of servers before the leader has committed in its own term", "[raft][raft-4.1]") {
   auto raft = test::RaftBuilder{}.log({1}).build();
   core::Instant now = test::kStart;
