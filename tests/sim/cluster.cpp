@@ -145,6 +145,9 @@ void Cluster::heal() {
   membership_.calm();
   for (auto& node : nodes_) {
     node->calm();
+    // A disk operation that has just failed may not have been reported yet. The server ends when it is.
+    if (node->server_up() && node->disk_failed())
+      world_.after(std::chrono::seconds(1), [this, &node] { start(*node); });
     start(*node);
   }
   if (options_.faults.members) bring_back_members();

@@ -15,10 +15,11 @@
 
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
+#include <map>
 #include <string>
 #include <thread>
 
+#include "core/base/integer.h"
 #include "tests/sim/crash_points.h"
 #include "tests/sim/gossip/figures.h"
 #include "tests/sim/gossip/history.h"
@@ -61,27 +62,33 @@ sim::Setup Asked::setup(bool talk) const {
   return out;
 }
 
-Asked read_arguments(int argc, char** argv) {
+core::Result<Asked> read_arguments(int argc, char** argv) {
   Asked asked;
-  const auto take = [&](int i, const char* name, std::uint64_t& into) {
-    if (std::strcmp(argv[i], name) == 0) into = std::strtoull(argv[i + 1], nullptr, 10);
-  };
+  const std::map<std::string_view, std::uint64_t*> numbers{{"--seeds", &asked.seeds},
+                                                           {"--from", &asked.from},
+                                                           {"--seed", &asked.seed},
+                                                           {"--servers", &asked.servers},
+                                                           {"--jobs", &asked.jobs},
+                                                           {"--failures", &asked.failures},
+                                                           {"--shrink", &asked.shrink},
+                                                           {"--crash-points", &asked.crash_points},
+                                                           {"--trouble-ms", &asked.trouble_ms}};
   for (int i = 1; i < argc; ++i) {
-    const bool flag = std::strncmp(argv[i], "--gossip", 8) == 0;
-    if (std::strcmp(argv[i], "--gossip") == 0) asked.gossip = true;
-    if (std::strcmp(argv[i], "--gossip-figures") == 0) asked.gossip_figures = true;
-    if (flag || i + 1 == argc) continue;
-    take(i, "--seeds", asked.seeds);
-    take(i, "--from", asked.from);
-    take(i, "--seed", asked.seed);
-    take(i, "--servers", asked.servers);
-    take(i, "--jobs", asked.jobs);
-    take(i, "--failures", asked.failures);
-    take(i, "--shrink", asked.shrink);
-    take(i, "--crash-points", asked.crash_points);
-    take(i, "--trouble-ms", asked.trouble_ms);
-    if (std::strcmp(argv[i], "--only") == 0) asked.only = argv[i + 1];
-    ++i;
+    const std::string flag = argv[i];
+    const auto number = numbers.find(flag);
+    if (flag == "--gossip") {
+      asked.gossip = true;
+    } else if (flag == "--gossip-figures") {
+      asked.gossip_figures = true;
+    } else if (flag == "--only" && i + 1 < argc) {
+      asked.only = argv[++i];
+    } else if (number == numbers.end()) {
+      return core::invalid("unknown flag " + flag + "; tests/sim/explore.cpp begins with the list");
+    } else if (const auto value = core::parse_integer<std::uint64_t>(++i < argc ? argv[i] : "")) {
+      *number->second = *value;
+    } else {
+      return core::invalid(flag + " needs a number");
+    }
   }
   return asked;
 }
@@ -163,7 +170,12 @@ void keep_memory() {
 
 int main(int argc, char** argv) {
   keep_memory();
-  const auto asked = read_arguments(argc, argv);
+  const auto arguments = read_arguments(argc, argv);
+  if (!arguments.ok()) {
+    std::fprintf(stderr, "%s\n", arguments.error().detail.c_str());
+    return 2;
+  }
+  const auto& asked = *arguments;
   if (asked.gossip_figures) return sim::gossip::print_figures();
   if (asked.seed != 0)
     return asked.gossip ? replay<sim::gossip::History>(asked) : replay<sim::History>(asked);

@@ -37,6 +37,7 @@ class Faults {
   void strike_leader(core::Rng rng);
   void cut_off(Node& leader, core::Rng& rng);
   void pause(Node& node, core::Rng& rng);
+  void suspend_at_launch(Node& node, core::Rng& rng);
   void hand_over(Node& leader, core::Rng& rng);
   void contest(Node& leader, core::Rng& rng);
   void hurry_operators(Node& leader, core::Rng& rng);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tests/sim/faults.h"
+#include "tests/sim/jobs.h"
 
 namespace sim {
 namespace {
@@ -14,7 +15,7 @@ using namespace std::chrono_literals;
 constexpr std::uint64_t kStrikesMost = 4;
 // The longest pause between two attacks: about as long as an election takes, or a little more.
 constexpr core::Duration kBetween = 1500ms;
-constexpr core::Duration kApartMost = 3s, kPauseMost = 8s;
+constexpr core::Duration kApartMost = 3s, kPauseMost = 8s, kSuspended = 11s;
 // How often to check for a new leader (or a stopped server), and how many times at most.
 constexpr core::Duration kLook = 5ms;
 constexpr int kLooks = 400;
@@ -61,8 +62,21 @@ void Faults::cut_off(Node& leader, core::Rng& rng) {
 }
 
 void Faults::pause(Node& node, core::Rng& rng) {
+  const auto length = rng.jitter(kPauseMost);
+  if (rng.chance(200)) return suspend_at_launch(node, rng);
   node.pause();
-  world_.after(rng.jitter(kPauseMost), [&node] { node.resume(); });
+  world_.after(length, [&node] { node.resume(); });
+}
+
+// Pauses the server while the launches of periodic jobs are on their way into the log, for longer than a
+// leader waits for its own proposals. If it still leads afterwards, it proposes them again.
+void Faults::suspend_at_launch(Node& node, core::Rng& rng) {
+  const auto since_launch = (node.wall() - core::WallTime{}) % kLaunchEvery;
+  world_.after(kLaunchEvery - since_launch + rng.jitter(2ms), [this, &node] {
+    if (!on_) return;
+    node.pause();
+    world_.after(kSuspended, [&node] { node.resume(); });
+  });
 }
 
 // Transfers leadership, and soon cuts the connections to the old leader. So its successor may be elected,

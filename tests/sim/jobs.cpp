@@ -34,7 +34,7 @@ core::model::Job parent_job(Kind kind, core::Rng& rng) {
   job.groups[0].count = 1;
   job.groups[0].tasks[0].resources->cpu = 100;
   if (kind == Kind::periodic || kind == Kind::periodic_alone) {
-    job.periodic.emplace().spec = "*/5 * * * * * *";
+    job.periodic.emplace().spec = "*/" + std::to_string(kLaunchEvery.count()) + " * * * * * *";
     job.periodic->prohibit_overlap = kind == Kind::periodic_alone;
   } else {
     job.parameterized.emplace();

@@ -7,6 +7,9 @@
 
 namespace sim {
 
+// Periodic jobs are launched at whole multiples of this.
+inline constexpr std::chrono::seconds kLaunchEvery{5};
+
 enum class Kind {
   batch,
   waiting,  // a service that waits for `awaited` whenever either has a new version

@@ -27,6 +27,7 @@ FaultOptions draw_faults(core::Rng& rng, std::size_t servers) {
   out.errors = rng.chance(300);
   out.full = rng.chance(200);
   out.clock = rng.chance(300);
+  out.pauses = rng.chance(400);
   out.partitions = servers > 1 && rng.chance(600);
   out.hunts = servers > 1 && rng.chance(500);
   return out;
@@ -35,7 +36,6 @@ FaultOptions draw_faults(core::Rng& rng, std::size_t servers) {
 // Options that only matter with more than one server.
 void draw_company(core::Rng& rng, Options& out) {
   out.faults.blackouts = out.faults.power && rng.chance(300);
-  out.faults.pauses = rng.chance(400);
   out.faults.members = rng.chance(400);
   if (out.faults.members && out.servers > 2 && rng.chance(500)) out.founders = 1 + rng.below(out.servers);
   if (rng.chance(300)) out.network.damaged_per_mille = static_cast<std::uint32_t>(rng.below(20));
