@@ -33,6 +33,8 @@ class File {
 
   // Reads `size` bytes into `into`; fewer only at the end of the file.
   virtual Result<std::size_t> read_at(std::uint64_t offset, char* into, std::size_t size) = 0;
+  // Lets the disk begin to read these bytes, and returns at once. Only a hint.
+  virtual void read_ahead(std::uint64_t /*offset*/, std::size_t /*size*/) {}
   // Writes all of `bytes`, growing the file if needed. After a failure any part of them may have been
   // written.
   virtual Status write_at(std::uint64_t offset, ByteView bytes) = 0;

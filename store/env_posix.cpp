@@ -108,6 +108,10 @@ class PosixFile final : public File {
     return done;
   }
 
+  void read_ahead(std::uint64_t offset, std::size_t size) override {
+    ::posix_fadvise(fd_.get(), static_cast<off_t>(offset), static_cast<off_t>(size), POSIX_FADV_WILLNEED);
+  }
+
   Status write_at(std::uint64_t offset, ByteView bytes) override {
     while (!bytes.empty()) {
       const auto put = uninterrupted(

@@ -18,6 +18,7 @@ constexpr std::size_t kPageBytes = (kPagePostings + 1) * kWordBytes;
 constexpr std::string_view kChapterMagic = "NMHIST01";
 constexpr std::size_t kChapterFootBytes = 2 * kWordBytes + kChapterMagic.size();
 constexpr std::size_t kLengthBytes = sizeof(std::uint32_t);
+constexpr std::size_t kBlockBytesUsual = 16 * core::limits::kKiB;
 constexpr std::size_t kBlockBytesMax = 16 * core::limits::kMiB;
 
 std::uint32_t hash_of(std::string_view key) { return static_cast<std::uint32_t>(core::checksum(key)); }
@@ -46,6 +47,8 @@ struct Table {
   std::uint64_t offset, postings;
 
   std::uint64_t pages() const { return (postings + kPagePostings - 1) / kPagePostings; }
+  // Hashes are spread evenly, so the one sought is on this page or near it.
+  std::uint64_t likely_page(std::uint32_t hash) const { return (postings * hash >> 32) / kPagePostings; }
   Result<std::vector<std::uint64_t>> page(std::uint64_t number) const {
     std::vector<std::uint64_t> out(std::min<std::uint64_t>(kPagePostings, postings - number * kPagePostings));
     TRY(const auto bytes, read_checked(file, offset + number * kPageBytes, out.size() * kWordBytes));
@@ -66,18 +69,14 @@ Result<Table> table_of(File& file) {
 }
 
 Result<std::vector<std::uint32_t>> blocks_with(const Table& table, std::uint32_t hash) {
-  std::uint64_t low = 0;  // becomes the first page that does not end before the hash
-  for (auto high = table.pages(); low < high;) {
-    const auto middle = (low + high) / 2;
-    TRY(const auto page, table.page(middle));
-    if (hash_in(page.back()) < hash)
-      low = middle + 1;
-    else
-      high = middle;
+  auto number = table.likely_page(hash);
+  for (; number > 0; --number) {
+    TRY(const auto page, table.page(number));
+    if (hash_in(page.front()) < hash) break;
   }
   std::vector<std::uint32_t> out;
-  for (; low < table.pages(); ++low) {
-    TRY(const auto page, table.page(low));
+  for (; number < table.pages(); ++number) {
+    TRY(const auto page, table.page(number));
     for (const auto posting : page)
       if (hash_in(posting) == hash) out.push_back(block_in(posting));
     if (hash_in(page.back()) > hash) break;
@@ -142,6 +141,25 @@ Bytes Chapter::finish() {
   }
   append_checked(out, foot.bytes());
   return out;
+}
+
+// Where a read begins depends on the one before: foot, table, blocks. So all files take each step together.
+void read_ahead(std::span<const std::unique_ptr<File>> chapters, std::string_view key) {
+  const auto hash = hash_of(key);
+  for (const auto& file : chapters)
+    if (const auto size = file->size(); size.ok())
+      file->read_ahead(*size - std::min<std::uint64_t>(*size, kPageBytes), kPageBytes);
+  std::vector<Table> tables;
+  for (const auto& file : chapters) {
+    const auto table = table_of(*file);
+    if (!table.ok()) continue;
+    const auto before = std::max<std::uint64_t>(table->likely_page(hash), 1) - 1;
+    file->read_ahead(table->offset + before * kPageBytes, 3 * kPageBytes);
+    tables.push_back(*table);
+  }
+  for (const auto& table : tables)
+    if (const auto offsets = blocks_with(table, hash); offsets.ok())
+      for (const auto offset : *offsets) table.file.read_ahead(offset, kBlockBytesUsual);
 }
 
 Result<bool> walk_chapter(File& file, std::string_view key, const Visitor& visit) {

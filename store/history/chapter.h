@@ -3,6 +3,8 @@
 // ids to the blocks that have them. docs/formats/history.md describes the layout.
 #pragma once
 
+#include <memory>
+#include <span>
 #include <vector>
 
 #include "core/history/happening.h"
@@ -33,5 +35,8 @@ class Chapter {
 
 // Like Chapter::walk, for a finished one. Errc::corrupt if what it reads is damaged.
 Result<bool> walk_chapter(File& file, std::string_view key, const Visitor& visit);
+// Has the disk read what walk_chapter() will need of these files, many reads at a time. Damage is left for
+// that to find.
+void read_ahead(std::span<const std::unique_ptr<File>> chapters, std::string_view key);
 
 }  // namespace store::history

@@ -12,6 +12,8 @@ namespace {
 constexpr std::string_view kChapterSuffix = ".idx";
 // One follows the server, and one fills a gap.
 constexpr std::ptrdiff_t kGrowingMax = 2;
+// Read one after the other, each chapter that is not cached costs several waits for the disk.
+constexpr std::size_t kChaptersAtOnce = 32;
 
 std::optional<Journal::Range> range_of_name(std::string_view name) {
   const auto dash = name.find('-');
@@ -103,14 +105,29 @@ Result<bool> Journal::walk_file(Chapters::iterator chapter, std::string_view key
   return Error{Errc::corrupt, walked.error().detail};
 }
 
+// `newest` and the ones before it.
+void Journal::read_ahead_from(Chapters::iterator newest, core::Index first, std::string_view key) const {
+  std::vector<std::unique_ptr<File>> files;
+  auto chapter = std::make_reverse_iterator(std::next(newest));
+  for (auto left = kChaptersAtOnce; left > 0 && chapter != chapters_.rend(); --left, ++chapter) {
+    if (chapter->second.last < first) break;
+    if (chapter->second.growing) continue;
+    if (auto file = env_->open(path_of(*chapter), Open::read); file.ok()) files.push_back(std::move(*file));
+  }
+  read_ahead(files, key);
+}
+
 Status Journal::walk(std::string_view id, Range within, const Visitor& visit) {
   const auto key = core::history::key_of(id);
   const Visitor bounded = [&](const Happening& one) {
     return one.index > within.last || (one.index >= within.first && visit(one));
   };
+  std::size_t walked = 0;
   for (auto chapter = chapters_.upper_bound(within.last); chapter != chapters_.begin();) {
     const auto& known = (--chapter)->second;
     if (known.last < within.first) break;
+    // Many walks end in their first chapter.
+    if (walked++ % kChaptersAtOnce == 1) read_ahead_from(chapter, within.first, key);
     TRY(const bool more,
         known.growing ? known.growing->walk(key, bounded) : walk_file(chapter, key, bounded));
     if (!more) break;

@@ -47,6 +47,7 @@ class Journal {
       : env_(&env), directory_(std::move(directory)), chapter_bytes_(chapter_bytes) {}
   std::string path_of(const Chapters::value_type& chapter) const;
   Status write(Chapters::iterator chapter);
+  void read_ahead_from(Chapters::iterator newest, core::Index first, std::string_view key) const;
   Result<bool> walk_file(Chapters::iterator chapter, std::string_view key, const Visitor& visit);
 
   Env* env_;

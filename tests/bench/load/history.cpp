@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/history.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <csignal>
 #include <filesystem>
 #include <set>
@@ -73,6 +76,17 @@ double bytes_of_files(const integration::Directory& data, const std::string& ext
   return bytes;
 }
 
+// Files of a day ago are not in the kernel's cache any more.
+void drop_from_cache(const std::string& directory) {
+  for (const auto& entry : std::filesystem::directory_iterator(directory)) {
+    const int file = ::open(entry.path().c_str(), O_RDONLY | O_CLOEXEC);
+    if (file < 0) continue;
+    ::fdatasync(file);
+    ::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+    ::close(file);
+  }
+}
+
 void time_request(const integration::Agent& agent, const std::string& what, const std::string& target) {
   const auto begun = Clock::now();
   const auto answer = agent.get(target);
@@ -101,7 +115,8 @@ void history_of(std::uint64_t entries) {
       "B");
   row("disk per entry: index" + among, bytes_of_files(server.data, ".idx") / static_cast<double>(last), "B");
   server.start();
-  time_request(agent, "history of a job" + among + ", first after a start",
+  drop_from_cache(server.data.path() + "/server/history");
+  time_request(agent, "history of a job" + among + ", from the disk",
                "/v1/history/changes/watched?per_page=10000");
   time_request(agent, "history of a job" + among + ", again", "/v1/history/changes/watched?per_page=10000");
   time_request(agent, "why of a job" + among, "/v1/history/why/watched");
