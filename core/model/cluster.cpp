@@ -19,6 +19,7 @@ class ClusterView final : public StateView {
   Index index_;
   Nodes::View nodes_;
   Jobs::View jobs_, everywhere_;
+  Summaries::View summaries_;
   Evals::View evals_;
   EvalsByJob::View evals_by_job_;
   Allocs::View allocs_;
@@ -40,6 +41,9 @@ class ClusterView final : public StateView {
   Index index() const override { return index_; }
   NodePtr node(const NodeId& id) const override { return nodes_.find(id.text); }
   JobPtr job(const JobKey& job) const override { return jobs_.find({job.ns, job.id.text}); }
+  std::shared_ptr<const JobSummary> summary(const JobKey& job) const override {
+    return summaries_.find({job.id.text, job.ns});
+  }
   EvalPtr eval(const EvalId& id) const override { return evals_.find(id.text); }
   AllocPtr alloc(const AllocId& id) const override { return allocs_.find(id.text); }
   RequestPtr request(const RequestId& id) const override { return requests_.find(id); }
@@ -223,6 +227,7 @@ struct Cluster::Tables {
   Nodes nodes;
   Jobs jobs;
   Jobs everywhere;  // the system and sysbatch jobs among them that are not stopped
+  Summaries summaries;
   Evals evals;
   EvalsByJob evals_by_job;
   Allocs allocs;
@@ -252,6 +257,7 @@ struct Cluster::Tables {
   void operator()(const JobRemoved& c) {
     jobs.erase({c.job.ns, c.job.id.text});
     everywhere.erase({c.job.ns, c.job.id.text});
+    summaries.erase({c.job.id.text, c.job.ns});
   }
   void operator()(const NodeChanged& c) { nodes.put(c.node); }
   void operator()(const NodeRemoved& c) { nodes.erase(c.node.text); }
@@ -392,6 +398,11 @@ void Cluster::apply(const std::vector<Change>& changes) {
   }
 }
 
+void Cluster::put(const JobSummary& summary) {
+  tables_->newest.reset();
+  tables_->summaries.put(std::make_shared<const JobSummary>(summary));
+}
+
 void Cluster::one_by_one(const std::vector<std::function<void()>>& works) {
   for (const auto& work : works) work();
 }
@@ -425,6 +436,7 @@ std::shared_ptr<const StateView> Cluster::snapshot() {
   view->nodes_ = t.nodes.snapshot();
   view->jobs_ = t.jobs.snapshot();
   view->everywhere_ = t.everywhere.snapshot();
+  view->summaries_ = t.summaries.snapshot();
   view->evals_ = t.evals.snapshot();
   view->evals_by_job_ = t.evals_by_job.snapshot();
   view->allocs_ = t.allocs.snapshot();

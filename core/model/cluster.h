@@ -23,6 +23,9 @@ class Cluster {
 
   // REQUIRES: changes come in index order. Objects are shared with the changes, not copied.
   void apply(const std::vector<Change>& changes);
+  // A summary changes with each of its job's allocations, so it is no Change: it is put once after many. It
+  // goes when its job is removed.
+  void put(const JobSummary& summary);
   // Calls all functions of the list, in any order and on any threads, and returns when all are done.
   using Together = std::function<void(const std::vector<std::function<void()>>& works)>;
   static void one_by_one(const std::vector<std::function<void()>>& works);

@@ -32,6 +32,11 @@ struct JobByKey {
   static Key key(const Job& job) { return {job.ns, job.id.text}; }
   static Text head(const Key& key) { return key.first; }
 };
+struct SummaryByJob {
+  using Key = std::pair<Text, Text>;
+  static Key key(const JobSummary& summary) { return {summary.job_id.text, summary.ns}; }
+  static Text head(const Key& key) { return key.first; }
+};
 template <class T>
 struct ByJob {
   using Key = std::tuple<Text, Text, Text>;
@@ -93,6 +98,7 @@ struct UseByNode {
 
 using Nodes = CowSet<Node, ById<Node>>;
 using Jobs = CowSet<Job, JobByKey>;
+using Summaries = CowSet<JobSummary, SummaryByJob>;
 using Evals = CowSet<Evaluation, ById<Evaluation>>;
 using EvalsByJob = CowSet<Evaluation, ByJob<Evaluation>>;
 using Allocs = CowSet<Allocation, ById<Allocation>>;

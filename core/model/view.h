@@ -11,6 +11,7 @@
 #include "core/model/deployment.h"
 #include "core/model/eval.h"
 #include "core/model/job.h"
+#include "core/model/job_summary.h"
 #include "core/model/node.h"
 #include "core/model/record.h"
 #include "core/model/registration.h"
@@ -61,8 +62,9 @@ class StateView {
   virtual void each_record(RecordKind kind, const std::function<void(const RecordPtr&)>& visit) const = 0;
   // The index of the last change to any record that this process saw.
   virtual Index records_index() const = 0;
-  // Variables and their root keys. Only the view of the state itself has them, not the Overlay that
-  // schedulers use.
+  // Summaries of jobs, variables and their root keys. Only the view of the state itself has them, not the
+  // Overlay that schedulers use.
+  virtual std::shared_ptr<const JobSummary> summary(const JobKey&) const { return nullptr; }
   virtual VariablePtr variable(const VariableKey&) const { return nullptr; }
   virtual void each_variable(const std::function<void(const VariablePtr&)>&) const {}
   virtual std::vector<RootKeyPtr> root_keys() const { return {}; }

@@ -177,6 +177,7 @@ bool Draft::is_counted(const model::Allocation& alloc, const JobBook& book) cons
 
 void Draft::summary_changed(const model::JobKey& key, JobBook& book) {
   book.summary.modify_index = index_;
+  summarized_.insert(key);
   note_job(key, Extent::changing);
   touch_table(Table::job_summary);
 }

@@ -95,6 +95,8 @@ class Draft {
   // Returns what must be written. The draft must not be used afterwards.
   Dirty take_dirty() { return std::move(dirty_); }
   std::vector<model::Change> take_changes() { return std::move(changes_); }
+  // The jobs whose summaries have changed since the last call, without those that are gone.
+  std::set<model::JobKey> take_summarized() { return std::exchange(summarized_, {}); }
 
   // Objects including the changes of this draft; null if there is none.
   model::NodePtr node(const core::NodeId& id) const;
@@ -212,6 +214,7 @@ class Draft {
   Dirty dirty_;
   std::map<core::DeploymentId, model::Deployment> counted_;  // deployments whose counts changed
   std::set<model::JobKey> touched_;                          // jobs whose status must be derived
+  std::set<model::JobKey> summarized_;
   std::vector<model::JobPtr> ended_;
   std::optional<core::Error> failure_;
 };

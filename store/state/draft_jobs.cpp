@@ -159,6 +159,7 @@ void Draft::remove(const model::JobPtr& gone) {
   auto& book = books_.jobs[key];
   retire_versions(key, book, 0);
   book.summary = {};
+  summarized_.erase(key);
   touch_table(Table::jobs);
   touch_table(Table::job_summary);
   touch_table(Table::job_versions);

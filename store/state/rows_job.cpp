@@ -144,6 +144,7 @@ Status load_current(Connection& db, model::Cluster& cluster, Books& books) {
     const model::JobKey key{std::string(row.ns), {std::string(row.id)}};
     auto& book = books.jobs[key];
     TRY(read_json(row.summary, book.summary));
+    cluster.put(book.summary);
     auto* const version = book.version({row.job_modify_index});
     if (version == nullptr || !version->listed || version != &book.versions.back())
       return Error{Errc::corrupt, db.path() + ": job " + key.id.text + " lacks its current version"};

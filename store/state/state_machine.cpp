@@ -149,6 +149,7 @@ struct StateMachine::State {
   void settle(Batch& batch) {
     auto changes = draft->take_changes();
     cluster.apply(changes);
+    for (const auto& key : draft->take_summarized()) cluster.put(books.jobs.at(key).summary);
     publish();
     std::move(changes.begin(), changes.end(), std::back_inserter(batch.changes));
   }

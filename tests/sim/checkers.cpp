@@ -103,6 +103,15 @@ core::Result<std::string> compare_past(const Node& node, const std::vector<core:
   }
 }
 
+std::string summaries_of(const core::model::StateView& state) {
+  std::string out;
+  state.each_job([&](const auto& job) {
+    const auto summary = state.summary(core::model::key(*job));
+    out += summary ? core::to_json(*summary) : "none";
+  });
+  return out;
+}
+
 }  // namespace
 
 std::string check_past(const Cluster& cluster, const Ledger& ledger) {
@@ -129,6 +138,8 @@ std::string check_replay(const Cluster& cluster, const Ledger& ledger) {
     const auto digest = node->machine().digest();
     if (!digest.ok()) return node->name() + ": the state has no digest: " + digest.error().detail;
     if (*digest != *replayed) return "a replay of the log gives another state than " + node->name() + " has";
+    if (summaries_of(*node->machine().view()) != summaries_of(*fresh->view()))
+      return "a replay of the log gives other summaries than " + node->name() + " has in memory";
   }
   return "";
 }

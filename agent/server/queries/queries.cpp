@@ -43,6 +43,21 @@ bool single(Ask ask) {
          ask == Ask::job_summary || ask == Ask::variable;
 }
 
+// What those ask again and again who follow a rollout. In memory it is visible at once, while the database
+// may be seconds behind. Nothing: the database answers, also that the object is missing.
+std::optional<QueryAnswer> progress_in(const core::model::StateView& view, const Query& query) {
+  const auto answer = [](std::string json, core::Index index) {
+    return converted(store::state::Answer{.json = std::move(json), .index = index}).value();
+  };
+  if (query.ask == Ask::job_summary)
+    if (const auto summary = view.summary({query.ns, core::JobId{query.id}}))
+      return answer(core::to_json(*summary), summary->modify_index);
+  if (query.ask == Ask::eval)
+    if (const auto eval = view.eval(core::EvalId{query.id}))
+      return answer(core::model::eval_to_api(*eval, query.shape), eval->modify_index);
+  return std::nullopt;
+}
+
 InTurns::Lane lane_of(const Query& query) {
   return query.min_index == 0 ? InTurns::plain : InTurns::blocking;
 }
@@ -212,6 +227,7 @@ void Queries::read(Ticket ticket) {
   if (query.ask == Ask::node && query.shape == core::model::Shape::current)
     if (const auto node = driver_.view()->node(core::NodeId{query.id}))
       return end_read(ticket, kept_.node(*node));
+  if (auto found = progress_in(*driver_.view(), query)) return end_read(ticket, std::move(*found));
   if (query.ask == Ask::service)
     return in_turns_.run(lane_of(query), [this, ticket] { read_service(ticket); });
   if (query.ask == Ask::job_plan) return plan(ticket, query);

@@ -12,8 +12,13 @@ using test::Reading;
 
 namespace {
 
+// From the database; the one in memory must be the same.
 JobSummary summary(Reading& r, const std::string& job = "web") {
-  auto read = from_json<JobSummary>(good(get_job_summary(r.reader, {"default", {job}})).json);
+  const auto stored = good(get_job_summary(r.reader, {"default", {job}})).json;
+  const auto in_memory = r.scene.view().summary({"default", {job}});
+  REQUIRE(in_memory != nullptr);
+  CHECK(to_json(*in_memory) == stored);
+  auto read = from_json<JobSummary>(stored);
   REQUIRE(read.ok());
   return *read;
 }
@@ -58,6 +63,7 @@ TEST_CASE("a job that was purged and came again counts from nothing", "[state][s
   auto& s = r.scene;
   s.done(s.placing(1));
   s.done(JobDeregistered{s.key, true, {}});
+  CHECK(s.view().summary(s.key) == nullptr);
   s.done(s.registration(test::JobBuilder("web").group("api", 1).build(), 2));
   CHECK(api(r) == GroupSummary{});
   s.done(s.reporting(1, ClientStatus::running));  // of the job before
@@ -87,9 +93,12 @@ TEST_CASE("counts survive a restart", "[state][summary]") {
   s.done(s.reporting(1, ClientStatus::running));
   auto again = StateMachine::open(r.path);
   REQUIRE(again.ok());
+  CHECK(again->view()->summary(s.key)->summary.at("api") == api(r));
   const auto entry = s.feed.entry(s.reporting(2, ClientStatus::running));
   REQUIRE(again->apply({&entry, 1}).ok());
-  CHECK(api(r) == GroupSummary{.running = 2});
+  const auto after = again->view()->summary(s.key);
+  CHECK(after->summary.at("api") == GroupSummary{.running = 2});
+  CHECK(good(get_job_summary(r.reader, s.key)).json == to_json(*after));
 }
 
 TEST_CASE("jobs are counted by status, and the first of them with their groups", "[state][summary]") {
