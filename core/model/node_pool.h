@@ -40,8 +40,9 @@ Status check_pool(const Job& job, const RecordPtr& pool);
 // The pools "default" and "all", which always exist.
 std::array<NodePool, 2> built_in_pools();
 // Whether the node is in the job's pool.
-inline bool in_pool(const Job& job, const Node& node) {
-  return job.node_pool == kAllPools || job.node_pool == node.node_pool;
+inline bool in_pool(const Job& job, std::string_view pool_of_node) {
+  return job.node_pool == kAllPools || job.node_pool == pool_of_node;
 }
+inline bool in_pool(const Job& job, const Node& node) { return in_pool(job, node.node_pool); }
 
 }  // namespace core::model

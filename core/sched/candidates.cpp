@@ -58,14 +58,16 @@ Candidates::Candidates(const Fleet& fleet, const model::Job& job, model::PlanGro
 void Candidates::collect(std::uint64_t rotation) {
   const auto& hosts = fleet_.hosts();
   std::vector<std::int64_t> available(fleet_.datacenters().size());
-  std::vector<char> wanted;
+  std::vector<char> wanted, wanted_pool;
   for (const auto& datacenter : fleet_.datacenters()) wanted.push_back(in_datacenters(job_, datacenter));
+  for (const auto& pool : fleet_.pools()) wanted_pool.push_back(model::in_pool(job_, pool));
   list_.reserve(hosts.size());
   const auto first = hosts.empty() ? 0 : rotation % hosts.size();
   for (std::size_t i = 0; i < hosts.size(); ++i) {
-    const auto index = static_cast<HostIndex>((first + i) % hosts.size());
+    const auto index =
+        static_cast<HostIndex>(first + i < hosts.size() ? first + i : first + i - hosts.size());
     const auto& host = hosts[index];
-    if (!host.takes_work || !wanted[host.datacenter] || !model::in_pool(job_, *host.node)) continue;
+    if (!host.takes_work || !wanted[host.datacenter] || !wanted_pool[host.pool]) continue;
     ++available[host.datacenter];
     ++filtered_.nodes_evaluated;
     if (const auto* reason = feasibility_.refusal(index)) {
@@ -111,7 +113,9 @@ Candidate Candidates::judge(HostIndex host, const Occupancy& occupancy, const Pe
   out.room = room(used, ask, capacity);
   if (out.room != Room::fits) return out;
   used += ask;
-  out.fit = fit_score(used, capacity, algorithm_);
+  if (!last_fit_ || last_fit_->used != used || last_fit_->capacity != capacity)
+    last_fit_ = {used, capacity, fit_score(used, capacity, algorithm_)};
+  out.fit = last_fit_->score;
   if (const auto collisions = peers.on(host, group_); collisions > 0)
     out.anti_affinity = anti_affinity_score(collisions, job_.groups[group_].count.value_or(1));
   return out;

@@ -110,6 +110,11 @@ class Candidates {
   std::optional<std::size_t> seen_;  // how many of Occupancy::changes()
   std::vector<std::string> port_faults_{""};
   model::AllocMetric filtered_;
+  struct Fit {
+    model::Amount used, capacity;
+    double score;
+  };
+  mutable std::optional<Fit> last_fit_;  // a score takes two powers, and idle hosts are often alike
 };
 
 }  // namespace core::sched

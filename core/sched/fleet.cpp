@@ -26,6 +26,7 @@ Fleet::Fleet(const model::StateView& view) : view_(view) {
                       .computed_class = computed_class(*node),
                       .node_class = node_classes_.intern(node->node_class),
                       .datacenter = datacenters_.intern(node->datacenter),
+                      .pool = pools_.intern(node->node_pool),
                       .takes_work = node->takes_work()});
   });
 }

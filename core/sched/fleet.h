@@ -21,9 +21,10 @@ using HostIndex = std::uint32_t;
 struct Host {
   model::NodePtr node;
   model::Amount capacity, used;
-  std::uint32_t computed_class;  // into Fleet::classes(), as the next two are into their lists
+  std::uint32_t computed_class;  // into Fleet::classes(), as the next three are into their lists
   std::uint32_t node_class;
   std::uint32_t datacenter;
+  std::uint32_t pool;
   bool takes_work;
 };
 
@@ -42,6 +43,7 @@ class Fleet {
   const std::vector<std::string>& classes() const { return classes_.names; }
   const std::vector<std::string>& node_classes() const { return node_classes_.names; }
   const std::vector<std::string>& datacenters() const { return datacenters_.names; }
+  const std::vector<std::string>& pools() const { return pools_.names; }
 
   // Ports and bandwidth of a host with all that runs there.
   PortIndex ports(HostIndex host) const;
@@ -59,7 +61,7 @@ class Fleet {
 
   const model::StateView& view_;
   std::vector<Host> hosts_;
-  Names classes_, node_classes_, datacenters_;
+  Names classes_, node_classes_, datacenters_, pools_;
 };
 
 }  // namespace core::sched
