@@ -259,6 +259,7 @@ namespace {
 
 Result<SQLite::Database> open_database(const std::string& path, const SqliteOptions& options) {
   const auto busy = std::chrono::duration_cast<std::chrono::milliseconds>(options.busy_timeout).count();
+  errno = 0;  // the only trace of why the file cannot be opened: SQLiteCpp closes the handle that knows it
   try {
     return SQLite::Database(path, flags_of(options.access), static_cast<int>(busy));
   } catch (const SQLite::Exception& e) {

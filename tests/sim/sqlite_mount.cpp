@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstring>
 #include <map>
 #include <new>
@@ -227,7 +228,10 @@ int open_file(const char* name, sqlite3_file* raw, int flags, int* flags_out) {
                    : (flags & SQLITE_OPEN_READONLY) != 0 ? store::Open::read
                                                          : store::Open::write;
   auto opened = mount->env.open(name, how);
-  if (!opened.ok()) return code_of(opened.error(), SQLITE_CANTOPEN);
+  if (!opened.ok()) {
+    errno = opened.error().code == core::Errc::not_found ? ENOENT : EIO;  // as SQLite's own files leave it
+    return code_of(opened.error(), SQLITE_CANTOPEN);
+  }
   auto* const file = new (raw) OpenFile();
   file->pMethods = &methods();
   file->mount = mount;
