@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The cluster's own service catalogue: service names with the tags of all their instances, or with their
 // versions. Single instances are answered from memory (core/server/service_answers.h).
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -30,6 +31,18 @@ Result<Services> selected_services(Connection& db, const ListOptions& options) {
   }
 }
 
+// A page's token is the name of its first service; in a list of all namespaces, "namespace.name".
+bool is_before_page(const model::ServiceRegistration& service, const ListOptions& options) {
+  const std::string_view token = options.next_token;
+  if (token.empty()) return false;
+  using Place = std::pair<std::string_view, std::string_view>;
+  const auto dot = options.ns == "*" ? token.find('.') : token.npos;
+  const auto first =
+      dot == token.npos ? Place(service.ns, token) : Place(token.substr(0, dot), token.substr(dot + 1));
+  const Place own(service.ns, service.service_name);
+  return options.reverse ? own > first : own < first;
+}
+
 struct NamedService {
   std::string name;
   std::set<std::string> tags;
@@ -55,21 +68,23 @@ void encode_names(core::json::Writer& w, const std::vector<NamedService>& servic
 Result<Answer> list_services(Connection& db, const ListOptions& options) {
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto index, table_index(db, Table::services));
-  TRY(const auto all, selected_services(db, options));
-  std::map<std::string, std::vector<NamedService>> by_namespace;
+  TRY(auto all, selected_services(db, options));
+  if (options.reverse) std::reverse(all.begin(), all.end());
+  std::vector<std::pair<std::string, std::vector<NamedService>>> by_namespace;
   std::size_t listed = 0;
   std::string next_token;
   for (const auto& service : all) {
-    if (service.service_name < options.next_token) continue;
-    auto& names = by_namespace[service.ns];
-    if (names.empty() || names.back().name != service.service_name) {
+    if (is_before_page(service, options)) continue;
+    const bool new_namespace = by_namespace.empty() || by_namespace.back().first != service.ns;
+    if (new_namespace || by_namespace.back().second.back().name != service.service_name) {
       if (options.per_page > 0 && listed++ == options.per_page) {
-        next_token = service.service_name;
+        next_token = (options.ns == "*" ? service.ns + "." : "") + service.service_name;
         break;
       }
-      names.push_back({service.service_name, {}});
+      if (new_namespace) by_namespace.emplace_back().first = service.ns;
+      by_namespace.back().second.push_back({service.service_name, {}});
     }
-    names.back().tags.insert(service.tags.begin(), service.tags.end());
+    by_namespace.back().second.back().tags.insert(service.tags.begin(), service.tags.end());
   }
   core::json::Writer w;
   w.begin_array();

@@ -76,6 +76,24 @@ TEST_CASE("services are listed by name, with the tags of all their instances", "
   CHECK(c.answer(about("other", Ask::alloc_services)).json == nullptr);
 }
 
+TEST_CASE("pages of all namespaces have each service once, in either order", "[state][services]") {
+  Catalogue c;
+  c.enter(1, "db");
+  c.enter(1, "web");
+  auto elsewhere = instance_on(*c.scene.alloc(2), "api");
+  elsewhere.ns = "shop";
+  c.scene.done(core::model::ServicesChanged{.services = {elsewhere}, .removed = {}});
+  store::state::ListOptions options{.ns = "*", .per_page = 1, .reverse = GENERATE(false, true)};
+  test::Names listed;
+  do {
+    const auto page = test::good(store::state::list_services(c.reader, options));
+    for (const std::string name : {"db", "web", "api"})
+      if (page.json.find('"' + name + '"') != std::string::npos) listed.push_back(name);
+    options.next_token = page.next_token;
+  } while (!options.next_token.empty() && listed.size() < 10);
+  CHECK(listed == (options.reverse ? test::Names{"api", "web", "db"} : test::Names{"db", "web", "api"}));
+}
+
 TEST_CASE("a service goes when its allocation is over, and does not come back", "[state][services]") {
   Catalogue c;
   c.enter(1, "web");
