@@ -60,7 +60,17 @@ std::string local_time(core::WallTime time) {
 }
 
 bool reads_the_past(std::string_view command) {
-  constexpr std::string_view kReading[] = {"alloc status",
+  constexpr std::string_view kReading[] = {"acl auth-method info",
+                                           "acl auth-method list",
+                                           "acl binding-rule info",
+                                           "acl binding-rule list",
+                                           "acl policy info",
+                                           "acl policy list",
+                                           "acl role info",
+                                           "acl role list",
+                                           "acl token info",
+                                           "acl token list",
+                                           "alloc status",
                                            "deployment list",
                                            "deployment status",
                                            "eval list",
@@ -80,6 +90,7 @@ bool reads_the_past(std::string_view command) {
                                            "node pool list",
                                            "node pool nodes",
                                            "node status",
+                                           "operator autopilot get-config",
                                            "operator replay",
                                            "operator scheduler get-config",
                                            "operator sql",

@@ -25,6 +25,8 @@ constexpr std::string_view kPathsWithPast[] = {"/v1/job",
                                                "/v1/volume",
                                                "/v1/plugin",
                                                "/v1/history",
+                                               "/v1/acl/",
+                                               "/v1/operator/autopilot/configuration",
                                                "/v1/operator/replay",
                                                "/v1/operator/scheduler/configuration"};
 constexpr std::string_view kReadsWithBody[] = {"/v1/search", "/v1/search/fuzzy", "/v1/jobs/statuses",
@@ -33,7 +35,7 @@ constexpr std::string_view kReadsWithBody[] = {"/v1/search", "/v1/search/fuzzy",
 bool has_past(const Route& route) {
   if (std::find(std::begin(kReadsWithBody), std::end(kReadsWithBody), route.path) != std::end(kReadsWithBody))
     return true;
-  return route.methods == net::http::kGet && route.answers != For::node &&
+  return route.methods == net::http::kGet && route.answers != For::node && !route.path.ends_with("/self") &&
          std::any_of(std::begin(kPathsWithPast), std::end(kPathsWithPast),
                      [&](auto path) { return route.path.starts_with(path); });
 }
@@ -106,8 +108,8 @@ class PastGateway final : public Gateway {
 
   static core::Error refusal() {
     return core::invalid(
-        "the query parameter \"at\" is not known here: only the state of jobs, nodes and what belongs to "
-        "them can be read as it was");
+        "the query parameter \"at\" is not known here: only what servers store can be read as it was, "
+        "without its secrets");
   }
 
  private:
@@ -133,7 +135,10 @@ void answer_at_its_moment(const Call& call, const Route& route, void (*answer)(c
   if (!call.api().self.server) return call.pass_on(call.api().self.region);
   auto view = view_of(call);
   if (!view.ok()) return call.fail(view.error());
-  answer(call.in_past(std::make_shared<PastGateway>(call.api(), std::move(*view))), route);
+  const auto past = call.in_past(std::make_shared<PastGateway>(call.api(), std::move(*view)));
+  if (!route.path.starts_with("/v1/acl/")) return answer(past, route);
+  // A token may read its own policies, but one of the same name may have been somebody else's then.
+  past.authorize(Right::management, "", [&route, answer](const Call& allowed) { answer(allowed, route); });
 }
 
 void sql_of_the_past(const Call& call, std::string sql, core::Duration allowed) {

@@ -6,6 +6,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
+#include "core/base/json_members.h"
 #include "core/server/autopilot_settings.h"
 
 namespace agent::http {
@@ -27,31 +28,48 @@ void ask_autopilot(const Call& call, std::function<void(const AutopilotReport&)>
       });
 }
 
+// Nomad writes these durations as text, and no others.
+void answer_with_settings(const Call& call, const AutopilotReport& report) {
+  const auto& settings = report.settings;
+  core::json::Writer w;
+  core::JsonMembers(w)
+      .add("CleanupDeadServers", settings.cleanup_dead_servers)
+      .add("LastContactThreshold", core::format_duration(settings.last_contact_threshold))
+      .add("MaxTrailingLogs", settings.max_trailing_logs)
+      .add("MinQuorum", settings.min_quorum)
+      .add("ServerStabilizationTime", core::format_duration(settings.stabilization_time))
+      .add("EnableRedundancyZones", settings.redundancy_zones)
+      .add("DisableUpgradeMigration", settings.no_upgrade_migration)
+      .add("EnableCustomUpgrades", settings.custom_upgrades)
+      .add("CreateIndex", report.create_index)
+      .add("ModifyIndex", report.modify_index);
+  call.ok(w.take());
+}
+
+core::Result<AutopilotReport> settings_in(const core::server::QueryAnswer& stored) {
+  if (!stored.json)
+    return core::Error{core::Errc::not_found,
+                       "no settings were stored then: the leader went by its configuration file"};
+  TRY(auto out, core::from_json<AutopilotReport>(*stored.json));  // the indexes
+  TRY(out.settings, core::from_json<core::server::AutopilotSettings>(*stored.json));
+  return out;
+}
+
+void settings_of_the_past(const Call& call) {
+  auto query = call.query(core::server::Ask::record, core::server::kAutopilotRecord.name);
+  if (!query.ok()) return call.fail(query.error());
+  query->kind = core::server::kAutopilotRecord.kind;
+  call.gateway().query(std::move(*query), [call](const core::Result<core::server::QueryAnswer>& stored) {
+    const auto report = stored.ok() ? settings_in(*stored) : stored.error();
+    report.ok() ? answer_with_settings(call, *report) : call.fail(report.error());
+  });
+}
+
 }  // namespace
 
-// Nomad writes these durations as text, and no others.
 void autopilot_configuration(const Call& call) {
-  ask_autopilot(call, [call](const AutopilotReport& report) {
-    const auto& settings = report.settings;
-    core::json::Writer w;
-    const auto member = [&w](const char* name, const auto& value) {
-      w.key(name);
-      core::encode(w, value);
-    };
-    w.begin_object();
-    member("CleanupDeadServers", settings.cleanup_dead_servers);
-    member("LastContactThreshold", core::format_duration(settings.last_contact_threshold));
-    member("MaxTrailingLogs", settings.max_trailing_logs);
-    member("MinQuorum", settings.min_quorum);
-    member("ServerStabilizationTime", core::format_duration(settings.stabilization_time));
-    member("EnableRedundancyZones", settings.redundancy_zones);
-    member("DisableUpgradeMigration", settings.no_upgrade_migration);
-    member("EnableCustomUpgrades", settings.custom_upgrades);
-    member("CreateIndex", report.create_index);
-    member("ModifyIndex", report.modify_index);
-    w.end_object();
-    call.ok(w.take());
-  });
+  if (call.request().query.has("at")) return settings_of_the_past(call);
+  ask_autopilot(call, [call](const AutopilotReport& report) { answer_with_settings(call, report); });
 }
 
 void set_autopilot_configuration(const Call& call) {

@@ -155,7 +155,7 @@ TEST_CASE("history: a token sees of the past what it may see today, and nobody s
   const auto by = R"("By":{"AccessorID":")" + boss + R"(","Address":"127.0.0.1"})";
   CHECK_THAT(agent.get("/v1/operator/log?type=JobRegistered").body, Contains(by));
   CHECK_THAT(agent.get("/v1/history/changes/public").body, Contains(by));
-  for (const auto* path : {"/v1/var/db", "/v1/acl/tokens", "/v1/acl/token/self", "/v1/operator/keyring/keys"})
+  for (const auto* path : {"/v1/var/db", "/v1/acl/token/self", "/v1/operator/keyring/keys"})
     CHECK(agent.get(path + ("?at=" + then)).status == 400);
   const auto secrets = agent.put("/v1/operator/sql?at=" + then,
                                  R"({"Query":"select count(*) from record where kind = 'acl_secret'"})");
@@ -172,6 +172,9 @@ TEST_CASE("history: a token sees of the past what it may see today, and nobody s
   CHECK(agent.get("/v1/job/hidden?namespace=apps&at=" + then).status == 403);
   CHECK(agent.get("/v1/evaluation/" + hidden_eval + "?at=" + later).status == 403);
   CHECK(agent.get("/v1/nodes?at=" + then).status == 403);
+  CHECK(agent.get("/v1/acl/policy/team").status == 200);
+  for (const auto* path : {"policy/team", "policies", "tokens", "auth-methods"})
+    CHECK(agent.get(std::string("/v1/acl/") + path + "?at=" + then).status == 403);
   for (const auto& path : {"/v1/jobs?namespace=*&at=" + then, std::string("/v1/history/diff?since=0")})
     CHECK_THAT(agent.get(path).body, Contains("public") && !Contains("hidden"));
   for (const auto& path : {std::string("changes/hidden?namespace=apps"),
@@ -182,6 +185,30 @@ TEST_CASE("history: a token sees of the past what it may see today, and nobody s
   CHECK(agent.get("/v1/operator/replay").status == 403);
   agent.ask_with("");
   CHECK(agent.get("/v1/history/changes/public").status == 403);
+
+  agent.ask_with(kBoss);
+  CHECK_THAT(agent.cli({"acl", "policy", "info", "-at", then, "team"}).out, Contains("namespace \"apps\""));
+  CHECK_THAT(agent.get("/v1/acl/tokens?at=" + then).body,
+             Contains(boss) && Contains("team") && !Contains(team));
+  CHECK_THAT(agent.get("/v1/acl/token/" + boss + "?at=" + then).body, Contains(boss) && !Contains(kBoss));
+}
+
+TEST_CASE("history: autopilot's settings as they were", "[integration][history]") {
+  LoneServer server;
+  auto& agent = server.agent;
+  const auto set = [&](const std::string& logs) {
+    REQUIRE(agent.cli({"operator", "autopilot", "set-config", "-max-trailing-logs", logs}).code == 0);
+    return member_of(agent.get("/v1/operator/autopilot/configuration").body, "ModifyIndex");
+  };
+  const auto before = submit(agent, "web", 10);
+  const auto first = set("111");
+  set("222");
+  CHECK_THAT(agent.cli({"operator", "autopilot", "get-config", "-at", first}).out,
+             Contains("MaxTrailingLogs = 111") && Contains("LastContactThreshold = 200ms"));
+  CHECK(member_of(agent.get("/v1/operator/autopilot/configuration?at=" + first).body, "ModifyIndex") ==
+        first);
+  CHECK_THAT(agent.cli({"operator", "autopilot", "get-config", "-at", before}).err,
+             Contains("no settings were stored then"));
 }
 
 TEST_CASE("history: log_retention keeps what Raft is done with, over a crash, until it is turned off",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/history/historian.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdlib>
 #include <utility>
@@ -36,9 +37,12 @@ std::uint64_t available_memory(store::Env& env) {
 
 bool is_shown_of_the_past(const core::server::Query& query) {
   using core::model::RecordKind;
+  constexpr RecordKind kShown[] = {
+      RecordKind::name_space, RecordKind::node_pool,       RecordKind::scheduler_config,
+      RecordKind::autopilot,  RecordKind::acl_policy,      RecordKind::acl_role,
+      RecordKind::acl_token,  RecordKind::acl_auth_method, RecordKind::acl_binding_rule};
   if (query.ask == Ask::record || query.ask == Ask::records)
-    return query.kind == RecordKind::name_space || query.kind == RecordKind::node_pool ||
-           query.kind == RecordKind::scheduler_config;
+    return std::find(std::begin(kShown), std::end(kShown), query.kind) != std::end(kShown);
   return query.ask != Ask::variable && query.ask != Ask::root_keys && query.ask != Ask::identity;
 }
 
@@ -119,8 +123,7 @@ class Historian final : public History {
 
   void query(View view, core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override {
     using core::server::QueryAnswer;
-    if (!is_shown_of_the_past(query))
-      return done(core::invalid("secrets and access control are not shown as they were"));
+    if (!is_shown_of_the_past(query)) return done(core::invalid("secrets are not shown as they were"));
     ask<QueryAnswer>(view, std::move(done),
                      [query = std::move(query)](store::history::Past& past, Index at,
                                                 const Late& late) -> Result<QueryAnswer> {
