@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <span>
 #include <thread>
 
 #include "core/base/fields.h"
@@ -335,6 +336,12 @@ int main(int argc, char** argv) {
                                                                   {"history-10m", history_of_ten_million},
                                                                   {"log", long_log},
                                                                   {"state", large_state}};
+  for (const std::string asked : std::span(argv + 1, argv + argc))
+    if (std::none_of(scenarios.begin(), scenarios.end(),
+                     [&](const auto& one) { return one.first == asked; })) {
+      std::fprintf(stderr, "no scenario is called %s\n", asked.c_str());
+      return 2;
+    }
   for (const auto& [name, run] : scenarios) {
     if (argc > 1 && std::find(argv + 1, argv + argc, name) == argv + argc) continue;
     if (argc == 1 && run == history_of_ten_million) continue;  // only if it is named
