@@ -8,8 +8,15 @@
 
 #include "agent/http/routes.h"
 #include "core/model/acl.h"
+#include "core/model/auth_method.h"
 
 namespace agent::http {
+
+// The item of an OIDC method's variable from which logins derive their states and verifiers. A method
+// without a client secret has a random key for that.
+inline const char* secret_item(const core::model::AuthConfig& config) {
+  return config.client_secret.empty() ? "OIDCLoginKey" : core::model::kClientSecretItem;
+}
 
 // Answers with the list of these objects; with `only`, just those with these names.
 void read_acl_list(const Call& call, core::model::RecordKind kind,

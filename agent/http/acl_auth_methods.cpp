@@ -54,7 +54,7 @@ void keep_client_secret(const Call& call, const QueryAnswer& stored, const AuthM
                         std::string secret) {
   core::server::SetVariable command;
   command.variable = {"default", secret_path(method)};
-  command.items = {{core::model::kClientSecretItem, std::move(secret)}};
+  command.items = {{secret_item(*method.config), std::move(secret)}};
   call.submit(std::move(command), [call, stored](const core::Result<core::server::Answer>& kept) {
     if (!kept.ok())
       return call.fail(core::within("the auth method is stored, but not its client secret", kept.error()));
@@ -84,6 +84,8 @@ void set_auth_method(const Call& call) {
       return call.fail(core::within("auth method 0 invalid", usable.error()));
     if (!config->client_secret.empty() && config->client_secret != core::model::kRedacted)
       secret = std::exchange(config->client_secret, std::string(core::model::kRedacted));
+    if (config->client_secret.empty() && method->type == core::model::kOidcMethod)
+      secret = net::secure::random_uuid();
   }
   store_acl_object(call, {.only_if = {}, .records = {core::model::to_record(*method)}, .removed = {}},
                    [method = *method, secret](const Call& c, const QueryAnswer& stored) {
@@ -97,7 +99,7 @@ void delete_auth_method(const Call& call) {
                     const auto method = core::from_json<AuthMethod>(*found.json);
                     core::model::RecordsChanged gone{
                         .only_if = {}, .records = {}, .removed = {{RecordKind::acl_auth_method, c.id()}}};
-                    if (!method.ok() || !method->config || method->config->client_secret.empty())
+                    if (!method.ok() || method->type != core::model::kOidcMethod)
                       return c.change(std::move(gone));
                     c.submit(core::server::DeleteVariable{{.variable = {"default", secret_path(*method)},
                                                            .check_index = {}}},

@@ -140,7 +140,7 @@ void with_oidc(const Call& call, const OidcBody& body,
           if (!found.ok()) return call.fail(found.error());
           auto variable = core::from_json<core::model::OpenVariable>(found->json ? *found->json : "{}");
           if (!variable.ok()) return call.fail(variable.error());
-          const auto& secret = variable->items[core::model::kClientSecretItem];
+          const auto& secret = variable->items[secret_item(*method.config)];
           if (const auto& authority = call.api().self.authority; secret.empty() && !authority.empty())
             return call.fail(400, "an OIDC method with local tokens works only in region " +
                                       core::quoted(authority) + ", which has its client secret");

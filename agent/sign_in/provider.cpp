@@ -155,7 +155,8 @@ core::Result<ProviderPtr> look_up(const AuthConfig& config) {
 }
 
 core::Result<TradedTokens> trade(const AuthConfig& config, const Provider& provider, const CodeTrade& what) {
-  const bool in_body = provider.secret_in_body;
+  // A public client only names itself (RFC 6749 §4.1.3).
+  const bool in_body = provider.secret_in_body || what.client_secret.empty();
   Outgoing request{.method = net::http::Method::post};
   request.headers.set("Content-Type", "application/x-www-form-urlencoded");
   if (!in_body)

@@ -118,7 +118,7 @@ void SignIn::complete(const Method& method, std::string client_secret, Return ba
         TRY(const auto tokens, trade(config, *task.provider,
                                      {.code = back.code,
                                       .redirect_uri = back.request.redirect_uri,
-                                      .client_secret = secret,
+                                      .client_secret = config.client_secret.empty() ? "" : secret,
                                       .verifier = config.pkce() ? verifier_of(secret, back.state) : ""}));
         TRY(find_provider(task, tokens.id_token));
         if (!back.issuer.empty() && back.issuer != task.provider->issuer)

@@ -25,7 +25,8 @@ class SignIn {
   // accepted, unavailable why that is not known.
   void verify(const Method& method, std::string token, net::uv::Done<std::string> done);
 
-  // OIDC: the address at which a browser asks the provider who is there.
+  // OIDC: the address at which a browser asks the provider who is there. If the method has no client
+  // secret, `client_secret` is a key that all servers know, and is not sent to the provider.
   void begin(const Method& method, std::string client_secret, OidcRequest request,
              net::uv::Done<std::string> done);
   // What the provider says of that person, as JSON.

@@ -31,7 +31,8 @@ Status check_format(const char* member, const std::string& text) {
 Status check_oidc(const AuthConfig& config) {
   if (config.discovery_url.empty()) return invalid("missing OIDCDiscoveryURL");
   if (config.client_id.empty()) return invalid("missing OIDCClientID");
-  if (config.client_secret.empty()) return invalid("missing OIDCClientSecret");
+  if (config.client_secret.empty() && !config.pkce())
+    return invalid("missing OIDCClientSecret: only with PKCE can a client do without one");
   if (config.redirect_uris.empty()) return invalid("missing AllowedRedirectURIs");
   if (!config.public_keys.empty() || !config.jwks_url.empty())
     return invalid("JWTValidationPubKeys and JWKSURL are for methods of type JWT");
@@ -79,7 +80,7 @@ Status validate(const AuthMethod& method) {
                    format_duration(kSignedInLeast) + " and " + format_duration(kSignedInMost) + ")");
   TRY(check_format("TokenNameFormat", method.token_name_format));
   TRY(check_config(method));
-  return method.config->client_secret.empty() ? ok_status() : check_variable_path(secret_path(method));
+  return method.type == kOidcMethod ? check_variable_path(secret_path(method)) : ok_status();
 }
 
 Status validate(const BindingRule& rule) {

@@ -20,7 +20,7 @@ struct IdentityProvider {
 
   std::vector<TokenSigner> keys;  // the first one signs
   std::string url;                // its own address, without a final slash
-  std::string client_id = "nomad", client_secret = "s3cret/of nomad";
+  std::string client_id = "nomad", client_secret = "s3cret/of nomad";  // no secret: a public client
   std::string claims;     // further claims of id tokens: R"("sub":"ada","exp":...)"
   std::string user_info;  // JSON; empty: no such endpoint
   std::string keys_url;   // empty: at `url`
@@ -64,8 +64,11 @@ struct IdentityProvider {
     const auto visit = visits_.extract(std::string(form.get("code").value_or("")));
     const auto secret = core::to_base64(client_id + ":" + net::http::percent_encode(client_secret));
     const auto verifier = std::string(form.get("code_verifier").value_or(""));
-    if (request.headers.find("Authorization").value_or("") != "Basic " + secret || visit.empty() ||
-        form.get("redirect_uri") != visit.mapped().redirect_uri ||
+    const auto shown = request.headers.find("Authorization");
+    const bool known = client_secret.empty() ? !shown && !form.has("client_secret") &&
+                                                   form.get("client_id") == client_id && !verifier.empty()
+                                             : shown == "Basic " + secret;
+    if (!known || visit.empty() || form.get("redirect_uri") != visit.mapped().redirect_uri ||
         (visit.mapped().challenge.empty()
              ? !verifier.empty()
              : net::secure::url_base64(core::sha256(verifier)) != visit.mapped().challenge))

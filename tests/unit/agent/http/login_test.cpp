@@ -212,12 +212,14 @@ TEST_CASE("a login by token gives what the binding rules say, for a while", "[ht
 TEST_CASE("a login by browser ends with a token, and never shows the client secret", "[http][sign-in]") {
   Cluster c;
   c.provider.claims = R"("sub":"ada",)" + c.until(60);
+  const auto secret = c.provider.client_secret;
+  if (GENERATE(false, true)) c.provider.client_secret.clear();
   c.made(
       "auth-method",
       R"({"Name":"work","Type":"OIDC","TokenLocality":"local","MaxTokenTTL":"1h","Config":{"OIDCDiscoveryURL":")" +
           c.provider.url + R"(","OIDCClientID":"nomad","OIDCClientSecret":")" + c.provider.client_secret +
           R"(","AllowedRedirectURIs":["http://localhost:4649/oidc/callback"],"ClaimMappings":{"sub":"user"}}})");
-  CHECK_FALSE(c.knows(c.provider.client_secret));
+  CHECK_FALSE(c.knows(secret));
   CHECK(c.gateway.variables.contains("nomad/auth-methods/work"));
   c.made("binding-rule",
          R"({"AuthMethod":"work","BindType":"role","BindName":"devs","Selector":"value.user == ada"})");

@@ -111,6 +111,7 @@ TEST_CASE("a browser brings a code, for which the provider says who it is", "[si
   AuthConfig config;
   config.discovery_url = login.provider.url;
   config.client_id = login.provider.client_id;
+  config.client_secret = core::model::kRedacted;
   config.disable_pkce = GENERATE(false, true);
   const auto method = login.method(config);
   const auto& secret = login.provider.client_secret;

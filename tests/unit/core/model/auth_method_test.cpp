@@ -83,7 +83,8 @@ TEST_CASE("an auth method must say who signs tokens, and for how long its own ar
   }
   const Case of_browser[] = {
       {[](AuthMethod& m) { m.config->discovery_url = ""; }, "missing OIDCDiscoveryURL"},
-      {[](AuthMethod& m) { m.config->client_secret = ""; }, "missing OIDCClientSecret"},
+      {[](AuthMethod& m) { m.config->client_secret = "", m.config->disable_pkce = true; },
+       "missing OIDCClientSecret: only with PKCE can a client do without one"},
       {[](AuthMethod& m) { m.config->redirect_uris = {}; }, "missing AllowedRedirectURIs"},
       {[](AuthMethod& m) { m.config->client_assertion.text = "{\"KeySource\":\"nomad\"}"; },
        "OIDCClientAssertion is not supported by this release"}};
