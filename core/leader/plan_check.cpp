@@ -34,10 +34,18 @@ bool takes_free_name(const model::Placement& placement) {
   return placement.previous_allocation.empty() && !placement.canary;
 }
 
+bool is_new_canary(const model::Placement& placement, const model::StateView& view) {
+  return placement.canary && placement.previous_allocation.empty() && !view.alloc(placement.id);
+}
+
+std::int64_t canaries_wanted(const model::Job& job, const std::string& name) {
+  const auto* group = job.group(name);
+  return group == nullptr ? 0 : (group->update ? *group->update : job.update).canary;
+}
+
 bool has_canaries(const model::Job& job) {
-  return std::any_of(job.groups.begin(), job.groups.end(), [&](const auto& group) {
-    return (group.update ? *group.update : job.update).canary > 0;
-  });
+  return std::any_of(job.groups.begin(), job.groups.end(),
+                     [&](const auto& group) { return canaries_wanted(job, group.name) > 0; });
 }
 
 // Removes the placements on refused nodes, and the stops of the allocations that they were to replace.
@@ -127,6 +135,25 @@ bool PlanCheck::replaces_living(const Part& part, const Parts& parts, const Bear
   });
 }
 
+// The plan's groups that would have more canaries than they ask for, for the same reason. Those of system
+// jobs are bound to their nodes.
+std::set<std::uint32_t> PlanCheck::with_surplus_canaries(const model::Plan& plan, const Parts& parts,
+                                                         const model::StateView& view) const {
+  std::map<std::uint32_t, std::int64_t> canaries;  // by group
+  for (const auto& placement : plan.placements)
+    if (is_new_canary(placement, view)) ++canaries[placement.group];
+  std::set<std::uint32_t> out;
+  const auto job = canaries.empty() ? nullptr : view.job(plan.job);
+  if (!job || job->everywhere()) return out;
+  for (const auto& alloc : view.allocs_of(plan.job)) {
+    if (!alloc->is_canary() || !runs_on(*alloc, parts, view)) continue;
+    for (auto& [group, count] : canaries)
+      if (plan.groups[group].name == alloc->task_group && ++count > canaries_wanted(*job, alloc->task_group))
+        out.insert(group);
+  }
+  return out;
+}
+
 // Why the placements cannot go to the node; empty if they can.
 std::string PlanCheck::refusal(const NodeId& id, const Part& part, const model::Plan& plan,
                                const model::StateView& view) const {
@@ -206,11 +233,17 @@ std::set<NodeId> PlanCheck::refuse(const std::set<NodeId>& among, const model::P
   std::set<NodeId> refused;
   const auto parts = parts_of(plan, view);
   const auto bearers = bearers_of(plan, view);
+  const auto crowded = with_surplus_canaries(plan, parts, view);
+  const auto is_surplus = [&](const auto* placement) {
+    return crowded.contains(placement->group) && is_new_canary(*placement, view);
+  };
   for (const auto& node : among) {
     const auto part = parts.find(node);
     if (part == parts.end() || part->second.placements.empty()) continue;  // stops always fit
-    auto why = replaces_living(part->second, parts, bearers, view) ? "what it replaces still runs"
-                                                                   : refusal(node, part->second, plan, view);
+    const auto& placements = part->second.placements;
+    const bool doubles = replaces_living(part->second, parts, bearers, view) ||
+                         std::any_of(placements.begin(), placements.end(), is_surplus);
+    auto why = doubles ? "what it replaces still runs" : refusal(node, part->second, plan, view);
     if (why.empty()) continue;
     refused.insert(node);
     verdict.refused.emplace_back(node, std::move(why));

@@ -65,6 +65,8 @@ class PlanCheck {
   bool runs_on(const model::Allocation& alloc, const Parts& parts, const model::StateView& view) const;
   bool replaces_living(const Part& part, const Parts& parts, const Bearers& bearers,
                        const model::StateView& view) const;
+  std::set<std::uint32_t> with_surplus_canaries(const model::Plan& plan, const Parts& parts,
+                                                const model::StateView& view) const;
   static AllocId spared(const Part& part, const model::Plan& plan, const model::StateView& view);
   std::string refusal(const NodeId& node, const Part& part, const model::Plan& plan,
                       const model::StateView& view) const;

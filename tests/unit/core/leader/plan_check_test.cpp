@@ -192,6 +192,24 @@ TEST_CASE("what a promoted canary has the name of is not replaced while that run
   CHECK(PlanCheck().check(plan(job, {placed}, {old, promoted}), state).whole);
 }
 
+TEST_CASE("no canary is added for one whose preemption was refused", "[leader][plan]") {
+  const auto wanted = GENERATE(1, 2);
+  const auto job = JobBuilder("web").with([&](Job& j) { j.update.canary = wanted; }).share();
+  const auto node = NodeBuilder(1).share();
+  auto canary = *of(job, node, 1);
+  canary.health.canary = true;
+  const auto first = std::make_shared<const Allocation>(canary);
+  MemoryState state;
+  state.put(node).put(job).put(first);
+  const auto adding = [&](const std::vector<AllocPtr>& stopped) {
+    auto made = plan(job, {of(job, node, 2)}, stopped);
+    made.placements[0].canary = true;
+    return PlanCheck().check(std::move(made), state).whole;
+  };
+  CHECK(adding({}) == (wanted == 2));
+  CHECK(adding({first}));
+}
+
 TEST_CASE("all at once means all or nothing", "[leader][plan]") {
   const auto job = JobBuilder("half").task("t", 2000, 100).with([](Job& j) { j.all_at_once = true; }).share();
   const auto node = NodeBuilder(1).share(), gone = NodeBuilder(2).share();
