@@ -126,27 +126,29 @@ void Candidates::refresh(const Occupancy& occupancy, const Peers& peers) {
   const auto judge_anew = [&](std::size_t i) {
     auto candidate = judge(list_[i].host, occupancy, peers);
     candidate.affinity = list_[i].affinity;
-    put(i, candidate);
+    return put(i, candidate);
   };
   if (!seen_) {
-    means_.resize(list_.size());
-    for (std::size_t i = 0; i < list_.size(); ++i) judge_anew(i);
+    std::vector<double> means(list_.size());
+    for (std::size_t i = 0; i < list_.size(); ++i) means[i] = judge_anew(i);
+    means_ = ScoreBoard(std::move(means));
   } else {
     for (auto at = *seen_; at < changes.size(); ++at)
-      if (const auto i = find(changes[at])) judge_anew(*i);
+      if (const auto i = find(changes[at])) means_.set(*i, judge_anew(*i));
   }
   seen_ = changes.size();
 }
 
-void Candidates::put(std::size_t i, Candidate candidate) {
+double Candidates::put(std::size_t i, Candidate candidate) {
   auto& stored = list_[i];
   if (!stored.will_do()) exhausted_.count(stored, node_class(stored), -1);
   stored = candidate;
   stored.mean = {stored.fit / kFitScoreMax, 1};
   stored.mean.add(stored.anti_affinity);
   stored.mean.add(stored.affinity);
-  means_[i] = stored.will_do() ? stored.mean.value() : kOut;
-  if (!stored.will_do()) exhausted_.count(stored, node_class(stored), 1);
+  if (stored.will_do()) return stored.mean.value();
+  exhausted_.count(stored, node_class(stored), 1);
+  return kOut;
 }
 
 void Candidates::port_fault(std::size_t i, const std::string& why) {
@@ -154,7 +156,7 @@ void Candidates::port_fault(std::size_t i, const std::string& why) {
   if (known == port_faults_.end()) known = port_faults_.insert(known, why);
   auto candidate = list_[i];
   candidate.port_fault = static_cast<std::uint32_t>(known - port_faults_.begin());
-  put(i, candidate);
+  means_.set(i, put(i, candidate));
 }
 
 }  // namespace core::sched

@@ -5,7 +5,6 @@
 
 #include <array>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,6 +17,7 @@
 #include "core/sched/occupancy.h"
 #include "core/sched/peers.h"
 #include "core/sched/rank.h"
+#include "core/sched/score_board.h"
 
 namespace core::sched {
 
@@ -49,9 +49,6 @@ struct Exhausted {
   void count(const Candidate& candidate, std::uint32_t node_class, std::int64_t delta);
 };
 
-// The score of a candidate that will not do.
-inline constexpr double kOut = -std::numeric_limits<double>::infinity();
-
 class Candidates {
  public:
   // `rotation` says where in the ring of hosts the list begins.
@@ -69,7 +66,7 @@ class Candidates {
   // Judges again what changed since the last call. To be called before the following are read.
   void refresh(const Occupancy& occupancy, const Peers& peers);
   const std::vector<Candidate>& list() const { return list_; }
-  const std::vector<double>& means() const { return means_; }  // kOut for those that will not do
+  const ScoreBoard& means() const { return means_; }  // kOut for those that will not do
   const Exhausted& exhausted() const { return exhausted_; }
   // The host's position in the list, if it is a candidate.
   std::optional<std::size_t> find(HostIndex host) const;
@@ -86,7 +83,8 @@ class Candidates {
 
  private:
   void collect(std::uint64_t rotation);
-  void put(std::size_t i, Candidate candidate);
+  // Returns its score for means_.
+  double put(std::size_t i, Candidate candidate);
   double affinity(HostIndex host);
   std::uint32_t node_class(const Candidate& candidate) const {
     return fleet_.hosts()[candidate.host].node_class;
@@ -104,7 +102,7 @@ class Candidates {
   Affinities affinities_;
   std::vector<std::optional<double>> affinity_by_class_;
   std::vector<Candidate> list_;
-  std::vector<double> means_;
+  ScoreBoard means_;
   std::vector<std::int32_t> by_host_;  // into list_; -1 for none
   Exhausted exhausted_;
   std::optional<std::size_t> seen_;  // how many of Occupancy::changes()

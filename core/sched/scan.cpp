@@ -2,24 +2,9 @@
 #include "core/sched/scan.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace core::sched {
-namespace {
-
-// Four maxima side by side: the CPU computes them in parallel, while a single one waits for each comparison.
-double greatest(const std::vector<double>& values) {
-  std::array<double, 4> lanes{kOut, kOut, kOut, kOut};
-  std::size_t i = 0;
-  for (; i + lanes.size() <= values.size(); i += lanes.size())
-    for (std::size_t lane = 0; lane < lanes.size(); ++lane)
-      lanes[lane] = std::max(lanes[lane], values[i + lane]);
-  for (; i < values.size(); ++i) lanes[0] = std::max(lanes[0], values[i]);
-  return *std::max_element(lanes.begin(), lanes.end());
-}
-
-}  // namespace
 
 Scan::Scan(Candidates& candidates, Around around, std::span<const HostIndex> penalty)
     : candidates_(candidates),
@@ -27,27 +12,32 @@ Scan::Scan(Candidates& candidates, Around around, std::span<const HostIndex> pen
       penalty_(penalty),
       plain_(around.distinct.empty() && around.spreads.empty() && penalty.empty()) {
   if (plain_) return;
-  const auto count = candidates.list().size();
-  own_.assign(count, kOut);
   own_exhausted_.by_class.resize(around.fleet.node_classes().size());
   refused_by_class_.resize(around.fleet.node_classes().size());
-  for (std::size_t i = 0; i < count; ++i) look(i);
+  const auto& list = candidates.list();
+  const auto boosts = around.spreads.scores(around.fleet.hosts().size());
+  const bool distinct = !around.distinct.empty();
+  std::vector<double> own(list.size(), kOut);
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    const auto& candidate = list[i];
+    if (!(distinct ? admit(candidate) : candidate.will_do())) continue;
+    auto mean = candidate.mean;
+    mean.add(boosts[candidate.host]);
+    if (!penalty.empty() && penalised(candidate.host)) mean.add(kPenaltyScore);
+    own[i] = mean.value();
+  }
+  own_ = ScoreBoard(std::move(own));
 }
 
-void Scan::look(std::size_t i) {
-  const auto& candidate = candidates_.list()[i];
+bool Scan::admit(const Candidate& candidate) {
   const auto node_class = around_.fleet.hosts()[candidate.host].node_class;
-  if (!around_.distinct.empty())
-    if (const auto refusal = around_.distinct.refuses(candidate.host)) {
-      ++refused_[refusal];
-      ++refused_by_class_[node_class];
-      return;
-    }
-  if (!candidate.will_do()) return own_exhausted_.count(candidate, node_class, 1);
-  auto mean = candidate.mean;
-  if (!around_.spreads.empty()) mean.add(around_.spreads.score(candidate.host));
-  if (penalised(candidate.host)) mean.add(kPenaltyScore);
-  own_[i] = mean.value();
+  if (const auto refusal = around_.distinct.refuses(candidate.host)) {
+    ++refused_[refusal];
+    ++refused_by_class_[node_class];
+    return false;
+  }
+  if (!candidate.will_do()) own_exhausted_.count(candidate, node_class, 1);
+  return candidate.will_do();
 }
 
 bool Scan::penalised(HostIndex host) const {
@@ -63,11 +53,7 @@ Scores Scan::scores(std::size_t i) const {
           .spread = around_.spreads.empty() ? 0 : around_.spreads.score(candidate.host)};
 }
 
-std::optional<std::size_t> Scan::best() const {
-  const auto most = greatest(values());
-  if (most == kOut) return std::nullopt;
-  return static_cast<std::size_t>(std::find(values().begin(), values().end(), most) - values().begin());
-}
+std::optional<std::size_t> Scan::best() const { return values().best(); }
 
 std::vector<std::size_t> Scan::ranking() const {
   std::vector<std::size_t> order;
@@ -87,19 +73,7 @@ void Scan::reject(std::size_t i, const std::string& why) {
   if (plain_) return;
   const auto& rejected = candidates_.list()[i];
   own_exhausted_.count(rejected, around_.fleet.hosts()[rejected.host].node_class, 1);
-  own_[i] = kOut;
-}
-
-// Keeps a sorted list of the best so far. Few of the candidates are good enough to enter it.
-std::vector<std::size_t> Scan::top(std::size_t kept) const {
-  std::vector<std::size_t> best;
-  const auto better = [&](auto a, auto b) { return values()[a] > values()[b]; };
-  for (std::size_t i = 0; i < values().size(); ++i) {
-    if (values()[i] == kOut || (best.size() == kept && !better(i, best.back()))) continue;
-    if (best.size() == kept) best.pop_back();
-    best.insert(std::upper_bound(best.begin(), best.end(), i, better), i);
-  }
-  return best;
+  own_.set(i, kOut);
 }
 
 model::AllocMetric Scan::metrics(std::size_t kept, std::optional<std::size_t> chosen) const {
@@ -122,7 +96,7 @@ model::AllocMetric Scan::metrics(std::size_t kept, std::optional<std::size_t> ch
     if (count > 0) out.dimension_exhausted[candidates_.port_fault_text(fault)] += count;
   if (!chosen) return out;
 
-  auto shown = kept > 1 ? top(kept) : std::vector<std::size_t>{*chosen};
+  auto shown = kept > 1 ? values().top(kept) : std::vector<std::size_t>{*chosen};
   if (std::find(shown.begin(), shown.end(), *chosen) == shown.end()) shown.back() = *chosen;
   const auto node = [&](std::size_t i) { return around_.fleet.hosts()[candidates_.list()[i].host].node->id; };
   for (const auto i : shown) out.score_meta.push_back(score_meta(node(i), scores(i)));

@@ -41,18 +41,20 @@ class Scan {
   model::AllocMetric metrics(std::size_t kept, std::optional<std::size_t> chosen) const;
 
  private:
-  void look(std::size_t i);
+  // Counts the candidate if the job's other allocations forbid its host, or if it has no room.
+  bool admit(const Candidate& candidate);
   Scores scores(std::size_t i) const;
   bool penalised(HostIndex host) const;
-  std::vector<std::size_t> top(std::size_t kept) const;
-  const std::vector<double>& values() const { return plain_ ? candidates_.means() : own_; }
-  const Exhausted& exhausted() const { return plain_ ? candidates_.exhausted() : own_exhausted_; }
+  const ScoreBoard& values() const { return plain_ ? candidates_.means() : own_; }
+  const Exhausted& exhausted() const {
+    return around_.distinct.empty() ? candidates_.exhausted() : own_exhausted_;
+  }
 
   Candidates& candidates_;
   Around around_;
   std::span<const HostIndex> penalty_;
   const bool plain_;  // the scores that `candidates` remember are enough
-  std::vector<double> own_;
+  ScoreBoard own_;
   Exhausted own_exhausted_;
   std::map<Distinct::Refusal, std::int64_t> refused_;
   std::vector<std::int64_t> refused_by_class_;

@@ -78,13 +78,23 @@ void Spreads::refresh() {
   }
 }
 
+double Spreads::Block::boost(std::int64_t value) const {
+  return value == PropertyCounts::kMissing ? kUnwanted : boosts[static_cast<std::size_t>(value)];
+}
+
 double Spreads::score(HostIndex host) const {
   double sum = 0;
-  for (const auto& block : blocks_) {
-    const auto value = peers_.property(block.property).at(host);
-    sum += value == PropertyCounts::kMissing ? kUnwanted : block.boosts[static_cast<std::size_t>(value)];
-  }
+  for (const auto& block : blocks_) sum += block.boost(peers_.property(block.property).at(host));
   return sum;
+}
+
+std::vector<double> Spreads::scores(std::size_t hosts) const {
+  std::vector<double> sums(hosts);
+  for (const auto& block : blocks_) {
+    const auto& values = peers_.property(block.property);
+    for (HostIndex host = 0; host < hosts; ++host) sums[host] += block.boost(values.at(host));
+  }
+  return sums;
 }
 
 }  // namespace core::sched

@@ -22,6 +22,8 @@ class Spreads {
   void refresh();
   // Zero when spread does not matter here.
   double score(HostIndex host) const;
+  // The same for each of so many hosts.
+  std::vector<double> scores(std::size_t hosts) const;
 
  private:
   struct Block {
@@ -29,6 +31,8 @@ class Spreads {
     double weight;                          // its share of all weights
     std::map<std::string, double> desired;  // by value; empty: spread evenly
     std::vector<double> boosts;             // by value, as of the last refresh()
+
+    double boost(std::int64_t value) const;
   };
   void add(const model::Spread& spread, Peers::GroupIndex group, std::int64_t count, double weight);
   double targeted(const Block& block, const std::string& value, std::int64_t used) const;
