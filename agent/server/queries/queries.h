@@ -4,8 +4,8 @@
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
-// the loop. Single nodes, which dashboards and clients request one by one, and the instances of services are
-// answered from memory.
+// the loop. Single nodes, evaluations and summaries of jobs, and the instances of services, are answered from
+// memory.
 #pragma once
 
 #include <deque>
