@@ -177,20 +177,9 @@ class Recovery {
     return Segment(env_, std::move(named), header, bytes);
   }
 
-  // Creates the segment, durably, under its final name. Returns its size.
   Result<std::uint64_t> begin_segment(const SegmentHeader& header, std::span<const Entry> entries) {
-    const auto temporary = directory_ + "/" + std::string(kSpareName);
-    TRY(auto file, env_.open(temporary, Open::replace));
-    const auto wanted = kHeaderBytes + Segment::size_of(entries);
-    const auto bytes = std::max<std::uint64_t>(wanted, std::min(options_.segment_bytes, kFirstSegmentBytes));
-    TRY(file->allocate(bytes));
-    TRY(file->write_at(0, Bytes(bytes, '\0')));
-    Segment unnamed(env_, std::move(file), header, bytes);
-    Bytes scratch;
-    TRY(unnamed.begin(entries, scratch));
-    TRY(env_.rename(temporary, directory_ + "/" + segment_name(header.first)));
-    TRY(env_.sync_directory(directory_));
-    return bytes;
+    return create_segment(env_, directory_, header, entries,
+                          std::min(options_.segment_bytes, kFirstSegmentBytes));
   }
 
   Status check_term() {

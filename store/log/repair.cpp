@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "store/log/listing.h"
+#include "store/log/remains.h"
 #include "store/log/scan.h"
 
 namespace store::log {
@@ -97,6 +98,32 @@ Status prove(const Hole& hole, File& file, const Digest& salt, Index last, const
   return wrong;
 }
 
+// Checks that the entries begin at the hole and continue its digest chain.
+Status check_chain(const Hole& hole, std::span<const Entry> entries) {
+  auto index = hole.first;
+  auto digest = hole.previous;
+  for (const auto& entry : entries) {
+    if (entry.id.index != index || core::raft::chain_digest(digest, entry) != entry.digest)
+      return Error{Errc::corrupt, hole.describe() + ": entry " + std::to_string(index.value) +
+                                      " that was offered does not continue the log"};
+    index = index.next();
+    digest = entry.digest;
+  }
+  return core::ok_status();
+}
+
+// No segment can be put before the first one: that may be a reset, which voids all older ones. So the whole
+// log is written again.
+Status put_before(Env& env, const std::string& directory, const Hole& gap, std::span<const Entry> entries,
+                  std::uint64_t generation) {
+  TRY(const auto rest, remains_behind(env, directory, gap.last, *gap.digest));
+  std::vector<Entry> all(entries.begin(), entries.end());
+  all.insert(all.end(), rest.begin(), rest.end());
+  const SegmentHeader header{generation, gap.first, *gap.term_before_log, gap.previous, true};
+  TRY(create_segment(env, log_directory(directory), header, all, 0));
+  return core::ok_status();
+}
+
 }  // namespace
 
 std::string Hole::describe() const {
@@ -120,6 +147,22 @@ Result<std::optional<Hole>> find_hole(Env& env, const std::string& directory) {
   return std::optional<Hole>();
 }
 
+Result<std::optional<Hole>> find_gap(Env& env, const std::string& directory,
+                                     const std::optional<core::raft::SnapshotMeta>& snapshot) {
+  TRY(const auto listing, list_segments(env, log_directory(directory)));
+  const auto base = snapshot.value_or(core::raft::SnapshotMeta{});
+  if (listing.live.empty() || listing.live.front().header.first.prev() <= base.last.index)
+    return std::optional<Hole>();
+  const auto& first = listing.live.front();
+  return std::optional(Hole{.path = first.file->path(),
+                            .first = base.last.index.next(),
+                            .last = first.header.first.prev(),
+                            .previous = base.digest,
+                            .digest = first.header.previous,
+                            .witness = {},
+                            .term_before_log = base.last.term});
+}
+
 Status fill_hole(Env& env, const std::string& directory, const Hole& hole, std::span<const Entry> entries) {
   const auto wrong = [&hole](const std::string& what) {
     return Error{Errc::corrupt, hole.describe() + ": " + what};
@@ -129,23 +172,20 @@ Status fill_hole(Env& env, const std::string& directory, const Hole& hole, std::
     return found.file->path() == hole.path;
   });
   if (segment == listing.live.end()) return wrong("the segment is not of the log any more");
+  if (entries.empty()) return wrong("what was offered is not what was lost");
   const auto salt = salt_of(segment->header);
+  TRY(check_chain(hole, entries));
+  TRY(prove(hole, *segment->file, salt, entries.back().id.index, entries.back().digest));
+  if (hole.term_before_log) return put_before(env, directory, hole, entries, listing.newest_generation + 1);
   Bytes bytes;
   std::size_t hole_bytes = 0;  // of `bytes`, up to hole.last
-  auto index = hole.first;
-  auto digest = hole.previous;
   for (const auto& entry : entries) {
-    if (entry.id.index != index || core::raft::chain_digest(digest, entry) != entry.digest)
-      return wrong("entry " + std::to_string(index.value) + " that was offered does not continue the log");
     // Each entry is a batch of its own. If this write is torn, the records that remain then still prove that
     // the entries before them were durable; otherwise recovery could take those for a torn last batch and cut
     // them off.
-    append_record(bytes, salt, index, entry);
-    if (index <= hole.last) hole_bytes = bytes.size();
-    index = index.next();
-    digest = entry.digest;
+    append_record(bytes, salt, entry.id.index, entry);
+    if (entry.id.index <= hole.last) hole_bytes = bytes.size();
   }
-  TRY(prove(hole, *segment->file, salt, index.prev(), digest));
   if (hole.bytes != 0 && hole_bytes != hole.bytes) return wrong("what was offered does not fit");
   return put_back(env, log_directory(directory), hole, *segment->file, bytes);
 }
@@ -164,7 +204,8 @@ class Salvage {
     if (out_.reasons.empty()) return std::move(out_);
     TRY(copy_all());
     for (const auto& error : listing.unreadable) TRY(env_.remove(path_in(error)));
-    TRY(begin_at(next));
+    // An empty segment of a newer generation voids everything from there on.
+    TRY(create_segment(env_, directory_, next, {}, core::limits::kSegmentBytes));
     out_.kept_up_to = next.first.prev();
     return std::move(out_);
   }
@@ -215,18 +256,6 @@ class Salvage {
       TRY(copy->sync());
     }
     return env_.sync_directory(out_.copies);
-  }
-
-  // Writes an empty segment of a newer generation, which voids everything from there on.
-  Status begin_at(const SegmentHeader& header) {
-    const auto temporary = directory_ + "/" + std::string(kSpareName);
-    TRY(auto file, env_.open(temporary, Open::replace));
-    TRY(file->allocate(core::limits::kSegmentBytes));
-    Segment segment(env_, std::move(file), header, core::limits::kSegmentBytes);
-    Bytes scratch;
-    TRY(segment.begin({}, scratch));
-    TRY(env_.rename(temporary, directory_ + "/" + segment_name(header.first)));
-    return env_.sync_directory(directory_);
   }
 
   Env& env_;

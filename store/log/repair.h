@@ -33,6 +33,8 @@ struct Hole {
     std::uint64_t offset = 0;
   };
   std::optional<Witness> witness;
+  // Set if the entries are missing before the log's first segment: the term of the entry before `first`.
+  std::optional<Term> term_before_log = {};
 
   // The last entry that may be needed to fill the hole.
   Index wanted() const { return witness ? witness->index : last; }
@@ -42,6 +44,11 @@ struct Hole {
 // The first hole in the log in `directory`/log, or nothing. Errc::corrupt if a segment is missing or its
 // header is unreadable, because then there is no place to put entries.
 Result<std::optional<Hole>> find_hole(Env& env, const std::string& directory);
+
+// The entries that are missing between `snapshot`, the newest valid one, and the start of the log, or
+// nothing. A newer snapshot stood for them. REQUIRES: the log has no other hole.
+Result<std::optional<Hole>> find_gap(Env& env, const std::string& directory,
+                                     const std::optional<core::raft::SnapshotMeta>& snapshot);
 
 // Writes the entries from hole.first to hole.last, or to hole.wanted(), into the hole, durably. Errc::corrupt
 // if they are not the lost entries; then nothing was changed. Run recovery again afterwards: there may be

@@ -129,4 +129,19 @@ Status Segment::settle(std::uint64_t last_batch, std::uint64_t dirty_end) {
   return file_->sync();
 }
 
+Result<std::uint64_t> create_segment(Env& env, const std::string& directory, const SegmentHeader& header,
+                                     std::span<const Entry> entries, std::uint64_t bytes_min) {
+  const auto temporary = directory + "/" + std::string(kSpareName);
+  TRY(auto file, env.open(temporary, Open::replace));
+  const auto bytes = std::max<std::uint64_t>(kHeaderBytes + Segment::size_of(entries), bytes_min);
+  TRY(file->allocate(bytes));
+  TRY(file->write_at(0, Bytes(bytes, '\0')));
+  Segment unnamed(env, std::move(file), header, bytes);
+  Bytes scratch;
+  TRY(unnamed.begin(entries, scratch));
+  TRY(env.rename(temporary, directory + "/" + segment_name(header.first)));
+  TRY(env.sync_directory(directory));
+  return bytes;
+}
+
 }  // namespace store::log

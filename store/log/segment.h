@@ -83,4 +83,9 @@ class Segment {
   std::vector<Checkpoint> checkpoints_;
 };
 
+// Creates a segment of at least `bytes_min` in the log's directory: durably, and under its final name only
+// once it is whole. Returns its size.
+Result<std::uint64_t> create_segment(Env& env, const std::string& directory, const SegmentHeader& header,
+                                     std::span<const Entry> entries, std::uint64_t bytes_min);
+
 }  // namespace store::log

@@ -7,7 +7,6 @@
 
 #include "agent/server/storage/recovery.h"
 #include "core/base/limits.h"
-#include "store/log/listing.h"
 #include "store/log/remains.h"
 #include "store/state/image.h"
 
@@ -64,11 +63,11 @@ Result<std::optional<LossQuestion>> Repair::look() {
   TRY(const auto snapshot, snapshots_->newest_valid());
   TRY(auto hole, store::log::find_hole(env_, directory_));
   const auto have = snapshot ? snapshot->meta.last.index : Index{0};
-  if (!hole) return look_for_base(have);
+  if (!hole) return look_for_base(snapshot ? std::optional(snapshot->meta) : std::nullopt);
   damage_ = hole->describe();
   if (snapshot && store::log::remains_behind(env_, directory_, have, snapshot->meta.digest).ok())
     return question_;
-  if (entries_are_gone_) {
+  if (second_choice_) {
     question_ =
         FetchSnapshot{.at_least = std::max(hole->last, have.next()), .index = {}, .term = {}, .offset = 0};
   } else {
@@ -78,21 +77,24 @@ Result<std::optional<LossQuestion>> Repair::look() {
   return question_;
 }
 
-// No entry is missing. But the log must begin at entry 1 or where a valid snapshot ends.
-Result<std::optional<LossQuestion>> Repair::look_for_base(Index have) {
-  TRY(const auto listing, store::log::list_segments(env_, directory_ + "/log"));
-  if (listing.live.empty()) return question_;
-  const auto& first = listing.live.front();
-  const auto before = first.header.first.prev();
-  if (before <= have) return question_;
+// The log has no hole. But it must begin at entry 1 or where a valid snapshot ends. The others may be unable
+// to make a snapshot that reaches as far: without this server they may never learn that the entries are
+// committed.
+Result<std::optional<LossQuestion>> Repair::look_for_base(
+    const std::optional<core::raft::SnapshotMeta>& snapshot) {
+  TRY(auto gap, store::log::find_gap(env_, directory_, snapshot));
+  if (!gap) return question_;
   damage_ = directory_ + "/snapshots: no valid snapshot of the entries up to " +
-            std::to_string(before.value) + ", behind which the log begins";
+            std::to_string(gap->last.value) + ", behind which the log begins";
   for (const auto& sentence : snapshots_->damaged()) damage_ += "; " + sentence;
-  question_ = FetchSnapshot{.at_least = before, .index = {}, .term = {}, .offset = 0};
+  if (second_choice_)
+    question_ = hole_.emplace(std::move(*gap)).question();
+  else
+    question_ = FetchSnapshot{.at_least = gap->last, .index = {}, .term = {}, .offset = 0};
   return question_;
 }
 
-void Repair::no_peer_had_it() { entries_are_gone_ = hole_.has_value(); }
+void Repair::no_peer_had_it() { second_choice_ = !second_choice_; }
 
 // A hole may be filled with entries from several servers. The pieces of a snapshot must come from one server:
 // two servers' snapshots of the same entry may differ in their bytes.
@@ -107,10 +109,11 @@ void Repair::turn_to_next() {
 Result<Repair::Took> Repair::take(const core::raft::Message& answer) {
   ASSERT(question_);
   const auto* entries = std::get_if<core::raft::AppendRequest>(&answer);
-  if (hole_ && entries != nullptr) return take_entries(*entries);
   const auto* piece = std::get_if<core::raft::InstallRequest>(&answer);
-  if (!hole_ && piece != nullptr) return take_piece(*piece);
-  return Took::nothing;
+  if (hole_ ? entries == nullptr : piece == nullptr) return Took::nothing;
+  TRY(const auto took, hole_ ? take_entries(*entries) : take_piece(*piece));
+  if (took == Took::whole) second_choice_ = false;
+  return took;
 }
 
 Result<Repair::Took> Repair::take_entries(const core::raft::AppendRequest& answer) {
@@ -149,7 +152,6 @@ Result<Repair::Took> Repair::take_piece(const core::raft::InstallRequest& piece)
   ask = {.at_least = ask.at_least, .index = id.index, .term = id.term, .offset = *next};
   if (!last) return Took::some;
   TRY(snapshots_->keep(store::snapshot::kSnapshotsKept));
-  entries_are_gone_ = false;
   return Took::whole;
 }
 

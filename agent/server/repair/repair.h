@@ -68,8 +68,8 @@ class Repair {
   const LossQuestion& question() const { return *question_; }
   // Call before another server is asked.
   void turn_to_next();
-  // Call when no server had it: look() then asks for a snapshot instead of entries, and the next time for
-  // entries again.
+  // Call when no server had it: look() then asks for a snapshot instead of entries or the reverse, and the
+  // next time as at first.
   void no_peer_had_it();
 
   // Addresses of the other servers, from the configurations in the log and the snapshots.
@@ -80,7 +80,8 @@ class Repair {
  private:
   core::Result<Took> take_entries(const core::raft::AppendRequest& answer);
   core::Result<Took> take_piece(const core::raft::InstallRequest& piece);
-  core::Result<std::optional<LossQuestion>> look_for_base(core::Index have);
+  core::Result<std::optional<LossQuestion>> look_for_base(
+      const std::optional<core::raft::SnapshotMeta>& snapshot);
   core::Result<store::snapshot::Snapshots> open_snapshots();
 
   store::Env& env_;
@@ -91,7 +92,7 @@ class Repair {
   std::optional<HoleEntries> hole_;
   std::optional<store::snapshot::Snapshots> snapshots_;
   std::uint64_t snapshot_bytes_ = 0;  // size of the snapshot that is being fetched
-  bool entries_are_gone_ = false;
+  bool second_choice_ = false;        // a snapshot for a hole, entries for a snapshot
 };
 
 // The messages that answer FetchEntries and FetchSnapshot.

@@ -235,6 +235,24 @@ TEST_CASE("a damaged snapshot is fetched where the log alone is not enough", "[a
   CHECK(damaged.digest() == entries.back().digest);
 }
 
+TEST_CASE("a damaged snapshot that no other server has is made up for by entries",
+          "[agent][server][repair]") {
+  const auto entries = history();
+  Server damaged(entries), sound(entries);
+  test::History other;
+  std::vector<core::raft::Entry> others;
+  while (others.size() < kEntries) others.push_back(other.configuration(core::Term{1}, {}));
+  Server stranger(others);
+  damaged.compact();
+  damaged.flip(damaged.home() / "snapshots/300-1.db", 5000);
+  if (GENERATE(false, true)) damaged.forget_state();
+  CHECK_FALSE(repair(damaged, {&stranger}));
+  REQUIRE(damaged.try_start().error().code == Errc::corrupt);
+  REQUIRE(repair(damaged, {&stranger, &sound}));
+  CHECK(damaged.digest() == entries.back().digest);
+  CHECK(damaged.try_start()->log->first() == Index{1});
+}
+
 TEST_CASE("a damaged directory knows its cluster's other servers", "[agent][server][repair]") {
   Server server(history(), 'b');
   server.flip(server.segment(0), kHeader + 500);
