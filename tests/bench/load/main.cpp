@@ -281,11 +281,15 @@ void tasks() {
   row("idle CPU of a core with 50 tasks", (cpu_of(dev.agent.pid()) - before).count() / 10 * 100, "%");
   beside_tasks(dev.agent, "raw_exec", 50);
   dev.agent.remove("/v1/job/fifty");
+  await([&] { return executors(dev.agent).size() <= 1; });  // the process that forks supervisors stays
+}
+
+// Not for comparisons: HashiCorp Nomad copies the host's programs and libraries for each such task.
+void isolated_tasks() {
+  Dev dev;
   auto isolated = integration::api_job("isolated", "while :; do sleep 1000; done");
   isolated.replace(isolated.find("\"Count\":1"), 9, "\"Count\":10");
   isolated.replace(isolated.find("raw_exec"), 8, "exec");
-  integration::await(
-      [&] { return executors(dev.agent).size() == 1; });  // only the process that forks supervisors is left
   dev.agent.put("/v1/jobs", isolated);
   until_running(dev.agent, "isolated", 10);
   beside_tasks(dev.agent, "exec", 10);
@@ -302,6 +306,7 @@ int main(int argc, char** argv) {
                                                                   {"nodes", connected_nodes},
                                                                   {"read", reads},
                                                                   {"tasks", tasks},
+                                                                  {"isolated", isolated_tasks},
                                                                   {"logs", log_capture},
                                                                   {"exec", exec_echo},
                                                                   {"containers", containers},

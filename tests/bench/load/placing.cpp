@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/placing.h"
 
+#include <atomic>
 #include <csignal>
 #include <optional>
+#include <thread>
 
 #include "core/model/job_summary.h"
 #include "core/server/methods.h"
@@ -21,7 +23,8 @@ using core::model::GroupSummary;
 using integration::await;
 
 constexpr std::uint64_t kNodes = 5000;
-constexpr auto kPatience = 5min;  // for all jobs of one measurement
+constexpr std::uint64_t kUsers = 32;  // who submit jobs, and wait for them, at the same time
+constexpr auto kPatience = 5min;      // for all jobs of one measurement
 
 // Jobs that are alike, "NAME-0" and so on.
 struct Jobs {
@@ -77,22 +80,23 @@ class Site {
   // Starts the clock too.
   void submit(const Jobs& jobs) {
     begin();
-    const auto rate = http_load(agent.ports().http, jobs.jobs, 4,
+    const auto rate = http_load(agent.ports().http, jobs.jobs, kUsers,
                                 [&](std::uint64_t number) { return jobs.request(number); });
     expect(rate.failed == 0, "registering the jobs");
   }
 
-  // The seconds on the clock when all allocations of all jobs count.
+  // The seconds on the clock when all allocations of all jobs count. A busy server takes its time for each
+  // answer, so asking for one job after the other would add that as many times as there are jobs.
   double until(const Jobs& jobs, Counted counted) {
-    for (std::uint64_t number = 0, index = 0; number < jobs.jobs && note_.empty();) {
-      const auto answer =
-          agent.get("/v1/job/" + jobs.id(number) + "/summary?wait=2s&index=" + std::to_string(index));
-      auto summary = core::from_json<core::model::JobSummary>(answer.body);
-      expect(summary.ok() && Clock::now() - begun_ < kPatience, "waiting for " + jobs.id(number));
-      const bool done = summary.ok() && counted(summary->summary["g"]) >= jobs.count;
-      index = done ? 0 : answer.index;
-      if (done) ++number;
-    }
+    std::atomic<std::uint64_t> next = 0, failed = 0;
+    std::vector<std::jthread> users;
+    while (users.size() < std::min(kUsers, jobs.jobs))
+      users.emplace_back([&] {
+        for (auto number = next++; number < jobs.jobs && failed == 0; number = next++)
+          if (!await_job(jobs.id(number), jobs.count, counted)) ++failed;
+      });
+    users.clear();
+    expect(failed == 0, "waiting for the jobs");
     return seconds();
   }
 
@@ -117,6 +121,17 @@ class Site {
   std::optional<Clients> clients;
 
  private:
+  bool await_job(const std::string& id, std::int64_t count, Counted counted) const {
+    for (std::uint64_t index = 0; Clock::now() - begun_ < kPatience;) {
+      const auto answer = agent.get("/v1/job/" + id + "/summary?wait=2s&index=" + std::to_string(index));
+      auto summary = core::from_json<core::model::JobSummary>(answer.body);
+      if (!summary.ok()) return false;
+      if (counted(summary->summary["g"]) >= count) return true;
+      index = answer.index;
+    }
+    return false;
+  }
+
   Clock::time_point begun_;
   std::string note_;
 };

@@ -171,8 +171,8 @@ Rate rpc_load(int port, std::uint64_t count, std::size_t in_flight,
 }
 
 std::string uuid(std::uint64_t number) {
-  auto tail = std::to_string(number);
-  return "c0ffee00-0000-4000-8000-" + std::string(12 - tail.size(), '0') + tail;
+  core::Rng rng(number);
+  return core::make_uuid(rng);
 }
 
 core::model::Node node(std::uint64_t number) {
