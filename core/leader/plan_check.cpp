@@ -66,6 +66,20 @@ std::set<NodeId> cut(model::Plan& plan, const std::set<NodeId>& refused) {
   return fuller;
 }
 
+// A copy. The metrics are most of a plan, and no check needs them; they are only taken out meanwhile.
+std::shared_ptr<const model::Plan> without_metrics(model::Plan& plan) {
+  auto placements = std::exchange(plan.placements, {});
+  auto copy = std::make_shared<model::Plan>(plan);
+  copy->placements.reserve(placements.size());
+  for (auto& placement : placements) {
+    auto metrics = std::exchange(placement.metrics, {});
+    copy->placements.push_back(placement);
+    placement.metrics = std::move(metrics);
+  }
+  plan.placements = std::move(placements);
+  return copy;
+}
+
 }  // namespace
 
 PlanCheck::Parts PlanCheck::parts_of(const model::Plan& plan, const model::StateView& view) {
@@ -276,13 +290,13 @@ PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& vi
   return verdict;
 }
 
-PlanCheck::Ticket PlanCheck::remember(const model::Plan& plan, const model::StateView& view) {
+PlanCheck::Ticket PlanCheck::remember(model::Plan& plan, const model::StateView& view) {
   const auto ticket = ++last_ticket_;
   auto& accepted = in_flight_[ticket];
-  accepted.plan = plan;
-  for (auto& placement : accepted.plan.placements) placement.metrics = {};  // large, not needed for checks
-  accepted.parts = parts_of(accepted.plan, view);
-  for (const auto& [node, part] : accepted.parts) by_node_[node].push_back({ticket, &accepted.plan, &part});
+  accepted.plan = without_metrics(plan);
+  accepted.parts = parts_of(*accepted.plan, view);
+  for (const auto& [node, part] : accepted.parts)
+    by_node_[node].push_back({ticket, accepted.plan.get(), &part});
   return ticket;
 }
 
@@ -297,8 +311,8 @@ void PlanCheck::settle(Ticket ticket) {
   }
 }
 
-std::vector<model::Plan> PlanCheck::plans_in_flight() const {
-  std::vector<model::Plan> plans;
+std::vector<std::shared_ptr<const model::Plan>> PlanCheck::plans_in_flight() const {
+  std::vector<std::shared_ptr<const model::Plan>> plans;
   for (const auto& [ticket, accepted] : in_flight_) plans.push_back(accepted.plan);
   return plans;
 }

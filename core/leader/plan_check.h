@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -36,7 +37,7 @@ class PlanCheck {
   // Of the last plan of which something was accepted; 0: none was yet.
   Ticket newest() const { return last_ticket_; }
   // In the order they were accepted.
-  std::vector<model::Plan> plans_in_flight() const;
+  std::vector<std::shared_ptr<const model::Plan>> plans_in_flight() const;
 
  private:
   // What one plan does on one node.
@@ -47,7 +48,7 @@ class PlanCheck {
   };
   using Parts = std::map<NodeId, Part>;
   struct Accepted {
-    model::Plan plan;
+    std::shared_ptr<const model::Plan> plan;
     Parts parts;  // points into plan
   };
   // Of a plan in flight.
@@ -72,7 +73,7 @@ class PlanCheck {
                       const model::StateView& view) const;
   std::string fits(const model::Node& node, const Part& part, const model::Plan& plan,
                    const model::StateView& view) const;
-  Ticket remember(const model::Plan& plan, const model::StateView& view);
+  Ticket remember(model::Plan& plan, const model::StateView& view);
 
   Ticket last_ticket_ = 0;
   std::map<Ticket, Accepted> in_flight_;

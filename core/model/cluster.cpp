@@ -117,17 +117,10 @@ class ClusterView final : public StateView {
     const auto use = uses_.find(node.text);
     return use ? use->amount : Amount{};
   }
-  // Nodes and uses are both in id order, so this merges them in one pass.
-  void each_node_use(const std::function<void(const NodePtr&, const Amount&)>& visit) const override {
-    std::vector<const Use*> uses;
-    uses.reserve(uses_.size());
-    uses_.each([&](const auto& use) { uses.push_back(use.get()); });
-    std::size_t i = 0;
-    nodes_.each([&](const NodePtr& node) {
-      while (i < uses.size() && uses[i]->node < node->id) ++i;
-      visit(node, i < uses.size() && uses[i]->node == node->id ? uses[i]->amount : Amount{});
-    });
+  void each_use(const std::function<void(const NodeId&, const Amount&)>& visit) const override {
+    uses_.each([&](const auto& use) { visit(use->node, use->amount); });
   }
+  std::shared_ptr<const void> nodes_identity() const override { return nodes_.identity(); }
 
  private:
   // The items from `from` on, up to the first for which `same` is false.
@@ -272,12 +265,16 @@ struct Cluster::Tables {
     evals.erase(c.eval.text);
   }
   void operator()(const AllocChanged& c) {
-    if (const auto before = allocs.now().find(c.alloc->id.text)) forget(*before, *c.alloc);
+    const auto before = allocs.now().find(c.alloc->id.text);
+    if (before) forget(*before, *c.alloc);
     allocs.put(c.alloc);
     allocs_by_job.put(c.alloc);
     allocs_by_node.put(c.alloc);
     allocs_by_eval.put(c.alloc);
-    if (!c.alloc->terminal()) add_use(c.alloc->node_id, amount(*c.alloc), {});
+    if (before && before->node_id == c.alloc->node_id)
+      return add_use(before->node_id, use_of(*c.alloc), use_of(*before));
+    if (before) add_use(before->node_id, {}, use_of(*before));
+    add_use(c.alloc->node_id, use_of(*c.alloc), {});
   }
   void operator()(const AllocRemoved& c) {
     const auto before = allocs.now().find(c.alloc.text);
@@ -286,7 +283,7 @@ struct Cluster::Tables {
     allocs_by_node.erase(ByNode::key(*before));
     allocs_by_eval.erase(ByEval::key(*before));
     allocs.erase(c.alloc.text);
-    if (!before->terminal()) add_use(before->node_id, {}, amount(*before));
+    add_use(before->node_id, {}, use_of(*before));
   }
   // The functions passed to one call of `together` only read shared data, and each writes to different
   // objects.
@@ -361,16 +358,17 @@ struct Cluster::Tables {
   void operator()(const RequestForgotten& c) { requests.erase(c.request); }
 
   // Removes the old version of an allocation from the indexes in which the new one has another key and so
-  // does not replace it, and subtracts its resources from its node's.
+  // does not replace it.
   void forget(const Allocation& before, const Allocation& after) {
     if (ByJob<Allocation>::key(before) != ByJob<Allocation>::key(after))
       allocs_by_job.erase(ByJob<Allocation>::key(before));
     if (ByNode::key(before) != ByNode::key(after)) allocs_by_node.erase(ByNode::key(before));
     if (ByEval::key(before) != ByEval::key(after)) allocs_by_eval.erase(ByEval::key(before));
-    if (!before.terminal()) add_use(before.node_id, {}, amount(before));
   }
 
+  static Amount use_of(const Allocation& alloc) { return alloc.terminal() ? Amount{} : amount(alloc); }
   void add_use(const NodeId& node, const Amount& more, const Amount& less) {
+    if (more == less) return;
     const auto before = uses.now().find(node.text);
     Use use{node, before ? before->amount : Amount{}};
     use.amount += more;

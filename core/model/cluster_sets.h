@@ -30,7 +30,11 @@ struct ById {
 struct JobByKey {
   using Key = std::pair<Text, Text>;
   static Key key(const Job& job) { return {job.ns, job.id.text}; }
-  static Text head(const Key& key) { return key.first; }
+  // The namespace would tell few jobs apart. Most are in the default one, where the id does.
+  static std::uint64_t head(const Key& key) {
+    const auto order = key.first.compare("default");
+    return order == 0 ? text_head(key.second) : order < 0 ? 0 : ~std::uint64_t{0};
+  }
 };
 struct SummaryByJob {
   using Key = std::pair<Text, Text>;

@@ -23,6 +23,14 @@
 
 namespace core::model {
 
+// The first 8 bytes, big-endian, so that numbers order as the texts do.
+inline std::uint64_t text_head(std::string_view text) {
+  std::uint64_t head = 0;
+  for (std::size_t i = 0; i < sizeof head; ++i)
+    head = head << 8 | (i < text.size() ? static_cast<std::uint8_t>(text[i]) : 0);
+  return head;
+}
+
 template <class T, class Order>
 class CowSet {
   struct Node;
@@ -52,6 +60,8 @@ class CowSet {
       if (root_) scan_node(*root_, nullptr, all);
     }
     std::size_t size() const { return size_; }
+    // Snapshots that return the same pointer have the same items.
+    std::shared_ptr<const void> identity() const { return root_; }
 
    private:
     friend CowSet;
@@ -132,15 +142,10 @@ class CowSet {
 
 template <class T, class Order>
 std::uint64_t CowSet<T, Order>::head_of(const Key& key) {
-  if constexpr (std::is_same_v<decltype(Order::head(key)), std::uint64_t>) {
+  if constexpr (std::is_same_v<decltype(Order::head(key)), std::uint64_t>)
     return Order::head(key);
-  } else {
-    const std::string_view text = Order::head(key);
-    std::uint64_t head = 0;  // big-endian, so that numbers order as the text does
-    for (std::size_t i = 0; i < sizeof head; ++i)
-      head = head << 8 | (i < text.size() ? static_cast<std::uint8_t>(text[i]) : 0);
-    return head;
-  }
+  else
+    return text_head(Order::head(key));
 }
 
 template <class T, class Order>

@@ -2,6 +2,7 @@
 #include "core/model/overlay.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace core::model {
 namespace {
@@ -22,7 +23,7 @@ std::vector<AllocPtr> merged(std::vector<AllocPtr> base, const std::map<AllocId,
 
 }  // namespace
 
-void Overlay::put(AllocPtr alloc) {
+void Overlay::put(AllocPtr alloc) const {
   const auto before = this->alloc(alloc->id);
   if (before && !before->terminal()) added_[before->node_id] -= amount(*before);
   if (!alloc->terminal()) added_[alloc->node_id] += amount(*alloc);
@@ -34,6 +35,38 @@ void Overlay::put(AllocPtr alloc) {
 }
 
 void Overlay::add(const Plan& plan) {
+  unfold();
+  lay(plan);
+}
+
+void Overlay::refer_to(const Plan& plan) {
+  if (!only_creates(plan)) return add(plan);
+  for (const auto& placement : plan.placements) added_[placement.node_id] += amount(plan, placement);
+  folded_.push_back(&plan);
+}
+
+// Whether each placement is a new allocation of the job's current version, and nothing else changes.
+bool Overlay::only_creates(const Plan& plan) const {
+  const auto job = base_.job(plan.job);
+  if (!job || job->version != plan.job_version || !plan.stops.empty() || refers_to(plan.job)) return false;
+  return std::all_of(plan.placements.begin(), plan.placements.end(), [&](const Placement& placement) {
+    return version_of(plan, placement) == job->version && placement.preempted.empty() &&
+           !allocs_.contains(placement.id) && !base_.alloc(placement.id);
+  });
+}
+
+bool Overlay::refers_to(const JobKey& job) const {
+  return std::any_of(folded_.begin(), folded_.end(), [&](const Plan* plan) { return plan->job == job; });
+}
+
+void Overlay::unfold() const {
+  for (const auto* plan : std::exchange(folded_, {})) {
+    for (const auto& placement : plan->placements) added_[placement.node_id] -= amount(*plan, placement);
+    lay(*plan);
+  }
+}
+
+void Overlay::lay(const Plan& plan) const {
   for (const auto& stop : plan.stops) {
     const auto before = alloc(stop.id);
     if (!before) continue;
@@ -59,17 +92,21 @@ void Overlay::add(const Plan& plan) {
 }
 
 AllocPtr Overlay::alloc(const AllocId& id) const {
+  unfold();
   const auto it = allocs_.find(id);
   return it != allocs_.end() ? it->second : base_.alloc(id);
 }
 
 std::vector<AllocPtr> Overlay::allocs_on(const NodeId& node) const {
+  unfold();
   return merged(base_.allocs_on(node), allocs_, by_node_, node);
 }
 std::vector<AllocPtr> Overlay::allocs_of(const JobKey& job) const {
+  if (refers_to(job)) unfold();
   return merged(base_.allocs_of(job), allocs_, by_job_, job);
 }
 std::vector<AllocPtr> Overlay::allocs_of(const EvalId& eval) const {
+  unfold();
   return merged(base_.allocs_of(eval), allocs_, by_eval_, eval);
 }
 
@@ -79,13 +116,9 @@ Amount Overlay::used_on(const NodeId& node) const {
   return used;
 }
 
-void Overlay::each_node_use(const std::function<void(const NodePtr&, const Amount&)>& visit) const {
-  base_.each_node_use([&](const NodePtr& node, const Amount& used) {
-    const auto it = added_.find(node->id);
-    if (it == added_.end()) return visit(node, used);
-    auto sum = used;
-    visit(node, sum += it->second);
-  });
+void Overlay::each_use(const std::function<void(const NodeId&, const Amount&)>& visit) const {
+  base_.each_use(visit);
+  for (const auto& [node, added] : added_) visit(node, added);
 }
 
 }  // namespace core::model

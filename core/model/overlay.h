@@ -5,6 +5,7 @@
 
 #include <map>
 #include <set>
+#include <vector>
 
 #include "core/model/plan.h"
 #include "core/model/view.h"
@@ -20,6 +21,9 @@ class Overlay final : public StateView {
   // counted, if its job version is neither the current one nor that of the allocation which it replaces: the
   // view has no other versions.
   void add(const Plan& plan);
+  // The same, but faster for a plan that only creates allocations: they are not made before they are asked
+  // for. REQUIRES: the plan outlives this, and does not change.
+  void refer_to(const Plan& plan);
 
   Index index() const override { return base_.index(); }
   NodePtr node(const NodeId& id) const override { return base_.node(id); }
@@ -53,17 +57,24 @@ class Overlay final : public StateView {
   Index records_index() const override { return base_.records_index(); }
   std::size_t node_count() const override { return base_.node_count(); }
   Amount used_on(const NodeId& node) const override;
-  void each_node_use(const std::function<void(const NodePtr&, const Amount&)>& visit) const override;
+  void each_use(const std::function<void(const NodeId&, const Amount&)>& visit) const override;
+  std::shared_ptr<const void> nodes_identity() const override { return base_.nodes_identity(); }
 
  private:
-  void put(AllocPtr alloc);
+  bool only_creates(const Plan& plan) const;
+  bool refers_to(const JobKey& job) const;
+  void unfold() const;
+  void lay(const Plan& plan) const;
+  void put(AllocPtr alloc) const;
 
   const StateView& base_;
-  std::map<AllocId, AllocPtr> allocs_;  // new and changed allocations
-  std::map<NodeId, std::set<AllocId>> by_node_;
-  std::map<JobKey, std::set<AllocId>> by_job_;
-  std::map<EvalId, std::set<AllocId>> by_eval_;
-  std::map<NodeId, Amount> added_;  // changes to the base view's used_on()
+  // Mutable, because reading may unfold plans. So only one thread may use an overlay.
+  mutable std::vector<const Plan*> folded_;     // so far only counted in added_
+  mutable std::map<AllocId, AllocPtr> allocs_;  // new and changed allocations
+  mutable std::map<NodeId, std::set<AllocId>> by_node_;
+  mutable std::map<JobKey, std::set<AllocId>> by_job_;
+  mutable std::map<EvalId, std::set<AllocId>> by_eval_;
+  mutable std::map<NodeId, Amount> added_;  // changes to the base view's used_on()
 };
 
 }  // namespace core::model

@@ -44,22 +44,6 @@ Result<std::map<std::string, std::string>> cni_args_of(const NetworkResource& ne
   return args;
 }
 
-Amount& Amount::operator+=(const Amount& other) {
-  cpu += other.cpu;
-  memory_mb += other.memory_mb;
-  disk_mb += other.disk_mb;
-  cores += other.cores;
-  return *this;
-}
-
-Amount& Amount::operator-=(const Amount& other) {
-  cpu -= other.cpu;
-  memory_mb -= other.memory_mb;
-  disk_mb -= other.disk_mb;
-  cores -= other.cores;
-  return *this;
-}
-
 Amount amount(const Resources& resources) {
   return {.cpu = resources.cpu,
           .memory_mb = resources.memory_mb,

@@ -110,8 +110,14 @@ struct Amount {
   std::int64_t disk_mb = 0;
   std::int64_t cores = 0;  // whole cores, reserved for one task
   friend bool operator==(const Amount&, const Amount&) = default;
-  Amount& operator+=(const Amount& other);
-  Amount& operator-=(const Amount& other);
+  Amount& operator+=(const Amount& other) {
+    return *this = {cpu + other.cpu, memory_mb + other.memory_mb, disk_mb + other.disk_mb,
+                    cores + other.cores};
+  }
+  Amount& operator-=(const Amount& other) {
+    return *this = {cpu - other.cpu, memory_mb - other.memory_mb, disk_mb - other.disk_mb,
+                    cores - other.cores};
+  }
 };
 Amount amount(const Resources& resources);
 // The first dimension ("cores", "cpu", "memory", "disk") in which `used` is over `capacity`; empty if it

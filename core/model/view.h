@@ -71,10 +71,13 @@ class StateView {
   virtual std::size_t node_count() const = 0;
   // Sum over non-terminal allocations on the node. Kept up to date with each change, so a call is cheap.
   virtual Amount used_on(const NodeId& node) const = 0;
-  // Visits every node with its used_on(), in one pass.
-  virtual void each_node_use(const std::function<void(const NodePtr&, const Amount&)>& visit) const {
-    each_node([&](const NodePtr& node) { visit(node, used_on(node->id)); });
+  // Visits what is used on nodes, in any order. A node may come up several times, or never: its amounts add
+  // up to used_on().
+  virtual void each_use(const std::function<void(const NodeId&, const Amount&)>& visit) const {
+    each_node([&](const NodePtr& node) { visit(node->id, used_on(node->id)); });
   }
+  // Views that return the same pointer, if it is not null, have the same nodes.
+  virtual std::shared_ptr<const void> nodes_identity() const { return nullptr; }
 };
 
 }  // namespace core::model

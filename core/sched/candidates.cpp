@@ -36,10 +36,11 @@ void Exhausted::count(const Candidate& candidate, std::uint32_t node_class, std:
     port_faults[candidate.port_fault] += delta;
 }
 
-Candidates::Candidates(const Fleet& fleet, const model::Job& job, model::PlanGroup asked,
-                       Peers::GroupIndex group, Algorithm algorithm, std::uint64_t rotation,
-                       std::string_view instance)
-    : fleet_(fleet),
+Candidates::Candidates(Around around, const model::Job& job, model::PlanGroup asked, Peers::GroupIndex group,
+                       Algorithm algorithm, std::uint64_t rotation, std::string_view instance)
+    : fleet_(around.fleet),
+      occupancy_(around.occupancy),
+      peers_(around.peers),
       job_(job),
       group_(group),
       algorithm_(algorithm),
@@ -47,20 +48,22 @@ Candidates::Candidates(const Fleet& fleet, const model::Job& job, model::PlanGro
       amount_(model::amount(asked_)),
       holds_(asks_to_hold(asked_)),
       networks_(network_ask(asked_)),
-      feasibility_(fleet, job, job.groups[group], instance),
+      feasibility_(fleet_, job, job.groups[group], instance),
       affinities_(job, job.groups[group]),
-      affinity_by_class_(affinities_.by_class() ? fleet.classes().size() : 0),
-      by_host_(fleet.hosts().size(), -1) {
-  exhausted_.by_class.resize(fleet.node_classes().size());
+      affinity_by_class_(affinities_.by_class() ? fleet_.roster()->classes().size() : 0),
+      by_host_(fleet_.hosts().size(), -1) {
+  exhausted_.by_class.resize(fleet_.roster()->node_classes().size());
   collect(rotation);
 }
 
 void Candidates::collect(std::uint64_t rotation) {
   const auto& hosts = fleet_.hosts();
-  std::vector<std::int64_t> available(fleet_.datacenters().size());
+  const auto& node_classes = fleet_.roster()->node_classes();
+  std::vector<std::int64_t> available(fleet_.roster()->datacenters().size());
   std::vector<char> wanted, wanted_pool;
-  for (const auto& datacenter : fleet_.datacenters()) wanted.push_back(in_datacenters(job_, datacenter));
-  for (const auto& pool : fleet_.pools()) wanted_pool.push_back(model::in_pool(job_, pool));
+  for (const auto& datacenter : fleet_.roster()->datacenters())
+    wanted.push_back(in_datacenters(job_, datacenter));
+  for (const auto& pool : fleet_.roster()->pools()) wanted_pool.push_back(model::in_pool(job_, pool));
   list_.reserve(hosts.size());
   const auto first = hosts.empty() ? 0 : rotation % hosts.size();
   for (std::size_t i = 0; i < hosts.size(); ++i) {
@@ -69,24 +72,23 @@ void Candidates::collect(std::uint64_t rotation) {
     const auto& host = hosts[index];
     if (!host.takes_work || !wanted[host.datacenter] || !wanted_pool[host.pool]) continue;
     ++available[host.datacenter];
-    ++filtered_.nodes_evaluated;
     if (const auto* reason = feasibility_.refusal(index)) {
       ++filtered_.nodes_filtered;
       ++filtered_.constraint_filtered[*reason];
-      if (!host.node->node_class.empty()) ++filtered_.class_filtered[host.node->node_class];
+      if (const auto& name = node_classes[host.node_class]; !name.empty()) ++filtered_.class_filtered[name];
       continue;
     }
     by_host_[index] = static_cast<std::int32_t>(list_.size());
-    list_.push_back({.host = index, .affinity = affinity(index)});
+    list_.emplace_back().host = index;
   }
+  filtered_.nodes_evaluated = filtered_.nodes_filtered + static_cast<std::int64_t>(list_.size());
   for (const auto& datacenter : job_.datacenters)
     if (datacenter.find('*') == std::string::npos) filtered_.nodes_available[datacenter] = 0;
   for (std::size_t i = 0; i < available.size(); ++i)
-    if (available[i] > 0) filtered_.nodes_available[fleet_.datacenters()[i]] = available[i];
+    if (available[i] > 0) filtered_.nodes_available[fleet_.roster()->datacenters()[i]] = available[i];
 }
 
-double Candidates::affinity(HostIndex host) {
-  if (affinities_.empty()) return 0;
+double Candidates::affinity(HostIndex host) const {
   const auto& at = fleet_.hosts()[host];
   if (affinity_by_class_.empty()) return affinities_.score(*at.node);
   auto& known = affinity_by_class_[at.computed_class];
@@ -105,58 +107,66 @@ model::Amount Candidates::amount(HostIndex host) const {
   return out;
 }
 
-Candidate Candidates::judge(HostIndex host, const Occupancy& occupancy, const Peers& peers) const {
-  Candidate out{.host = host};
+Room Candidates::room_on(HostIndex host) const {
+  return room(occupancy_.used(host), amount(host), fleet_.hosts()[host].capacity);
+}
+
+double Candidates::fit(HostIndex host) const {
   const auto& capacity = fleet_.hosts()[host].capacity;
-  auto used = occupancy.used(host);
-  const auto ask = amount(host);
-  out.room = room(used, ask, capacity);
-  if (out.room != Room::fits) return out;
-  used += ask;
+  auto used = occupancy_.used(host);
+  used += amount(host);
   if (!last_fit_ || last_fit_->used != used || last_fit_->capacity != capacity)
     last_fit_ = {used, capacity, fit_score(used, capacity, algorithm_)};
-  out.fit = last_fit_->score;
-  if (const auto collisions = peers.on(host, group_); collisions > 0)
+  return last_fit_->score;
+}
+
+Scores Candidates::scores(HostIndex host) const {
+  Scores out{.fit = fit(host), .affinity = affinities_.empty() ? 0 : affinity(host)};
+  if (const auto collisions = peers_.on(host, group_); collisions > 0)
     out.anti_affinity = anti_affinity_score(collisions, job_.groups[group_].count.value_or(1));
   return out;
 }
 
-void Candidates::refresh(const Occupancy& occupancy, const Peers& peers) {
-  const auto& changes = occupancy.changes();
-  const auto judge_anew = [&](std::size_t i) {
-    auto candidate = judge(list_[i].host, occupancy, peers);
-    candidate.affinity = list_[i].affinity;
-    return put(i, candidate);
-  };
+// Flattened: the first call judges every host, and the calls for each would take longer than the work.
+[[gnu::flatten]] void Candidates::refresh() {
+  const auto& changes = occupancy_.changes();
   if (!seen_) {
     std::vector<double> means(list_.size());
-    for (std::size_t i = 0; i < list_.size(); ++i) means[i] = judge_anew(i);
+    for (std::size_t i = 0; i < list_.size(); ++i) means[i] = judge(list_[i]);
     means_ = ScoreBoard(std::move(means));
   } else {
     for (auto at = *seen_; at < changes.size(); ++at)
-      if (const auto i = find(changes[at])) means_.set(*i, judge_anew(*i));
+      if (const auto i = find(changes[at])) means_.set(*i, judge(list_[*i]));
   }
   seen_ = changes.size();
 }
 
-double Candidates::put(std::size_t i, Candidate candidate) {
-  auto& stored = list_[i];
-  if (!stored.will_do()) exhausted_.count(stored, node_class(stored), -1);
-  stored = candidate;
-  stored.mean = {stored.fit / kFitScoreMax, 1};
-  stored.mean.add(stored.anti_affinity);
-  stored.mean.add(stored.affinity);
-  if (stored.will_do()) return stored.mean.value();
-  exhausted_.count(stored, node_class(stored), 1);
-  return kOut;
+double Candidates::judge(Candidate& candidate) {
+  if (!candidate.will_do()) exhausted_.count(candidate, node_class(candidate), -1);
+  candidate.port_fault = 0;
+  candidate.room = room_on(candidate.host);
+  if (candidate.room != Room::fits) return rule_out(candidate);
+  const auto own = scores(candidate.host);
+  Mean mean{own.fit / kFitScoreMax, 1};
+  mean.add(own.anti_affinity);
+  mean.add(own.affinity);
+  candidate.sum = mean.sum;
+  candidate.said = static_cast<std::uint8_t>(mean.said);
+  return mean.value();
+}
+
+double Candidates::rule_out(Candidate& candidate) {
+  exhausted_.count(candidate, node_class(candidate), 1);
+  return candidate.sum = kOut;
 }
 
 void Candidates::port_fault(std::size_t i, const std::string& why) {
   auto known = std::find(port_faults_.begin() + 1, port_faults_.end(), why);
   if (known == port_faults_.end()) known = port_faults_.insert(known, why);
-  auto candidate = list_[i];
+  auto& candidate = list_[i];
+  ASSERT(candidate.will_do());
   candidate.port_fault = static_cast<std::uint32_t>(known - port_faults_.begin());
-  means_.set(i, put(i, candidate));
+  means_.set(i, rule_out(candidate));
 }
 
 }  // namespace core::sched

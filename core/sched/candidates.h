@@ -29,14 +29,16 @@ enum class Room : std::uint8_t { fits, cores, cpu, memory, disk };  // the first
 inline constexpr const char* kDimensions[] = {"", "cores", "cpu", "memory", "disk"};  // by Room
 Room room(const model::Amount& used, const model::Amount& ask, const model::Amount& capacity);
 
+// Small, because each placement with a spread reads all of them.
 struct Candidate {
+  double sum = 0;  // of the scores for fit, anti-affinity and affinity; kOut if it will not do
   HostIndex host = 0;
   std::uint32_t port_fault = 0;  // index of the reason why it lacks ports or devices; 0: none known
+  std::uint8_t said = 1;         // how many of these scores apply
   Room room = Room::fits;
-  double fit = 0, anti_affinity = 0, affinity = 0;
-  Mean mean{};  // of these three
 
   bool will_do() const { return room == Room::fits && port_fault == 0; }
+  Mean mean() const { return {sum, said}; }
 };
 
 // Counts of the candidates without room, ports or devices.
@@ -51,8 +53,13 @@ struct Exhausted {
 
 class Candidates {
  public:
+  struct Around {  // all must outlive the candidates
+    const Fleet& fleet;
+    const Occupancy& occupancy;
+    const Peers& peers;
+  };
   // `rotation` says where in the ring of hosts the list begins.
-  Candidates(const Fleet& fleet, const model::Job& job, model::PlanGroup asked, Peers::GroupIndex group,
+  Candidates(Around around, const model::Job& job, model::PlanGroup asked, Peers::GroupIndex group,
              Algorithm algorithm, std::uint64_t rotation, std::string_view instance = {});
 
   const model::PlanGroup& asked() const { return asked_; }
@@ -64,7 +71,7 @@ class Candidates {
   Feasibility& feasibility() { return feasibility_; }
 
   // Judges again what changed since the last call. To be called before the following are read.
-  void refresh(const Occupancy& occupancy, const Peers& peers);
+  void refresh();
   const std::vector<Candidate>& list() const { return list_; }
   const ScoreBoard& means() const { return means_; }  // kOut for those that will not do
   const Exhausted& exhausted() const { return exhausted_; }
@@ -75,22 +82,28 @@ class Candidates {
   void port_fault(std::size_t i, const std::string& why);
   const std::string& port_fault_text(std::uint32_t fault) const { return port_faults_[fault]; }
 
-  // Room and fit of any host, candidate or not.
-  Candidate judge(HostIndex host, const Occupancy& occupancy, const Peers& peers) const;
+  // These hold for any host, candidate or not, as it is used now.
+  Room room_on(HostIndex host) const;
+  // Fit, anti-affinity and affinity.
+  Scores scores(HostIndex host) const;
 
   // Counts of the nodes evaluated, by datacenter, and of those that are infeasible whatever runs there.
   const model::AllocMetric& filtered() const { return filtered_; }
 
  private:
   void collect(std::uint64_t rotation);
-  // Returns its score for means_.
-  double put(std::size_t i, Candidate candidate);
-  double affinity(HostIndex host);
+  // These return its score for means_.
+  double judge(Candidate& candidate);
+  double rule_out(Candidate& candidate);
+  double fit(HostIndex host) const;
+  double affinity(HostIndex host) const;
   std::uint32_t node_class(const Candidate& candidate) const {
     return fleet_.hosts()[candidate.host].node_class;
   }
 
   const Fleet& fleet_;
+  const Occupancy& occupancy_;
+  const Peers& peers_;
   const model::Job& job_;
   Peers::GroupIndex group_;
   Algorithm algorithm_;
@@ -100,7 +113,7 @@ class Candidates {
   Networks networks_;
   Feasibility feasibility_;
   Affinities affinities_;
-  std::vector<std::optional<double>> affinity_by_class_;
+  mutable std::vector<std::optional<double>> affinity_by_class_;
   std::vector<Candidate> list_;
   ScoreBoard means_;
   std::vector<std::int32_t> by_host_;  // into list_; -1 for none

@@ -37,7 +37,7 @@ class EverywherePass {
         feasibility_(setting.fleet, job, group_) {
     work_.group = &group_;
     work_.index = index;
-    for (const auto& datacenter : setting.fleet.datacenters())
+    for (const auto& datacenter : setting.fleet.roster()->datacenters())
       in_reach_.push_back(in_datacenters(job, datacenter));
   }
 
@@ -73,7 +73,7 @@ class EverywherePass {
 
   void look_at(HostIndex host, std::vector<AllocPtr> allocs) {
     const auto& at = setting_.fleet.hosts()[host];
-    if (at.node->away()) {
+    if (at.away) {
       for (const auto& alloc : allocs) lose(alloc);
       return;
     }

@@ -64,7 +64,7 @@ Feasibility::Feasibility(const Fleet& fleet, const model::Job& job, const model:
     : fleet_(fleet),
       host_volumes_(fleet.view(), job, group, instance),
       csi_(fleet.view(), job, group, instance),
-      by_class_(fleet.classes().size()) {
+      by_class_(fleet.roster()->classes().size()) {
   compile(job.constraints);
   job_rules_ = shared_.size();
   compile(group.constraints);
@@ -109,7 +109,7 @@ const std::string* Feasibility::refused_by_class(const model::Node& node) const 
   return nullptr;
 }
 
-const std::string* Feasibility::refusal(HostIndex host) {
+const std::string* Feasibility::look_at(HostIndex host) {
   const auto& at = fleet_.hosts()[host];
   auto& verdict = by_class_[at.computed_class];
   if (!verdict.known) verdict = {true, refused_by_class(*at.node)};
@@ -122,7 +122,7 @@ const std::string* Feasibility::refusal(HostIndex host) {
 
 void Feasibility::report_classes(std::map<std::string, bool>& eligible) const {
   for (std::size_t i = 0; i < by_class_.size(); ++i) {
-    const auto& name = fleet_.classes()[i];
+    const auto& name = fleet_.roster()->classes()[i];
     if (!by_class_[i].known || name.empty()) continue;
     auto& may = eligible[name];
     may = may || by_class_[i].refusal == nullptr;

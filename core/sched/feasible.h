@@ -38,7 +38,10 @@ class Feasibility {
   // Why the host will not do: "missing drivers", "missing compatible host volumes", "missing devices",
   // "missing host network ...", or the constraint as "LTARGET OPERAND RTARGET". Null if it will. The caller
   // has to check the datacenter.
-  const std::string* refusal(HostIndex host);
+  const std::string* refusal(HostIndex host) {
+    const auto& verdict = by_class_[fleet_.hosts()[host].computed_class];
+    return verdict.known && !escapes() ? verdict.refusal : look_at(host);
+  }
 
   // Adds the computed classes checked so far, and whether their nodes may do.
   void report_classes(std::map<std::string, bool>& eligible) const;
@@ -51,6 +54,7 @@ class Feasibility {
     const std::string* refusal = nullptr;
   };
   void compile(const std::vector<model::Constraint>& constraints);
+  const std::string* look_at(HostIndex host);
   const std::string* refused_by_class(const model::Node& node) const;
 
   const Fleet& fleet_;

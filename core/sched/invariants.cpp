@@ -72,9 +72,9 @@ void check(const model::Plan& plan, const model::Job& job, const std::vector<mod
 
 void check(const Occupancy& occupancy, const Fleet& fleet) {
   for (const auto host : occupancy.changes()) {
-    const auto& before = fleet.hosts()[host];
-    ASSERT(model::over(occupancy.used(host), before.capacity).empty() ||
-           !model::over(before.used, before.capacity).empty());
+    const auto& capacity = fleet.hosts()[host].capacity;
+    ASSERT(model::over(occupancy.used(host), capacity).empty() ||
+           !model::over(fleet.used(host), capacity).empty());
   }
 }
 

@@ -3,9 +3,15 @@
 
 namespace core::sched {
 
-Occupancy::Occupancy(const Fleet& fleet) : fleet_(fleet) {
-  used_.reserve(fleet.hosts().size());
-  for (const auto& host : fleet.hosts()) used_.push_back(host.used);
+Occupancy::Occupancy(const Fleet& fleet) : fleet_(fleet), position_(fleet.hosts().size(), kUnchanged) {}
+
+model::Amount& Occupancy::change(HostIndex host) {
+  changes_.push_back(host);
+  if (position_[host] == kUnchanged) {
+    position_[host] = static_cast<std::uint32_t>(used_.size());
+    used_.push_back(fleet_.used(host));
+  }
+  return used_[position_[host]];
 }
 
 const PortIndex& Occupancy::ports(HostIndex host) {
@@ -17,23 +23,20 @@ const HoldIndex& Occupancy::holds(HostIndex host) {
 }
 
 void Occupancy::release(HostIndex host, const model::Allocation& alloc) {
-  used_[host] -= model::amount(alloc);
-  changes_.push_back(host);
+  change(host) -= model::amount(alloc);
   ports_.release(host, alloc);
   if (!alloc.held.empty()) holds_.release(host, alloc);
 }
 
 void Occupancy::restore(HostIndex host, const model::Allocation& alloc) {
-  used_[host] += model::amount(alloc);
-  changes_.push_back(host);
+  change(host) += model::amount(alloc);
   ports_.restore(host, alloc);
   if (!alloc.held.empty()) holds_.restore(host, alloc);
 }
 
 void Occupancy::take(HostIndex host, const model::Amount& amount, const Networks& networks,
                      const model::Holdings& held) {
-  used_[host] += amount;
-  changes_.push_back(host);
+  change(host) += amount;
   ports_.take(host, networks);
   holds_.take(host, held);
 }

@@ -60,7 +60,9 @@ class Occupancy {
  public:
   explicit Occupancy(const Fleet& fleet);
 
-  const model::Amount& used(HostIndex host) const { return used_[host]; }
+  const model::Amount& used(HostIndex host) const {
+    return position_[host] == kUnchanged ? fleet_.used(host) : used_[position_[host]];
+  }
   // Every host whose use changed, in order. The list only grows, so a cache only has to read what is new.
   const std::vector<HostIndex>& changes() const { return changes_; }
   const PortIndex& ports(HostIndex host);
@@ -73,8 +75,12 @@ class Occupancy {
             const model::Holdings& held);
 
  private:
+  static constexpr auto kUnchanged = ~std::uint32_t{0};
+  model::Amount& change(HostIndex host);
+
   const Fleet& fleet_;
-  std::vector<model::Amount> used_;
+  std::vector<model::Amount> used_;      // only of the hosts that changed
+  std::vector<std::uint32_t> position_;  // in used_, by host
   std::vector<HostIndex> changes_;
   ByHost<PortIndex, Networks> ports_;
   ByHost<HoldIndex, model::Holdings> holds_;

@@ -62,15 +62,14 @@ struct Scores {
 
   double mean() const;
 };
-// Computes the mean. Scores may be added in any order.
+// Computes the mean. Scores may be added in any order; zero does not count.
 struct Mean {
   double sum = 0;
   int said = 0;
 
   void add(double score) {
-    if (score == 0) return;
     sum += score;
-    ++said;
+    said += score != 0 ? 1 : 0;
   }
   double value() const { return sum / said; }
 };

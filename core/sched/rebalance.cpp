@@ -253,7 +253,7 @@ class Rebalancing {
     for (HostIndex host = 0; host < world_.fleet.hosts().size(); ++host) {
       const auto& at = world_.fleet.hosts()[host];
       if (!at.takes_work || !in_reach(job, *at.node) || feasibility.refusal(host) != nullptr) continue;
-      auto lacks = at.used;
+      auto lacks = world_.fleet.used(host);
       lacks += needs;
       if (auto way = way_for(at, lacks); !way.allocs.empty()) out.push_back(std::move(way));
     }
@@ -314,8 +314,7 @@ class Rebalancing {
       if (const auto& at = world_.fleet.hosts()[host]; at.takes_work && spreads(*at.node))
         fullest.push_back(host);
     const auto load_of = [&](HostIndex host) {
-      const auto& at = world_.fleet.hosts()[host];
-      return load(at.used, at.capacity);
+      return load(world_.fleet.used(host), world_.fleet.hosts()[host].capacity);
     };
     std::stable_sort(fullest.begin(), fullest.end(),
                      [&](HostIndex a, HostIndex b) { return load_of(a) > load_of(b); });
@@ -331,10 +330,10 @@ class Rebalancing {
       model::NodePtr to;
       auto plan = moved(*alloc, world_, to);
       if (!plan) continue;
-      const auto& there = world_.fleet.hosts()[*world_.fleet.find(to->id)];
-      auto used = there.used;
+      const auto there = *world_.fleet.find(to->id);
+      auto used = world_.fleet.used(there);
       used += model::amount(*alloc);
-      if (load(used, there.capacity) > before - kGain) continue;
+      if (load(used, world_.fleet.hosts()[there].capacity) > before - kGain) continue;
       Trial trial;
       trial.plans.push_back(std::move(*plan));
       trial.moves.push_back({alloc, to, "evens out the load"});

@@ -26,9 +26,9 @@ using model::Job;
 // What is due within this time is done now: another evaluation for it would come no sooner.
 constexpr Duration kRescheduleWindow = 1s;
 
-bool node_gone(const model::StateView& view, const NodeId& id) {
-  const auto node = view.node(id);
-  return !node || node->away();
+bool node_gone(const Fleet& fleet, const NodeId& id) {
+  const auto host = fleet.find(id);
+  return !host || fleet.hosts()[*host].away;
 }
 
 // Whether the allocation was moved, lost, preempted or interrupted, so that its place has to be filled again.
@@ -43,12 +43,16 @@ bool is_older(const Allocation& alloc, const Job& job) {
   return alloc.job_version < job.version || (alloc.job && alloc.job->create_index < job.create_index);
 }
 
-auto by_name(const AllocPtr& alloc) {
-  return std::pair(model::name_index(alloc->name).value_or(~std::uint64_t{0}), alloc->id.text);
+std::pair<std::uint64_t, std::string_view> by_name(const AllocPtr& alloc) {
+  return {model::name_index(alloc->name).value_or(~std::uint64_t{0}), alloc->id.text};
 }
+// Reads each name once.
 void sort_by_name(std::vector<AllocPtr>& allocs) {
-  std::sort(allocs.begin(), allocs.end(),
-            [](const auto& a, const auto& b) { return by_name(a) < by_name(b); });
+  std::vector<std::pair<decltype(by_name({})), AllocPtr>> keyed;
+  keyed.reserve(allocs.size());
+  for (auto& alloc : allocs) keyed.emplace_back(by_name(alloc), nullptr).second = std::move(alloc);
+  std::sort(keyed.begin(), keyed.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  for (std::size_t i = 0; i < allocs.size(); ++i) allocs[i] = std::move(keyed[i].second);
 }
 
 class GroupPass {
@@ -98,7 +102,7 @@ class GroupPass {
   void sort_in(const AllocPtr& alloc) {
     if (batch() && alloc->terminal() && is_older(*alloc, job_)) return;  // its work is to be done again
     if (!alloc->terminal()) {
-      if (node_gone(setting_.view(), alloc->node_id))
+      if (node_gone(setting_.fleet, alloc->node_id))
         sort_in_gone(alloc);
       else if (alloc->client_status == ClientStatus::unknown)
         wait_for(alloc);  // its node is back, and will report its state
@@ -128,7 +132,7 @@ class GroupPass {
     if (alloc->client_terminal() && !failed) return;
     if (!is_deployed(*alloc, setting_) || !setting_.deployment->active())
       return stop(model::desired::kNotNeeded);
-    if (!failed && node_gone(setting_.view(), alloc->node_id)) return stop(model::desired::kLost, true);
+    if (!failed && node_gone(setting_.fleet, alloc->node_id)) return stop(model::desired::kLost, true);
     if (alloc->desired_transition.migrate.value_or(false)) return stop(model::desired::kMigrating);
     if (failed && !alloc->next_allocation.empty()) return;
     std::vector<AllocPtr> again;
@@ -222,10 +226,8 @@ class GroupPass {
     const auto version = [](const Allocation& alloc) {
       return std::pair(alloc.job ? alloc.job->create_index : Index{}, alloc.job_version);
     };
-    std::set<std::pair<Index, std::uint64_t>> versions;
-    for (const auto* list : {&kept_, &migrating_})
-      for (const auto& alloc : *list) versions.insert(version(*alloc));
-    if (versions.size() < 2) return;
+    const auto alike = [](const AllocPtr& a, const AllocPtr& b) { return a->name == b->name; };
+    if (migrating_.empty() && std::adjacent_find(kept_.begin(), kept_.end(), alike) == kept_.end()) return;
     std::map<std::string_view, std::pair<Index, std::uint64_t>> newest;
     for (const auto* list : {&kept_, &migrating_})
       for (const auto& alloc : *list)
@@ -358,7 +360,7 @@ class GroupPass {
 void stop_all(const std::vector<AllocPtr>& allocs, const Setting& setting, Reconciled& out) {
   for (const auto& alloc : allocs) {
     if (alloc->terminal()) continue;
-    const bool lost = node_gone(setting.view(), alloc->node_id);
+    const bool lost = node_gone(setting.fleet, alloc->node_id);
     out.stops.push_back({alloc, lost ? model::desired::kLost : model::desired::kNotNeeded, lost});
   }
 }
@@ -366,7 +368,7 @@ void stop_all(const std::vector<AllocPtr>& allocs, const Setting& setting, Recon
 // Allocations that were told to stop, but whose node was gone before it could report their end, are lost.
 void give_up_waiting(const std::vector<AllocPtr>& allocs, const Setting& setting, Reconciled& out) {
   for (const auto& alloc : allocs)
-    if (alloc->server_terminal() && !alloc->client_terminal() && node_gone(setting.view(), alloc->node_id))
+    if (alloc->server_terminal() && !alloc->client_terminal() && node_gone(setting.fleet, alloc->node_id))
       out.stops.push_back({alloc, model::desired::kLost, true});
 }
 

@@ -74,7 +74,7 @@ void add_nodes(const Fleet& fleet, const model::Job& job, std::size_t group, con
   for (HostIndex host = 0; host < fleet.hosts().size(); ++host) {
     const auto& at = fleet.hosts()[host];
     if (at.node->away() || !in_reach(job, *at.node) || feasibility.refusal(host) != nullptr) continue;
-    auto wanted = at.used;
+    auto wanted = fleet.used(host);
     if (const auto there = replaced.find(at.node->id); there != replaced.end()) wanted -= there->second;
     const auto missing = lacking(wanted += needs, at.capacity);
     const bool fits = missing == Amount{};

@@ -12,20 +12,26 @@ Scan::Scan(Candidates& candidates, Around around, std::span<const HostIndex> pen
       penalty_(penalty),
       plain_(around.distinct.empty() && around.spreads.empty() && penalty.empty()) {
   if (plain_) return;
-  own_exhausted_.by_class.resize(around.fleet.node_classes().size());
-  refused_by_class_.resize(around.fleet.node_classes().size());
+  own_exhausted_.by_class.resize(around.fleet.roster()->node_classes().size());
+  refused_by_class_.resize(around.fleet.roster()->node_classes().size());
   const auto& list = candidates.list();
   const auto boosts = around.spreads.scores(around.fleet.hosts().size());
-  const bool distinct = !around.distinct.empty();
-  std::vector<double> own(list.size(), kOut);
-  for (std::size_t i = 0; i < list.size(); ++i) {
-    const auto& candidate = list[i];
-    if (!(distinct ? admit(candidate) : candidate.will_do())) continue;
-    auto mean = candidate.mean;
+  std::vector<double> own(list.size());
+  const auto mean_of = [&](const Candidate& candidate) {
+    auto mean = candidate.mean();
     mean.add(boosts[candidate.host]);
-    if (!penalty.empty() && penalised(candidate.host)) mean.add(kPenaltyScore);
-    own[i] = mean.value();
-  }
+    return mean;
+  };
+  for (std::size_t i = 0; i < list.size(); ++i) own[i] = mean_of(list[i]).value();
+  for (const auto host : penalty)
+    if (const auto i = candidates.find(host)) {
+      auto mean = mean_of(list[*i]);
+      mean.add(kPenaltyScore);
+      own[*i] = mean.value();
+    }
+  if (!around.distinct.empty())
+    for (std::size_t i = 0; i < list.size(); ++i)
+      if (!admit(list[i])) own[i] = kOut;
   own_ = ScoreBoard(std::move(own));
 }
 
@@ -45,12 +51,11 @@ bool Scan::penalised(HostIndex host) const {
 }
 
 Scores Scan::scores(std::size_t i) const {
-  const auto& candidate = candidates_.list()[i];
-  return {.fit = candidate.fit,
-          .anti_affinity = candidate.anti_affinity,
-          .affinity = candidate.affinity,
-          .penalty = penalised(candidate.host) ? kPenaltyScore : 0,
-          .spread = around_.spreads.empty() ? 0 : around_.spreads.score(candidate.host)};
+  const auto host = candidates_.list()[i].host;
+  auto out = candidates_.scores(host);
+  if (penalised(host)) out.penalty = kPenaltyScore;
+  if (!around_.spreads.empty()) out.spread = around_.spreads.score(host);
+  return out;
 }
 
 std::optional<std::size_t> Scan::best() const { return values().best(); }
@@ -78,7 +83,7 @@ void Scan::reject(std::size_t i, const std::string& why) {
 
 model::AllocMetric Scan::metrics(std::size_t kept, std::optional<std::size_t> chosen) const {
   auto out = candidates_.filtered();
-  const auto& classes = around_.fleet.node_classes();
+  const auto& classes = around_.fleet.roster()->node_classes();
   const auto& exhausted = this->exhausted();
   for (std::size_t i = 0; i < classes.size(); ++i) {
     if (classes[i].empty()) continue;

@@ -125,6 +125,10 @@ class Pass {
     for (const auto& stop : work.stops) selector_->release(*stop.alloc);
     for (auto& group : work.groups) update_in_place(group);
     for (auto& group : work.groups) deploying_->limit(group, allocs_);
+    auto most = out_.plan.placements.size();
+    for (const auto& group : work.groups)
+      most += group.place.size() + std::min(group.replace.size(), group.replace_max);
+    out_.plan.placements.reserve(most);
     for (const auto& group : work.groups)
       for (const auto& place : group.place)
         if (place.job) place_older(work, group, place);

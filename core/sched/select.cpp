@@ -44,8 +44,9 @@ Candidates& Selector::candidates(GroupIndex group, const std::string& instance) 
   if (made && !instance.empty() && instance != made_for && has_own_volumes(job_.groups[group])) made.reset();
   if (made) return *made;
   made_for = instance;
-  made = std::make_unique<Candidates>(fleet_, job_, plan_group(job_.groups[group], options_.memory_max),
-                                      group, options_.algorithm, rotation_, instance);
+  made = std::make_unique<Candidates>(Candidates::Around{fleet_, occupancy_, peers_}, job_,
+                                      plan_group(job_.groups[group], options_.memory_max), group,
+                                      options_.algorithm, rotation_, instance);
   return *made;
 }
 
@@ -100,7 +101,7 @@ std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wi
   auto& candidates = this->candidates(wish.group, wish.name);
   if (!group.spreads.empty()) group.spreads.refresh();
   const auto penalty = hosts(wish.penalty);
-  candidates.refresh(occupancy_, peers_);
+  candidates.refresh();
   Scan scan(candidates, {fleet_, group.distinct, group.spreads}, penalty);
 
   if (const auto preferred = wish.preferred ? fleet_.find(*wish.preferred) : std::nullopt)
@@ -120,7 +121,7 @@ std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wi
 std::variant<Selector::Choice, Selector::Failure> Selector::place_on(HostIndex host, GroupIndex index) {
   auto& group = groups_[index];
   auto& candidates = this->candidates(index);
-  candidates.refresh(occupancy_, peers_);
+  candidates.refresh();
   Scan scan(candidates, {fleet_, group.distinct, group.spreads}, {});
   group.placed = true;  // records only the score of this host
   const auto there = scan.on(host);
@@ -185,8 +186,9 @@ std::optional<model::AllocMetric> Selector::update_in_place(const model::Allocat
   const auto& node = *fleet_.hosts()[*host].node;
   if (!in_reach(job_, node) || candidates.feasibility().refusal(*host) != nullptr) return std::nullopt;
   release(alloc);
-  const auto judged = candidates.judge(*host, occupancy_, peers_);
-  if (groups_[group].distinct.refuses(*host) || judged.room != Room::fits) {
+  auto scores = candidates.scores(*host);
+  scores.affinity = 0;  // there was no choice
+  if (groups_[group].distinct.refuses(*host) || candidates.room_on(*host) != Room::fits) {
     restore(alloc);
     return std::nullopt;
   }
@@ -195,8 +197,7 @@ std::optional<model::AllocMetric> Selector::update_in_place(const model::Allocat
   model::AllocMetric metrics;
   metrics.nodes_evaluated = 1;
   metrics.nodes_available = candidates.filtered().nodes_available;
-  metrics.score_meta.push_back(
-      score_meta(node.id, {.fit = judged.fit, .anti_affinity = judged.anti_affinity}));
+  metrics.score_meta.push_back(score_meta(node.id, scores));
   return metrics;
 }
 

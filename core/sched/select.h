@@ -48,6 +48,8 @@ class Selector {
   // All must outlive the selector. `allocs` are the job's; those that run count as its peers.
   Selector(const Fleet& fleet, const model::Job& job, const std::vector<model::AllocPtr>& allocs,
            SelectOptions options, Rng& rng);
+  Selector(const Selector&) = delete;  // its parts refer to each other
+  Selector& operator=(const Selector&) = delete;
 
   struct Wish {
     GroupIndex group = 0;

@@ -57,9 +57,8 @@ std::optional<Selector::Eviction> Selector::eviction(Group& group, std::size_t i
   auto used = occupancy_.used(candidate.host);
   used += ask;
   for (const auto& victim : *victims) used -= model::amount(*victim);
-  Scores scores{.fit = fit_score(used, at.capacity, options_.algorithm), .affinity = candidate.affinity};
-  if (const auto collisions = peers_.on(candidate.host, candidates.group()); collisions > 0)
-    scores.anti_affinity = anti_affinity_score(collisions, job_.groups[candidates.group()].count.value_or(1));
+  auto scores = candidates.scores(candidate.host);
+  scores.fit = fit_score(used, at.capacity, options_.algorithm);
   if (std::find(penalty.begin(), penalty.end(), candidate.host) != penalty.end())
     scores.penalty = kPenaltyScore;
   if (!group.spreads.empty()) scores.spread = group.spreads.score(candidate.host);
@@ -99,7 +98,7 @@ std::optional<Selector::Choice> Selector::preempt(Group& group, std::optional<Ho
   if (!best) return std::nullopt;
   const auto host = candidates.list()[best->candidate].host;
   evict(host, best->victims);
-  candidates.refresh(occupancy_, peers_);
+  candidates.refresh();
   Scan scan(candidates, {fleet_, group.distinct, group.spreads}, penalty);
   auto choice = take(group, best->candidate, std::move(best->parts), scan);
   choice.metrics.score_meta = {score_meta(fleet_.hosts()[host].node->id, best->scores)};

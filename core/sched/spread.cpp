@@ -69,17 +69,13 @@ void Spreads::refresh() {
   for (auto& block : blocks_) {
     const auto& property = peers_.property(block.property);
     const auto range = used_range(property.counts());
-    block.boosts.resize(property.counts().size());
-    for (std::size_t value = 0; value < block.boosts.size(); ++value) {
+    block.boosts.assign(1, kUnwanted);
+    for (std::size_t value = 0; value < property.counts().size(); ++value) {
       const auto count = property.counts()[value];
-      block.boosts[value] =
-          block.desired.empty() ? even(count, range) : targeted(block, property.values()[value], count + 1);
+      block.boosts.push_back(block.desired.empty() ? even(count, range)
+                                                   : targeted(block, property.values()[value], count + 1));
     }
   }
-}
-
-double Spreads::Block::boost(std::int64_t value) const {
-  return value == PropertyCounts::kMissing ? kUnwanted : boosts[static_cast<std::size_t>(value)];
 }
 
 double Spreads::score(HostIndex host) const {

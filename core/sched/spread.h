@@ -30,9 +30,12 @@ class Spreads {
     Peers::Property property;
     double weight;                          // its share of all weights
     std::map<std::string, double> desired;  // by value; empty: spread evenly
-    std::vector<double> boosts;             // by value, as of the last refresh()
+    // As of the last refresh(): for nodes without the property, then by value.
+    std::vector<double> boosts;
 
-    double boost(std::int64_t value) const;
+    double boost(PropertyCounts::Value value) const {
+      return boosts[static_cast<std::size_t>(value - PropertyCounts::kMissing)];
+    }
   };
   void add(const model::Spread& spread, Peers::GroupIndex group, std::int64_t count, double weight);
   double targeted(const Block& block, const std::string& value, std::int64_t used) const;

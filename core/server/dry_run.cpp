@@ -62,9 +62,8 @@ class Registered final : public model::StateView {
   Index records_index() const override { return base_.records_index(); }
   std::size_t node_count() const override { return base_.node_count(); }
   model::Amount used_on(const NodeId& node) const override { return base_.used_on(node); }
-  void each_node_use(
-      const std::function<void(const model::NodePtr&, const model::Amount&)>& visit) const override {
-    base_.each_node_use(visit);
+  void each_use(const std::function<void(const NodeId&, const model::Amount&)>& visit) const override {
+    base_.each_use(visit);
   }
 
  private:

@@ -38,8 +38,7 @@ void write_node_use(json::Writer& w, const model::Node& node, const model::Amoun
 Result<QueryAnswer> node_use(const model::StateView& view, const Query&) {
   json::Writer w;
   w.begin_array();
-  view.each_node_use(
-      [&w](const model::NodePtr& node, const model::Amount& used) { write_node_use(w, *node, used); });
+  view.each_node([&](const model::NodePtr& node) { write_node_use(w, *node, view.used_on(node->id)); });
   w.end_array();
   QueryAnswer answer;
   answer.json = std::make_shared<const std::string>(w.take());

@@ -111,6 +111,7 @@ std::optional<std::uint32_t> idle_worker(const State& s) {
 void on_scheduled(State& s, Scheduled input) {
   if (!s.duties) return;  // made for a term that is over
   s.duties->busy_workers.erase(input.worker);
+  if (input.roster) s.duties->roster = std::move(input.roster);
   for (auto& result : input.results) {
     if (!s.duties->broker.outstanding(result.eval, result.token)) continue;
     if (result.core)
@@ -179,7 +180,8 @@ void hand_out_evals(State& s, Output& out) {
                             .in_flight = duties.check.plans_in_flight(),
                             .now = s.wall,
                             .config = s.scheduler,
-                            .moves_max = s.config.rebalance.moves_max});
+                            .moves_max = s.config.rebalance.moves_max,
+                            .roster = duties.roster});
   }
 }
 

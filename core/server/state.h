@@ -47,8 +47,9 @@ struct Duties {
     leader::PlanCheck::Ticket after;
   };
   std::vector<Again> again;
-  Instant next_batch{};        // workers get no evaluations before then
-  Instant retry_max_plans_at;  // see kRetryMaxPlans
+  std::shared_ptr<const sched::Roster> roster = {};  // that a worker has used last
+  Instant next_batch{};                              // workers get no evaluations before then
+  Instant retry_max_plans_at;                        // see kRetryMaxPlans
   std::optional<Instant> rebalance_at = {};
 };
 

@@ -26,6 +26,10 @@
 #include "core/server/turn_command.h"
 #include "core/server/variable_commands.h"
 
+namespace core::sched {
+class Roster;
+}
+
 namespace core::server {
 
 using Ticket = std::uint64_t;
@@ -378,10 +382,11 @@ struct ScheduleBatch {
   std::uint32_t worker = 0;
   std::vector<ScheduleTask> tasks;
   std::shared_ptr<const model::StateView> view;
-  std::vector<model::Plan> in_flight;  // accepted, but not part of the view yet
+  std::vector<std::shared_ptr<const model::Plan>> in_flight;  // accepted, but not part of the view yet
   WallTime now;
   model::SchedulerConfig config = {};
-  std::uint64_t moves_max = 0;  // see Config::rebalance
+  std::uint64_t moves_max = 0;                       // see Config::rebalance
+  std::shared_ptr<const sched::Roster> roster = {};  // of an earlier batch, in case no node has changed
 };
 struct ScheduleResult {
   EvalId eval;
@@ -398,6 +403,7 @@ struct ScheduleResult {
 struct Scheduled {
   std::uint32_t worker = 0;
   std::vector<ScheduleResult> results;
+  std::shared_ptr<const sched::Roster> roster = {};  // for later batches; may be null
 };
 
 struct RaftInput {

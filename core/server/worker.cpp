@@ -36,8 +36,9 @@ void share_time(sched::Decision& decision, Duration took) {
 Scheduled run(const ScheduleBatch& batch, const leader::GcConfig& gc, const Stopwatch& elapsed) {
   const auto options = sched::options_of(batch.config);
   Scheduled out{.worker = batch.worker, .results = {}};
+  out.results.reserve(batch.tasks.size());  // the overlay refers to their plans
   model::Overlay overlay(*batch.view);
-  for (const auto& plan : batch.in_flight) overlay.add(plan);
+  for (const auto& plan : batch.in_flight) overlay.refer_to(*plan);
   std::optional<sched::Fleet> fleet;  // made for the first that needs it
   for (const auto& task : batch.tasks) {
     auto& result = out.results.emplace_back(begin_result(task));
@@ -52,7 +53,7 @@ Scheduled run(const ScheduleBatch& batch, const leader::GcConfig& gc, const Stop
       result.collected = leader::collect(task.eval->job_id.text, *batch.view, batch.now, gc);
       continue;
     }
-    if (!fleet) fleet.emplace(overlay);
+    if (!fleet) out.roster = fleet.emplace(overlay, batch.roster).roster();
     Rng rng(task.seed);
     const auto begun = elapsed();
     auto decision = sched::schedule(*task.eval, *fleet, rng, batch.now, options);
@@ -60,11 +61,10 @@ Scheduled run(const ScheduleBatch& batch, const leader::GcConfig& gc, const Stop
     share_time(decision, result.took);
     result.evals.push_back(std::move(decision.eval));
     std::move(decision.follow_ups.begin(), decision.follow_ups.end(), std::back_inserter(result.evals));
-    if (!decision.plan.empty()) {
-      overlay.add(decision.plan);
-      fleet->refresh(decision.plan);
-    }
     result.plan = std::move(decision.plan);
+    if (result.plan.empty() || &task == &batch.tasks.back()) continue;
+    overlay.refer_to(result.plan);
+    fleet->refresh(result.plan);
   }
   return out;
 }

@@ -78,7 +78,9 @@ class Obedient {
       const auto view = cluster_.snapshot();
       const auto eval = test::EvalBuilder(++evals_, *shared).build();
       const auto begun = std::chrono::steady_clock::now();
-      const auto decision = sched::schedule(eval, *view, rng_, {1});
+      const sched::Fleet fleet(*view, roster_);
+      const auto decision = sched::schedule(eval, fleet, rng_, {1});
+      roster_ = fleet.roster();
       seconds += std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
       REQUIRE(!decision.plan.placements.empty());
       missing -= static_cast<std::int64_t>(decision.plan.placements.size());
@@ -90,7 +92,9 @@ class Obedient {
   double used_against_bound() {
     Amount sum, size;
     double used = 0;
-    cluster_.snapshot()->each_node_use([&](const NodePtr& node, const Amount& amount) {
+    const auto view = cluster_.snapshot();
+    view->each_node([&](const NodePtr& node) {
+      const auto amount = view->used_on(node->id);
       sum += amount;
       size = capacity(*node);
       if (amount != Amount{}) ++used;
@@ -131,6 +135,7 @@ class Obedient {
   }
 
   Cluster cluster_;
+  std::shared_ptr<const sched::Roster> roster_;  // kept as the leader keeps it
   Rng rng_{1};
   std::uint64_t evals_ = 0;
 };

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/cluster.h"
 #include "core/model/overlay.h"
 #include "core/sched/scheduler.h"
 #include "tests/support/printers.h"
@@ -24,9 +25,68 @@ TEST_CASE("a fleet finds nodes by id and knows what they use", "[sched][fleet]")
   const auto host = fleet.find(alloc->node_id);
   REQUIRE(host);
   CHECK(fleet.hosts()[*host].node->id == alloc->node_id);
-  CHECK(fleet.hosts()[*host].used.cpu == 500);
+  CHECK(fleet.used(*host).cpu == 500);
   CHECK_FALSE(fleet.find({"nobody"}));
   CHECK_FALSE(fleet.find({""}));
+}
+
+TEST_CASE("a roster is used again until a node changes", "[sched][fleet]") {
+  Cluster cluster;
+  const auto put = [&](Fact fact) { cluster.apply({{cluster.index().next(), std::move(fact)}}); };
+  const auto node = NodeBuilder(1).share();
+  put(NodeChanged{node});
+  const auto roster = sched::Fleet(*cluster.snapshot()).roster();
+
+  const auto job = JobBuilder("web").group("api", 1).task("server", 500, 256).share();
+  put(AllocChanged{test::AllocBuilder(job, node, 0).share(), true});
+  const auto used = cluster.snapshot();
+  const Overlay overlay(*used);
+  const sched::Fleet same(overlay, roster);
+  CHECK(same.roster() == roster);
+  CHECK(same.used(0).cpu == 500);
+
+  auto down = *node;
+  down.status = NodeStatus::down;
+  put(NodeChanged{std::make_shared<const Node>(down)});
+  const auto changed = cluster.snapshot();
+  CHECK(sched::Fleet(*changed, roster).hosts().at(0).away);
+}
+
+TEST_CASE("an overlay shows the same whether plans are added or referred to", "[sched][fleet]") {
+  SmallCluster world;
+  world.add_nodes(3);
+  const auto old = world.add(JobBuilder("old").group("g", 3).task("server", 100));
+  world.run(*old);
+  const auto web = world.add(JobBuilder("web").group("g", 5).task("server", 200));
+  const auto db = world.add(JobBuilder("db").group("g", 2).task("server", 300).port("sql"));
+  const auto stop = test::plan_of(test::EvalBuilder(9, *old).build(), *old, {}, {world.live(*old).at(0)});
+  // The last is there twice, as a plan that updates in place is.
+  const auto twice = world.decide(*db).plan;
+  const std::vector<Plan> plans{world.decide(*web).plan, stop, twice, twice};
+  const auto count = GENERATE(1U, 2U, 3U, 4U);
+  Overlay added(world.state()), referring(world.state());
+  for (std::size_t i = 0; i < count; ++i) {
+    added.add(plans[i]);
+    referring.refer_to(plans[i]);
+  }
+  const auto same_use = [&] {
+    const sched::Fleet one(added), other(referring);
+    for (sched::HostIndex host = 0; host < 3; ++host) {
+      CHECK(one.used(host) == other.used(host));
+      CHECK(other.used(host) == referring.used_on(other.hosts()[host].node->id));
+    }
+  };
+  same_use();
+  const auto& first = plans[0].placements.at(0);
+  SECTION("by job") { CHECK(referring.allocs_of(key(*web)).size() == 5); }
+  SECTION("by id") { CHECK(referring.alloc(first.id) != nullptr); }
+  SECTION("by node") {
+    CHECK(referring.allocs_on(first.node_id).size() == added.allocs_on(first.node_id).size());
+  }
+  SECTION("by evaluation") {
+    CHECK(referring.allocs_of(plans[0].eval_id).size() == added.allocs_of(plans[0].eval_id).size());
+  }
+  same_use();
 }
 
 TEST_CASE("nodes without a computed class are each their own", "[sched][fleet]") {
