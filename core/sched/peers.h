@@ -23,6 +23,7 @@ class PropertyCounts {
   static constexpr Value kMissing = -1;
 
   PropertyCounts(const Fleet& fleet, std::string_view target);
+  std::size_t hosts() const { return by_host_.size(); }
   Value at(HostIndex host) const { return by_host_[host]; }
   std::int64_t count(Value value) const { return counts_[static_cast<std::size_t>(value)]; }
   const std::vector<std::int64_t>& counts() const { return counts_; }

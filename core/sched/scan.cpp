@@ -15,11 +15,10 @@ Scan::Scan(Candidates& candidates, Around around, std::span<const HostIndex> pen
   own_exhausted_.by_class.resize(around.fleet.roster()->node_classes().size());
   refused_by_class_.resize(around.fleet.roster()->node_classes().size());
   const auto& list = candidates.list();
-  const auto boosts = around.spreads.scores(around.fleet.hosts().size());
   std::vector<double> own(list.size());
   const auto mean_of = [&](const Candidate& candidate) {
     auto mean = candidate.mean();
-    mean.add(boosts[candidate.host]);
+    mean.add(around.spreads.score(candidate.host));
     return mean;
   };
   for (std::size_t i = 0; i < list.size(); ++i) own[i] = mean_of(list[i]).value();
@@ -54,7 +53,7 @@ Scores Scan::scores(std::size_t i) const {
   const auto host = candidates_.list()[i].host;
   auto out = candidates_.scores(host);
   if (penalised(host)) out.penalty = kPenaltyScore;
-  if (!around_.spreads.empty()) out.spread = around_.spreads.score(host);
+  out.spread = around_.spreads.score(host);
   return out;
 }
 

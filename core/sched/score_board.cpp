@@ -2,7 +2,6 @@
 #include "core/sched/score_board.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace core::sched {
@@ -20,14 +19,17 @@ ScoreBoard::ScoreBoard(std::vector<double> scores) : scores_(std::move(scores)) 
 
 // Four maxima side by side: the CPU computes them in parallel, while a single one waits for each comparison.
 double ScoreBoard::best_in(std::size_t block) const {
-  std::array<double, 4> lanes{kOut, kOut, kOut, kOut};
+  double a = kOut, b = kOut, c = kOut, d = kOut;
   auto i = block * kScoresPerBlock;
   const auto end = std::min(i + kScoresPerBlock, size());
-  for (; i + lanes.size() <= end; i += lanes.size())
-    for (std::size_t lane = 0; lane < lanes.size(); ++lane)
-      lanes[lane] = std::max(lanes[lane], scores_[i + lane]);
-  for (; i < end; ++i) lanes[0] = std::max(lanes[0], scores_[i]);
-  return *std::max_element(lanes.begin(), lanes.end());
+  for (; i + 4 <= end; i += 4) {
+    a = std::max(a, scores_[i]);
+    b = std::max(b, scores_[i + 1]);
+    c = std::max(c, scores_[i + 2]);
+    d = std::max(d, scores_[i + 3]);
+  }
+  for (; i < end; ++i) a = std::max(a, scores_[i]);
+  return std::max({a, b, c, d});
 }
 
 void ScoreBoard::set(std::size_t i, double score) {

@@ -99,7 +99,7 @@ Selector::Choice Selector::take(Group& group, std::size_t candidate, Found found
 std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wish) {
   auto& group = groups_[wish.group];
   auto& candidates = this->candidates(wish.group, wish.name);
-  if (!group.spreads.empty()) group.spreads.refresh();
+  group.spreads.refresh();
   const auto penalty = hosts(wish.penalty);
   candidates.refresh();
   Scan scan(candidates, {fleet_, group.distinct, group.spreads}, penalty);
@@ -121,6 +121,7 @@ std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wi
 std::variant<Selector::Choice, Selector::Failure> Selector::place_on(HostIndex host, GroupIndex index) {
   auto& group = groups_[index];
   auto& candidates = this->candidates(index);
+  group.spreads.refresh();
   candidates.refresh();
   Scan scan(candidates, {fleet_, group.distinct, group.spreads}, {});
   group.placed = true;  // records only the score of this host

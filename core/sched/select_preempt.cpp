@@ -61,7 +61,7 @@ std::optional<Selector::Eviction> Selector::eviction(Group& group, std::size_t i
   scores.fit = fit_score(used, at.capacity, options_.algorithm);
   if (std::find(penalty.begin(), penalty.end(), candidate.host) != penalty.end())
     scores.penalty = kPenaltyScore;
-  if (!group.spreads.empty()) scores.spread = group.spreads.score(candidate.host);
+  scores.spread = group.spreads.score(candidate.host);
   scores.preemption = preemption_score(*victims);
   return Eviction{i, std::move(*victims), std::move(parts), scores};
 }

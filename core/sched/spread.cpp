@@ -45,8 +45,7 @@ Spreads::Spreads(Peers& peers, const model::Job& job, Peers::GroupIndex group) :
 }
 
 void Spreads::add(const model::Spread& spread, Peers::GroupIndex group, std::int64_t count, double weight) {
-  Block block{
-      .property = peers_.track(spread.attribute, group), .weight = weight, .desired = {}, .boosts = {}};
+  Block block{.property = peers_.track(spread.attribute, group), .weight = weight, .desired = {}};
   double sum = 0;
   for (const auto& target : spread.targets) {
     const double desired = static_cast<double>(target.percent) / 100 * static_cast<double>(count);
@@ -55,7 +54,21 @@ void Spreads::add(const model::Spread& spread, Peers::GroupIndex group, std::int
   }
   if (sum > 0 && sum < static_cast<double>(count))
     block.desired.try_emplace(kAnyOther, static_cast<double>(count) - sum);
+  divide(peers_.property(block.property));
   blocks_.push_back(std::move(block));
+}
+
+// Splits the cells by the values of one more property.
+void Spreads::divide(const PropertyCounts& property) {
+  std::map<std::pair<std::uint32_t, PropertyCounts::Value>, std::uint32_t> cells;
+  cell_of_.resize(property.hosts());
+  examples_.clear();
+  for (HostIndex host = 0; host < cell_of_.size(); ++host) {
+    const auto [cell, added] =
+        cells.try_emplace({cell_of_[host], property.at(host)}, static_cast<std::uint32_t>(cells.size()));
+    if (added) examples_.push_back(host);
+    cell_of_[host] = cell->second;
+  }
 }
 
 double Spreads::targeted(const Block& block, const std::string& value, std::int64_t used) const {
@@ -66,31 +79,19 @@ double Spreads::targeted(const Block& block, const std::string& value, std::int6
 }
 
 void Spreads::refresh() {
-  for (auto& block : blocks_) {
+  by_cell_.assign(examples_.size(), 0);
+  for (const auto& block : blocks_) {
     const auto& property = peers_.property(block.property);
     const auto range = used_range(property.counts());
-    block.boosts.assign(1, kUnwanted);
-    for (std::size_t value = 0; value < property.counts().size(); ++value) {
-      const auto count = property.counts()[value];
-      block.boosts.push_back(block.desired.empty() ? even(count, range)
-                                                   : targeted(block, property.values()[value], count + 1));
-    }
+    const auto boost = [&](PropertyCounts::Value value) {
+      if (value == PropertyCounts::kMissing) return kUnwanted;
+      const auto count = property.count(value);
+      if (block.desired.empty()) return even(count, range);
+      return targeted(block, property.values()[static_cast<std::size_t>(value)], count + 1);
+    };
+    for (std::size_t cell = 0; cell < examples_.size(); ++cell)
+      by_cell_[cell] += boost(property.at(examples_[cell]));
   }
-}
-
-double Spreads::score(HostIndex host) const {
-  double sum = 0;
-  for (const auto& block : blocks_) sum += block.boost(peers_.property(block.property).at(host));
-  return sum;
-}
-
-std::vector<double> Spreads::scores(std::size_t hosts) const {
-  std::vector<double> sums(hosts);
-  for (const auto& block : blocks_) {
-    const auto& values = peers_.property(block.property);
-    for (HostIndex host = 0; host < hosts; ++host) sums[host] += block.boost(values.at(host));
-  }
-  return sums;
 }
 
 }  // namespace core::sched

@@ -21,27 +21,24 @@ class Spreads {
   // Computes the boosts again. To be called once before the hosts are scored for a placement.
   void refresh();
   // Zero when spread does not matter here.
-  double score(HostIndex host) const;
-  // The same for each of so many hosts.
-  std::vector<double> scores(std::size_t hosts) const;
+  double score(HostIndex host) const { return empty() ? 0 : by_cell_[cell_of_[host]]; }
 
  private:
   struct Block {
     Peers::Property property;
     double weight;                          // its share of all weights
     std::map<std::string, double> desired;  // by value; empty: spread evenly
-    // As of the last refresh(): for nodes without the property, then by value.
-    std::vector<double> boosts;
-
-    double boost(PropertyCounts::Value value) const {
-      return boosts[static_cast<std::size_t>(value - PropertyCounts::kMissing)];
-    }
   };
   void add(const model::Spread& spread, Peers::GroupIndex group, std::int64_t count, double weight);
+  void divide(const PropertyCounts& property);
   double targeted(const Block& block, const std::string& value, std::int64_t used) const;
 
   Peers& peers_;
   std::vector<Block> blocks_;
+  // A cell is all hosts that have the same values for all blocks, and so the same score.
+  std::vector<std::uint32_t> cell_of_;  // by host
+  std::vector<HostIndex> examples_;     // by cell
+  std::vector<double> by_cell_;         // as of the last refresh()
 };
 
 }  // namespace core::sched
