@@ -11,6 +11,7 @@ using namespace std::chrono_literals;
 using Kind = test::FaultyDisk::Operation::Kind;
 
 constexpr core::Duration kDownMost = 1s, kDownLongMost = 6s, kFullMost = 3s, kApartMost = 5s;
+constexpr core::Duration kBehindMost = 8s, kStallsOn = 2s;
 constexpr Kind kFailing[] = {Kind::read,   Kind::write,  Kind::sync, Kind::sync_directory,
                              Kind::rename, Kind::remove, Kind::open, Kind::resize};
 
@@ -31,7 +32,9 @@ void Faults::start(const std::vector<Strike>& strikes) {
 void Faults::strike(core::Rng rng) {
   const auto& nodes = cluster_.nodes();
   ++count_;
-  if (options_.hunts && rng.chance(300)) {
+  if (options_.stalls && rng.chance(300)) {
+    leave_behind(*nodes[rng.below(nodes.size())], rng);
+  } else if (options_.hunts && rng.chance(300)) {
     hunt(rng);
   } else if (options_.partitions && rng.chance(300)) {
     fall_apart(rng);
@@ -60,6 +63,19 @@ void Faults::fall_apart(core::Rng& rng) {
   for (const auto& node : cluster_.nodes()) servers.push_back(node->id());
   cluster_.network().fall_apart(std::move(servers), rng);
   world_.after(rng.jitter(kApartMost), [this] { cluster_.network().heal(); });
+}
+
+// Cuts the server off, perhaps until the others have dropped the entries that it lacks. Their snapshot then
+// arrives while its database is still being written.
+void Faults::leave_behind(Node& node, core::Rng& rng) {
+  const auto apart = rng.jitter(kBehindMost);
+  node.stall_database(apart + kStallsOn);
+  for (const auto& other : cluster_.nodes()) {
+    if (other.get() == &node) continue;
+    cluster_.network().cut(node.id(), other->id());
+    cluster_.network().cut(other->id(), node.id());
+  }
+  world_.after(apart, [this] { cluster_.network().heal(); });
 }
 
 // All servers lose power at once; each disk loses different unsynced data.

@@ -27,6 +27,7 @@ class Faults {
   void strike(core::Rng rng);
   void strike(Node& node, core::Rng& rng);
   void fall_apart(core::Rng& rng);
+  void leave_behind(Node& node, core::Rng& rng);
   void black_out(core::Rng& rng);
   void run_operators(core::Rng& rng);
   void start_again(Node& node, core::Rng& rng);

@@ -421,7 +421,7 @@ void Node::start(core::server::Storing::Gather) {
     const auto begun = machine_->begin_commit();
     if (!begun.ok()) return give_up(begun.error());
     storing_->gathered((*begun)->index());
-    later(options_.timings.store, [this, commit = *begun] {
+    in(std::max(rng_.jitter(options_.timings.store), stalled_until_ - world_.now()), [this, commit = *begun] {
       commit->write();
       storing_->written(false, clock());
       store();

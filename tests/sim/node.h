@@ -69,6 +69,8 @@ class Node {
   // Whether a disk call has failed since the last start: the server may then wrongly report corrupt files.
   bool disk_failed() const { return disk_failed_; }
   void set_full(bool full);
+  // Writes to the state database that begin within this time do not end before it is over.
+  void stall_database(core::Duration length) { stalled_until_ = world_.now() + length; }
   void set_clock(core::Duration ahead) { clock_ahead_ = ahead; }
   core::WallTime wall() const { return world_.wall() + clock_ahead_; }
   // `on_change` is called before each change on disk.
@@ -233,6 +235,7 @@ class Node {
   core::Duration clock_ahead_{};
   std::int64_t drift_per_mille_ = 0;
   bool paused_ = false;
+  core::Instant stalled_until_{};
   std::map<std::string, std::vector<std::function<void()>>> held_;  // by source, until resume()
   OnChange watcher_;
   bool rotten_ = false;

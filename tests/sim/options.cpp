@@ -79,6 +79,7 @@ Options draw_options(core::Rng& rng, std::size_t servers) {
   out.faults.rot = out.servers > 1 && !out.faults.members && aside.chance(400);
   if (out.servers > 2 && !out.faults.members && !out.faults.rot && aside.chance(400))
     out.founders = 1 + aside.below(out.servers);
+  out.faults.stalls = out.servers > 2 && small && aside.chance(500);
   return out;
 }
 
@@ -98,10 +99,10 @@ std::string to_string(const Options& options) {
          "; faults every " + ms(faults.pause) + ":" + flag(faults.power, "power") +
          flag(faults.blackouts, "blackouts") + flag(faults.errors, "errors") + flag(faults.full, "full") +
          flag(faults.clock, "clock") + flag(faults.partitions, "partitions") + flag(faults.pauses, "pauses") +
-         flag(faults.members, "members") + flag(faults.rot, "rot") + flag(faults.hunts, "hunts") + "; " +
-         std::to_string(options.founders) + " founders, election " + ms(options.election) + ", damaged " +
-         std::to_string(options.network.damaged_per_mille) + " pieces " +
-         std::to_string(options.network.damaged_pieces_per_mille) + " cpu " +
+         flag(faults.members, "members") + flag(faults.rot, "rot") + flag(faults.hunts, "hunts") +
+         flag(faults.stalls, "stalls") + "; " + std::to_string(options.founders) + " founders, election " +
+         ms(options.election) + ", damaged " + std::to_string(options.network.damaged_per_mille) +
+         " pieces " + std::to_string(options.network.damaged_pieces_per_mille) + " cpu " +
          std::to_string(options.node_cpu) + flag(options.lease_reads, "lease reads,") + " appends of " +
          std::to_string(options.append_bytes) + " drift " + std::to_string(options.drift_per_mille);
 }

@@ -40,6 +40,7 @@ struct FaultOptions {
   bool rot = false;         // a bit in a log, snapshot or database flips while the server is down
   bool members = false;     // membership changes and leadership transfers
   bool hunts = false;       // attacks on the leader, and soon after on its successor
+  bool stalls = false;      // a follower falls behind while a write to its database stalls
 };
 
 struct Options {
