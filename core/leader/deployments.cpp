@@ -112,6 +112,7 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
   }
 
   std::optional<WallTime> deadline;
+  Duration longest{};  // of the groups' progress deadlines
   bool revert = false, all_promote = true, any_canary = false;
   for (const auto& [name, group] : deployment.groups) {
     if (group.awaits_promotion()) {
@@ -122,6 +123,7 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
     const bool satisfied = is_satisfied(group, find) && !joined.contains(name);
     if (satisfied || !group.require_progress_by.at.set()) continue;
     deadline = std::min(deadline.value_or(group.require_progress_by.at), group.require_progress_by.at);
+    longest = std::max(longest, group.progress_deadline);
     revert = revert || group.auto_revert;
   }
   if (deadline && !paused && *deadline <= at.wall) {
@@ -136,7 +138,9 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
     if (ask(id, at.now)) step.evaluate.push_back(id);
   }
   if (!deadline || paused) return;
-  const auto due = at.now + (*deadline - at.wall);
+  // A deadline is further away only if the wall clock was set back. It may be corrected at any time, which no
+  // timer would notice.
+  const auto due = at.now + std::min(*deadline - at.wall, std::max(longest, kApart));
   const auto sooner = deadlines_.find(id);
   if (!sooner || due < *sooner) deadlines_.set(id, due);
 }

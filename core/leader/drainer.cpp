@@ -100,14 +100,15 @@ Drainer::Step Drainer::advance(const StateView& view, Instant now, WallTime wall
 }
 
 // Sets a timer until the deadline has passed. The deadline is wall time, set when the drain was ordered; the
-// timer only triggers the next check.
+// timer only triggers the next check. It is no longer than the drain may take: a wall clock that was set back
+// may be corrected meanwhile.
 bool Drainer::past_deadline(const model::Node& node, Instant now, WallTime wall) {
   const auto& drain = *node.drain;
   if (drain.deadline < Duration::zero()) return true;
   if (drain.deadline == Duration::zero()) return false;
   const auto left = drain.force_deadline.at - wall;
   if (left <= Duration::zero()) return true;
-  deadlines_.set(node.id, now + std::min<Duration>(left, 24h));
+  deadlines_.set(node.id, now + std::min<Duration>({left, drain.deadline, 24h}));
   return false;
 }
 

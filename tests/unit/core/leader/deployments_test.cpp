@@ -149,6 +149,13 @@ TEST_CASE("a deployment fails when it has made no progress by its deadline", "[l
   CHECK(step.fail[0].revert);
 }
 
+TEST_CASE("a deployment's deadline is not missed when a slow wall clock is corrected",
+          "[leader][deployment]") {
+  Watched w;
+  CHECK(w.machine.advance(w.state, Instant(0s), kStart + -1h).fail.empty());
+  CHECK(w.after(10min).fail.size() == 1);
+}
+
 TEST_CASE("a paused deployment has all the time it wants, and so has one that waits for a person",
           "[leader][deployment]") {
   Watched w;

@@ -207,6 +207,17 @@ TEST_CASE("batch work may finish until the deadline", "[leader][drain]") {
   }
 }
 
+TEST_CASE("a drain's deadline is not missed when a slow wall clock is corrected", "[leader][drain]") {
+  World w;
+  const auto node = draining(1, 10min);
+  const auto job = JobBuilder("bat").type("batch").share();
+  w.put(job);
+  w.put(running(job, node, 1));
+  w.put(node);
+  CHECK(w.drainer.advance(w.state, kStart, kWall + -1h).migrate.empty());
+  CHECK(w.advance(10min) == 1);
+}
+
 TEST_CASE("past the deadline everything left goes at once", "[leader][drain]") {
   World w;
   const auto deadline = GENERATE(as<Duration>{}, -1s, 10min);
