@@ -11,6 +11,8 @@ namespace {
 constexpr int kJitterFraction = 16;
 // Pause before a leader that could not confirm its leadership is asked again.
 constexpr Duration kConfirmAgain = std::chrono::milliseconds(50);
+// How often a blocking query reads a database that is behind.
+constexpr Duration kBehindAgain = std::chrono::seconds(1);
 
 // There is a leader, and it has taken over.
 bool serves(const Leadership& seen) { return seen.leads || (seen.leader != nullptr && !seen.about_to_lead); }
@@ -73,6 +75,12 @@ Reading::Read Reading::begin(Asked& asked, Instant now) {
   asked.reading = true;
   asked.woken = false;
   return {asked.min_index > 0 && now < asked.until ? std::optional(asked.until) : std::nullopt};
+}
+
+std::optional<Instant> Reading::behind(Ticket ticket, Instant now) const {
+  const auto& asked = asked_.at(ticket);
+  if (asked.min_index == 0 || asked.woken || now + kBehindAgain >= asked.until) return std::nullopt;
+  return now + kBehindAgain;
 }
 
 Reading::Move Reading::woken(Ticket ticket, Instant now) {

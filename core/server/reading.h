@@ -55,6 +55,9 @@ class Reading {
   Move confirmed(Ticket ticket, const Status& status, Instant now);
   // The watch ended, by a change or by its time.
   Move woken(Ticket ticket, Instant now);
+  // The read will miss changes that are applied, because the database cannot be written for now. No change
+  // tells when it has caught up: if this returns a time, the query's watch has to end then.
+  std::optional<Instant> behind(Ticket ticket, Instant now) const;
   // The state was read; `index` is the answer's.
   Move read(Ticket ticket, Index index, Instant now);
   // It could not be read.

@@ -50,7 +50,9 @@ void Node::read_state(core::server::Ticket ticket, std::optional<core::Instant> 
     feed(core::server::WatchAsked{ticket, core::server::watch_key(reads_.at(ticket).query), *watch_until});
   when_stored(server_->view()->index(), [this, ticket](const core::Status& stored) {
     if (!stored.ok() && !reads_.at(ticket).query.stale) return end_read(ticket, stored.error());
-    later(options_.timings.apply, [this, ticket] {
+    later(options_.timings.apply, [this, ticket, behind = !stored.ok()] {
+      if (const auto again = behind ? reading_->behind(ticket, clock()) : std::nullopt)
+        feed(core::server::WatchAsked{ticket, core::server::watch_key(reads_.at(ticket).query), *again});
       later(options_.timings.apply,
             [this, ticket, found = look(reads_.at(ticket).query)] { end_read(ticket, found); });
     });

@@ -204,12 +204,15 @@ void Queries::start(Ticket ticket, Reading::Confirm) {
 }
 
 void Queries::start(Ticket ticket, const Reading::Read& read) {
-  if (read.watch_until) {
-    auto& asked = open_.at(ticket);
-    asked.watch = driver_.watch(core::server::watch_key(asked.query), *read.watch_until - loop_.now(),
-                                lifetime_.guard([this, ticket] { wake(ticket); }));
-  }
+  if (read.watch_until) watch(ticket, *read.watch_until);
   this->read(ticket);
+}
+
+void Queries::watch(Ticket ticket, core::Instant until) {
+  auto& asked = open_.at(ticket);
+  if (asked.watch != 0) driver_.unwatch(asked.watch);
+  asked.watch = driver_.watch(core::server::watch_key(asked.query), until - loop_.now(),
+                              lifetime_.guard([this, ticket] { wake(ticket); }));
 }
 
 // Many queries may wake at once.
@@ -241,7 +244,11 @@ void Queries::read(Ticket ticket) {
   driver_.when_stored(lifetime_.guard([this, ticket](const core::Status& stored) {
     const auto& asked = open_.at(ticket).query;
     if (!stored.ok() && !asked.stale) return end_read(ticket, stored.error());
-    in_turns_.run(lane_of(asked), [this, ticket] { read_stored(ticket); });
+    in_turns_.run(lane_of(asked), [this, ticket, behind = !stored.ok()] {
+      if (const auto again = behind ? reading_.behind(ticket, loop_.now()) : std::nullopt)
+        watch(ticket, *again);
+      read_stored(ticket);
+    });
   }));
 }
 

@@ -65,6 +65,7 @@ class Queries {
   void start(Ticket, Reading::Wait) { arm(); }
   void start(Ticket ticket, Reading::Finish);
   void start(Ticket ticket, Reading::GiveUp over) { finish(ticket, std::move(over.error)); }
+  void watch(Ticket ticket, core::Instant until);
   void wake(Ticket ticket);
   void act_on_due();
   void arm();

@@ -164,3 +164,14 @@ TEST_CASE("a blocking query waits for five minutes by default and at most", "[se
   CHECK(until >= kStart + 5min);
   CHECK(until <= kStart + 5min + 19s);
 }
+
+TEST_CASE("a blocking query reads a database that is behind again soon", "[server][reading]") {
+  Reading reading(core::Rng(1));
+  REQUIRE(watches(reading.ask(1, stale(blocking(7)), kLeaderless, kStart)));
+  CHECK(reading.behind(1, kStart) == kStart + 1s);
+  CHECK_FALSE(reading.behind(1, kStart + 2 * kWait));  // its time is up anyway
+  REQUIRE(is<Reading::Wait>(reading.woken(1, kStart)));
+  CHECK_FALSE(reading.behind(1, kStart));  // it is read again anyway
+  REQUIRE_FALSE(watches(reading.ask(2, stale(), kLeaderless, kStart)));
+  CHECK_FALSE(reading.behind(2, kStart));
+}
