@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Plans that the leader has accepted: applies stops first, then placements and in-place updates, then the
 // evaluations that they complete.
-#include <algorithm>
-
 #include "store/state/apply.h"
 
 namespace store::state {
@@ -82,20 +80,9 @@ void apply_deployments(const model::Plan& plan, Draft& draft) {
   if (plan.deployment && !draft.deployment(plan.deployment->id)) draft.put(*plan.deployment);
 }
 
-// Whether the stop makes way for a placement of a deployment that is skipped, because the job has had so many
-// new versions since that the plan's is no longer kept. Stopping would take away what the deployment
-// protects.
-bool loses_replacement(const model::PlanStop& stop, const model::Plan& plan, Draft& draft) {
-  if (stop.description != model::desired::kUpdating) return false;
-  const bool deploys = std::any_of(plan.groups.begin(), plan.groups.end(),
-                                   [](const auto& group) { return !group.deployment->empty(); });
-  return deploys && draft.job(plan.job) && !draft.version(plan.job, plan.job_version);
-}
-
 void apply_plan(const model::Plan& plan, Draft& draft) {
   apply_deployments(plan, draft);
-  for (const auto& wanted : plan.stops)
-    if (!loses_replacement(wanted, plan, draft)) stop(wanted, draft);
+  for (const auto& wanted : plan.stops) stop(wanted, draft);
   if (plan.placements.empty()) return;
   // Plans that were made later count on the end of what is preempted here, whether its successor comes or
   // not.

@@ -59,23 +59,6 @@ TEST_CASE("an allocation is preempted also by a placement whose version of the j
   CHECK(s.alloc(1)->desired_status == DesiredStatus::evict);
 }
 
-TEST_CASE("a deployment's plan for a version that is no longer kept stops nothing that it cannot replace",
-          "[state][deployment]") {
-  test::Scene s;
-  s.done(s.placing(1));
-  const bool kept = GENERATE(true, false);
-  auto event = s.placing(2);
-  auto& plan = event.plans.at(0);
-  plan.groups.at(0).deployment = core::DeploymentId{test::uuid(0xd1)};
-  plan.placements.at(0).previous_allocation = s.alloc(1)->id;
-  plan.stops = s.stopping(1).plans.at(0).stops;
-  plan.stops.at(0).description = desired::kUpdating;
-  if (!kept) plan.job_version = 99;
-  s.done(event);
-  CHECK((s.alloc(2) != nullptr) == kept);
-  CHECK(s.alloc(1)->terminal() == kept);
-}
-
 TEST_CASE("a new cluster stores the settings of its first leader", "[state][scheduler]") {
   test::Scene s;
   CHECK(s.view().record(kSchedulerRecord) == nullptr);
