@@ -134,6 +134,8 @@ bool PublicKey::signed_by(std::string_view algorithm, ByteView text, ByteView si
   const auto* const scheme = std::find_if(kSchemes.begin(), kSchemes.end(),
                                           [&](const Scheme& one) { return one.algorithm == algorithm; });
   if (scheme == kSchemes.end() || scheme->key != EVP_PKEY_get_base_id(key_.get())) return false;
+  // RFC 8017 §8.1.2. With PSS, OpenSSL accepts a signature whose leading zeros are missing.
+  if (scheme->pss && std::cmp_not_equal(signature.size(), EVP_PKEY_get_size(key_.get()))) return false;
   std::string given(signature);
   if (scheme->key == EVP_PKEY_EC) {
     if (curve_of(key_.get()) != scheme->curve) return false;

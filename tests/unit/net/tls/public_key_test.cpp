@@ -54,3 +54,13 @@ TEST_CASE("a signing key signs as RS256, also after it was stored", "[tls][jwt]"
   CHECK(net::tls::SigningKey::from_der("not a key").error().code == core::Errc::corrupt);
   CHECK(net::tls::SigningKey::from_der("").error().code == core::Errc::corrupt);
 }
+
+TEST_CASE("an RSA signature without its leading zero is refused", "[tls][jwt]") {
+  const TokenSigner signer("PS256");
+  const auto key = PublicKey::from_pem(signer.pem());
+  REQUIRE(key.ok());
+  auto signature = signer.sign("text");
+  while (signature.front() != '\0') signature = signer.sign("text");  // salted: one of 256 at least
+  CHECK(key->signed_by("PS256", "text", signature));
+  CHECK_FALSE(key->signed_by("PS256", "text", signature.substr(1)));
+}
