@@ -50,7 +50,10 @@ std::pair<std::uint64_t, std::string_view> by_name(const AllocPtr& alloc) {
 void sort_by_name(std::vector<AllocPtr>& allocs) {
   std::vector<std::pair<decltype(by_name({})), AllocPtr>> keyed;
   keyed.reserve(allocs.size());
-  for (auto& alloc : allocs) keyed.emplace_back(by_name(alloc), nullptr).second = std::move(alloc);
+  for (auto& alloc : allocs) {
+    const auto key = by_name(alloc);
+    keyed.emplace_back(key, std::move(alloc));
+  }
   std::sort(keyed.begin(), keyed.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
   for (std::size_t i = 0; i < allocs.size(); ++i) allocs[i] = std::move(keyed[i].second);
 }

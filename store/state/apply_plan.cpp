@@ -89,7 +89,7 @@ void apply_plan(const model::Plan& plan, Draft& draft) {
   for (const auto& placement : plan.placements)
     for (const auto& id : placement.preempted) evict(id, placement.id, draft);
   // If the job was purged meanwhile, or had so many new versions that this one is no longer kept, no version
-  // is found and its placements are skipped.
+  // is found and its placements are skipped. Its stops stand all the same: later plans count on their room.
   std::map<std::uint64_t, model::JobPtr> versions;
   for (const auto& placement : plan.placements) {
     const auto version = model::version_of(plan, placement);
