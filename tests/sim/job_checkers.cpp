@@ -7,6 +7,7 @@
 
 #include "core/leader/launches.h"
 #include "core/model/chain.h"
+#include "core/sched/changes.h"
 #include "core/sched/deploying.h"
 
 namespace sim {
@@ -34,6 +35,12 @@ std::string check_names(const core::model::Job& job, const core::model::StateVie
   return "";
 }
 
+// An allocation may replace another in that one's version, and then be updated in place to the newest.
+bool took_on_version(const core::model::Allocation& alloc, const core::model::AllocPtr& before) {
+  return before && alloc.alloc_modify_index > alloc.create_index &&
+         !core::sched::needs_replacement(*before->job, *alloc.job, alloc.task_group);
+}
+
 // A job has at most one active deployment, and that has no more canaries than configured. Until the canaries
 // are promoted, no other allocations of the new version are placed. Exceptions are allocations that existed
 // before and are updated in place, replacements of lost ones, and those of system jobs on further nodes.
@@ -49,7 +56,7 @@ std::string check_deployments(const core::model::Job& job, const core::model::St
       if (group == deployment->groups.end() || !group->second.awaits_promotion()) continue;
       const auto before = state.alloc(alloc->previous_allocation);
       const bool was_there =
-          alloc->create_index < deployment->create_index ||
+          alloc->create_index < deployment->create_index || took_on_version(*alloc, before) ||
           (before ? before->desired_description != core::model::desired::kUpdating : job.everywhere());
       if (alloc->is_canary() && ++canaries[alloc->task_group] > group->second.desired_canaries)
         return job.id.text + " has too many canaries";
