@@ -15,11 +15,9 @@ Duration nack_delay(std::uint32_t deliveries) {
   return deliveries <= 1 ? kFirstNackDelay : kNackDelayStep * (deliveries - 1);
 }
 
-// How long the evaluation has to wait before it may be scheduled.
-Duration asked_delay(const model::Evaluation& eval, WallTime wall) {
-  Duration delay = eval.wait;
-  if (eval.wait_until.at.set()) delay = std::max(delay, eval.wait_until.at - wall);
-  return delay;
+// How long until WaitUntil is compared with the wall clock again; zero or less once it has come.
+Duration next_look(const model::Evaluation& eval, WallTime wall) {
+  return eval.wait_until.at.set() ? std::min(eval.wait_until.at - wall, kClockCheck) : Duration::zero();
 }
 
 // Whether the evaluation only asks to look at the job again, so that a newer one can replace it. Evaluations
@@ -39,7 +37,7 @@ void EvalBroker::enqueue(model::EvalPtr eval, Instant now, WallTime wall) {
   if (refused_.contains(eval->type)) return;
   const auto [it, fresh] = held_.try_emplace(eval->id);
   if (!fresh) return;
-  const auto delay = asked_delay(*eval, wall);
+  const auto delay = std::max(eval->wait, next_look(*eval, wall));
   it->second.eval = std::move(eval);
   if (delay > Duration::zero())
     timers_.set(it->first, now + delay);
@@ -173,10 +171,16 @@ void EvalBroker::report_again(Instant now) {
     (held_.at(id).where == Held::Where::failed ? failed_ : superseded_).insert(id);
 }
 
-void EvalBroker::advance(Instant now) {
+void EvalBroker::advance(Instant now, WallTime wall) {
   report_again(now);
   for (const auto& id : lease_ends_.take_due(now)) give_back(id, held_.at(id), now);
-  for (const auto& id : timers_.take_due(now)) make_ready(held_.at(id));
+  for (const auto& id : timers_.take_due(now)) {
+    auto& held = held_.at(id);
+    if (const auto delay = next_look(*held.eval, wall); delay > Duration::zero())
+      timers_.set(id, now + delay);
+    else
+      make_ready(held);
+  }
   check();
 }
 

@@ -30,6 +30,8 @@ inline constexpr std::uint32_t kDeliveries = 3;
 // The end of a reported evaluation has to be written into the state. If it is not there after this time, the
 // evaluation is reported again.
 inline constexpr Duration kReportAgain = 30s;
+// No timer notices that the wall clock was corrected, so WaitUntil is compared with it at least this often.
+inline constexpr Duration kClockCheck = 30s;
 
 struct Lease {
   model::EvalPtr eval;
@@ -58,7 +60,7 @@ class EvalBroker {
   void remove(const EvalId& eval);
 
   // Moves what has waited long enough and takes back leases that ran out.
-  void advance(Instant now);
+  void advance(Instant now, WallTime wall);
   std::optional<Instant> next_deadline() const;
   // Evaluations that were leased kDeliveries times in vain, and those that a newer one of their job made
   // needless, in id order. They stay held until remove().

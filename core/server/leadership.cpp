@@ -298,7 +298,7 @@ void welcome_back(State& s, const std::set<NodeId>& nodes) {
 void advance_duties(State& s) {
   if (!s.duties) return;
   auto& duties = *s.duties;
-  duties.broker.advance(s.now);
+  duties.broker.advance(s.now, s.wall);
   if (const auto late = duties.heartbeats.take_expired(s.now, kRetryExpired); !late.empty())
     mark_down(s, late);
   if (s.now >= duties.retry_max_plans_at) {

@@ -19,6 +19,7 @@ constexpr WallTime kWall{1'700'000'000'000'000'000};
 struct Fixture {
   EvalBroker broker{Rng(7)};
   void add(const EvalBuilder& eval) { broker.enqueue(eval.share(), kStart, kWall); }
+  void advance(Instant now) { broker.advance(now, kWall + (now - kStart)); }
   // The number of the evaluation that comes next, 0 for none; and its token.
   std::uint64_t next(Instant now = kStart) {
     const auto lease = broker.dequeue(now);
@@ -91,9 +92,9 @@ TEST_CASE("a refused evaluation comes back later, each time later", "[leader][br
   REQUIRE(f.next() == 1);
   CHECK(f.broker.nack(id(1), f.token, kStart));
   CHECK(f.broker.next_deadline() == kStart + 1s);
-  f.broker.advance(kStart + 999ms);
+  f.advance(kStart + 999ms);
   CHECK(f.next(kStart + 999ms) == 0);
-  f.broker.advance(kStart + 1s);
+  f.advance(kStart + 1s);
   REQUIRE(f.next(kStart + 1s) == 1);
   CHECK(f.broker.nack(id(1), f.token, kStart + 1s));
   CHECK(f.broker.next_deadline() == kStart + 21s);
@@ -105,10 +106,10 @@ TEST_CASE("a lease that runs out is taken back", "[leader][broker]") {
   REQUIRE(f.next() == 1);
   const auto lost = f.token;
   CHECK(f.broker.next_deadline() == kStart + kNackTimeout);
-  f.broker.advance(kStart + kNackTimeout);
+  f.advance(kStart + kNackTimeout);
   CHECK(!f.broker.outstanding(id(1), lost));
   CHECK(!f.broker.ack(id(1), lost));
-  f.broker.advance(kStart + kNackTimeout + 1s);
+  f.advance(kStart + kNackTimeout + 1s);
   CHECK(f.next(kStart + kNackTimeout + 1s) == 1);
   CHECK(f.token != lost);
 }
@@ -124,7 +125,7 @@ TEST_CASE("after the last delivery an evaluation is given up and told of until t
     CHECK(f.broker.take_failed(now).empty());
     REQUIRE(f.broker.nack(id(1), f.token, now));
     now += 100s;
-    f.broker.advance(now);
+    f.advance(now);
   }
   CHECK(f.next(now) == 0);  // its job waits for the verdict to be written
   const auto failed = f.broker.take_failed(now);
@@ -133,7 +134,7 @@ TEST_CASE("after the last delivery an evaluation is given up and told of until t
   CHECK(f.broker.take_failed(now).empty());
   CHECK(f.broker.next_deadline() == now + kReportAgain);
   now += kReportAgain;
-  f.broker.advance(now);
+  f.advance(now);
   CHECK(f.broker.take_failed(now).size() == 1);
   f.broker.remove(id(1));
   CHECK(!f.broker.next_deadline());
@@ -153,8 +154,18 @@ TEST_CASE("an evaluation that asks to wait is left alone until then", "[leader][
   CHECK(f.broker.next_deadline() == kStart + 30s);
   REQUIRE(f.next() == 2);  // of the same job: a waiting evaluation does not block others
   CHECK(f.broker.ack(id(2), f.token));
-  f.broker.advance(kStart + 30s);
+  f.advance(kStart + 30s);
   CHECK(f.next(kStart + 30s) == 1);
+}
+
+TEST_CASE("the correction of a slow wall clock ends the wait for a time", "[leader][broker]") {
+  Fixture f;
+  f.add(EvalBuilder(1).with([](Evaluation& e) { e.wait_until.at = kWall + 1h; }));
+  f.advance(kStart + kClockCheck);
+  CHECK(f.broker.ready() == 0);
+  REQUIRE(f.broker.next_deadline() == kStart + 2 * kClockCheck);
+  f.broker.advance(kStart + 2 * kClockCheck, kWall + 1h);
+  CHECK(f.broker.ready() == 1);
 }
 
 TEST_CASE("a time to wait for that has passed is no reason to wait", "[leader][broker]") {
@@ -218,7 +229,7 @@ TEST_CASE("of several that only look again, the newest looks for all", "[leader]
   CHECK(f.next() == 0);
   add(2, trigger::kNodeUpdate);  // still held until its end is in the state
   CHECK(f.next() == 0);
-  f.broker.advance(kStart + kReportAgain);
+  f.advance(kStart + kReportAgain);
   CHECK(f.broker.take_superseded(kStart + kReportAgain).size() == 2);
   f.broker.remove(id(2));
   f.broker.remove(id(5));
@@ -285,7 +296,7 @@ TEST_CASE("whatever happens, a job has one evaluation out and none is lost", "[l
         break;
       default:
         now += rng.jitter(30s);
-        broker.advance(now);
+        broker.advance(now, kWall + (now - kStart));
         std::erase_if(out, [&](const auto& lease) { return !broker.outstanding(lease.first, lease.second); });
         end_reported();
     }
@@ -294,7 +305,7 @@ TEST_CASE("whatever happens, a job has one evaluation out and none is lost", "[l
   // Left alone for long enough, everything comes out.
   for (int step = 0; step < 10'000 && !alive.empty(); ++step) {
     now += 61s;
-    broker.advance(now);
+    broker.advance(now, kWall + (now - kStart));
     end_reported();
     while (const auto lease = broker.dequeue(now)) {
       REQUIRE(broker.ack(lease->eval->id, lease->token));
