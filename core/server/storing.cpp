@@ -14,6 +14,10 @@ namespace {
 // are applied again, which takes little time compared to starting a process.
 constexpr Duration kWriteAfter = std::chrono::milliseconds(100);
 constexpr std::uint64_t kUnstoredMax = 4096;
+// A transaction costs much the same for twice the changes: it rewrites the same index pages, and a row that
+// changed twice only once. So under load the next write waits this many times as long as the last one took.
+constexpr int kRestFactor = 5;
+constexpr Duration kWriteAfterUnderLoad = std::chrono::milliseconds(500);
 // At this lag the database cannot keep up, and applying waits for it.
 constexpr std::uint64_t kUnstoredLimit = 4 * kUnstoredMax;
 // This much is applied in about 20 us. Waking a thread and being woken by it takes more than twice that.
@@ -69,6 +73,7 @@ Storing::Step Storing::next(Instant now, bool behind) {
   }
   if (database_ == Database::rests && stored_ < applied_ && write_wanted(now)) {
     write_at_.reset();
+    write_begun_ = now;
     busy_ = true;
     return Gather{};
   }
@@ -98,7 +103,10 @@ std::optional<Instant> Storing::next_wake() const {
   return waits ? write_at_ : std::nullopt;
 }
 
-Duration Storing::write_after() const { return large_log_ ? kWriteAfterWithLargeLog : kWriteAfter; }
+Duration Storing::write_after() const {
+  if (large_log_) return kWriteAfterWithLargeLog;
+  return std::clamp(write_took_ * kRestFactor, kWriteAfter, kWriteAfterUnderLoad);
+}
 
 void Storing::applied(Index index, Instant now) {
   busy_ = false;
@@ -121,6 +129,7 @@ void Storing::gathered(Index up_to) {
 
 void Storing::written(bool large_log, Instant now) {
   database_ = Database::written;
+  write_took_ = now - write_begun_;
   large_log_ = large_log;
   if (!large_log || (log_told_ && now - *log_told_ < kTellAgain)) return;
   log_told_ = now;

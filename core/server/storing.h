@@ -94,6 +94,8 @@ class Storing {
   Index applied_, stored_, writing_up_to_;
   Index wanted_;                     // the newest that somebody waits for
   std::optional<Instant> write_at_;  // at the latest
+  Instant write_begun_;
+  Duration write_took_{};  // of the last write
   std::optional<Trouble> trouble_;
   std::optional<Error> refusal_;
   bool large_log_ = false;

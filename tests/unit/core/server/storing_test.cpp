@@ -117,6 +117,20 @@ TEST_CASE("the database is written shortly after the first change, or when someb
   CHECK(!storing.next_wake());
 }
 
+TEST_CASE("after a long write the next one waits longer, but only half a second", "[storing]") {
+  const auto [took, rest] =
+      GENERATE(table<core::Duration, core::Duration>({{10ms, 100ms}, {60ms, 300ms}, {2s, 500ms}}));
+  Storing storing{Index{0}};
+  apply(storing, 1);
+  gather(storing, 1, kStart + 100ms);
+  const auto now = kStart + 100ms + took;
+  finish(storing, now);
+  apply(storing, 2, now);
+  CHECK(storing.next_wake() == now + rest);
+  CHECK(!storing.has(Index{2}));
+  gather(storing, 2, now);  // a reader does not wait for that
+}
+
 TEST_CASE("the database is written when many changes have gathered", "[storing]") {
   Storing storing{Index{0}};
   apply(storing, 4095);
