@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "core/base/uuid_order.h"
+
 namespace core::sched {
 namespace {
 
@@ -72,7 +74,7 @@ const model::Shared<DeploymentId>& Deploying::id_for(const std::string& group) c
 
 DeploymentId Deploying::id() const { return *id_; }
 
-void Deploying::begin(const GroupWork& work, Rng& rng) {
+void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
   const auto total = work.update.size() + work.replace.size() + work.place.size();
   const auto* known = group_of(work.group->name);
   const bool healthy =
@@ -87,7 +89,7 @@ void Deploying::begin(const GroupWork& work, Rng& rng) {
     return;
   if (!made_) {
     made_.emplace();
-    made_->id = {make_uuid(rng)};
+    made_->id = {make_uuid_after(eval.text, rng)};
     made_->ns = job_->ns;
     made_->job_id = job_->id;
     made_->job_version = job_->version;

@@ -31,7 +31,7 @@ class Deploying {
   // The deployment of the job's current version: running, paused or failed. Null if there is none, or it has
   // ended otherwise.
   const model::Deployment* current() const { return current_.get(); }
-  void begin(const GroupWork& work, Rng& rng);
+  void begin(const GroupWork& work, const EvalId& eval, Rng& rng);  // a new id is near that of `eval`
   // Sets work.replace_max, and removes from work.place what has to wait. `allocs` are all of the job.
   void limit(GroupWork& work, const std::vector<model::AllocPtr>& allocs);
   // The deployment that new allocations of the group belong to; may be empty.

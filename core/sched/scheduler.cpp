@@ -67,7 +67,7 @@ class Pass {
     auto work = reconcile(job_.get(), allocs_, {fleet_, eval_, now_, deploying_->current()});
     for (const auto& stop : work.stops) add(stop);
     for (auto& group : work.groups)
-      if (!hold(group)) deploying_->begin(group, rng_);
+      if (!hold(group)) deploying_->begin(group, eval_.id, rng_);
     if (std::any_of(work.groups.begin(), work.groups.end(), has_work)) place_all(work);
     await(std::move(work.later));
     await_return(work);

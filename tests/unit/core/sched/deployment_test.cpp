@@ -76,6 +76,8 @@ TEST_CASE("a first version is placed at once, and good when all of it is healthy
   CHECK(r.running(*job) == "0o 4s 0n");
   CHECK(r.counts(*job) == "4/0/4");
   CHECK(first.eval.deployment_id == r.deployment(*job)->id);
+  const auto first_digits = [](const auto& id) { return std::stoul(id.text.substr(0, 5), nullptr, 16); };
+  CHECK(first_digits(first.eval.deployment_id) == first_digits(first.eval.id) + 1);  // see uuid_order.h
   CHECK(r.deployment(*job)->status_description == "Deployment is running");
   r.settle();
   r.heal();
