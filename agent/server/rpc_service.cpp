@@ -52,7 +52,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
   // With ACLs, client agents pass requests on whole, and what a node says of who asked is not believed.
   core::model::Origin origin;
   if (!guarded_) origin.address = core::model::origin_in(body).address;
-  if (!net::uv::is_ip(origin.address)) origin = {};
+  if (!origin.empty() && !net::uv::is_ip(origin.address)) origin = {};
   const bool of_node =
       method == cs::kMethodOf<cs::RegisterNode> || method == cs::kMethodOf<cs::UpdateNodeStatus>;
   forwarder_.submit(

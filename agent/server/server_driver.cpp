@@ -12,6 +12,7 @@ using core::server::Ticket;
 
 // Pause before a failed snapshot is tried again: its cause (a full disk, a locked database) may be gone then.
 constexpr core::Duration kSnapshotRetry = 30s;
+constexpr std::size_t kRequestsReservedMax = 128;
 
 core::leader::GcConfig gc_config(const core::server::Config& config) {
   return {.eval_threshold = config.eval_gc_threshold,
@@ -107,7 +108,12 @@ void ServerDriver::submit(core::server::Command command, core::RequestId id, Ans
   flush_.schedule();
 }
 
-void ServerDriver::flush_requests() { feed(core::server::Requested{std::exchange(requests_, {})}); }
+// Requests are large, and the next batch is likely to have as many.
+void ServerDriver::flush_requests() {
+  auto requests = std::exchange(requests_, {});
+  requests_.reserve(std::min(requests.size(), kRequestsReservedMax));
+  feed(core::server::Requested{std::move(requests)});
+}
 
 void ServerDriver::barrier(AnswerDone done) {
   const auto ticket = next_ticket_++;

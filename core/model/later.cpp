@@ -127,18 +127,32 @@ std::vector<std::string_view> names_of() {
   return out;
 }
 
+// Where a value stands. Few values are reported, so the text is made only then.
+struct Path {
+  const Path* above = nullptr;  // null for the job itself
+  std::string_view member;
+  std::optional<std::size_t> element;  // of a list, instead of a member
+
+  std::string text() const {
+    if (above == nullptr) return "";
+    const auto before = above->text();
+    if (element) return before + "[" + std::to_string(*element) + "]";
+    return before + (before.empty() ? "" : ".") + std::string(member);
+  }
+};
+
 // Walks through a JSON value together with the struct that it is decoded into.
 class Look {
  public:
   explicit Look(Judgement& out) : out_(out) {}
 
   template <class T>
-  void at(json::Value v, const std::string& where) {
+  void at(json::Value v, const Path& where) {
     if constexpr (HasFields<T>) {
       if (v.kind() == Kind::object) members<T>(v, where);
     } else if constexpr (ListOfStructs<T>) {
       for (std::size_t i = 0; v.kind() == Kind::array && i < v.size(); ++i)
-        at<typename T::value_type>(v.element(i), where + "[" + std::to_string(i) + "]");
+        at<typename T::value_type>(v.element(i), {&where, {}, i});
     } else {
       at<typename T::value_type>(v, where);
     }
@@ -146,13 +160,13 @@ class Look {
 
  private:
   template <class T>
-  void members(json::Value v, const std::string& where) {
+  void members(json::Value v, const Path& where) {
     static const auto known = names_of<T>();
     const auto& sample = sample_of<T>();
-    const auto inside = where.empty() ? "" : where + ".";
+    const auto inside = [&](std::string_view name) { return Path{&where, name, {}}; };
     each_field(sample, [&]<class Member>([[maybe_unused]] const char* name, const Member&) {
       if constexpr (HasFields<Member> || ListOfStructs<Member> || OptionalStruct<Member>)
-        if (const auto found = v.find(name); found.present) at<Member>(found.value, inside + name);
+        if (const auto found = v.find(name); found.present) at<Member>(found.value, inside(name));
     });
     std::vector<bool> given(known.size());
     for (std::size_t i = 0; i < v.size(); ++i) {
@@ -160,10 +174,10 @@ class Look {
       const auto ours = std::find_if(known.begin(), known.end(), [&](auto k) { return same_word(k, name); });
       if (ours == known.end()) {
         if (!read_otherwise(owner(sample), name))
-          unknown(owner(sample), name, v.member(i), inside + std::string(name));
+          unknown(owner(sample), name, v.member(i), inside(name).text());
       } else if (*ours == name) {  // given twice: it is unclear which one counts
         const auto which = static_cast<std::size_t>(ours - known.begin());
-        if (given[which]) out_.refused.push_back(inside + std::string(name) + " is given twice");
+        if (given[which]) out_.refused.push_back(inside(name).text() + " is given twice");
         given[which] = true;
       }
     }
@@ -204,7 +218,7 @@ void Judgement::add(const Later& later, json::Value value, const std::string& wh
 
 Judgement judge_members(json::Value job) {
   Judgement out;
-  Look(out).at<Job>(job, "");
+  Look(out).at<Job>(job, {});
   return out;
 }
 

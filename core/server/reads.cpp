@@ -7,87 +7,101 @@ std::string watch_id(const model::JobKey& job) { return job.ns + "\n" + job.id.t
 
 namespace {
 
+// Finds the keys that a change touches. A large batch touches many thousands, so only those of topics that
+// are watched are made.
 struct Touch {
-  std::vector<WatchKey> operator()(const model::JobChanged& c) const { return job(key(*c.job)); }
-  std::vector<WatchKey> operator()(const model::JobRemoved& c) const { return job(c.job); }
-  std::vector<WatchKey> operator()(const model::NodeChanged& c) const { return node(c.node->id); }
-  std::vector<WatchKey> operator()(const model::NodeRemoved& c) const { return node(c.node); }
-  std::vector<WatchKey> operator()(const model::EvalChanged& c) const {
-    return eval(c.eval->id, c.eval->job_key());
+  const Topics& topics;
+  std::vector<WatchKey>& out;
+
+  void operator()(const model::JobChanged& c) const { job(key(*c.job)); }
+  void operator()(const model::JobRemoved& c) const { job(c.job); }
+  void operator()(const model::NodeChanged& c) const { node(c.node->id); }
+  void operator()(const model::NodeRemoved& c) const { node(c.node); }
+  void operator()(const model::EvalChanged& c) const { eval(c.eval->id, c.eval->job_key()); }
+  void operator()(const model::EvalRemoved& c) const { eval(c.eval, c.job); }
+  void operator()(const model::AllocChanged& c) const {
+    alloc(c.alloc->id, c.alloc->node_id, c.alloc->job_key());
+    add(Topic::eval_allocs, c.alloc->eval_id.text);
+    if (!c.alloc->deployment_id->empty()) add(Topic::deployment_allocs, c.alloc->deployment_id->text);
   }
-  std::vector<WatchKey> operator()(const model::EvalRemoved& c) const { return eval(c.eval, c.job); }
-  std::vector<WatchKey> operator()(const model::AllocChanged& c) const {
-    auto keys = alloc(c.alloc->id, c.alloc->node_id, c.alloc->job_key());
-    keys.push_back({Topic::eval_allocs, c.alloc->eval_id.text});
-    if (!c.alloc->deployment_id->empty())
-      keys.push_back({Topic::deployment_allocs, c.alloc->deployment_id->text});
-    return keys;
-  }
-  std::vector<WatchKey> operator()(const model::AllocRemoved& c) const {
-    return alloc(c.alloc, c.node, c.job);
-  }
-  std::vector<WatchKey> operator()(const model::DeploymentChanged& c) const {
-    return deployment(*c.deployment);
-  }
-  std::vector<WatchKey> operator()(const model::DeploymentRemoved& c) const {
-    return deployment(*c.deployment);
-  }
-  std::vector<WatchKey> operator()(const model::ServiceChanged& c) const { return service(*c.service); }
-  std::vector<WatchKey> operator()(const model::ServiceRemoved& c) const { return service(*c.service); }
-  std::vector<WatchKey> operator()(const model::RecordChanged& c) const { return record(*c.record); }
-  std::vector<WatchKey> operator()(const model::RecordRemoved& c) const { return record(*c.record); }
-  std::vector<WatchKey> operator()(const model::VariableChanged& c) const {
+  void operator()(const model::AllocRemoved& c) const { alloc(c.alloc, c.node, c.job); }
+  void operator()(const model::DeploymentChanged& c) const { deployment(*c.deployment); }
+  void operator()(const model::DeploymentRemoved& c) const { deployment(*c.deployment); }
+  void operator()(const model::ServiceChanged& c) const { service(*c.service); }
+  void operator()(const model::ServiceRemoved& c) const { service(*c.service); }
+  void operator()(const model::RecordChanged& c) const { record(*c.record); }
+  void operator()(const model::RecordRemoved& c) const { record(*c.record); }
+  void operator()(const model::VariableChanged& c) const {
     const auto& [ns, path] = c.variable->key;
-    return {{Topic::variables, ""}, {Topic::variable, watch_id({ns, JobId{path}})}};
+    add(Topic::variables);
+    add(Topic::variable, model::JobKey{ns, JobId{path}});
   }
-  std::vector<WatchKey> operator()(const model::RootKeyChanged&) const { return {{Topic::root_keys, ""}}; }
-  std::vector<WatchKey> operator()(const model::RequestSettled&) const { return {}; }
-  std::vector<WatchKey> operator()(const model::RequestForgotten&) const { return {}; }
+  void operator()(const model::RootKeyChanged&) const { add(Topic::root_keys); }
+  void operator()(const model::RequestSettled&) const {}
+  void operator()(const model::RequestForgotten&) const {}
 
  private:
-  static std::vector<WatchKey> deployment(const model::Deployment& d) {
-    return {{Topic::deployments, ""},
-            {Topic::deployment, d.id.text},
-            {Topic::job_deployments, watch_id(d.job_key())}};
+  bool wanted(Topic topic) const { return topics[static_cast<std::size_t>(topic)]; }
+  void add(Topic topic, std::string_view id = {}) const {
+    if (wanted(topic)) out.push_back({topic, std::string(id)});
+  }
+  void add(Topic topic, const model::JobKey& job) const {
+    if (wanted(topic)) out.push_back({topic, watch_id(job)});
+  }
+
+  void deployment(const model::Deployment& d) const {
+    add(Topic::deployments);
+    add(Topic::deployment, d.id.text);
+    add(Topic::job_deployments, d.job_key());
   }
   // A node is told of its host volumes with its allocations. How a job was scaled is told with its counts.
-  static std::vector<WatchKey> record(const model::Record& r) {
+  void record(const model::Record& r) const {
+    add(Topic::records);
     if (r.kind == model::RecordKind::scaling_events) {
       auto id = r.name;  // model::scaling_record: "NAMESPACE/JOB"
       if (const auto slash = id.find('/'); slash != id.npos) id[slash] = '\n';
-      return {{Topic::records, ""}, {Topic::job_allocs, std::move(id)}};
+      add(Topic::job_allocs, id);
     }
-    if (r.kind != model::RecordKind::host_volume) return {{Topic::records, ""}};
-    return {{Topic::records, ""}, {Topic::node_allocs, model::from_record<model::MadeVolume>(r).node.text}};
+    if (r.kind == model::RecordKind::host_volume)
+      add(Topic::node_allocs, model::from_record<model::MadeVolume>(r).node.text);
   }
-  static std::vector<WatchKey> service(const model::ServiceRegistration& s) {
-    return {{Topic::services, ""},
-            {Topic::service, watch_id({s.ns, JobId{s.service_name}})},
-            {Topic::service, watch_id({"*", JobId{s.service_name}})}};
+  void service(const model::ServiceRegistration& s) const {
+    add(Topic::services);
+    add(Topic::service, model::JobKey{s.ns, JobId{s.service_name}});
+    add(Topic::service, model::JobKey{"*", JobId{s.service_name}});
   }
   // Ask::job_scale tells the wanted counts beside the allocations.
-  static std::vector<WatchKey> job(const model::JobKey& k) {
-    return {{Topic::jobs, ""},
-            {Topic::statuses, ""},
-            {Topic::job, watch_id(k)},
-            {Topic::job_allocs, watch_id(k)}};
+  void job(const model::JobKey& k) const {
+    add(Topic::jobs);
+    add(Topic::statuses);
+    add(Topic::job, k);
+    add(Topic::job_allocs, k);
   }
-  static std::vector<WatchKey> node(const NodeId& id) { return {{Topic::nodes, ""}, {Topic::node, id.text}}; }
-  static std::vector<WatchKey> eval(const EvalId& id, const model::JobKey& job) {
-    return {{Topic::evals, ""}, {Topic::eval, id.text}, {Topic::job_evals, watch_id(job)}};
+  void node(const NodeId& id) const {
+    add(Topic::nodes);
+    add(Topic::node, id.text);
   }
-  static std::vector<WatchKey> alloc(const AllocId& id, const NodeId& node, const model::JobKey& job) {
-    return {{Topic::allocs, ""},
-            {Topic::statuses, ""},
-            {Topic::alloc, id.text},
-            {Topic::node_allocs, node.text},
-            {Topic::job_allocs, watch_id(job)}};
+  void eval(const EvalId& id, const model::JobKey& job) const {
+    add(Topic::evals);
+    add(Topic::eval, id.text);
+    add(Topic::job_evals, job);
+  }
+  void alloc(const AllocId& id, const NodeId& node, const model::JobKey& job) const {
+    add(Topic::allocs);
+    add(Topic::statuses);
+    add(Topic::alloc, id.text);
+    add(Topic::node_allocs, node.text);
+    add(Topic::job_allocs, job);
   }
 };
 
 }  // namespace
 
-std::vector<WatchKey> touched(const model::Change& change) { return change.fact.visit(Touch{}); }
+std::vector<WatchKey> touched(const model::Change& change, const Topics& topics) {
+  std::vector<WatchKey> keys;
+  change.fact.visit(Touch{topics, keys});
+  return keys;
+}
 
 void Reads::wait_applied(Ticket ticket, Index index) { barriers_.emplace(index, ticket); }
 
@@ -119,11 +133,22 @@ void Reads::forget(Ticket ticket) {
   deadlines_.erase(ticket);
 }
 
+Topics Reads::watched_topics() const {
+  Topics topics;
+  for (auto it = watches_.begin(); it != watches_.end();) {
+    const auto number = static_cast<std::uint8_t>(it->first.topic);
+    topics.set(number);
+    it = watches_.lower_bound({static_cast<Topic>(number + 1), {}});
+  }
+  return topics;
+}
+
 std::vector<Ticket> Reads::take_woken(const std::vector<model::Change>& changes) {
   std::set<Ticket> woken;
   if (watches_.empty()) return {};
+  const auto topics = watched_topics();
   for (const auto& change : changes)
-    for (const auto& key : touched(change))
+    for (const auto& key : touched(change, topics))
       if (const auto it = watches_.find(key); it != watches_.end())
         woken.insert(it->second.begin(), it->second.end());
   for (const auto ticket : woken) forget(ticket);

@@ -4,6 +4,7 @@
 // here and no thread.
 #pragma once
 
+#include <bitset>
 #include <map>
 #include <set>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "core/server/types.h"
 
 namespace core::server {
+
+using Topics = std::bitset<256>;  // by the number of a Topic, which is one byte
 
 class Reads {
  public:
@@ -33,6 +36,7 @@ class Reads {
 
  private:
   void forget(Ticket ticket);
+  Topics watched_topics() const;
 
   std::set<std::pair<Index, Ticket>> barriers_;
   std::map<WatchKey, std::set<Ticket>> watches_;
@@ -40,7 +44,7 @@ class Reads {
   Deadlines<Ticket> deadlines_;
 };
 
-// The keys that a change touches.
-std::vector<WatchKey> touched(const model::Change& change);
+// The keys of these topics that a change touches.
+std::vector<WatchKey> touched(const model::Change& change, const Topics& topics = Topics().set());
 
 }  // namespace core::server

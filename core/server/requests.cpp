@@ -135,6 +135,7 @@ Setting setting(State& s) {
 }
 
 void on_requested(State& s, Requested input, Output& out) {
+  out.replies.reserve(input.requests.size());
   for (auto& request : input.requests) {
     if (!s.duties) {
       out.replies.push_back({request.ticket, Error{Errc::no_leader, "No cluster leader"}});
