@@ -5,7 +5,6 @@
 #include <iterator>
 #include <utility>
 
-#include "agent/client/dispatch_payload.h"
 #include "agent/client/drivers/signals.h"
 #include "agent/client/fingerprint.h"
 #include "agent/client/record_store.h"
@@ -189,103 +188,6 @@ void NodeDriver::share_cores(const std::vector<core::AllocId>& looked_at) {
   if (!changed) return;
   for (const auto& [id, task] : tasks_)
     if (const auto placed = alloc(id.alloc)) task->confine(cores_.of(*placed, id.task));
-}
-
-AllocDir NodeDriver::directory(const core::AllocId& id) const {
-  return AllocDir(options_.alloc_root, options_.control_root, id);
-}
-
-void NodeDriver::on(cc::PrepareAlloc& action) {
-  std::vector<std::string> tasks;
-  const auto* group = action.alloc->job->group(action.alloc->task_group);
-  if (group != nullptr)
-    for (const auto& task : group->tasks) tasks.push_back(task.name);
-  const auto& before = action.alloc->previous_allocation;
-  const bool here = action.inherits && client_.alloc(before) != nullptr;
-  const bool elsewhere = action.inherits && !here && group->ephemeral_disk->migrate;
-  const auto answer = lifetime_.guard([this, alloc = action.alloc, tasks, elsewhere](core::Status built) {
-    if (elsewhere && built.ok()) return migrate(alloc, tasks);
-    prepared(alloc->id, std::move(built));
-  });
-  const auto submitted = disk_.submit(
-      [directory = this->directory(action.alloc->id), previous = this->directory(before),
-       alloc = action.alloc, tasks, here]() -> core::Status {
-        TRY(directory.build(tasks));
-        if (here) TRY(directory.inherit(previous, tasks));
-        return put_payload(directory, *alloc);
-      },
-      answer);
-  if (!submitted.ok()) prepared(action.alloc->id, submitted);
-}
-
-void NodeDriver::prepared(const core::AllocId& alloc, core::Status status, std::string note) {
-  const auto* runner = client_.alloc(alloc);
-  if (status.ok() && runner != nullptr && asks_for_network(*runner->alloc()) &&
-      networks_.find(alloc) == nullptr)
-    return networks_.connect(runner->alloc(), options_.node, options_.region,
-                             lifetime_.guard([this, alloc, note](core::Status connected) {
-                               prepared(alloc, std::move(connected), note);
-                             }));
-  if (status.ok() && runner != nullptr && asks_for_volumes(*runner->alloc()) && !volumes_.contains(alloc))
-    return mount(runner->alloc(), std::move(note));
-  tell(cc::AllocPrepared{.alloc = alloc, .status = std::move(status), .note = std::move(note)});
-}
-
-// May take long: other allocations may have to release the volumes first.
-void NodeDriver::mount(const core::model::AllocPtr& alloc, std::string note) {
-  if (options_.volumes == nullptr)
-    return tell(
-        cc::AllocPrepared{.alloc = alloc->id,
-                          .status = core::Error{core::Errc::unsupported, "this node mounts no volumes"},
-                          .note = std::move(note)});
-  options_.volumes->mount(
-      alloc, lifetime_.guard([this, id = alloc->id, note](const core::Result<MountedVolumes>& mounted) {
-        if (mounted.ok()) volumes_[id] = *mounted;
-        prepared(id, mounted.ok() ? core::ok_status() : core::Status(mounted.error()), note);
-      }));
-}
-
-void NodeDriver::on(cc::ReleaseAlloc& action) {
-  volumes_.erase(action.alloc);
-  if (options_.volumes != nullptr) options_.volumes->unmount(action.alloc);
-  networks_.release(action.alloc);
-}
-
-// If the data cannot be copied, the allocation starts without it and reports that, instead of failing.
-void NodeDriver::migrate(const core::model::AllocPtr& alloc, std::vector<std::string> tasks) {
-  const auto directory = this->directory(alloc->id);
-  migrations_[alloc->id] = std::make_unique<Migration>(
-      loop_, link_, options_.node, removals_, alloc, directory,
-      options_.other_agents ? options_.other_agents() : nullptr,
-      [this, alloc, directory, tasks = std::move(tasks)](const core::Status& brought) {
-        auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(alloc->id));
-        loop_.defer([over] {});  // the Migration is still executing this callback
-        if (brought.ok())
-          return prepared(alloc->id, core::ok_status(),
-                          "Data of allocation " + alloc->previous_allocation.text + " was brought along");
-        LOG(log_, warn, "the data of the allocation before is not brought along", {"alloc_id", alloc->id},
-            {"error", brought.error()});
-        auto note = "Begins without the data of allocation " + alloc->previous_allocation.text + ": " +
-                    brought.error().detail;
-        const auto submitted = disk_.submit(
-            [directory, tasks, alloc]() -> core::Status {
-              TRY(directory.clear_data(tasks));
-              return put_payload(directory, *alloc);
-            },
-            lifetime_.guard([this, alloc, note](core::Status cleared) {
-              prepared(alloc->id, std::move(cleared), note);
-            }));
-        if (!submitted.ok()) prepared(alloc->id, submitted);
-      });
-}
-
-void NodeDriver::on(cc::RemoveAlloc& action) {
-  const auto answer = lifetime_.guard([this, id = action.alloc](core::Status removed) {
-    tell(cc::AllocRemoved{.alloc = id, .status = std::move(removed)});
-  });
-  const auto submitted =
-      removals_.submit([directory = this->directory(action.alloc)] { return directory.destroy(); }, answer);
-  if (!submitted.ok()) tell(cc::AllocRemoved{.alloc = action.alloc, .status = submitted});
 }
 
 cc::TaskEnv NodeDriver::env(const core::model::AllocPtr& alloc, const std::string& name) {
