@@ -8,7 +8,11 @@
 
 #include "core/model/csi_rules.h"
 #include "core/model/view.h"
+#include "core/server/host_volume_answers.h"
 #include "core/server/query.h"
+#include "core/server/rebalancing.h"
+#include "core/server/service_answers.h"
+#include "core/server/simulation.h"
 
 namespace core::server {
 
@@ -74,5 +78,50 @@ Result<QueryAnswer> csi_plugin_list(const model::StateView& view, const Query& q
 Result<QueryAnswer> csi_plugin_read(const model::StateView& view, const Query& query);
 // The volumes that a plugin's controller listed (CsiListing). No JSON until it has answered.
 Result<QueryAnswer> csi_listing(const model::StateView& view, const Query& query);
+
+// The function that answers this kind of query; null if it is not answered this way.
+using ViewAnswer = Result<QueryAnswer> (*)(const model::StateView& view, const Query& query);
+inline ViewAnswer view_answer(Ask ask) {
+  switch (ask) {
+    case Ask::job_statuses:
+      return job_statuses;
+    case Ask::fuzzy:
+      return fuzzy_search;
+    case Ask::job_scale:
+      return job_scale;
+    case Ask::scaling:
+      return scaling_policies;
+    case Ask::alloc_services:
+      return alloc_services;
+    case Ask::job_services:
+      return job_services;
+    case Ask::csi_volumes:
+      return csi_volume_list;
+    case Ask::csi_volume:
+      return csi_volume_read;
+    case Ask::csi_plugins:
+      return csi_plugin_list;
+    case Ask::csi_plugin:
+      return csi_plugin_read;
+    case Ask::csi_listing:
+      return csi_listing;
+    case Ask::host_volumes:
+      return host_volume_list;
+    case Ask::host_volume:
+      return host_volume_read;
+    case Ask::volume_claims:
+      return volume_claim_list;
+    case Ask::simulation:
+      return simulation;
+    case Ask::rebalancing:
+      return rebalancing;
+    case Ask::vault_check:
+      return vault_check;
+    case Ask::node_use:
+      return node_use;
+    default:
+      return nullptr;
+  }
+}
 
 }  // namespace core::server

@@ -185,44 +185,17 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
       return latest_deployment(db, job);
     case Ask::services:
       return query.wish == "versions" ? list_service_versions(db) : list_services(db, list);
-    case Ask::service:
-    case Ask::alloc_services:
-    case Ask::job_services:
-      break;  // answered from the state in memory: core/server/service_answers
     case Ask::records:
       return list_records(db, query.kind, list);
     case Ask::record:
       return get_record(db, {query.kind, query.id});
-    case Ask::job_statuses:
-    case Ask::job_scale:
-    case Ask::scaling:
-    case Ask::fuzzy:
-    case Ask::csi_volumes:
-    case Ask::csi_volume:
-    case Ask::csi_plugins:
-    case Ask::csi_plugin:
-    case Ask::csi_listing:
-    case Ask::host_volumes:
-    case Ask::host_volume:
-    case Ask::volume_claims:
-    case Ask::simulation:
-    case Ask::rebalancing:
-    case Ask::vault_check:
-    case Ask::node_use:
-      break;  // answered from the state in memory: core/server/view_answers
-    case Ask::identity:
-      break;  // looked up by the digest of a secret: agent/server/keys/identities
     case Ask::variables:
       return list_variables(db, list);
     case Ask::variable:
       return get_variable(db, {query.ns, query.id});
-    case Ask::root_keys:
-    case Ask::public_keys:
-      break;  // answered from keys in memory: agent/server/keys/secrets
-    case Ask::job_plan:
-      break;  // answered from the state in memory: core/server/dry_run
+    default:  // answered from memory: core/server/view_answers.h, agent/server/queries
+      return core::Error{core::Errc::unsupported, "not answered from the database"};
   }
-  return core::Error{core::Errc::unsupported, "not answered from the database"};
 }
 
 }  // namespace store::state

@@ -7,10 +7,7 @@
 #include "core/base/fields.h"
 #include "core/base/json_text.h"
 #include "core/server/dry_run.h"
-#include "core/server/host_volume_answers.h"
-#include "core/server/rebalancing.h"
 #include "core/server/service_answers.h"
-#include "core/server/simulation.h"
 #include "core/server/view_answers.h"
 
 namespace agent::server {
@@ -62,57 +59,13 @@ InTurns::Lane lane_of(const Query& query) {
   return query.min_index == 0 ? InTurns::plain : InTurns::blocking;
 }
 
-// The function that answers the query from the state in memory, on a thread; null: the database answers it.
-core::Result<core::server::QueryAnswer> (*in_view(Ask ask))(const core::model::StateView&, const Query&) {
-  switch (ask) {
-    case Ask::job_statuses:
-      return core::server::job_statuses;
-    case Ask::fuzzy:
-      return core::server::fuzzy_search;
-    case Ask::job_scale:
-      return core::server::job_scale;
-    case Ask::scaling:
-      return core::server::scaling_policies;
-    case Ask::alloc_services:
-      return core::server::alloc_services;
-    case Ask::job_services:
-      return core::server::job_services;
-    case Ask::csi_volumes:
-      return core::server::csi_volume_list;
-    case Ask::csi_volume:
-      return core::server::csi_volume_read;
-    case Ask::csi_plugins:
-      return core::server::csi_plugin_list;
-    case Ask::csi_plugin:
-      return core::server::csi_plugin_read;
-    case Ask::csi_listing:
-      return core::server::csi_listing;
-    case Ask::host_volumes:
-      return core::server::host_volume_list;
-    case Ask::host_volume:
-      return core::server::host_volume_read;
-    case Ask::volume_claims:
-      return core::server::volume_claim_list;
-    case Ask::simulation:
-      return core::server::simulation;
-    case Ask::rebalancing:
-      return core::server::rebalancing;
-    case Ask::vault_check:
-      return core::server::vault_check;
-    case Ask::node_use:
-      return core::server::node_use;
-    default:
-      return nullptr;
-  }
-}
-
 }  // namespace
 
 core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
                                       const Query& query) {
   if (query.ask == Ask::allocs && !query.reverse)
     return converted(store::state::list_allocs(db, view, query));
-  if (const auto answers = in_view(query.ask)) return answers(view, query);
+  if (const auto answers = core::server::view_answer(query.ask)) return answers(view, query);
   return query.ask == Ask::service ? core::server::service_instances(view, query) : from_rows(db, query);
 }
 
@@ -236,7 +189,7 @@ void Queries::read(Ticket ticket) {
   if (query.ask == Ask::job_plan) return plan(ticket, query);
   if (query.ask == Ask::record && query.kind == core::model::RecordKind::scheduler_config)
     return end_read(ticket, settings());
-  if (const auto answers = in_view(query.ask)) return look_through(ticket, query, answers);
+  if (const auto answers = core::server::view_answer(query.ask)) return look_through(ticket, query, answers);
   if (query.ask == Ask::root_keys || query.ask == Ask::public_keys)
     return secrets_.keys(query, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
       end_read(ticket, std::move(keys));
