@@ -33,7 +33,7 @@ Forwarder::Forwarder(net::uv::Loop& loop, ServerDriver& driver, net::rpc::Client
       }) {}
 Forwarder::~Forwarder() = default;
 
-void Forwarder::submit(Command command, ServerDriver::AnswerDone done, core::model::Origin origin) {
+void Forwarder::submit(Command&& command, ServerDriver::AnswerDone done, core::model::Origin origin) {
   if (!has_secrets(command)) return submit_complete(std::move(command), std::move(done), std::move(origin));
   if (!complete_) return done(Error{Errc::unavailable, "this server has no keys yet"});
   complete_(std::move(command),
@@ -45,7 +45,8 @@ void Forwarder::submit(Command command, ServerDriver::AnswerDone done, core::mod
             }));
 }
 
-void Forwarder::submit_complete(Command command, ServerDriver::AnswerDone done, core::model::Origin origin) {
+void Forwarder::submit_complete(Command&& command, ServerDriver::AnswerDone done,
+                                core::model::Origin origin) {
   const auto seen = driver_.leadership();
   if (!Forwarding::needed(seen, false))
     return driver_.submit(std::move(command), {}, std::move(done), std::move(origin));
@@ -59,10 +60,10 @@ void Forwarder::act(Ticket ticket, Forwarding::Move move) {
   auto& asked = open_.at(ticket);
   if (const auto call = std::exchange(asked.call, 0); call != 0) pool_.cancel(call);
   if (const auto* here = std::get_if<Forwarding::CarryOut>(&move)) {
-    driver_.submit(asked.command, here->id, lifetime_.guard([this, ticket](core::Result<Answer> answer) {
-      settle(ticket, std::move(answer));
-    }),
-                   asked.origin);
+    driver_.submit(
+        Command(asked.command), here->id,
+        lifetime_.guard([this, ticket](core::Result<Answer> answer) { settle(ticket, std::move(answer)); }),
+        asked.origin);
   } else if (const auto* away = std::get_if<Forwarding::Send>(&move)) {
     send(ticket, asked, *away);
   } else if (auto* over = std::get_if<Forwarding::GiveUp>(&move)) {

@@ -25,7 +25,8 @@ class Forwarder {
 
   // Carries out what other servers forward to this one.
   void serve(net::rpc::Dispatcher& dispatcher);
-  void submit(core::server::Command command, ServerDriver::AnswerDone done, core::model::Origin origin = {});
+  void submit(core::server::Command&& command, ServerDriver::AnswerDone done,
+              core::model::Origin origin = {});
   // Set by Secrets: encrypts the secrets in a command, or adds keys to it, before it is sent or logged. While
   // unset, such commands are refused.
   using Complete = std::function<void(core::server::Command, net::uv::Done<core::server::Command>)>;
@@ -45,7 +46,7 @@ class Forwarder {
     core::model::Origin origin = {};
     net::rpc::CallId call = 0;  // to the leader, while it runs
   };
-  void submit_complete(core::server::Command command, ServerDriver::AnswerDone done,
+  void submit_complete(core::server::Command&& command, ServerDriver::AnswerDone done,
                        core::model::Origin origin);
   void carry_out(core::ByteView body, const net::rpc::Reply& reply);
   void act(Ticket ticket, Forwarding::Move move);

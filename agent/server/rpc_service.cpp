@@ -57,7 +57,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
       method == cs::kMethodOf<cs::RegisterNode> || method == cs::kMethodOf<cs::UpdateNodeStatus>;
   forwarder_.submit(
       std::move(*command),
-      [this, of_node, done = std::move(done)](core::Result<cs::Answer> answer) {
+      [this, of_node, done = std::move(done)](core::Result<cs::Answer>&& answer) {
         if (!answer.ok()) return done(answer.error());
         if (of_node) answer->cluster_id = driver_.cluster_id();
         done(core::to_compact_json(*answer));

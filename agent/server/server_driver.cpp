@@ -99,7 +99,7 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
 
 ServerDriver::~ServerDriver() = default;
 
-void ServerDriver::submit(core::server::Command command, core::RequestId id, AnswerDone done,
+void ServerDriver::submit(core::server::Command&& command, core::RequestId id, AnswerDone done,
                           core::model::Origin origin) {
   const auto ticket = next_ticket_++;
   waiting_.emplace(ticket, Waiting{std::move(done), meters().of(command), loop_.now()});

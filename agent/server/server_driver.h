@@ -54,7 +54,9 @@ class ServerDriver {
     std::function<void(const core::raft::Configuration&)> on_configuration;  // a new one is in force
     std::function<void(const core::Error&)> on_log_damaged = {};             // called repeatedly
   };
-  using AnswerDone = net::uv::Done<core::server::Answer>;
+  // Commands and answers are large, and pass through several layers: by reference, so that each is moved
+  // once.
+  using AnswerDone = std::function<void(core::Result<core::server::Answer>&&)>;
   using StatusDone = net::uv::Done<core::Unit>;
 
   // Starts from the result of restore(), and begins a new cluster if `options.bootstrap` is set.
@@ -63,7 +65,7 @@ class ServerDriver {
 
   // Answered once the change is committed and applied, or refused. Errc::no_leader if this server does
   // not lead.
-  void submit(core::server::Command command, core::RequestId id, AnswerDone done,
+  void submit(core::server::Command&& command, core::RequestId id, AnswerDone done,
               core::model::Origin origin = {});
   // Answered when this server has applied every write that was acknowledged before the call.
   void barrier(AnswerDone done);
