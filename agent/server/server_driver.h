@@ -54,8 +54,7 @@ class ServerDriver {
     std::function<void(const core::raft::Configuration&)> on_configuration;  // a new one is in force
     std::function<void(const core::Error&)> on_log_damaged = {};             // called repeatedly
   };
-  // Commands and answers are large, and pass through several layers: by reference, so that each is moved
-  // once.
+  // Not net::uv::Done: an answer is large, and by value it would be moved at every call, for each heartbeat.
   using AnswerDone = std::function<void(core::Result<core::server::Answer>&&)>;
   using StatusDone = net::uv::Done<core::Unit>;
 
