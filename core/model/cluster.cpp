@@ -2,10 +2,8 @@
 #include "core/model/cluster.h"
 
 #include <algorithm>
-#include <limits>
-#include <map>
-#include <tuple>
-#include <type_traits>
+#include <unordered_map>
+#include <utility>
 
 #include "core/model/cluster_sets.h"
 
@@ -58,25 +56,20 @@ class ClusterView final : public StateView {
     allocs_.scan(from, [&](const AllocPtr& alloc) { return visit(*alloc); });
   }
   std::vector<AllocPtr> allocs_on(const NodeId& node) const override {
-    return while_true(allocs_by_node_, {node.text, {}},
-                      [&](const Allocation& a) { return a.node_id == node; });
+    return owned<ByNode>(allocs_by_node_, node.text);
   }
   std::vector<AllocPtr> allocs_of(const JobKey& job) const override {
-    return while_true(allocs_by_job_, {job.id.text, job.ns, {}},
-                      [&](const Allocation& a) { return a.job_id == job.id && a.ns == job.ns; });
+    return of_job<Allocation>(allocs_by_job_, job);
   }
   std::vector<AllocPtr> allocs_of(const EvalId& eval) const override {
-    return while_true(allocs_by_eval_, {eval.text, {}},
-                      [&](const Allocation& a) { return a.eval_id == eval; });
+    return owned<ByEval>(allocs_by_eval_, eval.text);
   }
   std::vector<EvalPtr> evals_of(const JobKey& job) const override {
-    return while_true(evals_by_job_, {job.id.text, job.ns, {}},
-                      [&](const Evaluation& e) { return e.job_id == job.id && e.ns == job.ns; });
+    return of_job<Evaluation>(evals_by_job_, job);
   }
   DeploymentPtr deployment(const DeploymentId& id) const override { return deployments_.find(id.text); }
   std::vector<DeploymentPtr> deployments_of(const JobKey& job) const override {
-    return while_true(deployments_by_job_, {job.id.text, job.ns, {}},
-                      [&](const Deployment& d) { return d.job_id == job.id && d.ns == job.ns; });
+    return of_job<Deployment>(deployments_by_job_, job);
   }
   void each_deployment(const std::function<void(const DeploymentPtr&)>& visit) const override {
     deployments_.each(visit);
@@ -123,6 +116,24 @@ class ClusterView final : public StateView {
   std::shared_ptr<const void> nodes_identity() const override { return nodes_.identity(); }
 
  private:
+  template <class Order, class View>
+  static std::vector<typename View::Item> owned(const View& view, Text owner) {
+    const auto hash = Order::hash(owner);
+    std::vector<typename View::Item> out;
+    view.scan_entries({hash, {}}, [&](std::uint64_t head, const auto& item) {
+      if (head >> 32 == hash) out.push_back(item);
+      return head >> 32 == hash;
+    });
+    std::erase_if(out, [&](const auto& item) { return Order::owner(*item) != owner; });
+    return out;
+  }
+  template <class T, class View>
+  static std::vector<typename View::Item> of_job(const View& view, const JobKey& job) {
+    auto out = owned<ByJob<T>>(view, job.id.text);
+    std::erase_if(out, [&](const auto& item) { return item->ns != job.ns; });
+    return out;
+  }
+
   // The items from `from` on, up to the first for which `same` is false.
   template <class View, class Same>
   static std::vector<typename View::Item> while_true(const View& view, const typename View::Key& from,
@@ -137,81 +148,17 @@ class ClusterView final : public StateView {
   }
 };
 
-// The first 8 bytes of an allocation's id, and its position in the list.
-using InOrder = std::pair<std::uint64_t, std::uint32_t>;
-
-// The allocations sorted by id. The first 8 bytes decide most comparisons.
-std::vector<InOrder> in_order_of_id(const std::vector<AllocPtr>& allocs) {
-  std::vector<InOrder> out;
-  out.reserve(allocs.size());
-  for (const auto& alloc : allocs)
-    out.emplace_back(Allocs::head_of(alloc->id.text), static_cast<std::uint32_t>(out.size()));
-  std::sort(out.begin(), out.end(), [&](const auto& a, const auto& b) {
-    return a.first != b.first ? a.first < b.first : allocs[a.second]->id < allocs[b.second]->id;
+template <class Order>
+void fill_set(CowSet<Allocation, Order>& set, const std::vector<AllocPtr>& allocs) {
+  using Set = CowSet<Allocation, Order>;
+  std::vector<typename Set::Entry> entries;
+  entries.reserve(allocs.size());
+  for (const auto& alloc : allocs) entries.push_back({Set::head_of(Order::key(*alloc)), alloc});
+  std::sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
+    return a.head != b.head ? a.head < b.head : Order::key(*a.item) < Order::key(*b.item);
   });
-  return out;
+  set.fill(std::move(entries));
 }
-
-// Groups allocations by a key, such as their job: the group of each allocation, and the groups in key order.
-// Allocations next to each other in the list mostly have the same key, or follow the order of the last time:
-// job after job, node after node. So most of them need no search in the map.
-template <class Order, class KeyOf>
-class Groups {
- public:
-  using Key = std::invoke_result_t<KeyOf, const Allocation&>;
-
-  explicit Groups(KeyOf key_of) : key_of_(key_of) {}
-
-  void sort(const std::vector<AllocPtr>& allocs) {
-    of_.reserve(allocs.size());
-    std::map<Key, std::uint32_t> known;
-    std::vector<Group> groups;
-    std::uint32_t last = 0;
-    for (const auto& alloc : allocs) {
-      const auto key = key_of_(*alloc);
-      if (groups.empty() || groups[last].key != key) {
-        const auto group =
-            groups.empty() || groups[groups[last].next].key != key
-                ? known.try_emplace(key, static_cast<std::uint32_t>(groups.size())).first->second
-                : groups[last].next;
-        if (group == groups.size()) groups.push_back({.key = key});
-        groups[last].next = group;
-        last = group;
-      }
-      ++groups[last].size;
-      of_.push_back(last);
-    }
-    first_.resize(groups.size());
-    std::size_t at = 0;
-    for (const auto& [key, group] : known) at = (first_[group] = at) + groups[group].size;
-  }
-
-  std::uint32_t of(std::size_t alloc) const { return of_[alloc]; }
-  std::size_t size() const { return first_.size(); }
-
-  // Fills the set, group by group, and within a group in the order of `by_id`.
-  template <class Set>
-  void fill(Set& set, const std::vector<AllocPtr>& allocs, const std::vector<InOrder>& by_id) const {
-    auto next = first_;
-    std::vector<std::uint64_t> heads(size());
-    for (std::size_t i = 0; i < allocs.size(); ++i)
-      if (heads[of_[i]] == 0) heads[of_[i]] = Set::head_of(Order::key(*allocs[i]));
-    std::vector<typename Set::Entry> entries(allocs.size());
-    for (const auto& [head, i] : by_id) entries[next[of_[i]]++] = {heads[of_[i]], allocs[i]};
-    set.fill(std::move(entries));
-  }
-
- private:
-  struct Group {
-    Key key;
-    std::size_t size = 0;
-    std::uint32_t next = 0;  // the group that last followed this one in the list
-  };
-
-  KeyOf key_of_;
-  std::vector<std::uint32_t> of_;
-  std::vector<std::size_t> first_;
-};
 
 }  // namespace
 
@@ -238,7 +185,8 @@ struct Cluster::Tables {
   RootKeys root_keys;
   Requests requests;
   Uses uses;
-  std::shared_ptr<const StateView> newest;  // the last snapshot; reset by the next change
+  std::unordered_map<NodeId, Amount> added_uses;  // by the changes that are being applied
+  std::shared_ptr<const StateView> newest;        // the last snapshot; reset by the next change
 
   void operator()(const JobChanged& c) {
     jobs.put(c.job);
@@ -288,38 +236,13 @@ struct Cluster::Tables {
   // The functions passed to one call of `together` only read shared data, and each writes to different
   // objects.
   void fill(const std::vector<AllocPtr>& all, const Together& together) {
-    ASSERT(all.size() < std::numeric_limits<std::uint32_t>::max());
-    const auto of_job = [](const Allocation& a) { return std::pair<Text, Text>(a.job_id.text, a.ns); };
-    const auto of_node = [](const Allocation& a) { return Text(a.node_id.text); };
-    const auto of_eval = [](const Allocation& a) { return Text(a.eval_id.text); };
-    std::vector<InOrder> by_id;
-    Groups<ByJob<Allocation>, decltype(of_job)> jobs_of(of_job);
-    Groups<ByEval, decltype(of_eval)> evals_of(of_eval);
-    Groups<ByNode, decltype(of_node)> nodes_of(of_node);
-    together({[&] { by_id = in_order_of_id(all); }, [&] { nodes_of.sort(all); }, [&] { jobs_of.sort(all); },
-              [&] { evals_of.sort(all); }});
-    together({[&] { nodes_of.fill(allocs_by_node, all, by_id); },
-              [&] { jobs_of.fill(allocs_by_job, all, by_id); },
-              [&] { evals_of.fill(allocs_by_eval, all, by_id); }, [&] { fill_allocs(all, by_id); },
-              [&] { fill_uses(all, nodes_of); }});
+    together({[&] { fill_set(allocs, all); }, [&] { fill_set(allocs_by_job, all); },
+              [&] { fill_set(allocs_by_node, all); }, [&] { fill_set(allocs_by_eval, all); },
+              [&] { fill_uses(all); }});
   }
-  void fill_allocs(const std::vector<AllocPtr>& all, const std::vector<InOrder>& by_id) {
-    std::vector<Allocs::Entry> entries;
-    entries.reserve(all.size());
-    for (const auto& [head, i] : by_id) entries.push_back({head, all[i]});
-    allocs.fill(std::move(entries));
-  }
-  template <class Nodes>
-  void fill_uses(const std::vector<AllocPtr>& all, const Nodes& nodes_of) {
-    std::vector<Use> found(nodes_of.size());
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      if (all[i]->terminal()) continue;
-      auto& use = found[nodes_of.of(i)];
-      if (use.node.empty()) use.node = all[i]->node_id;
-      use.amount += amount(*all[i]);
-    }
-    for (auto& use : found)
-      if (use.amount != Amount{}) uses.put(std::make_shared<const Use>(std::move(use)));
+  void fill_uses(const std::vector<AllocPtr>& all) {
+    for (const auto& alloc : all) add_use(alloc->node_id, use_of(*alloc), {});
+    store_uses();
   }
   void operator()(const DeploymentChanged& c) {
     deployments.put(c.deployment);
@@ -360,23 +283,23 @@ struct Cluster::Tables {
   // Removes the old version of an allocation from the indexes in which the new one has another key and so
   // does not replace it.
   void forget(const Allocation& before, const Allocation& after) {
-    if (ByJob<Allocation>::key(before) != ByJob<Allocation>::key(after))
-      allocs_by_job.erase(ByJob<Allocation>::key(before));
-    if (ByNode::key(before) != ByNode::key(after)) allocs_by_node.erase(ByNode::key(before));
-    if (ByEval::key(before) != ByEval::key(after)) allocs_by_eval.erase(ByEval::key(before));
+    if (before.job_id != after.job_id) allocs_by_job.erase(ByJob<Allocation>::key(before));
+    if (before.node_id != after.node_id) allocs_by_node.erase(ByNode::key(before));
+    if (before.eval_id != after.eval_id) allocs_by_eval.erase(ByEval::key(before));
   }
 
   static Amount use_of(const Allocation& alloc) { return alloc.terminal() ? Amount{} : amount(alloc); }
   void add_use(const NodeId& node, const Amount& more, const Amount& less) {
-    if (more == less) return;
-    const auto before = uses.now().find(node.text);
-    Use use{node, before ? before->amount : Amount{}};
-    use.amount += more;
-    use.amount -= less;
-    if (use.amount == Amount{})
-      uses.erase(node.text);
-    else
-      uses.put(std::make_shared<const Use>(std::move(use)));
+    if (more != less) (added_uses[node] += more) -= less;
+  }
+  void store_uses() {
+    for (auto& [node, amount] : std::exchange(added_uses, {})) {
+      if (const auto before = uses.now().find(node.text)) amount += before->amount;
+      if (amount == Amount{})
+        uses.erase(node.text);
+      else
+        uses.put(std::make_shared<const Use>(Use{node, amount}));
+    }
   }
 };
 
@@ -394,6 +317,7 @@ void Cluster::apply(const std::vector<Change>& changes) {
     if (change.fact.is<ServiceChanged>() || change.fact.is<ServiceRemoved>()) advance_services(change.index);
     advance(change.index);
   }
+  tables_->store_uses();
 }
 
 void Cluster::put(const JobSummary& summary) {

@@ -2,6 +2,7 @@
 // The sets of objects that a cluster consists of, each in the order in which it is searched.
 #pragma once
 
+#include <functional>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -39,24 +40,38 @@ struct JobByKey {
 struct SummaryByJob {
   using Key = std::pair<Text, Text>;
   static Key key(const JobSummary& summary) { return {summary.job_id.text, summary.ns}; }
-  static Text head(const Key& key) { return key.first; }
+  static std::uint64_t head(const Key& key) { return std::hash<Text>{}(key.first); }  // only looked up
 };
+
+// A number that never falls when the id rises. That of a UUID is its first eight digits.
+inline std::uint32_t id_head(Text id) {
+  std::uint32_t head = 0;
+  for (std::size_t i = 0; i < 8 && i < id.size(); ++i) {
+    const auto c = static_cast<std::uint8_t>(id[i]);
+    const auto shift = 28 - 4 * i;
+    if (c < '0') return head;
+    if (c > '9' && c < 'a') return head | 10U << shift;
+    if (c > 'f') return head | ~0U >> 4 * i;
+    head |= static_cast<std::uint32_t>(c <= '9' ? c - '0' : c - 'a' + 10) << shift;
+  }
+  return head;
+}
+
+// Objects by their owner, such as their job, and then by id. Owners are ordered by a hash, so that the head
+// has room for the id too and comparisons need not read the objects. Owners with the same hash are mixed.
+template <class T, auto kOwner>
+struct ByOwner {
+  using Key = std::pair<std::uint32_t, Text>;
+  static std::uint32_t hash(Text owner) { return static_cast<std::uint32_t>(std::hash<Text>{}(owner)); }
+  static Text owner(const T& item) { return (item.*kOwner).text; }
+  static Key key(const T& item) { return {hash(owner(item)), item.id.text}; }
+  static std::uint64_t head(const Key& key) { return std::uint64_t{key.first} << 32 | id_head(key.second); }
+};
+// Jobs of different namespaces may have the same id.
 template <class T>
-struct ByJob {
-  using Key = std::tuple<Text, Text, Text>;
-  static Key key(const T& item) { return {item.job_id.text, item.ns, item.id.text}; }
-  static Text head(const Key& key) { return std::get<0>(key); }
-};
-struct ByNode {
-  using Key = std::pair<Text, Text>;
-  static Key key(const Allocation& alloc) { return {alloc.node_id.text, alloc.id.text}; }
-  static Text head(const Key& key) { return key.first; }
-};
-struct ByEval {
-  using Key = std::pair<Text, Text>;
-  static Key key(const Allocation& alloc) { return {alloc.eval_id.text, alloc.id.text}; }
-  static Text head(const Key& key) { return key.first; }
-};
+using ByJob = ByOwner<T, &T::job_id>;
+using ByNode = ByOwner<Allocation, &Allocation::node_id>;
+using ByEval = ByOwner<Allocation, &Allocation::eval_id>;
 struct DeploymentById {
   using Key = Text;
   static Key key(const Deployment& deployment) { return deployment.id.text; }

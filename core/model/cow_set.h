@@ -49,11 +49,16 @@ class CowSet {
     // Calls visit(item) in order from the first item not below `from`, as long as it returns true.
     template <class Visit>
     void scan(const Key& from, Visit&& visit) const {
+      scan_entries(from, [&](std::uint64_t, const Item& item) { return visit(item); });
+    }
+    // The same with visit(head, item).
+    template <class Visit>
+    void scan_entries(const Key& from, Visit&& visit) const {
       if (root_) scan_node(*root_, &from, visit);
     }
     template <class Visit>
     void each(Visit&& visit) const {
-      const auto all = [&](const Item& item) {
+      const auto all = [&](std::uint64_t, const Item& item) {
         visit(item);
         return true;
       };
@@ -188,8 +193,11 @@ template <class Visit>
 bool CowSet<T, Order>::scan_node(const Node& node, const Key* from, Visit&& visit) {
   const auto head = from ? head_of(*from) : 0;
   if (node.leaf()) {
-    for (auto i = from ? lower_bound(node.items, head, *from) : 0; i < node.items.size(); ++i)
-      if (!visit(node.items[i].item)) return false;
+    const auto first = from ? lower_bound(node.items, head, *from) : 0;
+    // Items are spread over memory: ask for all of them at once, not for each when its turn comes.
+    for (auto i = first; i < node.items.size(); ++i) __builtin_prefetch(node.items[i].item.get());
+    for (auto i = first; i < node.items.size(); ++i)
+      if (!visit(node.items[i].head, node.items[i].item)) return false;
     return true;
   }
   auto i = from ? child_for(node, head, *from) : 0;
@@ -287,6 +295,7 @@ typename CowSet<T, Order>::NodePtr CowSet<T, Order>::put_in_leaf(Node& leaf, Ent
     return nullptr;
   }
   const bool appended = i == items.size();
+  if (items.size() == items.capacity()) items.reserve(std::min(2 * items.size(), kItems) + 1);
   items.insert(items.begin() + static_cast<std::ptrdiff_t>(i), std::move(entry));
   ++view_.size_;
   return split(items, &Node::items, kItems, appended);

@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/rng.h"
+#include "core/model/cluster_sets.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
@@ -218,4 +219,40 @@ TEST_CASE("nothing new, no new snapshot", "[model][cluster]") {
   CHECK(cluster.snapshot() != first);
   CHECK(cluster.snapshot()->index() == Index{9});
   CHECK(first->index() == Index{5});
+}
+
+TEST_CASE("the head of an id never falls when the id rises", "[model][cluster]") {
+  constexpr std::string_view kLetters = "-/09:A`afgz\xff";
+  Rng rng(1);
+  std::vector<std::string> ids(5000);
+  for (auto& id : ids) {
+    id = make_uuid(rng).substr(0, rng.below(11));
+    if (!id.empty()) id[rng.below(id.size())] = kLetters[rng.below(kLetters.size())];
+  }
+  std::sort(ids.begin(), ids.end());
+  CHECK(std::is_sorted(ids.begin(), ids.end(), [](const auto& a, const auto& b) {
+    return ordered::id_head(a) < ordered::id_head(b);
+  }));
+  CHECK(ordered::id_head("0123abcf-0000") == 0x0123abcf);
+}
+
+TEST_CASE("jobs whose ids have the same hash keep their allocations apart", "[model][cluster]") {
+  std::map<std::uint32_t, std::string> by_hash;
+  std::array<std::string, 2> names;
+  for (std::uint64_t n = 0; names[0] == names[1]; ++n) {
+    names[0] = "job" + std::to_string(n);
+    names[1] = by_hash.try_emplace(ordered::ByJob<Allocation>::hash(names[0]), names[0]).first->second;
+  }
+  Cluster cluster;
+  std::array<std::vector<AllocPtr>, 2> allocs;
+  for (std::uint64_t a = 0; a < kAllocs; ++a) {
+    const auto alloc =
+        AllocBuilder(JobBuilder(names[a % 2]).share(), NodeBuilder().share()).id(test::uuid(a)).share();
+    cluster.apply({{Index{1}, AllocChanged{alloc}}});
+    allocs[a % 2].push_back(alloc);
+  }
+  for (auto& own : allocs) {
+    std::sort(own.begin(), own.end(), [](const auto& a, const auto& b) { return a->id < b->id; });
+    CHECK(cluster.snapshot()->allocs_of(own.front()->job_key()) == own);
+  }
 }
