@@ -102,9 +102,9 @@ core::Result<Allocation> find_alloc(const Api& api, const std::string& typed, bo
 }
 
 core::Result<std::string> only_task(const Allocation& alloc, bool verbose) {
-  if (alloc.task_resources.size() == 1) return alloc.task_resources.begin()->first;
+  if (alloc.task_resources->size() == 1) return alloc.task_resources->begin()->first;
   auto text = "Allocation \"" + shown_id(alloc.id.text, verbose) + "\" is running the following tasks:";
-  for (const auto& [name, resources] : alloc.task_resources) text += "\n  * " + plain_word(name);
+  for (const auto& [name, resources] : *alloc.task_resources) text += "\n  * " + plain_word(name);
   return core::Error{core::Errc::invalid,
                      "Failed to validate task: " + text + "\n\nPlease specify the task."};
 }

@@ -69,7 +69,7 @@ std::string addresses(const core::model::Resources& resources) {
 
 void show_group_ports(const Call& call, const Allocation& alloc) {
   std::vector<Row> rows{{"Label", "Dynamic", "Address"}};
-  for (const auto& network : alloc.shared.networks)
+  for (const auto& network : alloc.shared->networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports) {
         auto address = network.ip + ":" + std::to_string(port.value);
@@ -83,18 +83,19 @@ void show_group_ports(const Call& call, const Allocation& alloc) {
 void show_task(const Call& call, const std::string& name, const TaskState& state, const Allocation& alloc,
                const TaskUsage* usage) {
   call.out("\nTask \"" + name + "\" is \"" + word(core::to_word(state.state)) + "\"");
-  if (const auto it = alloc.task_resources.find(name); it != alloc.task_resources.end()) {
+  if (const auto it = alloc.task_resources->find(name); it != alloc.task_resources->end()) {
     const auto& resources = it->second;
     constexpr std::uint64_t kMiB = 1024 * 1024;
-    call.out("Task Resources\n" +
-             call.table(
-                 {{"CPU", "Memory", "Disk", "Addresses"},
-                  {(usage == nullptr ? "" : count(static_cast<std::int64_t>(usage->cpu.total_ticks)) + "/") +
-                       count(resources.cpu) + " MHz",
-                   (usage == nullptr ? "" : size_text(usage->memory.rss) + "/") +
-                       size_text(static_cast<std::uint64_t>(resources.memory_mb) * kMiB),
-                   size_text(static_cast<std::uint64_t>(alloc.shared.disk_mb) * kMiB), addresses(resources)}},
-                 {}, ""));
+    call.out(
+        "Task Resources\n" +
+        call.table(
+            {{"CPU", "Memory", "Disk", "Addresses"},
+             {(usage == nullptr ? "" : count(static_cast<std::int64_t>(usage->cpu.total_ticks)) + "/") +
+                  count(resources.cpu) + " MHz",
+              (usage == nullptr ? "" : size_text(usage->memory.rss) + "/") +
+                  size_text(static_cast<std::uint64_t>(resources.memory_mb) * kMiB),
+              size_text(static_cast<std::uint64_t>(alloc.shared->disk_mb) * kMiB), addresses(resources)}},
+            {}, ""));
   }
   if (const auto held = alloc.held->find(name); held != alloc.held->end()) {
     Lines own;

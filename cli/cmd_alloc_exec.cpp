@@ -14,9 +14,9 @@ constexpr auto kExecFailing = "failed to exec into task";
 core::Result<std::string> task_named(const core::model::Allocation& alloc, const std::string& name,
                                      bool verbose) {
   if (name.empty()) return only_task(alloc, verbose);
-  if (alloc.task_resources.contains(name)) return name;
+  if (alloc.task_resources->contains(name)) return name;
   auto text = "Could not find task named: " + name + ", found:";
-  for (const auto& [found, resources] : alloc.task_resources) text += "\n  * " + plain_word(found);
+  for (const auto& [found, resources] : *alloc.task_resources) text += "\n  * " + plain_word(found);
   return core::Error{core::Errc::invalid, text};
 }
 

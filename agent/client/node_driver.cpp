@@ -257,12 +257,12 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
   ASSERT(task != nullptr);
   const auto* driver = driver_of(alloc, id.task);
   const auto* network = networks_.find(alloc->id);
-  const auto placed = alloc->task_resources.find(id.task);
+  const auto placed = alloc->task_resources->find(id.task);
   return {.id = id,
           .run = run,
           .alloc = alloc,
           .task = task,
-          .resources = placed == alloc->task_resources.end()
+          .resources = placed == alloc->task_resources->end()
                            ? task->resources.value_or(core::model::Resources{})
                            : placed->second,
           .env = env(alloc, id.task),

@@ -95,7 +95,7 @@ void TaskGauges::set(const core::model::Allocation& alloc, const std::string& ta
   gauges[cpu_percent].set(user + system);
   gauges[cpu_ticks].set((user + system) / 100 * mhz_);
   gauges[memory_rss].set(as_number(use.rss_bytes));
-  if (const auto given = alloc.task_resources.find(task); given != alloc.task_resources.end()) {
+  if (const auto given = alloc.task_resources->find(task); given != alloc.task_resources->end()) {
     gauges[cpu_allocated].set(static_cast<double>(given->second.cpu));
     gauges[memory_allocated].set(static_cast<double>(given->second.memory_mb) * 1024 * 1024);
   }

@@ -127,8 +127,8 @@ TaskEnv::TaskEnv(const EnvSource& from) : node_(node_values(from.node, from.regi
   env["NOMAD_ALLOC_DIR"] = from.alloc_dir;
   env["NOMAD_TASK_DIR"] = from.task_dir;
   env["NOMAD_SECRETS_DIR"] = from.secrets_dir;
-  const auto placed = from.alloc.task_resources.find(from.task.name);
-  if (placed != from.alloc.task_resources.end())
+  const auto placed = from.alloc.task_resources->find(from.task.name);
+  if (placed != from.alloc.task_resources->end())
     add_limits(placed->second, env);
   else if (from.task.resources)
     add_limits(*from.task.resources, env);

@@ -72,11 +72,11 @@ std::string clean_name(std::string_view name) {
 }
 
 void add_ports(const model::Allocation& alloc, const model::Task& task, std::string_view group_ip, Env& env) {
-  for (const auto& [name, resources] : alloc.task_resources)
+  for (const auto& [name, resources] : *alloc.task_resources)
     for (const auto& network : resources.networks) add_sibling(name, network, env);
-  for (const auto& network : alloc.shared.networks) add_group(network, group_ip, env);
-  const auto own = alloc.task_resources.find(task.name);
-  if (own == alloc.task_resources.end()) return;
+  for (const auto& network : alloc.shared->networks) add_group(network, group_ip, env);
+  const auto own = alloc.task_resources->find(task.name);
+  if (own == alloc.task_resources->end()) return;
   for (const auto& network : own->second.networks) add_own(network, env);
   if (!own->second.networks.empty()) env["NOMAD_IP"] = own->second.networks.front().ip;
 }

@@ -13,8 +13,8 @@ Allocation preempted(Allocation alloc, const AllocId& by) {
 }
 
 Amount amount(const Allocation& alloc) {
-  auto out = amount(alloc.shared);
-  for (const auto& [task, resources] : alloc.task_resources) out += amount(resources);
+  auto out = amount(*alloc.shared);
+  for (const auto& [task, resources] : *alloc.task_resources) out += amount(resources);
   return out;
 }
 

@@ -140,9 +140,9 @@ struct Allocation {
   JobPtr job;  // the version placed; not in the field list
   std::uint64_t job_version = 0;
   std::string task_group;
-  std::map<std::string, Resources> task_resources;  // with concrete ports
-  Resources shared;                                 // the group's disk and networks
-  Shared<Holdings> held;                            // cores and devices that its tasks have exclusively
+  Shared<std::map<std::string, Resources>> task_resources;  // with concrete ports
+  Shared<Resources> shared;                                 // the group's disk and networks
+  Shared<Holdings> held;  // cores and devices that its tasks have exclusively
   Kept<AllocMetric> metrics;
   DesiredStatus desired_status = DesiredStatus::run;
   std::string desired_description;

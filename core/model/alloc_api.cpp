@@ -14,8 +14,8 @@ void append(std::vector<NetworkResource>& to, const std::vector<NetworkResource>
 
 // The sum over the group and its tasks, for clients that read the old form.
 Resources total(const Allocation& alloc) {
-  Resources out = alloc.shared;
-  for (const auto& [task, resources] : alloc.task_resources) {
+  Resources out = *alloc.shared;
+  for (const auto& [task, resources] : *alloc.task_resources) {
     out.cpu += resources.cpu;
     out.memory_mb += resources.memory_mb;
     out.memory_max_mb += resources.memory_max_mb;
@@ -75,7 +75,7 @@ void write_ports(json::Writer& w, const std::vector<NetworkResource>& networks) 
 void write_lifecycles(json::Writer& w, const Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   w.begin_object();
-  for (const auto& [name, resources] : alloc.task_resources) {
+  for (const auto& [name, resources] : *alloc.task_resources) {
     w.key(name);
     std::optional<Lifecycle> lifecycle;
     for (const auto& task : group ? group->tasks : std::vector<Task>())
@@ -89,7 +89,7 @@ void write_allocated(json::Writer& w, const Allocation& alloc) {
   w.begin_object();
   w.key("Tasks");
   w.begin_object();
-  for (const auto& [name, resources] : alloc.task_resources) {
+  for (const auto& [name, resources] : *alloc.task_resources) {
     w.key(name);
     const auto held = alloc.held->find(name);
     write_task(w, resources, held == alloc.held->end() ? Held{} : held->second);
@@ -100,11 +100,11 @@ void write_allocated(json::Writer& w, const Allocation& alloc) {
   w.key("Shared");
   w.begin_object();
   w.key("DiskMB");
-  w.int64(alloc.shared.disk_mb);
+  w.int64(alloc.shared->disk_mb);
   w.key("Networks");
-  encode(w, alloc.shared.networks);
+  encode(w, alloc.shared->networks);
   w.key("Ports");
-  write_ports(w, alloc.shared.networks);
+  write_ports(w, alloc.shared->networks);
   w.end_object();
   w.end_object();
 }

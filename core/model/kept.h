@@ -29,6 +29,15 @@ class Kept {
     auto decoded = from_json<T>(text_);
     return decoded.ok() ? std::move(decoded).value() : T{};
   }
+  // Sets a member without decoding. REQUIRES: it and all members after it have their default, which for this
+  // one is M{}.
+  template <class M>
+  void append(std::string_view name, const M& member) {
+    if (member == M{}) return;
+    const auto more = '"' + std::string(name) + "\":" + to_compact_json(member) + "}";
+    if (!empty()) text_.back() = ',';
+    text_ = (empty() ? "{" : text_) + more;
+  }
   std::string_view text() const { return empty() ? kNothing : text_; }
   bool empty() const { return text_.empty(); }
   // Equal values have the same compact text.

@@ -79,6 +79,7 @@ void Overlay::lay(const Plan& plan) const {
   }
   const auto current = base_.job(plan.job);
   if (!current || current->version != plan.job_version) return;
+  const PlacedAllocs placed(plan);
   for (const auto& placement : plan.placements) {
     const auto before =
         version_of(plan, placement) == plan.job_version ? nullptr : alloc(placement.previous_allocation);
@@ -87,7 +88,7 @@ void Overlay::lay(const Plan& plan) const {
     for (const auto& id : placement.preempted)
       if (const auto victim = alloc(id); victim && !victim->terminal())
         put(std::make_shared<const Allocation>(preempted(*victim, placement.id)));
-    put(std::make_shared<const Allocation>(placed_alloc(plan, placement, job)));
+    put(std::make_shared<const Allocation>(placed.of(placement, job)));
   }
 }
 

@@ -42,7 +42,7 @@ struct Placement {
   // Concrete networks by task name, "" for the group's; absent where there are none.
   std::map<std::string, std::vector<NetworkResource>> networks;
   Holdings held;
-  AllocMetric metrics;
+  Kept<AllocMetric> metrics;
   AllocId previous_allocation;
   std::optional<RescheduleTracker> reschedule_tracker;
   bool canary = false;
@@ -134,8 +134,24 @@ struct Plan {
 
 // The job version of the placement.
 std::uint64_t version_of(const Plan& plan, const Placement& placement);
-// The allocation that the placement creates. The caller sets its indexes and times.
-Allocation placed_alloc(const Plan& plan, const Placement& placement, JobPtr job);
+// Makes the allocations that a plan's placements create. Those of a group share their resources, unless they
+// have ports or cores. The caller sets indexes and times.
+class PlacedAllocs {
+ public:
+  explicit PlacedAllocs(const Plan& plan);
+  Allocation of(const Placement& placement, JobPtr job) const;
+
+ private:
+  struct Asked {
+    Shared<std::map<std::string, Resources>> tasks;
+    Shared<Resources> shared;
+  };
+  const Plan& plan_;
+  std::vector<Asked> groups_;
+};
+inline Allocation placed_alloc(const Plan& plan, const Placement& placement, JobPtr job) {
+  return PlacedAllocs(plan).of(placement, std::move(job));
+}
 // Resources that a placement, or each placement of a group, takes from its node. Reserved cores also count as
 // cpu, once it is known which cores they are.
 Amount amount(const PlanGroup& group);

@@ -159,8 +159,8 @@ void PortIndex::set(const NetworkResource& network, bool taken) {
 }
 
 void PortIndex::add(const model::Allocation& alloc) {
-  for (const auto& network : alloc.shared.networks) set(network, true);
-  for (const auto& [task, resources] : alloc.task_resources)
+  for (const auto& network : alloc.shared->networks) set(network, true);
+  for (const auto& [task, resources] : *alloc.task_resources)
     for (const auto& network : resources.networks) set(network, true);
 }
 
@@ -170,8 +170,8 @@ void PortIndex::add(const Networks& networks) {
 }
 
 void PortIndex::remove(const model::Allocation& alloc) {
-  for (const auto& network : alloc.shared.networks) set(network, false);
-  for (const auto& [task, resources] : alloc.task_resources)
+  for (const auto& network : alloc.shared->networks) set(network, false);
+  for (const auto& [task, resources] : *alloc.task_resources)
     for (const auto& network : resources.networks) set(network, false);
 }
 

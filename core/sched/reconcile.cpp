@@ -46,16 +46,15 @@ bool is_older(const Allocation& alloc, const Job& job) {
 std::pair<std::uint64_t, std::string_view> by_name(const AllocPtr& alloc) {
   return {model::name_index(alloc->name).value_or(~std::uint64_t{0}), alloc->id.text};
 }
-// Reads each name once.
+// Reads each name once, and no id. REQUIRES: they are in the order of their ids.
 void sort_by_name(std::vector<AllocPtr>& allocs) {
-  std::vector<std::pair<decltype(by_name({})), AllocPtr>> keyed;
-  keyed.reserve(allocs.size());
-  for (auto& alloc : allocs) {
-    const auto key = by_name(alloc);
-    keyed.emplace_back(key, std::move(alloc));
-  }
-  std::sort(keyed.begin(), keyed.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
-  for (std::size_t i = 0; i < allocs.size(); ++i) allocs[i] = std::move(keyed[i].second);
+  std::vector<std::pair<std::uint64_t, std::size_t>> order;
+  order.reserve(allocs.size());
+  for (const auto& alloc : allocs) order.emplace_back(by_name(alloc).first, order.size());
+  std::sort(order.begin(), order.end());
+  auto unsorted = std::exchange(allocs, {});
+  allocs.reserve(order.size());
+  for (const auto& [name, at] : order) allocs.push_back(std::move(unsorted[at]));
 }
 
 class GroupPass {

@@ -74,7 +74,8 @@ struct Setting {
   const model::StateView& view() const { return fleet.view(); }
 };
 
-// `job` may be null or stopped: then everything stops. `allocs` are all of the job, of any version.
+// `job` may be null or stopped: then everything stops. `allocs` are all of the job, of any version, in
+// the order of their ids.
 Reconciled reconcile(const model::Job* job, const std::vector<model::AllocPtr>& allocs,
                      const Setting& setting);
 

@@ -271,14 +271,14 @@ class Pass {
     out.node_name = node.name;
     out.networks = std::move(choice.networks);
     out.held = std::move(choice.held);
-    out.metrics = std::move(choice.metrics);
+    out.metrics = choice.metrics;
     for (const auto& victim : choice.preempted) out.preempted.push_back(victim->id);
     if (!place.previous) return;
     out.previous_allocation = place.previous->id;
     if (place.reschedule) out.reschedule_tracker = next_tracker(*place.previous, now_);
   }
 
-  void add_update(const GroupWork& work, const model::Allocation& alloc, model::AllocMetric metrics) {
+  void add_update(const GroupWork& work, const model::Allocation& alloc, const model::AllocMetric& metrics) {
     auto& out = out_.plan.placements.emplace_back();
     out.id = alloc.id;
     out.group = plan_group(selector_->asked(work.index), nullptr);
@@ -287,7 +287,7 @@ class Pass {
     out.node_name = alloc.node_name;
     out.networks = networks_of(alloc);
     out.held = *alloc.held;
-    out.metrics = std::move(metrics);
+    out.metrics = metrics;
     out.previous_allocation = alloc.previous_allocation;
     out.reschedule_tracker = alloc.reschedule_tracker;
   }

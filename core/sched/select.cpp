@@ -9,8 +9,8 @@ namespace core::sched {
 
 Networks networks_of(const model::Allocation& alloc) {
   Networks out;
-  if (!alloc.shared.networks.empty()) out[""] = alloc.shared.networks;
-  for (const auto& [task, resources] : alloc.task_resources)
+  if (!alloc.shared->networks.empty()) out[""] = alloc.shared->networks;
+  for (const auto& [task, resources] : *alloc.task_resources)
     if (!resources.networks.empty()) out[task] = resources.networks;
   return out;
 }

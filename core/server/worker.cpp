@@ -27,7 +27,7 @@ void share_time(sched::Decision& decision, Duration took) {
   const auto parts = decision.plan.placements.size() + failed.size();
   if (parts == 0) return;
   const auto part = took / static_cast<std::int64_t>(parts);
-  for (auto& placement : decision.plan.placements) placement.metrics.allocation_time = part;
+  for (auto& placement : decision.plan.placements) placement.metrics.append("AllocationTime", part);
   for (auto& [group, metrics] : failed) metrics.allocation_time = part;
 }
 

@@ -53,12 +53,12 @@ void link_previous(const core::AllocId& previous, const core::AllocId& next, Dra
   draft.put(std::move(alloc), stored, Extent::changing, false);  // the client does not need the link
 }
 
-void place(const model::Plan& plan, const model::Placement& placement, const model::JobPtr& job,
+void place(const model::PlacedAllocs& placed, const model::Placement& placement, const model::JobPtr& job,
            Draft& draft) {
   const auto stored = draft.alloc(placement.id);
   // An allocation that was told to stop is never resumed, because its client may have stopped it already.
   if (stored && stored->server_terminal()) return;
-  auto alloc = model::placed_alloc(plan, placement, job);
+  auto alloc = placed.of(placement, job);
   if (stored) keep_history(alloc, *stored);
   const auto previous = alloc.previous_allocation;
   const auto id = alloc.id;
@@ -91,11 +91,12 @@ void apply_plan(const model::Plan& plan, Draft& draft) {
   // If the job was purged meanwhile, or had so many new versions that this one is no longer kept, no version
   // is found and its placements are skipped. Its stops stand all the same: later plans count on their room.
   std::map<std::uint64_t, model::JobPtr> versions;
+  const model::PlacedAllocs placed(plan);
   for (const auto& placement : plan.placements) {
     const auto version = model::version_of(plan, placement);
     const auto [known, fresh] = versions.try_emplace(version);
     if (fresh) known->second = draft.version(plan.job, version);
-    if (known->second) place(plan, placement, known->second, draft);
+    if (known->second) place(placed, placement, known->second, draft);
   }
   draft.count_deployments();
 }

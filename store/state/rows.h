@@ -108,8 +108,8 @@ class AllocReader {
 
  private:
   struct Placed {
-    std::map<std::string, model::Resources> tasks;
-    model::Resources shared;
+    model::Shared<std::map<std::string, model::Resources>> tasks;
+    model::Shared<model::Resources> shared;
     model::Shared<model::Holdings> held;
     template <class Visit>
     static void fields(Visit&& visit) {

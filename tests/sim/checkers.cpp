@@ -27,8 +27,8 @@ std::string check_node(const core::model::Node& node, const core::model::StateVi
   for (const auto& alloc : state.allocs_on(node.id)) {
     if (alloc->terminal()) continue;
     used += core::model::amount(*alloc);
-    bool free = take_ports(alloc->shared.networks, ports);
-    for (const auto& [task, resources] : alloc->task_resources)
+    bool free = take_ports(alloc->shared->networks, ports);
+    for (const auto& [task, resources] : *alloc->task_resources)
       free = take_ports(resources.networks, ports) && free;
     if (!free) return "a port is taken twice on " + node.name;
   }

@@ -208,10 +208,13 @@ AllocBuilder& AllocBuilder::group(const std::string& name) {
   ASSERT(group != nullptr);
   value_.task_group = name;
   value_.name = alloc_name(value_.job_id, name, name_index_);
-  value_.task_resources.clear();
-  for (const auto& task : group->tasks) value_.task_resources.emplace(task.name, *task.resources);
-  value_.shared.disk_mb = group->ephemeral_disk->size_mb;
-  value_.shared.networks = group->networks;
+  std::map<std::string, Resources> tasks;
+  for (const auto& task : group->tasks) tasks.emplace(task.name, *task.resources);
+  value_.task_resources = std::move(tasks);
+  value_.shared.change([&](auto& shared) {
+    shared.disk_mb = group->ephemeral_disk->size_mb;
+    shared.networks = group->networks;
+  });
   return *this;
 }
 AllocBuilder& AllocBuilder::eval(const EvalId& eval) {
@@ -275,7 +278,7 @@ namespace {
 std::uint32_t group_index(Plan& plan, const Allocation& alloc) {
   for (std::uint32_t i = 0; i < plan.groups.size(); ++i)
     if (plan.groups[i].name == alloc.task_group) return i;
-  plan.groups.push_back({alloc.task_group, alloc.task_resources, alloc.shared});
+  plan.groups.push_back({alloc.task_group, *alloc.task_resources, *alloc.shared});
   return static_cast<std::uint32_t>(plan.groups.size() - 1);
 }
 
@@ -296,8 +299,8 @@ Plan plan_of(const Evaluation& eval, const Job& job, const std::vector<AllocPtr>
     placement.name = alloc->name;
     placement.node_id = alloc->node_id;
     placement.node_name = alloc->node_name;
-    if (!alloc->shared.networks.empty()) placement.networks[""] = alloc->shared.networks;
-    for (const auto& [task, resources] : alloc->task_resources)
+    if (!alloc->shared->networks.empty()) placement.networks[""] = alloc->shared->networks;
+    for (const auto& [task, resources] : *alloc->task_resources)
       if (!resources.networks.empty()) placement.networks[task] = resources.networks;
     placement.previous_allocation = alloc->previous_allocation;
     plan.placements.push_back(std::move(placement));

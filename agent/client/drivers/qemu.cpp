@@ -105,7 +105,7 @@ Result<std::vector<std::string>> Qemu::network_of(const TaskSpec& spec) const {
     std::int64_t port = 0;
     const bool apart = !spec.network.name_space.empty();
     if (!has_label(spec.resources.networks, label, port, apart) &&
-        !has_label(spec.alloc->shared.networks, label, port, apart))
+        !has_label(spec.alloc->shared->networks, label, port, apart))
       return Error{Errc::invalid, "Unknown port label " + core::quoted(label)};
     for (const char* protocol : {"tcp", "udp"})
       forwards += std::string(",hostfwd=") + protocol + "::" + std::to_string(port) + "-:" + inside;

@@ -27,7 +27,7 @@ constexpr const char* kRecord = "record";
 constexpr int kTries = 3;  // plugins can fail when other programs change the firewall at the same time
 
 const core::model::NetworkResource* network_of(const core::model::Allocation& alloc) {
-  return alloc.shared.networks.empty() ? nullptr : &alloc.shared.networks.front();
+  return alloc.shared->networks.empty() ? nullptr : &alloc.shared->networks.front();
 }
 
 bool is_own(const core::model::NetworkResource& network) {
@@ -37,7 +37,7 @@ bool is_own(const core::model::NetworkResource& network) {
 // If the job names a host network for a port, the port is mapped only on that network's address.
 std::vector<PortMapping> mappings(const core::model::Allocation& alloc, bool every_address) {
   std::vector<PortMapping> out;
-  for (const auto& network : alloc.shared.networks)
+  for (const auto& network : alloc.shared->networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports) {
         const bool everywhere = every_address && core::model::wanted_host_network(port).empty();

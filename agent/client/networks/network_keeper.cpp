@@ -47,7 +47,7 @@ void NetworkKeeper::connect(const core::model::AllocPtr& alloc, const core::mode
     loop_.defer(lifetime_.guard([done, error = std::move(error)] { done(error); }));
   };
   if (!networks_) return fail({core::Errc::unsupported, "this node makes no networks"});
-  const auto& network = alloc->shared.networks.front();
+  const auto& network = alloc->shared->networks.front();
   const core::client::TaskEnv env({.alloc = *alloc,
                                    .task = alloc->job->group(alloc->task_group)->tasks.front(),
                                    .node = node,
@@ -66,7 +66,7 @@ void NetworkKeeper::connect(const core::model::AllocPtr& alloc, const core::mode
                                                         .resolver_file = {},
                                                         .hosts_file = {}});
   auto told = std::make_shared<core::model::Allocation>(*alloc);  // plugin arguments may contain variables
-  told->shared.networks.front().cni = env.replace(network.cni);
+  told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });
   const auto submitted = worker().submit(
       [networks = networks_, told, region, made]() -> core::Status {
         TRY(*made, networks->set_up(*told, region, *made));

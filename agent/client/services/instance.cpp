@@ -34,10 +34,10 @@ std::optional<Found> find_in(const std::vector<core::model::NetworkResource>& ne
 // Searches the task's own ports first, then those of the group. A service of the group may use ports of any
 // task.
 std::optional<Found> find_port(const Source& from, const std::string& label) {
-  const auto& tasks = from.alloc.task_resources;
+  const auto& tasks = *from.alloc.task_resources;
   if (const auto own = tasks.find(from.task); own != tasks.end())
     if (auto found = find_in(own->second.networks, label)) return found;
-  if (auto found = find_in(from.alloc.shared.networks, label)) return found;
+  if (auto found = find_in(from.alloc.shared->networks, label)) return found;
   if (!from.task.empty()) return std::nullopt;
   for (const auto& [name, resources] : tasks)
     if (auto found = find_in(resources.networks, label)) return found;

@@ -20,7 +20,7 @@ struct MeshPort {
 };
 
 Result<MeshPort> group_port(const Source& from, const std::string& label) {
-  for (const auto& network : from.alloc.shared.networks)
+  for (const auto& network : from.alloc.shared->networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports)
         if (port.label == label) return MeshPort{network.ip, port.value, port.to > 0 ? port.to : port.value};

@@ -29,7 +29,7 @@ bool is_in_group_network(const TaskSpec& spec, const Options& options) {
 
 core::Result<std::vector<Published>> published_ports(const TaskSpec& spec, const Options& options) {
   std::vector<Published> out;
-  const auto& shared = spec.alloc->shared.networks;
+  const auto& shared = spec.alloc->shared->networks;
   for (const auto& label : options.ports) {
     const auto before = out.size();
     each_port(shared, [&](const auto& network, const auto& port) {

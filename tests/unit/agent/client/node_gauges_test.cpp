@@ -28,11 +28,11 @@ TEST_CASE("a node's gauges count its allocations and what they take", "[metrics]
   std::map<core::AllocId, core::client::AllocRunner> allocs;
   const auto add = [&](const std::string& id) {
     auto placed = test::place(spec, id);
-    placed->task_resources["main"].cpu = 300;
-    placed->task_resources["main"].memory_mb = 64;
-    placed->task_resources["main"].disk_mb = 0;
-    placed->shared.cpu = placed->shared.memory_mb = 0;
-    placed->shared.disk_mb = 150;
+    placed->task_resources.change([](auto& tasks) {
+      tasks["main"].cpu = 300;
+      tasks["main"].memory_mb = 64;
+    });
+    placed->shared.change([](auto& shared) { shared.disk_mb = 150; });
     return allocs.emplace(placed->id, core::client::AllocRunner(placed, {}, core::Rng(1), now)).first;
   };
   add("waits");

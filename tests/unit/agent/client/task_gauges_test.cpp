@@ -27,8 +27,10 @@ struct Rig {
     alloc.id.text = "a1";
     alloc.job_id.text = "shop";
     alloc.task_group = "web";
-    alloc.task_resources["main"].cpu = 500;
-    alloc.task_resources["main"].memory_mb = 2;
+    alloc.task_resources.change([](auto& tasks) {
+      tasks["main"].cpu = 500;
+      tasks["main"].memory_mb = 2;
+    });
   }
   void look(const TaskUse& use, core::Duration since_start) {
     gauges.begin();

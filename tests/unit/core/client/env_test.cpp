@@ -42,10 +42,11 @@ core::model::NetworkResource network(const std::string& ip) {
 TEST_CASE("a task knows who it is, where it is and what it may use", "[client][env]") {
   World world;
   world.alloc = place(world.spec, "11112222-0000-0000-0000-000000000000");
-  auto& resources = world.alloc->task_resources["main"];
-  resources.cpu = 500;
-  resources.memory_mb = 256;
-  resources.memory_max_mb = 512;
+  world.alloc->task_resources.change([](auto& tasks) {
+    tasks["main"].cpu = 500;
+    tasks["main"].memory_mb = 256;
+    tasks["main"].memory_max_mb = 512;
+  });
   const auto env = world.env().variables();
   CHECK(env.at("NOMAD_ALLOC_ID") == "11112222-0000-0000-0000-000000000000");
   CHECK(env.at("NOMAD_ALLOC_NAME") == "shop.web[0]");
@@ -67,11 +68,11 @@ TEST_CASE("a task knows who it is, where it is and what it may use", "[client][e
 TEST_CASE("a task knows its addresses in every release's spelling", "[client][env]") {
   World world;
   world.alloc = place(world.spec);
-  world.alloc->task_resources["main"].networks = {network("10.0.0.1")};
-  world.alloc->task_resources["side"].networks = {network("10.0.0.1")};
+  world.alloc->task_resources.change(
+      [&](auto& tasks) { tasks["main"].networks = tasks["side"].networks = {network("10.0.0.1")}; });
   auto shared = network("10.0.0.2");
   shared.dynamic_ports = {{"grpc", 30000, 9090, "default"}};
-  world.alloc->shared.networks = {shared};
+  world.alloc->shared.change([&](auto& group) { group.networks = {shared}; });
   const auto env = world.env().variables();
   CHECK(env.at("NOMAD_IP") == "10.0.0.1");
   CHECK(env.at("NOMAD_PORT_http") == "23456");

@@ -277,8 +277,10 @@ TEST_CASE("one host port is given once", "[leader][plan]") {
     return AllocBuilder(job, node, n)
         .id(test::uuid(n))
         .with([](Allocation& a) {
-          a.shared.networks[0].ip = "192.168.0.100";
-          a.shared.networks[0].device = "eth0";
+          a.shared.change([](auto& shared) {
+            shared.networks[0].ip = "192.168.0.100";
+            shared.networks[0].device = "eth0";
+          });
         })
         .share();
   };

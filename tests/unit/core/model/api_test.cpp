@@ -38,10 +38,12 @@ AllocPtr with_ports() {
   const auto job = JobBuilder().static_port("admin", 8080).port("web").port("api").share();
   return AllocBuilder(job, NodeBuilder().share())
       .with([](Allocation& a) {
-        auto& network = a.shared.networks[0];
-        network.ip = "192.168.0.100";
-        network.dynamic_ports[0].value = 20001;
-        network.dynamic_ports[1].value = 20002;
+        a.shared.change([](auto& shared) {
+          auto& network = shared.networks[0];
+          network.ip = "192.168.0.100";
+          network.dynamic_ports[0].value = 20001;
+          network.dynamic_ports[1].value = 20002;
+        });
       })
       .share();
 }

@@ -33,6 +33,14 @@ TEST_CASE("what is kept as text is what it was", "[model][kept]") {
   CHECK_FALSE(kept == Kept<AllocMetric>());
 }
 
+TEST_CASE("a member that is appended gives the text of the whole value", "[model][kept]") {
+  auto whole = GENERATE(metric(), AllocMetric{});
+  Kept<AllocMetric> kept(whole);
+  whole.allocation_time = Duration(GENERATE(0, 7021));
+  kept.append("AllocationTime", whole.allocation_time);
+  CHECK(kept.text() == to_compact_json(whole));
+}
+
 TEST_CASE("what has its usual value is kept as nothing", "[model][kept]") {
   const auto kept =
       GENERATE(Kept<AllocMetric>(), Kept<AllocMetric>(AllocMetric{}), Kept<AllocMetric>::of("{}"));

@@ -143,7 +143,7 @@ TEST_CASE("a change that does not touch the tasks is made in place", "[sched][up
     CHECK(alloc->job_version == 1);
     CHECK(alloc->metrics.value().nodes_available.at("dc1") == 2);
     const auto same = std::find_if(old.begin(), old.end(), [&](const auto& a) { return a->id == alloc->id; });
-    CHECK(alloc->shared.networks == (*same)->shared.networks);
+    CHECK(alloc->shared->networks == (*same)->shared->networks);
     CHECK(alloc->node_id == (*same)->node_id);
   }
   CHECK(world.decide(*job).plan.empty());
@@ -193,7 +193,7 @@ TEST_CASE("a purged job registered anew replaces what an older one left", "[sche
   world.run(*job);
   const auto live = world.live(*job);
   REQUIRE(live.size() == 1);
-  CHECK(live[0]->task_resources.at("server").cpu == 300);
+  CHECK(live[0]->task_resources->at("server").cpu == 300);
 }
 
 TEST_CASE("an update block with max_parallel = 0 replaces everything at once", "[sched][rollout]") {

@@ -285,7 +285,7 @@ TEST_CASE("what is lost before a promotion comes back as it was, and a lost cana
     CHECK(lost == 0);
     CHECK(r.running(*job) == "3o 1s 0n");
     for (const auto& alloc : r.live(*job))
-      CHECK(alloc->task_resources.at("server").cpu == (alloc->is_canary() ? 200 : 100));
+      CHECK(alloc->task_resources->at("server").cpu == (alloc->is_canary() ? 200 : 100));
   }
   SECTION("the canary") {
     const auto canary = *std::find_if(live.begin(), live.end(), [](const auto& a) { return a->is_canary(); });

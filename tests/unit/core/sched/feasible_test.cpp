@@ -154,7 +154,7 @@ TEST_CASE("a port on a host network goes where that is", "[sched][feasible]") {
       [](Job& j) { j.groups[0].networks[0].dynamic_ports[0].host_network = "public"; }));
   world.run(*job);
   REQUIRE(world.live(*job).size() == 1);
-  CHECK(world.live(*job)[0]->shared.networks.back().ip == "203.0.113.7");
+  CHECK(world.live(*job)[0]->shared->networks.back().ip == "203.0.113.7");
 }
 
 TEST_CASE("a group goes where its volumes are, and may be written to if it wants that", "[sched][feasible]") {

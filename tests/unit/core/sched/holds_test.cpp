@@ -65,7 +65,7 @@ TEST_CASE("no core is given twice, and each is worth its share of the node's MHz
   std::set<std::string> cores;
   for (const auto& alloc : live) {
     cores.insert(held(alloc).cores.text());
-    CHECK(alloc->task_resources.at("server").cpu == 1000);
+    CHECK(alloc->task_resources->at("server").cpu == 1000);
   }
   CHECK(cores == std::set<std::string>{"1", "2", "3"});
   CHECK(decision.eval.failed_groups.at("g").dimension_exhausted ==
@@ -109,7 +109,7 @@ TEST_CASE("an update in place leaves a task its cores", "[sched][cores]") {
   CHECK(after->id == before->id);
   CHECK(after->job_version == 1);
   CHECK(held(after) == held(before));
-  CHECK(after->task_resources.at("server").cpu == 2000);
+  CHECK(after->task_resources->at("server").cpu == 2000);
 }
 
 TEST_CASE("of two plans that want one core the leader lets one through", "[sched][cores][leader]") {

@@ -19,8 +19,8 @@ TEST_CASE("a placement with ports gets them from its node", "[sched][network]") 
   world.run(*job);
   std::set<std::int64_t> ports;
   for (const auto& alloc : world.live(*job)) {
-    REQUIRE(alloc->shared.networks.size() == 1);
-    const auto& network = alloc->shared.networks[0];
+    REQUIRE(alloc->shared->networks.size() == 1);
+    const auto& network = alloc->shared->networks[0];
     CHECK(network.ip == world.state().node(alloc->node_id)->resources.networks.at(0).ip);
     ports.insert(network.dynamic_ports.at(0).value);
   }
@@ -93,7 +93,7 @@ TEST_CASE("task networks of v0.1.x jobs get ports too", "[sched][network]") {
   }));
   world.run(*job);
   const auto alloc = world.live(*job).at(0);
-  CHECK(alloc->task_resources.at("server").networks.at(0).dynamic_ports.at(0).value >= 20000);
+  CHECK(alloc->task_resources->at("server").networks.at(0).dynamic_ports.at(0).value >= 20000);
 }
 
 TEST_CASE("the range of dynamic ports can be set", "[sched][network]") {

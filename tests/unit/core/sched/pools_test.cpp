@@ -59,9 +59,9 @@ TEST_CASE("a pool allows or forbids memory oversubscription, or leaves it to the
   world.node(1, "own");
   const auto alloc = world.place("a", "own");
   const bool allowed = own == "null" ? in_cluster : own == "true";
-  for (const auto& [task, resources] : alloc->task_resources)
+  for (const auto& [task, resources] : *alloc->task_resources)
     CHECK(resources.memory_max_mb == (allowed ? 600 : 0));
-  CHECK(alloc->task_resources.size() == 1);
+  CHECK(alloc->task_resources->size() == 1);
 }
 
 TEST_CASE("load is evened out in the pools that spread it", "[sched][pools][rebalance]") {

@@ -187,8 +187,8 @@ TEST_CASE("an allocation's ports come back when it is removed", "[sched][ports]"
   PortIndex index(node_with({network("10.0.0.1")}));
   Rng rng(1);
   model::Allocation alloc;
-  alloc.task_resources["web"].networks = index.offer({{"web", {ask({80}, {"d"})}}}, kRange, rng)->at("web");
-  const Networks same{{"web", alloc.task_resources["web"].networks}};
+  const Networks same{{"web", index.offer({{"web", {ask({80}, {"d"})}}}, kRange, rng)->at("web")}};
+  alloc.task_resources.change([&](auto& tasks) { tasks["web"].networks = same.at("web"); });
   CHECK_FALSE(index.collides(same));
   index.add(alloc);
   CHECK(index.collides(same));

@@ -160,7 +160,7 @@ class Story {
     std::set<std::int64_t> ports;
     for (const auto& alloc : world_.state().allocs_on(node.id)) {
       if (alloc->terminal()) continue;
-      for (const auto& network : alloc->shared.networks)
+      for (const auto& network : alloc->shared->networks)
         for (const auto* list : {&network.reserved_ports, &network.dynamic_ports})
           for (const auto& port : *list) expect(ports.insert(port.value).second, "port given twice");
     }

@@ -124,12 +124,12 @@ TEST_CASE("a placement records the best nodes and their scores", "[sched][rank]"
   const auto job = world.add(JobBuilder("web").group("api", 2).task("server"));
   const auto plan = world.run(*job).plan;
   const auto& first = plan.placements.at(0);
-  REQUIRE(first.metrics.score_meta.size() == 5);
-  CHECK(first.metrics.score_meta[0].node == first.node_id);
-  CHECK(first.metrics.score_meta[0].scores.contains("binpack"));
+  REQUIRE(first.metrics.value().score_meta.size() == 5);
+  CHECK(first.metrics.value().score_meta[0].node == first.node_id);
+  CHECK(first.metrics.value().score_meta[0].scores.contains("binpack"));
   const auto& second = plan.placements.at(1);
-  REQUIRE(second.metrics.score_meta.size() == 1);
-  CHECK(second.metrics.score_meta[0].node == second.node_id);
+  REQUIRE(second.metrics.value().score_meta.size() == 1);
+  CHECK(second.metrics.value().score_meta[0].node == second.node_id);
 }
 
 TEST_CASE("sticky data stays on its node if it can", "[sched][rank]") {

@@ -33,7 +33,7 @@ TEST_CASE("a new service job is placed, as many as it wants, under its names", "
   for (const auto& alloc : world.live(*job)) {
     CHECK(alloc->eval_id == decision.eval.id);
     CHECK_FALSE(alloc->node_name.empty());
-    CHECK(alloc->task_resources.at("server").cpu == 500);
+    CHECK(alloc->task_resources->at("server").cpu == 500);
     CHECK(alloc->metrics.value().nodes_evaluated == 3);
     CHECK(alloc->metrics.value().nodes_available == std::map<std::string, std::int64_t>{{"dc1", 3}});
     CHECK(alloc->metrics.value().scores.contains(alloc->node_id.text + ".binpack"));

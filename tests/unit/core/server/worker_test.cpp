@@ -43,7 +43,7 @@ TEST_CASE("placements share the time that their decision took", "[server][worker
   CHECK(done.results[0].token == "lease");
   const auto& placements = done.results[0].plan.placements;
   REQUIRE(placements.size() == 3);
-  for (const auto& placement : placements) CHECK(placement.metrics.allocation_time == 2ms);
+  for (const auto& placement : placements) CHECK(placement.metrics.value().allocation_time == 2ms);
 }
 
 TEST_CASE("what found no place says how long it was looked for", "[server][worker]") {

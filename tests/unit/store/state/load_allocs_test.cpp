@@ -84,8 +84,11 @@ TEST_CASE("allocations with little in common are what they were after a restart"
     auto& placements = plan.placements;
     placements[2].group = placements[3].group = 1;
     placements[3].networks["Metrics"].emplace_back().ip = "10.0.0.1";
-    placements[4].metrics.constraint_filtered = {{"},\"Metrics\":{", 2}};
-    placements[5].metrics.scores = {{"binpack", 0.1}};
+    core::model::AllocMetric odd, scored;
+    odd.constraint_filtered = {{"},\"Metrics\":{", 2}};
+    scored.scores = {{"binpack", 0.1}};
+    placements[4].metrics = odd;
+    placements[5].metrics = scored;
     placements[6].metrics = {};
     s.done(placing);
     before = s.view().allocs_of(key);
@@ -96,6 +99,6 @@ TEST_CASE("allocations with little in common are what they were after a restart"
   const auto after = state->view()->allocs_of(key);
   REQUIRE(after.size() == before.size());
   for (std::size_t i = 0; i < after.size(); ++i) CHECK(to_json(*after[i]) == to_json(*before[i]));
-  CHECK(after[2]->task_resources.at("Metrics").cpu == 7);
+  CHECK(after[2]->task_resources->at("Metrics").cpu == 7);
   CHECK(after[4]->metrics.value().constraint_filtered.size() == 1);
 }

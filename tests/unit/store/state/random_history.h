@@ -61,7 +61,9 @@ class RandomHistory {
       placement.id = alloc_id();
       placement.name = plan.job.id.text + ".api[0]";
       placement.node_id = node_id();
-      placement.metrics.scores["binpack"] = 0.25;
+      auto metrics = placement.metrics.value();
+      metrics.scores["binpack"] = 0.25;
+      placement.metrics = metrics;
       if (some(3) == 0) placement.previous_allocation = alloc_id();
       plan.placements.push_back(std::move(placement));
     }

@@ -133,8 +133,10 @@ TEST_CASE("an allocation reads as the model writes it, with the job version it w
   auto& s = r.scene;
   auto event = s.placing(1);
   auto& placement = event.plans[0].placements[0];
-  placement.metrics.nodes_evaluated = 2;
-  placement.metrics.score_meta.push_back({NodeId{test::uuid(1)}, {{"binpack", 0.5}}, 0.5});
+  core::model::AllocMetric metrics;
+  metrics.nodes_evaluated = 2;
+  metrics.score_meta.push_back({NodeId{test::uuid(1)}, {{"binpack", 0.5}}, 0.5});
+  placement.metrics = metrics;
   placement.networks[""].emplace_back().dynamic_ports.push_back({.label = "http", .value = 20001});
   placement.reschedule_tracker.emplace().events.push_back({test::kEpoch, AllocId{"x"}, NodeId{"y"}, 5s});
   s.done(event);

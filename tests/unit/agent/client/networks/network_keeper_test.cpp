@@ -28,9 +28,11 @@ struct Rig {
     out->id = {"a1"};
     out->task_group = "g";
     out->job = job;
-    auto& network = out->shared.networks.emplace_back();
-    network.mode = "none";
-    network.hostname = "${NOMAD_GROUP_NAME}-1";
+    out->shared.change([](auto& shared) {
+      auto& network = shared.networks.emplace_back();
+      network.mode = "none";
+      network.hostname = "${NOMAD_GROUP_NAME}-1";
+    });
     return out;
   }
   core::Status connect(NetworkKeeper& keeper) {

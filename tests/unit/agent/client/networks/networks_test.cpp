@@ -78,7 +78,7 @@ TEST_CASE("a group without a network has 127.0.0.1, is found again and taken dow
   const GroupNetworks networks({.records = dir / "records", .name_spaces = dir / "spaces"});
   core::model::Allocation alloc;
   alloc.id = {"a1"};
-  alloc.shared.networks.emplace_back().mode = "none";
+  alloc.shared.change([](auto& shared) { shared.networks.emplace_back().mode = "none"; });
   const auto made = networks.set_up(alloc, "global", {});
   REQUIRE(made.ok());
   CHECK(is_name_space(made->name_space));

@@ -21,8 +21,9 @@ core::model::NetworkResource network(const std::string& ip, const std::string& l
 core::model::Allocation allocation() {
   const auto job = test::JobBuilder("shop").group("web").task("main").share();
   auto out = test::AllocBuilder(job, test::NodeBuilder(1).share()).id("a1").build();
-  out.shared.networks = {network("10.0.0.5", "http", 21000, 80)};
-  out.task_resources["main"].networks = {network("10.0.0.5", "admin", 22000)};
+  out.shared.change([](auto& shared) { shared.networks = {network("10.0.0.5", "http", 21000, 80)}; });
+  out.task_resources.change(
+      [](auto& tasks) { tasks["main"].networks = {network("10.0.0.5", "admin", 22000)}; });
   return out;
 }
 

@@ -13,11 +13,12 @@ namespace {
 core::model::Allocation allocation() {
   const auto job = test::JobBuilder("shop").group("web").task("main").share();
   auto out = test::AllocBuilder(job, test::NodeBuilder(1).share()).id("a1").build();
-  auto& network = out.shared.networks.emplace_back();
+  core::model::NetworkResource network;
   network.ip = "10.0.0.5";
   network.dynamic_ports = {{"connect-proxy-page", 21000, -1, "default"},
                            {"http", 22000, 80, "default"},
                            {"health", 23000, -1, "default"}};
+  out.shared.change([&](auto& shared) { shared.networks.push_back(network); });
   return out;
 }
 
