@@ -228,6 +228,9 @@ sim: $(OUT)/sim
 # The same for gossip: members instead of servers. Its figures are `sim --gossip-figures`.
 sim-gossip: $(OUT)/sim
 	$(OUT)/sim --gossip --servers $(SERVERS) $(if $(SEED),--seed $(SEED),--seeds $(SIM_SEEDS) --from $(SIM_FROM))
+# The same for one client.
+sim-client: $(OUT)/sim
+	$(OUT)/sim --client $(if $(SEED),--seed $(SEED),--seeds $(SIM_SEEDS) --from $(SIM_FROM))
 # Bugs put in on purpose; each must be found. MUTANT=name picks some, SEEDS=n is how long to look.
 SIM_OBJECTS := $(SIM_AGENT) $(call objects,tests/sim) $(SUPPORT) $(call libs,net store core)
 mutants: $(OUT)/sim
@@ -269,6 +272,6 @@ guest-test: build/nomad
 clean:
 	rm -rf build
 FORCE:
-.PHONY: all deps dev demo test unit unit-programs sim sim-gossip mutants fuzz lint bench bench-save bench-compare format install deb guest-test clean FORCE
+.PHONY: all deps dev demo test unit unit-programs sim sim-gossip sim-client mutants fuzz lint bench bench-save bench-compare format install deb guest-test clean FORCE
 .PRECIOUS: $(OUT)/%.o build/catch/%.o
 -include $(shell find $(OUT) -name '*.d' 2>/dev/null)

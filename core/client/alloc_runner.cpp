@@ -111,7 +111,7 @@ void AllocRunner::on_prepared(const AllocPrepared& in, Now now, std::vector<Acti
     if (!in.note.empty()) member.runner.note(in.note, now);
     if (member.runner.phase() == Phase::attaching) member.runner.attach(alloc_, then);
     if (!member.runner.announced()) continue;
-    if (in.status.ok() && !stop_wanted_)
+    if (in.status.ok() && !stop_wanted_ && !is_overdue(now))
       member.runner.start(alloc_, now, then);
     else
       member.runner.withdraw();
@@ -223,7 +223,7 @@ void AllocRunner::on_task(const TaskUnhealthy& in, Now now, std::vector<Action>&
 
 void AllocRunner::settle(Now now, std::vector<Action>& then) {
   if (stage_ != Stage::working) return;
-  if (ends_at_ && *ends_at_ <= now.at && !stop_wanted_ && !done() && !std::exchange(ran_out_, true))
+  if (is_overdue(now) && !stop_wanted_ && !done() && !std::exchange(ran_out_, true))
     stop_why_ = events::ran_out(now.wall);
   if (!stop_wanted_ && !stop_why_) stop_why_ = reason_to_stop(now);
   if (stop_wanted_ || stop_why_) stop_members(now, then);

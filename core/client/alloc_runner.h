@@ -136,6 +136,7 @@ class AllocRunner {
   std::optional<model::TaskEvent> reason_to_stop(Now now) const;
   bool only_sidecars_left() const;
   void limit_time(Now now);
+  bool is_overdue(Now now) const { return ends_at_ && *ends_at_ <= now.at; }
   bool may_start(Role role) const;
   bool may_begin(const Member& member) const;
   template <class Wanted>

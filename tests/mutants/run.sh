@@ -41,14 +41,16 @@ for patch in tests/mutants/*.patch; do
   mkdir -p "$dir"
   servers=$(sed -n 's/^Servers: //p' "$patch")
   members=$(sed -n 's/^Members: //p' "$patch")
+  subject=${members:+gossip}
+  ! grep -q '^Clients: ' "$patch" || subject=client
   if ! build >"$dir/build" 2>&1; then
-    echo "| $name | ${servers:-gossip} | - | does not apply or build, see $dir/build |"
+    echo "| $name | ${servers:-$subject} | - | does not apply or build, see $dir/build |"
     failed=$((failed + 1))
-  elif "$dir/sim" ${members:+--gossip} --servers "${servers:-$members}" --seeds "$seeds" --jobs "$jobs" --failures 1 --shrink 0 >"$dir/out" 2>"$dir/err"; then
-    echo "| $name | ${servers:-gossip} | - | **not found** by $seeds seeds |"
+  elif "$dir/sim" ${subject:+--$subject} --servers "${servers:-${members:-0}}" --seeds "$seeds" --jobs "$jobs" --failures 1 --shrink 0 >"$dir/out" 2>"$dir/err"; then
+    echo "| $name | ${servers:-$subject} | - | **not found** by $seeds seeds |"
     failed=$((failed + 1))
   else
-    echo "| $name | ${servers:-gossip} | $(verdict) |"
+    echo "| $name | ${servers:-$subject} | $(verdict) |"
     passed=$((passed + 1))
     rm -f "$dir/sim"
   fi

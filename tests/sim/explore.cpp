@@ -5,6 +5,7 @@
 //   sim --seed 4711                replays one seed and prints what happens
 //   sim --crash-points 20          this many short runs, with a crash at every change on disk
 //   sim --gossip [--seeds 100]     gossip members instead of whole servers
+//   sim --client [--seeds 2000]    one client instead of servers
 //   sim --gossip-figures           how fast gossip detects changes, and what it costs
 // --servers N: number of servers or members, otherwise chosen by the seed. --jobs N: number of parallel
 // processes. --failures N: stops after this many failed seeds. --shrink N: searches shorter runs for this
@@ -20,6 +21,7 @@
 #include <thread>
 
 #include "core/base/integer.h"
+#include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
 #include "tests/sim/gossip/figures.h"
 #include "tests/sim/gossip/history.h"
@@ -38,7 +40,8 @@ struct Asked {
   std::uint64_t crash_points = 0;  // not 0: run these instead
   std::uint64_t trouble_ms = sim::kTrouble / std::chrono::milliseconds(1);
   std::string only;
-  bool gossip = false, gossip_figures = false;
+  sim::Subject subject = sim::Subject::servers;
+  bool gossip_figures = false;
 
   sim::Setup setup(bool talk) const;
 };
@@ -53,7 +56,7 @@ std::vector<std::size_t> numbers(const std::string& text) {
 }
 
 sim::Setup Asked::setup(bool talk) const {
-  sim::Setup out{.gossip = gossip,
+  sim::Setup out{.subject = subject,
                  .servers = servers,
                  .only = std::nullopt,
                  .trouble = std::chrono::milliseconds(trouble_ms),
@@ -76,8 +79,8 @@ core::Result<Asked> read_arguments(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     const std::string flag = argv[i];
     const auto number = numbers.find(flag);
-    if (flag == "--gossip") {
-      asked.gossip = true;
+    if (flag == "--gossip" || flag == "--client") {
+      asked.subject = flag == "--gossip" ? sim::Subject::gossip : sim::Subject::client;
     } else if (flag == "--gossip-figures") {
       asked.gossip_figures = true;
     } else if (flag == "--only" && i + 1 < argc) {
@@ -93,22 +96,26 @@ core::Result<Asked> read_arguments(int argc, char** argv) {
   return asked;
 }
 
-template <class History>
-std::string run_once_or_twice(std::uint64_t seed, const sim::Setup& setup) {
-  const auto first = History(seed, setup).run();
-  if (!first.broken.empty() || seed % kTwiceEvery != 0) return first.broken;
-  const auto second = History(seed, setup).run();
-  return first.history == second.history ? "" : "two runs of the seed differ";
+// Calls `use` with a new history of the setup's subject.
+template <class Use>
+auto with_history(std::uint64_t seed, const sim::Setup& setup, Use use) {
+  if (setup.subject == sim::Subject::gossip) return use(sim::gossip::History(seed, setup));
+  if (setup.subject == sim::Subject::client) return use(sim::client::History(seed, setup));
+  return use(sim::History(seed, setup));
 }
 
 std::string run_seed(std::uint64_t seed, const sim::Setup& setup) {
-  return setup.gossip ? run_once_or_twice<sim::gossip::History>(seed, setup)
-                      : run_once_or_twice<sim::History>(seed, setup);
+  const auto run = [](auto&& history) {
+    const auto outcome = history.run();
+    return std::pair(outcome.broken, outcome.history);
+  };
+  const auto first = with_history(seed, setup, run);
+  if (!first.first.empty() || seed % kTwiceEvery != 0) return first.first;
+  return first == with_history(seed, setup, run) ? "" : "two runs of the seed differ";
 }
 
 std::size_t planned_faults(std::uint64_t seed, const sim::Setup& setup) {
-  return setup.gossip ? sim::gossip::History(seed, setup).planned().size()
-                      : sim::History(seed, setup).planned().size();
+  return with_history(seed, setup, [](auto&& history) { return history.planned().size(); });
 }
 
 std::string words(const sim::Outcome& o) {
@@ -122,13 +129,19 @@ std::string words(const sim::gossip::Outcome& o) {
          core::format_duration(o.took_to_agree) + " after healing";
 }
 
-template <class History>
+std::string words(const sim::client::Outcome& o) {
+  return std::to_string(o.allocs) + " allocations, " + std::to_string(o.faults) + " faults";
+}
+
 int replay(const Asked& asked) {
-  const auto outcome = History(asked.seed, asked.setup(true)).run();
-  std::printf("seed %lu: %s, history %s\n", asked.seed, words(outcome).c_str(),
-              core::to_hex(outcome.history).c_str());
-  if (!outcome.broken.empty()) std::printf("seed %lu: %s\n", asked.seed, outcome.broken.c_str());
-  const bool good = outcome.broken.empty();
+  const auto broken = with_history(asked.seed, asked.setup(true), [&asked](auto&& history) {
+    const auto outcome = history.run();
+    std::printf("seed %lu: %s, history %s\n", asked.seed, words(outcome).c_str(),
+                core::to_hex(outcome.history).c_str());
+    return outcome.broken;
+  });
+  const bool good = broken.empty();
+  if (!good) std::printf("seed %lu: %s\n", asked.seed, broken.c_str());
   std::printf("%d passed, %d failed\n", good ? 1 : 0, good ? 0 : 1);
   return good ? 0 : 1;
 }
@@ -177,8 +190,7 @@ int main(int argc, char** argv) {
   }
   const auto& asked = *arguments;
   if (asked.gossip_figures) return sim::gossip::print_figures();
-  if (asked.seed != 0)
-    return asked.gossip ? replay<sim::gossip::History>(asked) : replay<sim::History>(asked);
+  if (asked.seed != 0) return replay(asked);
   const bool points = asked.crash_points != 0;
   const auto count = points ? asked.crash_points : asked.seeds;
   std::vector<std::pair<std::uint64_t, std::string>> failed;
@@ -192,11 +204,10 @@ int main(int argc, char** argv) {
         if (points)
           std::printf("  replay with: build/release/sim --crash-points 1 --from %lu\n", seed);
         else
-          std::printf("  replay with: make sim%s SEED=%lu SERVERS=%lu\n", asked.gossip ? "-gossip" : "", seed,
-                      asked.servers);
+          std::printf("  replay with: %s %s\n", argv[0], sim::arguments(seed, asked.setup(false)).c_str());
         if (!points) failed.emplace_back(seed, wrong);
       });
-  if (!points && !asked.gossip) print_speed(tally.passed);
+  if (!points && asked.subject == sim::Subject::servers) print_speed(tally.passed);
   for (std::size_t i = 0; i < std::min<std::size_t>(asked.shrink, failed.size()); ++i)
     print_shrunk(argv[0], failed[i].first, shrink(failed[i], asked.setup(false)));
   std::printf("%lu passed, %lu failed\n", tally.passed, tally.failed);

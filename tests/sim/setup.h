@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -11,8 +12,15 @@ namespace sim {
 
 inline constexpr core::Duration kTrouble = std::chrono::seconds(20);
 
+// What is simulated: whole servers, members of gossip, or one client.
+enum class Subject { servers, gossip, client };
+// As in `sim --gossip` and `make sim-gossip`; empty for servers.
+constexpr std::string_view name_of(Subject subject) {
+  return subject == Subject::gossip ? "gossip" : subject == Subject::client ? "client" : "";
+}
+
 struct Setup {
-  bool gossip = false;                           // gossip members instead of whole servers
+  Subject subject = Subject::servers;
   std::size_t servers = 0;                       // or members; 0: drawn from the seed
   std::optional<std::vector<std::size_t>> only;  // numbers (from 1) of the faults to inject; default: all
   core::Duration trouble = kTrouble;             // duration of the faulty phase

@@ -77,7 +77,8 @@ std::string truth_of(const std::string& broken) {
 }
 
 std::string arguments(std::uint64_t seed, const Setup& setup) {
-  auto out = (setup.gossip ? "--gossip --seed " : "--seed ") + std::to_string(seed);
+  auto out = "--seed " + std::to_string(seed);
+  if (setup.subject != Subject::servers) out += " --" + std::string(name_of(setup.subject));
   if (setup.servers != 0) out += " --servers " + std::to_string(setup.servers);
   if (setup.only) {
     out += " --only ";

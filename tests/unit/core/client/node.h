@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/client/client.h"
+#include "tests/support/client_disk.h"
 
 namespace test {
 
@@ -68,7 +69,7 @@ class Node {
   void feed(const Input& input) {
     auto out = client.step(input, now);
     for (auto& request : out.send) sent.push_back(std::move(request));
-    for (auto& record : out.save.records) remember(record);
+    for (auto& record : out.save.records) remember(disk, record);
     for (auto& action : out.save.then) actions.push_back(std::move(action));
   }
   void pass(Duration time) {
@@ -164,19 +165,6 @@ class Node {
       return found;
     }
     return std::nullopt;
-  }
-  RestoredAlloc& on_disk(const AllocId& id) {
-    for (auto& item : disk.allocs)
-      if (item.alloc->id == id) return item;
-    return disk.allocs.emplace_back();
-  }
-  void remember(const Record& record) {
-    if (const auto* alloc = std::get_if<AllocSaved>(&record)) on_disk(alloc->alloc->id).alloc = alloc->alloc;
-    if (const auto* task = std::get_if<TaskSaved>(&record))
-      on_disk(task->task.alloc).tasks[task->task.task] = task->record;
-    if (const auto* gone = std::get_if<AllocForgotten>(&record))
-      std::erase_if(disk.allocs, [&](const auto& item) { return item.alloc->id == gone->alloc; });
-    if (const auto* seen = std::get_if<SeenSaved>(&record)) disk.seen = *seen;
   }
 };
 

@@ -68,6 +68,17 @@ TEST_CASE("the time goes on while no agent is there", "[client][limit]") {
   CHECK(next.take<KillTask>());
 }
 
+TEST_CASE("one that reaches its node too late starts no task", "[client][limit]") {
+  Node node;
+  node.join();
+  const auto alloc = limited(node, 60s);
+  node.pass(61s);
+  node.assign({alloc}, 20);
+  node.feed(AllocPrepared{alloc->id, core::ok_status()});
+  CHECK(!node.take<StartTask>());
+  CHECK(node.client.alloc({"a1"})->report().client_description == "allocation exceeded max_run_duration");
+}
+
 TEST_CASE("one that ends in time is left alone", "[client][limit]") {
   Node node;
   node.join();

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/client/checkers.h"
+
+#include <algorithm>
+
+#include "core/client/task_events.h"
+#include "tests/sim/client/allocs.h"
+
+namespace sim::client {
+namespace {
+
+using core::model::Allocation;
+using core::model::TaskStatus;
+
+// The leader, the other tasks and the sidecars are stopped one after the other, and a start that is under way
+// is answered first.
+constexpr core::Duration kStoppedWithin = 3 * kKillTimeout + std::chrono::seconds(2);
+
+// No value for what the servers have stopped: its poststop tasks run to their end.
+std::optional<core::WallTime> limit_of(const Allocation& alloc) {
+  const auto& limit = group_of(alloc).max_run_duration;
+  return limit && !alloc.server_terminal() ? std::optional(alloc.create_time + *limit) : std::nullopt;
+}
+
+bool has_lost_a_task(const Allocation& alloc) {
+  return std::any_of(alloc.task_states.begin(), alloc.task_states.end(), [&](const auto& one) {
+    return one.second.failed || (one.second.state == TaskStatus::dead && runs_for_ever(alloc, one.first));
+  });
+}
+
+}  // namespace
+
+std::string check_start(const core::client::StartTask& order, core::WallTime now) {
+  const auto limit = limit_of(*order.alloc);
+  return limit && *limit <= now ? order.task.alloc.text + " starts a task after its time has run out" : "";
+}
+
+std::string check_time_limit(const Allocation& alloc, const Host& host, const Processes& processes,
+                             const World& world) {
+  const auto limit = limit_of(alloc);
+  if (!limit) return "";
+  if (world.wall() < *limit && alloc.client_description == core::client::events::kRanOut)
+    return alloc.id.text + " has failed for its time too early";
+  const auto up = host.up_since();
+  if (!up || std::min(world.now() - *up, world.wall() - *limit) < kStoppedWithin) return "";
+  for (const auto& task : group_of(alloc).tasks)
+    if (processes.runs({alloc.id, task.name})) return alloc.id.text + " runs after its time has run out";
+  return "";
+}
+
+std::string check_health(const Allocation& alloc, const Processes& processes, core::WallTime now) {
+  if (!alloc.health.healthy) return "";
+  if (!group_of(alloc).update) return alloc.id.text + " has a health and no deployment";
+  const auto& update = *group_of(alloc).update;
+  if (alloc.is_healthy() && processes.longest_run({alloc.id, kMain}) < update.min_healthy_time)
+    return alloc.id.text + " is healthy before its task has run for min_healthy_time";
+  if (alloc.is_unhealthy() && !has_lost_a_task(alloc) && now < alloc.create_time + update.healthy_deadline)
+    return alloc.id.text + " is unhealthy before its deadline, and no task has failed";
+  return "";
+}
+
+std::string check_settled(const Allocation& alloc, const Processes& processes) {
+  if ((alloc.job->ends() || alloc.server_terminal()) && !alloc.client_terminal())
+    return alloc.id.text + " has not ended";
+  if (group_of(alloc).update && !alloc.server_terminal() && !alloc.health.healthy)
+    return alloc.id.text + " is neither healthy nor unhealthy";
+  for (const auto& task : group_of(alloc).tasks) {
+    const auto told = alloc.task_states.find(task.name);
+    const bool running = told != alloc.task_states.end() && told->second.state == TaskStatus::running;
+    if (running != processes.runs({alloc.id, task.name}))
+      return "the servers do not know whether " + alloc.id.text + "/" + task.name + " runs";
+  }
+  return "";
+}
+
+}  // namespace sim::client

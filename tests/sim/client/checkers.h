@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MPL-2.0
+// The invariants of a client, one function for each. Each returns a description of the first violation, or an
+// empty string. `alloc` is as the servers have it, with what the client has reported.
+#pragma once
+
+#include <string>
+
+#include "tests/sim/client/host.h"
+
+namespace sim::client {
+
+// No task is started when the time of its allocation has run out.
+std::string check_start(const core::client::StartTask& order, core::WallTime now);
+// Soon after max_run_duration no process is left, if an agent was there to end it. No allocation fails for
+// its time before that is over.
+std::string check_time_limit(const core::model::Allocation& alloc, const Host& host,
+                             const Processes& processes, const World& world);
+// Healthy only after min_healthy_time without a break; unhealthy only after a failure or healthy_deadline.
+std::string check_health(const core::model::Allocation& alloc, const Processes& processes,
+                         core::WallTime now);
+// After healing: batch work and what was stopped have ended, services have their verdict, and the servers
+// know which tasks run.
+std::string check_settled(const core::model::Allocation& alloc, const Processes& processes);
+
+}  // namespace sim::client

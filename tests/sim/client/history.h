@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MPL-2.0
+// One run of a client, determined by its seed: allocations come and go while faults occur, then everything
+// heals, and all work must be completed.
+#pragma once
+
+#include <vector>
+
+#include "tests/sim/client/host.h"
+#include "tests/sim/setup.h"
+#include "tests/sim/strikes.h"
+
+namespace sim::client {
+
+struct Outcome {
+  std::string broken;    // the first violation; empty: none
+  core::Digest history;  // equal for equal runs
+  std::uint64_t allocs = 0, faults = 0;
+};
+
+class History {
+ public:
+  History(std::uint64_t seed, const Setup& setup);
+  Outcome run();
+  const std::vector<Strike>& planned() const { return planned_; }
+
+ private:
+  void user();
+  void strike(core::Rng rng);
+  void look_around();
+
+  World world_;
+  core::Rng rng_;
+  core::Instant calm_at_;
+  std::vector<Strike> planned_, strikes_;
+  Servers servers_;
+  Processes processes_;
+  Host host_;
+};
+
+}  // namespace sim::client

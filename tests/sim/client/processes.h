@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+// The processes of tasks. They run and end whether there is an agent or not, as under their supervisors.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "core/client/io.h"
+#include "tests/sim/world.h"
+
+namespace sim::client {
+
+struct Process {
+  std::uint64_t run = 0;
+  core::Instant began;
+  std::optional<core::Instant> ended = {};
+  core::client::ExitResult result = {};
+  std::function<void(const Process&)> on_end = {};
+};
+
+class Processes {
+ public:
+  explicit Processes(World& world) : world_(world), rng_(world.rng().fork()) {}
+
+  // Fails the run if the task has a process already.
+  void start(const core::client::StartTask& order);
+  void kill(const core::client::KillTask& order);
+  // Null if this run of the task never began.
+  Process* find(const core::client::TaskId& task, std::uint64_t run);
+  // Processes that start from now on do not fail.
+  void calm() { failing_ = false; }
+
+  bool runs(const core::client::TaskId& task) const;
+  // The longest that one of the task's processes has run until now.
+  core::Duration longest_run(const core::client::TaskId& task) const;
+
+ private:
+  void end_in(core::Duration delay, const core::client::TaskId& task, std::uint64_t run, std::int64_t code);
+
+  World& world_;
+  core::Rng rng_;
+  bool failing_ = true;
+  std::map<core::client::TaskId, std::vector<Process>> processes_;  // oldest first
+};
+
+}  // namespace sim::client

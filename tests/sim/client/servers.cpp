@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/client/servers.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace sim::client {
+namespace {
+
+using namespace core::client;
+
+constexpr std::chrono::seconds kTtl{10};
+
+core::Error no_server() { return {core::Errc::unavailable, "no server answers"}; }
+
+}  // namespace
+
+void Servers::place(core::model::Allocation alloc) {
+  world_.say(alloc.id.text + " is placed");
+  const auto id = alloc.id;
+  changed(allocs_.emplace(id, std::move(alloc)).first->second);
+}
+
+void Servers::stop(const core::AllocId& id) {
+  world_.say(id.text + " is stopped");
+  allocs_.at(id).desired_status = core::model::DesiredStatus::stop;
+  changed(allocs_.at(id));
+}
+
+void Servers::changed(core::model::Allocation& alloc) {
+  index_ = {index_.value + 1};
+  alloc.alloc_modify_index = index_;
+  if (watcher_) watcher_(answer(Watch{}));
+}
+
+void Servers::go_away(core::Duration length) {
+  world_.say("the servers are away for " + core::format_duration(length));
+  away_until_ = std::max(away_until_, world_.now() + length);
+  if (const auto watcher = std::exchange(watcher_, nullptr)) watcher(answer(Watch{}));
+}
+
+void Servers::take(const Request& request, const Reply& reply) {
+  if (std::holds_alternative<Watch>(request) && !away()) watcher_ = reply;
+  reply(std::visit([this](const auto& one) { return answer(one); }, request));
+}
+
+Input Servers::answer(const Register&) const {
+  return away() ? Input(RegisterFailed{no_server()}) : Registered{kTtl, "cluster"};
+}
+
+Input Servers::answer(const Heartbeat&) const {
+  return away() ? Input(HeartbeatFailed{no_server()}) : HeartbeatAnswered{kTtl};
+}
+
+Input Servers::answer(const Watch&) const {
+  if (away()) return WatchEnded{no_server()};
+  Assigned assigned{index_, {}};
+  for (const auto& [id, alloc] : allocs_) assigned.allocs[id] = alloc.alloc_modify_index;
+  return assigned;
+}
+
+Input Servers::answer(const Fetch& fetch) const {
+  if (away()) return FetchFailed{no_server()};
+  Fetched fetched;
+  for (const auto& id : fetch.allocs)
+    fetched.allocs.push_back(std::make_shared<const core::model::Allocation>(allocs_.at(id)));
+  return fetched;
+}
+
+Input Servers::answer(const Report& report) {
+  if (away()) return ReportFailed{no_server()};
+  for (const auto& update : report.updates) {
+    world_.say(update.id.text + " is reported as " + std::string(core::to_word(update.client_status)));
+    world_.note(core::to_json(update));
+    auto& alloc = allocs_.at(update.id);
+    alloc.client_status = update.client_status;
+    alloc.client_description = update.client_description;
+    alloc.task_states = update.task_states;
+    if (!alloc.health.healthy) alloc.health = update.health;
+  }
+  return ReportAccepted{};
+}
+
+}  // namespace sim::client

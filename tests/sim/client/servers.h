@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: MPL-2.0
+// The servers as one client sees them: they assign allocations, take reports, and are away at times.
+#pragma once
+
+#include <functional>
+#include <map>
+
+#include "core/client/io.h"
+#include "tests/sim/world.h"
+
+namespace sim::client {
+
+class Servers {
+ public:
+  using Reply = std::function<void(const core::client::Input&)>;
+  explicit Servers(World& world) : world_(world) {}
+
+  void place(core::model::Allocation alloc);
+  void stop(const core::AllocId& id);
+  // Until this time is over, every request fails.
+  void go_away(core::Duration length);
+  void take(const core::client::Request& request, const Reply& reply);
+
+  // With what the client has reported of them.
+  const std::map<core::AllocId, core::model::Allocation>& allocs() const { return allocs_; }
+
+ private:
+  core::client::Input answer(const core::client::Register&) const;
+  core::client::Input answer(const core::client::Heartbeat&) const;
+  core::client::Input answer(const core::client::Watch&) const;
+  core::client::Input answer(const core::client::Fetch& fetch) const;
+  core::client::Input answer(const core::client::Report& report);
+  bool away() const { return world_.now() < away_until_; }
+  void changed(core::model::Allocation& alloc);
+
+  World& world_;
+  core::Index index_;
+  std::map<core::AllocId, core::model::Allocation> allocs_;
+  Reply watcher_;
+  core::Instant away_until_{};
+};
+
+}  // namespace sim::client
