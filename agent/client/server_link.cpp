@@ -8,6 +8,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/version.h"
+#include "core/server/assignment_stream.h"
 #include "core/server/methods.h"
 #include "core/server/retries.h"
 #include "core/server/tunnel_api.h"
@@ -249,13 +250,14 @@ void ServerLink::on(const cc::Heartbeat&) {
 
 void ServerLink::on(const cc::Watch&) {
   if (watch_ != 0) pool_.cancel(watch_);
-  const cs::WatchAssignment request{.node = node_.id, .secret_id = node_.secret_id};
+  const cs::WatchAssignment request{.node = node_.id, .secret_id = node_.secret_id, .additions = true};
   watch_ = pool_.open(
       servers(), cs::kMethodOf<cs::WatchAssignment>, core::to_compact_json(request),
       {.timeout = core::Duration::zero()},
-      [this](core::ByteView item) {
+      [this, whole = std::make_shared<std::map<core::AllocId, core::Index>>()](core::ByteView item) {
         auto assignment = core::from_json<cs::Assignment>(item, {.bytes = core::limits::kFrameBytesMax});
         if (!assignment.ok()) return;
+        cs::complete(*assignment, *whole);
         if (volumes_changed_) volumes_changed_(assignment->host_volumes);
         tell_(cc::Assigned{.index = assignment->index, .allocs = std::move(assignment->allocs)});
       },

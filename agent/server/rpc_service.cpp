@@ -220,33 +220,26 @@ void RpcService::fetch_host_volumes(core::ByteView body, Done done) {
 core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body,
                                                                    std::function<void(core::Bytes)> on_item) {
   driver_.meters().rpc_requests.add();
-  TRY(auto asked, decode_body<cs::WatchAssignment>(body));
+  TRY(const auto asked, decode_body<cs::WatchAssignment>(body));
   TRY(authenticate(asked.node, asked.secret_id));
-  return std::make_unique<Watch>(driver_, std::move(asked), std::move(on_item));
+  return std::make_unique<Watch>(driver_, asked, std::move(on_item));
 }
 
-RpcService::Watch::Watch(ServerDriver& driver, cs::WatchAssignment asked,
+RpcService::Watch::Watch(ServerDriver& driver, const cs::WatchAssignment& asked,
                          std::function<void(core::Bytes)> on_item)
-    : driver_(driver), asked_(std::move(asked)), on_item_(std::move(on_item)) {
+    : driver_(driver), stream_(asked), on_item_(std::move(on_item)) {
   look();
 }
 
 RpcService::Watch::~Watch() { driver_.unwatch(ticket_); }
 
 void RpcService::Watch::look() {
-  ticket_ = driver_.watch({cs::Topic::node_allocs, asked_.node.text}, kWatchAgain, [this] { look(); });
+  ticket_ = driver_.watch({cs::Topic::assignment, node().text}, kWatchAgain, [this] { look(); });
   const auto& view = *driver_.view();
   if (std::exchange(records_, view.records_index()) != view.records_index())
-    volumes_ = cs::host_volumes_on(view, asked_.node).stamp;
-  cs::Assignment now{.index = view.index(), .allocs = {}, .host_volumes = volumes_};
-  for (const auto& alloc : view.allocs_on(asked_.node))
-    now.allocs.emplace(alloc->id, alloc->alloc_modify_index);
-  if (told_any_ && now.allocs == told_ && now.host_volumes == told_volumes_) return;
-  told_any_ = true;
-  told_volumes_ = volumes_;
-  auto item = core::to_compact_json(now);
-  told_ = std::move(now.allocs);
-  on_item_(std::move(item));  // last, since it may destroy this watch
+    volumes_ = cs::host_volumes_on(view, node()).stamp;
+  if (const auto item = stream_.next(view, volumes_))
+    on_item_(core::to_compact_json(*item));  // last, since it may destroy this watch
 }
 
 }  // namespace agent::server

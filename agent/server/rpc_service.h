@@ -25,7 +25,7 @@
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
-#include "core/server/client_api.h"
+#include "core/server/assignment_stream.h"
 #include "core/server/identity_claims.h"
 
 namespace agent::server {
@@ -61,23 +61,20 @@ class RpcService {
   // One client's subscription; ends when destroyed.
   class Watch {
    public:
-    Watch(ServerDriver& driver, core::server::WatchAssignment asked,
+    Watch(ServerDriver& driver, const core::server::WatchAssignment& asked,
           std::function<void(core::Bytes)> on_item);
     ~Watch();
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
-    const core::NodeId& node() const { return asked_.node; }
+    const core::NodeId& node() const { return stream_.node(); }
 
    private:
     void look();
 
     ServerDriver& driver_;
-    core::server::WatchAssignment asked_;
+    core::server::AssignmentStream stream_;
     std::function<void(core::Bytes)> on_item_;
-    std::map<core::AllocId, core::Index> told_;
-    bool told_any_ = false;
-    std::string told_volumes_;  // Assignment::host_volumes, likewise
-    std::string volumes_;       // the same at the index `records_`
+    std::string volumes_;  // Assignment::host_volumes at the index `records_`
     core::Index records_;
     core::server::Ticket ticket_ = 0;
   };

@@ -12,26 +12,30 @@
 
 namespace core::server {
 
-// A stream: the whole assignment now, and again whenever it changed.
+// A stream: the assignment now, and again whenever it changed (assignment_stream.h).
 struct WatchAssignment {
   static constexpr const char* kName = "Node.WatchAllocs";
   NodeId node;
   std::string secret_id;
+  bool additions = false;  // the client understands Assignment::added
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &WatchAssignment::node);
     visit("SecretID", &WatchAssignment::secret_id);
+    visit("Additions", &WatchAssignment::additions);
   }
 };
 struct Assignment {
   Index index;                      // of the state it was read from
   std::map<AllocId, Index> allocs;  // with their AllocModifyIndex
   std::string host_volumes;         // FetchedHostVolumes::stamp
+  bool added = false;               // `allocs` are the new ones; those of the stream's last item hold too
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Assignment::index);
     visit("Allocs", &Assignment::allocs);
     visit("HostVolumes", &Assignment::host_volumes);
+    visit("Added", &Assignment::added);
   }
 };
 

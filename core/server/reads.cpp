@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/reads.h"
 
+#include <algorithm>
+
 namespace core::server {
 
 std::string watch_id(const model::JobKey& job) { return job.ns + "\n" + job.id.text; }
@@ -21,10 +23,14 @@ struct Touch {
   void operator()(const model::EvalRemoved& c) const { eval(c.eval, c.job); }
   void operator()(const model::AllocChanged& c) const {
     alloc(c.alloc->id, c.alloc->node_id, c.alloc->job_key());
+    if (c.server_side) add(Topic::assignment, c.alloc->node_id.text);
     add(Topic::eval_allocs, c.alloc->eval_id.text);
     if (!c.alloc->deployment_id->empty()) add(Topic::deployment_allocs, c.alloc->deployment_id->text);
   }
-  void operator()(const model::AllocRemoved& c) const { alloc(c.alloc, c.node, c.job); }
+  void operator()(const model::AllocRemoved& c) const {
+    alloc(c.alloc, c.node, c.job);
+    add(Topic::assignment, c.node.text);
+  }
   void operator()(const model::DeploymentChanged& c) const { deployment(*c.deployment); }
   void operator()(const model::DeploymentRemoved& c) const { deployment(*c.deployment); }
   void operator()(const model::ServiceChanged& c) const { service(*c.service); }
@@ -63,7 +69,7 @@ struct Touch {
       add(Topic::job_allocs, id);
     }
     if (r.kind == model::RecordKind::host_volume)
-      add(Topic::node_allocs, model::from_record<model::MadeVolume>(r).node.text);
+      add(Topic::assignment, model::from_record<model::MadeVolume>(r).node.text);
   }
   void service(const model::ServiceRegistration& s) const {
     add(Topic::services);
@@ -147,10 +153,16 @@ std::vector<Ticket> Reads::take_woken(const std::vector<model::Change>& changes)
   std::set<Ticket> woken;
   if (watches_.empty()) return {};
   const auto topics = watched_topics();
-  for (const auto& change : changes)
-    for (const auto& key : touched(change, topics))
+  std::vector<WatchKey> last;  // a plan or a report touches the same keys many times in a row
+  for (const auto& change : changes) {
+    auto keys = touched(change, topics);
+    for (const auto& key : keys) {
+      if (std::find(last.begin(), last.end(), key) != last.end()) continue;
       if (const auto it = watches_.find(key); it != watches_.end())
         woken.insert(it->second.begin(), it->second.end());
+    }
+    last = std::move(keys);
+  }
   for (const auto ticket : woken) forget(ticket);
   return {woken.begin(), woken.end()};
 }

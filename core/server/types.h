@@ -314,6 +314,7 @@ enum class Topic : std::uint8_t {
   allocs,
   alloc,
   node_allocs,
+  assignment,  // of a node: what the servers change of its allocations, and its host volumes
   job_allocs,
   job_evals,
   eval_allocs,

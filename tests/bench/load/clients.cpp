@@ -85,7 +85,8 @@ class Player {
     assigned_ = false;
     pool_->open(
         {server_}, cs::kMethodOf<cs::WatchAssignment>,
-        core::to_compact_json(cs::WatchAssignment{id_, secret_}), {.timeout = 0s},
+        core::to_compact_json(cs::WatchAssignment{.node = id_, .secret_id = secret_, .additions = true}),
+        {.timeout = 0s},
         [this](core::ByteView bytes) {
           if (!std::exchange(assigned_, true)) ++counts_.connected;
           const auto assignment = core::from_json<cs::Assignment>(bytes).value();

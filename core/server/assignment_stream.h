@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a server sends to a client that watches its assignment: all of it at first and after most changes, and
+// only the new allocations if the others are as they were. Otherwise filling a node with n allocations would
+// send n²/2 ids.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/model/view.h"
+#include "core/server/client_api.h"
+
+namespace core::server {
+
+class AssignmentStream {
+ public:
+  explicit AssignmentStream(const WatchAssignment& asked) : node_(asked.node), additions_(asked.additions) {}
+
+  const NodeId& node() const { return node_; }
+  // No value if the assignment is as it was last time. `host_volumes`: see Assignment.
+  std::optional<Assignment> next(const model::StateView& view, const std::string& host_volumes);
+
+ private:
+  struct Told {
+    Index index;
+    std::uint64_t digest = 0;  // of its allocations: a copy of their ids would be 5 % of a server's memory
+    std::string host_volumes;
+  };
+  NodeId node_;
+  bool additions_;
+  std::optional<Told> told_;
+};
+
+// The client's side: makes `item` whole. `whole`: the allocations of the last item; they are updated.
+void complete(Assignment& item, std::map<AllocId, Index>& whole);
+
+}  // namespace core::server
