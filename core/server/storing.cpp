@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/model/event.h"
 
 namespace core::server {
@@ -20,6 +21,9 @@ constexpr int kRestFactor = 5;
 constexpr Duration kWriteAfterUnderLoad = std::chrono::milliseconds(500);
 // At this lag the database cannot keep up, and applying waits for it.
 constexpr std::uint64_t kUnstoredLimit = 4 * kUnstoredMax;
+// The same in bytes of the entries that wait for the next write: one plan may hold thousands of allocations.
+// This bounds the memory for unwritten rows, and what a start after a crash has to apply and write again.
+constexpr std::size_t kUngatheredBytesLimit = 48 * limits::kMiB;
 // This much is applied in about 20 us. Waking a thread and being woken by it takes more than twice that.
 constexpr std::size_t kSmallBytes = 4 * 1024;
 constexpr std::size_t kSmallEntries = 4;
@@ -35,12 +39,16 @@ constexpr Duration kWriteAfterWithLargeLog = std::chrono::seconds(5);
 
 bool restores(const raft::Entry& entry) { return entry.type == model::SnapshotRestored::kType; }
 
-// An entry that restores a snapshot is small but takes long.
-bool is_small(const std::vector<raft::Entry>& entries) {
-  if (entries.size() > kSmallEntries || std::any_of(entries.begin(), entries.end(), restores)) return false;
+std::size_t bytes_of(const std::vector<raft::Entry>& entries) {
   std::size_t bytes = 0;
   for (const auto& entry : entries) bytes += entry.payload->size();
-  return bytes <= kSmallBytes;
+  return bytes;
+}
+
+// An entry that restores a snapshot is small but takes long.
+bool is_small(const std::vector<raft::Entry>& entries) {
+  return entries.size() <= kSmallEntries && std::none_of(entries.begin(), entries.end(), restores) &&
+         bytes_of(entries) <= kSmallBytes;
 }
 
 }  // namespace
@@ -81,13 +89,15 @@ Storing::Step Storing::next(Instant now, bool behind) {
   const bool small = is_small(queued_);
   if (small && behind) return Rest{};
   busy_ = true;
+  ungathered_bytes_ += bytes_of(queued_);
   return Apply{std::exchange(queued_, {}), small};
 }
 
 // After a failed write, only the time starts the next one.
 bool Storing::write_wanted(Instant now) const {
   return (write_at_ && now >= *write_at_) ||
-         (!trouble_ && (wanted_ > stored_ || applied_.value - stored_.value >= kUnstoredMax));
+         (!trouble_ && (wanted_ > stored_ || applied_.value - stored_.value >= kUnstoredMax ||
+                        ungathered_bytes_ >= kUngatheredBytesLimit));
 }
 
 // If the database itself waits for disk space or for another program, applying does not wait for it, unless
@@ -95,7 +105,8 @@ bool Storing::write_wanted(Instant now) const {
 bool Storing::must_wait() const {
   const bool writing = database_ == Database::writing;
   if (std::any_of(queued_.begin(), queued_.end(), restores)) return writing || trouble_;
-  return writing && !trouble_ && applied_.value - stored_.value >= kUnstoredLimit;
+  return writing && !trouble_ &&
+         (applied_.value - stored_.value >= kUnstoredLimit || ungathered_bytes_ >= kUngatheredBytesLimit);
 }
 
 std::optional<Instant> Storing::next_wake() const {
@@ -117,6 +128,7 @@ void Storing::applied(Index index, Instant now) {
 void Storing::installed(Index index) {
   busy_ = false;
   applied_ = stored_ = index;
+  ungathered_bytes_ = 0;
   write_at_.reset();
   end_trouble();
 }
@@ -125,6 +137,7 @@ void Storing::gathered(Index up_to) {
   busy_ = false;
   database_ = Database::writing;
   writing_up_to_ = up_to;
+  ungathered_bytes_ = 0;
 }
 
 void Storing::written(bool large_log, Instant now) {

@@ -92,8 +92,9 @@ class Storing {
   bool install_ = false;
   Database database_ = Database::rests;
   Index applied_, stored_, writing_up_to_;
-  Index wanted_;                     // the newest that somebody waits for
-  std::optional<Instant> write_at_;  // at the latest
+  std::size_t ungathered_bytes_ = 0;  // of the entries that were applied since the last write began
+  Index wanted_;                      // the newest that somebody waits for
+  std::optional<Instant> write_at_;   // at the latest
   Instant write_begun_;
   Duration write_took_{};  // of the last write
   std::optional<Trouble> trouble_;

@@ -23,7 +23,7 @@ using core::Result;
 
 // Rows are appended and objects are read from memory, so the writer needs little more of the file than the
 // inner pages of the indexes. Other pages mostly come from the operating system's cache.
-constexpr std::size_t kCacheKib = 4 * 1024;
+constexpr std::size_t kCacheKib = 16 * 1024;
 // 16 MiB. Pages that many transactions change, such as those of indexes, are then written once for all of
 // them.
 constexpr std::size_t kCheckpointPages = 4096;

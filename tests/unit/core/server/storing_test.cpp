@@ -151,6 +151,20 @@ TEST_CASE("entries are applied while the database is written, until it falls far
   gather(storing, 16384, kStart + 200ms);
 }
 
+TEST_CASE("a few large entries are far behind too", "[storing]") {
+  Storing storing{Index{0}};
+  apply(storing, 1);
+  gather(storing, 1, kStart + 100ms);
+  storing.add(entries(48, 1 << 20));
+  REQUIRE(is<Storing::Apply>(storing.next(kStart + 100ms)));
+  storing.applied(Index{49}, kStart + 100ms);
+  storing.add(entries(1));
+  CHECK(is<Storing::Rest>(storing.next(kStart + 100ms)));
+  finish(storing, kStart + 150ms);
+  gather(storing, 49, kStart + 150ms);
+  CHECK(is<Storing::Apply>(storing.next(kStart + 150ms)));
+}
+
 TEST_CASE("what replaces the state waits until the database is written", "[storing]") {
   Storing storing{Index{0}};
   apply(storing, 1);
