@@ -98,11 +98,12 @@ PlanCheck::Parts PlanCheck::parts_of(const model::Plan& plan, const model::State
 
 // The first allocation which a placement was to preempt, and which has ended meanwhile or is too important.
 AllocId PlanCheck::spared(const Part& part, const model::Plan& plan, const model::StateView& view) {
-  const auto job = view.job(plan.job);
   for (const auto* placement : part.placements)
-    for (const auto& id : placement->preempted)
+    for (const auto& id : placement->preempted) {
+      const auto job = view.job(plan.job);
       if (const auto victim = view.alloc(id); !job || !victim || !sched::may_preempt(*job, *victim))
         return id;
+    }
   return {};
 }
 
@@ -188,7 +189,8 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
   std::span<const Share> others;
   if (const auto it = by_node_.find(node.id); it != by_node_.end()) others = it->second;
   auto gone = part.gone;
-  for (const auto& other : others) gone.insert(other.part->gone.begin(), other.part->gone.end());
+  for (const auto& other : others)
+    if (other.frees) gone.insert(other.part->gone.begin(), other.part->gone.end());
 
   // A node may run thousands of allocations: starts from their known sum, and subtracts only those that go.
   auto used = view.used_on(node.id);
@@ -217,7 +219,7 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
   }
   used += part.added;
   for (const auto& other : others) {
-    used += other.part->added;
+    used += other.added;
     if (!volumes && !network && !holds) continue;
     for (const auto* placement : other.part->placements) {
       if (volumes) volumes->add(VolumeUse::wishes(view, *other.plan, *placement));
@@ -296,7 +298,7 @@ PlanCheck::Ticket PlanCheck::remember(model::Plan& plan, const model::StateView&
   accepted.plan = without_metrics(plan);
   accepted.parts = parts_of(*accepted.plan, view);
   for (const auto& [node, part] : accepted.parts)
-    by_node_[node].push_back({ticket, accepted.plan.get(), &part});
+    by_node_[node].push_back({ticket, accepted.plan.get(), &part, part.added, !part.gone.empty()});
   return ticket;
 }
 

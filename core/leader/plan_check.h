@@ -9,6 +9,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -56,6 +57,9 @@ class PlanCheck {
     Ticket ticket;
     const model::Plan* plan;
     const Part* part;
+    // Of the part, so that most checks need not read it.
+    model::Amount added;
+    bool frees;
   };
 
   static Parts parts_of(const model::Plan& plan, const model::StateView& view);
@@ -77,7 +81,7 @@ class PlanCheck {
 
   Ticket last_ticket_ = 0;
   std::map<Ticket, Accepted> in_flight_;
-  std::map<NodeId, std::vector<Share>> by_node_;
+  std::unordered_map<NodeId, std::vector<Share>> by_node_;
 };
 
 }  // namespace core::leader

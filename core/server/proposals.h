@@ -28,6 +28,7 @@ class Proposals {
     std::string token;
     std::uint64_t plan = 0;  // of leader::PlanCheck; 0 when the event carries no plan
     Instant submitted{};     // when the scheduler handed in the plan
+    bool core = false;       // the evaluation is not in the state, and is over when the event is applied
   };
   // What to do once the entry is applied. ticket 0: no caller waits, the event comes from a duty of the
   // leader.

@@ -3,7 +3,7 @@
 //
 // A plan that fits as a whole is written together with the evaluation that it finishes. If only a part fits,
 // that part is written alone, and the evaluation is scheduled again once the state shows it. After too many
-// attempts the evaluation fails and leaves a blocked one behind.
+// attempts in a row that place nothing, the evaluation fails and leaves a blocked one behind.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -19,6 +19,9 @@ namespace {
 // within this time go out together, because waking a worker, and then the loop, costs as much as scheduling a
 // small job.
 constexpr Duration kBatchInterval = 1ms;
+// A batch ends when its jobs have this many allocations. Workers do not see each other's plans, so the larger
+// their batches are, the more placements go to a node that the other has filled, and are made in vain.
+constexpr std::int64_t kBatchAllocs = 16'384;
 
 void give_up_attempts(State& s, const leader::PendingPlan& pending) {
   const auto eval = s.view->eval(pending.eval);
@@ -31,11 +34,12 @@ void give_up_attempts(State& s, const leader::PendingPlan& pending) {
 // only laid over an older state hides its placements if the job has a new version by then, and the scheduler
 // would make them twice. Also, it cannot preempt allocations that the state does not have yet: it would be
 // refused again.
-void try_again(State& s, leader::PendingPlan pending) {
+void try_again(State& s, leader::PendingPlan pending, bool placed_some) {
   const auto eval = s.view->eval(pending.eval);
-  if (!eval || pending.attempt + 1 >= sched::max_attempts(*eval)) return give_up_attempts(s, pending);
+  const auto attempt = placed_some ? 0 : pending.attempt + 1;
+  if (!eval || attempt >= sched::max_attempts(*eval)) return give_up_attempts(s, pending);
   ScheduleTask task{
-      .eval = eval, .token = std::move(pending.token), .seed = s.rng.next(), .attempt = pending.attempt + 1};
+      .eval = eval, .token = std::move(pending.token), .seed = s.rng.next(), .attempt = attempt};
   s.duties->again.push_back({std::move(task), s.duties->check.newest()});
 }
 
@@ -60,7 +64,7 @@ void submit(State& s, leader::PendingPlan pending) {
   auto verdict = duties.check.check(std::move(pending.plan), *s.view);
   for (const auto& [node, why] : verdict.refused)
     LOG(s.log, debug, "plan refused for node", {"eval_id", pending.eval}, {"node_id", node}, {"reason", why});
-  lease.plan = verdict.ticket;
+  const bool placed_some = !verdict.accepted.placements.empty();
   if (!verdict.accepted.empty()) {
     model::PlansApplied event;
     event.plans.push_back(std::move(verdict.accepted));
@@ -69,7 +73,7 @@ void submit(State& s, leader::PendingPlan pending) {
     lease.plan = verdict.ticket;
     propose(s, std::move(event), lease);
   }
-  if (!verdict.whole) try_again(s, std::move(pending));
+  if (!verdict.whole) try_again(s, std::move(pending), placed_some);
 }
 
 std::vector<ScheduleTask> take_again(Duties& duties) {
@@ -82,27 +86,65 @@ std::vector<ScheduleTask> take_again(Duties& duties) {
   return tasks;
 }
 
-// One that is gone by now makes the others wait for the next round.
-void move_allocs(State& s, std::vector<AllocId> allocs) {
+// No value if there is nothing to move. One that is gone by now makes the others wait for the next round.
+std::optional<model::Event> marks_of(State& s, std::vector<AllocId> moves) {
   auto context = setting(s);
-  auto prepared = prepare(MoveAllocs{std::move(allocs)}, context);
-  if (!prepared.ok()) return;
-  auto* const write = std::get_if<Write>(&*prepared);
-  if (write == nullptr) return;
-  const auto count = write->event.as<model::AllocTransitionsSet>().allocs.size();
-  LOG(s.log, info, "allocations move to rebalance the cluster", {"count", count});
-  propose(s, std::move(write->event));
+  auto prepared = prepare(MoveAllocs{std::move(moves)}, context);
+  auto* const write = prepared.ok() ? std::get_if<Write>(&*prepared) : nullptr;
+  return write != nullptr ? std::optional(std::move(write->event)) : std::nullopt;
 }
 
 void collect(State& s, ScheduleResult& result) {
   for (auto& event : result.collected) propose(s, std::move(event));
-  if (!result.moves.empty()) move_allocs(s, std::move(result.moves));
-  s.duties->broker.remove(result.eval);
+  auto marks = marks_of(s, std::move(result.moves));
+  if (!marks) return s.duties->broker.remove(result.eval);
+  LOG(s.log, info, "allocations move to rebalance the cluster",
+      {"count", marks->as<model::AllocTransitionsSet>().allocs.size()});
+  // The evaluation keeps its lease until the state shows the marks. Otherwise the next round would not count
+  // these moves, and add as many again.
+  propose(s, std::move(*marks),
+          Proposals::LeaseRef{.eval = result.eval, .token = result.token, .core = true});
 }
 
+std::int64_t allocs_wanted(const State& s, const model::Evaluation& eval) {
+  std::int64_t count = 0;
+  if (const auto job = s.view->job(eval.job_key()))
+    for (const auto& group : job->groups) count += group.count.value_or(1);
+  return count;
+}
+
+// What is to be scheduled again, and then the next evaluations of the broker.
+std::vector<ScheduleTask> take_batch(State& s) {
+  std::int64_t allocs = 0;
+  auto tasks = take_again(*s.duties);
+  s.duties->alone = !tasks.empty();
+  for (const auto& task : tasks) allocs += allocs_wanted(s, *task.eval);
+  while (!s.scheduler.pause_eval_broker && tasks.size() < s.config.evals_per_batch && allocs < kBatchAllocs) {
+    auto lease = s.duties->broker.dequeue(s.now);
+    if (!lease) break;
+    allocs += allocs_wanted(s, *lease->eval);
+    tasks.push_back({.eval = std::move(lease->eval),
+                     .token = std::move(lease->token),
+                     .seed = s.rng.next(),
+                     .attempt = 0});
+  }
+  return tasks;
+}
+
+bool is_again_due(const Duties& duties) {
+  return std::any_of(duties.again.begin(), duties.again.end(),
+                     [&](const auto& one) { return !duties.check.is_in_flight(one.after); });
+}
+
+// None while plans wait to be checked: a worker would not see them, and would give their room away again.
+// What is scheduled again has no other worker beside it. All workers prefer the same nearly full nodes, so it
+// could otherwise lose that race until its attempts are used up, and then wait for a minute.
 std::optional<std::uint32_t> idle_worker(const State& s) {
+  const auto& duties = *s.duties;
+  if (duties.plans.size() > 0) return std::nullopt;
+  if (!duties.busy_workers.empty() && (duties.alone || is_again_due(duties))) return std::nullopt;
   for (std::uint32_t worker = 0; worker < s.config.workers; ++worker)
-    if (!s.duties->busy_workers.contains(worker)) return worker;
+    if (!duties.busy_workers.contains(worker)) return worker;
   return std::nullopt;
 }
 
@@ -150,6 +192,7 @@ void submit_plans(State& s) {
 void settle_plans(State& s, Output& out) {
   for (const auto& lease : s.proposals.take_settled()) {
     s.duties->check.settle(lease.plan);
+    if (lease.core) s.duties->broker.remove(lease.eval);
     if (lease.plan != 0) out.plans_settled.push_back(s.now - lease.submitted);
   }
   for (const auto& lease : s.proposals.take_refused()) {
@@ -162,15 +205,7 @@ void hand_out_evals(State& s, Output& out) {
   if (!s.duties || s.now < s.duties->next_batch) return;
   auto& duties = *s.duties;
   while (const auto worker = idle_worker(s)) {
-    auto tasks = take_again(duties);
-    while (!s.scheduler.pause_eval_broker && tasks.size() < s.config.evals_per_batch) {
-      auto lease = duties.broker.dequeue(s.now);
-      if (!lease) break;
-      tasks.push_back({.eval = std::move(lease->eval),
-                       .token = std::move(lease->token),
-                       .seed = s.rng.next(),
-                       .attempt = 0});
-    }
+    auto tasks = take_batch(s);
     if (tasks.empty()) return;
     duties.next_batch = s.now + kBatchInterval;
     duties.busy_workers.insert(*worker);
@@ -187,11 +222,8 @@ void hand_out_evals(State& s, Output& out) {
 
 std::optional<Instant> next_hand_out(const State& s) {
   const auto& duties = *s.duties;
-  const auto& again = duties.again;
-  const bool again_due = std::any_of(again.begin(), again.end(),
-                                     [&](const auto& one) { return !duties.check.is_in_flight(one.after); });
   const bool ready = duties.broker.ready() > 0 && !s.scheduler.pause_eval_broker;
-  if (!idle_worker(s) || (!ready && !again_due)) return std::nullopt;
+  if (!idle_worker(s) || (!ready && !is_again_due(duties))) return std::nullopt;
   return duties.next_batch;
 }
 

@@ -47,6 +47,7 @@ struct Duties {
     leader::PlanCheck::Ticket after;
   };
   std::vector<Again> again;
+  bool alone = false;  // the last batch has some of them, and no other may begin before it ends
   std::shared_ptr<const sched::Roster> roster = {};  // that a worker has used last
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans

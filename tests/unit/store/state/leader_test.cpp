@@ -52,14 +52,16 @@ class Leader {
     feed(std::move(*applied));
   }
   // Schedules what was handed out for the job.
-  void schedule(const char* job) {
+  void schedule(const char* job) { hand_in(work_on(job)); }
+  void hand_in(server::Scheduled scheduled) { feed(std::move(scheduled)); }
+  server::Scheduled work_on(const char* job) {
     const auto at = std::find_if(batches_.begin(), batches_.end(), [&](const auto& batch) {
       return batch.tasks.front().eval->job_id.text == job;
     });
     REQUIRE(at != batches_.end());
     const auto batch = std::move(*at);
     batches_.erase(at);
-    feed(server::run(batch, {}, [] { return Duration{}; }));
+    return server::run(batch, {}, [] { return Duration{}; });
   }
   void pass(Duration time) {
     now_ += time;
@@ -101,10 +103,21 @@ class Leader {
   std::vector<server::ScheduleBatch> batches_;
 };
 
-model::Node node() {
-  auto out = test::NodeBuilder(1).build();
+model::Node node(std::uint64_t number = 1) {
+  auto out = test::NodeBuilder(number).build();
   out.secret_id = test::uuid(100);
   return out;
+}
+
+// Schedules the job, and takes the node of its first placement away before the plan is checked.
+void lose_a_node(Leader& leader, const char* job) {
+  auto scheduled = leader.work_on(job);
+  const auto lost = scheduled.results.at(0).plan.placements.at(0).node_id;
+  leader.ask(server::UpdateNodeStatus{lost, test::uuid(100), model::NodeStatus::down});
+  leader.apply();
+  leader.hand_in(std::move(scheduled));
+  leader.apply();
+  leader.pass(2ms);
 }
 
 }  // namespace
@@ -136,4 +149,43 @@ TEST_CASE("an urgent job waits for a plan in flight before it preempts what that
   const auto evals = leader.view().evals_of({"default", JobId{"low"}});
   CHECK(std::any_of(evals.begin(), evals.end(),
                     [](const auto& eval) { return eval->triggered_by == model::trigger::kPreemption; }));
+}
+
+TEST_CASE("a plan that is accepted in part uses up no attempt", "[server][attempts]") {
+  Leader leader;
+  for (std::uint64_t number = 1; number <= 5; ++number) leader.ask(server::RegisterNode{node(number)});
+  leader.apply();
+  leader.add(JobBuilder("work").type("batch").group("g", 3).task("t", 4000, 100));  // two attempts
+  leader.apply();
+  leader.pass(2ms);
+  lose_a_node(leader, "work");
+  CHECK(leader.view().allocs_of({"default", JobId{"work"}}).size() == 2);
+  lose_a_node(leader, "work");
+  leader.schedule("work");
+  leader.apply();
+  CHECK(leader.view().allocs_of({"default", JobId{"work"}}).size() == 3);
+}
+
+TEST_CASE("what is scheduled again has no other worker beside it", "[server][attempts]") {
+  Leader leader;
+  for (std::uint64_t number = 1; number <= 4; ++number) leader.ask(server::RegisterNode{node(number)});
+  leader.apply();
+  for (const auto* name : {"first", "second"}) leader.add(JobBuilder(name).task("t", 4000, 100));
+  leader.apply();
+  leader.pass(2ms);
+  lose_a_node(leader, "first");
+  leader.add(JobBuilder("third").task("t", 4000, 100));
+  leader.apply();
+  leader.pass(2ms);
+  CHECK(leader.batches().size() == 1);  // it waits for "second", and nothing overtakes it
+
+  leader.schedule("second");
+  leader.pass(2ms);
+  REQUIRE(leader.batches().size() == 1);
+  CHECK(leader.batches().front().tasks.front().eval->job_id.text == "first");
+  leader.schedule("first");
+  leader.apply();
+  leader.pass(2ms);
+  CHECK(leader.view().allocs_of({"default", JobId{"first"}}).size() == 1);
+  CHECK(leader.batches().size() == 1);
 }
