@@ -6,6 +6,7 @@
 #include "core/sched/awaited.h"
 #include "store/history/past.h"
 #include "tests/sim/job_checkers.h"
+#include "tests/sim/move_checkers.h"
 
 namespace sim {
 namespace {
@@ -61,6 +62,8 @@ std::string check_placements(const core::model::StateView& state) {
   state.each_job([&](const auto& job) {
     if (breach.empty()) breach = check_job(*job, state);
   });
+  for (const auto check : {check_preemptions, check_moves})
+    if (breach.empty()) breach = check(state);
   return breach;
 }
 

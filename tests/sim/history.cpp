@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tests/sim/checkers.h"
+#include "tests/sim/move_checkers.h"
 
 namespace sim {
 
@@ -67,11 +68,16 @@ void History::wait_for_launches() {
   constexpr core::Duration kRound = std::chrono::milliseconds(100);
   constexpr int kRounds = 100;
   const auto at_rest = [this](const Node& leader) {
-    return least_applied() == ledger_.entries().size() &&
-           check_converged(*leader.server().view(), leader.wall()).empty();
+    return least_applied() == ledger_.entries().size() && unrest(leader).empty();
   };
   for (int i = 0; i < kRounds && cluster_.leader() && !at_rest(*cluster_.leader()); ++i)
     world_.run_until(world_.now() + kRound);
+}
+
+std::string History::unrest(const Node& leader) const {
+  const auto& view = *leader.server().view();
+  const auto breach = check_converged(view, leader.wall());
+  return breach.empty() && options_.rebalance > core::Duration::zero() ? check_balanced(view) : breach;
 }
 
 // No value while a server is down.
@@ -95,9 +101,8 @@ void History::check_end() {
   for (const auto& node : cluster_.nodes())
     if (!configuration.is_voter(node->id())) return world_.fail(node->name() + " has no vote after healing");
   const auto& view = *leader->server().view();
-  for (const auto& breach :
-       {check_acknowledged(view, workload_), check_placements(view), check_converged(view, leader->wall()),
-        check_replay(cluster_, ledger_), check_past(cluster_, ledger_)})
+  for (const auto& breach : {check_acknowledged(view, workload_), check_placements(view), unrest(*leader),
+                             check_replay(cluster_, ledger_), check_past(cluster_, ledger_)})
     if (!breach.empty()) return world_.fail(breach);
   if (lockers_.acquired() == 0) world_.fail("nobody could acquire the lock after healing");
   if (ledger_.acknowledged() == 0) world_.fail("nothing was ever acknowledged");

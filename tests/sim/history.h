@@ -36,6 +36,8 @@ class History {
  private:
   void wait_for_the_slow();
   void wait_for_launches();
+  // The work that is not finished yet; empty if there is none.
+  std::string unrest(const Node& leader) const;
   std::optional<std::uint64_t> least_applied() const;
   void check_end();
 

@@ -87,6 +87,15 @@ core::model::Job draw_job(Kind kind, core::Rng& rng) {
   UNREACHABLE();
 }
 
+core::model::Job resident_job(std::size_t number) {
+  core::Rng rng(number);
+  auto job = plain_job(Kind::waiting, "service", rng);
+  job.id = {"resident-" + std::to_string(number)};
+  job.groups[0].count = 3;
+  job.groups[0].tasks[0].resources->cpu = 100;
+  return job;
+}
+
 bool is_broken(const core::model::Job& job) { return job.groups[0].tasks[0].env.contains(kBroken); }
 
 bool is_never_stopped(Kind kind) {

@@ -29,6 +29,8 @@ inline constexpr std::size_t kKinds = 12;
 core::JobId job_id(Kind kind);
 // A new version of the job; some versions of services are broken.
 core::model::Job draw_job(Kind kind, core::Rng& rng);
+// A service that has one version only.
+core::model::Job resident_job(std::size_t number);
 // Its allocations never become healthy.
 bool is_broken(const core::model::Job& job);
 // Periodic jobs and followers: checks rely on their running from the first registration on.

@@ -10,6 +10,7 @@
 #include "store/state/image.h"
 #include "store/state/reader.h"
 #include "store/state/results.h"
+#include "tests/sim/move_checkers.h"
 
 namespace sim {
 namespace {
@@ -35,6 +36,8 @@ core::server::Config config_for(const core::ServerId& id, const Options& options
   config.snapshot_every = options.snapshot_every;
   config.cluster_created = created;
   config.scheduler.preemption = {.system = true, .sysbatch = true, .batch = true, .service = true};
+  if (options.spread) config.scheduler.algorithm = "spread";
+  config.rebalance = {.interval = options.rebalance, .moves_max = kMovesMax};
   config.raft.lease_reads = options.lease_reads;
   return config;
 }

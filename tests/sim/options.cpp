@@ -50,6 +50,15 @@ void draw_company(core::Rng& rng, Options& out) {
   if (rng.chance(400)) out.drift_per_mille = static_cast<std::int64_t>(rng.below(20));
 }
 
+// Enough services on few nodes, and nodes that come later, so that there is something to move.
+void draw_rebalancing(core::Rng& rng, Options& out) {
+  out.rebalance = milliseconds(30) + up_to(rng, rng.chance(400) ? 30 : 2000);
+  out.spread = rng.chance(700);
+  out.residents = 4;
+  out.late_clients = 2;
+  out.clients = 3 + rng.below(2);
+}
+
 }  // namespace
 
 Options draw_options(core::Rng& rng, std::size_t servers) {
@@ -80,6 +89,7 @@ Options draw_options(core::Rng& rng, std::size_t servers) {
   if (out.servers > 2 && !out.faults.members && !out.faults.rot && aside.chance(400))
     out.founders = 1 + aside.below(out.servers);
   out.faults.stalls = out.servers > 2 && small && aside.chance(500);
+  if (aside.chance(300)) draw_rebalancing(aside, out);
   return out;
 }
 
@@ -104,7 +114,8 @@ std::string to_string(const Options& options) {
          ms(options.election) + ", damaged " + std::to_string(options.network.damaged_per_mille) +
          " pieces " + std::to_string(options.network.damaged_pieces_per_mille) + " cpu " +
          std::to_string(options.node_cpu) + flag(options.lease_reads, "lease reads,") + " appends of " +
-         std::to_string(options.append_bytes) + " drift " + std::to_string(options.drift_per_mille);
+         std::to_string(options.append_bytes) + " drift " + std::to_string(options.drift_per_mille) +
+         flag(options.spread, "spread,") + " rebalancing every " + ms(options.rebalance);
 }
 
 }  // namespace sim

@@ -47,9 +47,13 @@ struct Options {
   std::size_t servers = 1;
   std::size_t founders = 1;  // servers that begin the cluster; the others join it
   std::size_t clients = 1;
+  std::size_t late_clients = 0;  // those of them that start up to half a minute later
   std::size_t jobs = 1;
+  std::size_t residents = 0;     // further services, which are registered once and never changed
   std::int64_t node_cpu = 2000;  // of each client
   core::Duration user_pause{};   // between two writes, drawn uniformly from [0, this)
+  bool spread = false;           // the scheduler's algorithm; otherwise it packs
+  core::Duration rebalance{};    // the interval at which the leader rebalances; 0: never
   Timings timings;
   NetworkOptions network;
   FaultOptions faults;

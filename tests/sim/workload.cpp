@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/model/migration.h"
+
 namespace sim {
 namespace {
 
@@ -11,7 +13,7 @@ using core::model::ClientStatus;
 using core::server::Answer;
 
 constexpr core::Duration kReaderPause = 80ms;
-constexpr core::Duration kClientPause = 900ms, kOperatorPause = 3s;
+constexpr core::Duration kClientPause = 900ms, kOperatorPause = 3s, kLateMost = 30s;
 // The longest silence of a client; some are longer than the heartbeat TTL.
 constexpr core::Duration kSilenceMost = 20s;
 
@@ -48,6 +50,10 @@ ClientStatus end_of(const core::AllocId& batch) {
   return core::checksum(batch.text) % 5 == 0 ? ClientStatus::failed : ClientStatus::complete;
 }
 
+core::server::RegisterJob registration_of(core::model::Job job) {
+  return {.job = std::move(job), .enforce_index = false, .job_modify_index = {}, .preserve_counts = false};
+}
+
 core::server::Query a_job() {
   core::server::Query query;
   query.ask = core::server::Ask::job;
@@ -62,7 +68,9 @@ Workload::Workload(World& world, Ledger& ledger, Cluster& cluster, const Options
 
 void Workload::start() {
   for (std::size_t i = 0; i < options_.clients; ++i)
-    world_.after(rng_.jitter(kClientPause), [this, i] { client(i); });
+    world_.after(rng_.jitter(i < options_.late_clients ? kLateMost : kClientPause), [this, i] { client(i); });
+  for (std::size_t i = 0; i < options_.residents; ++i)
+    world_.after(kClientPause, [this, i] { insist(registration_of(resident_job(i))); });
   world_.after(options_.user_pause, [this] { user(); });
   world_.after(kReaderPause, [this] { reader(); });
   world_.after(kOperatorPause, [this] { steer_deployments(); });
@@ -124,13 +132,10 @@ void Workload::steer_deployments() {
 void Workload::register_job(Kind kind) {
   auto job = draw_job(kind, rng_);
   const auto id = job.id;
-  submit(
-      core::server::RegisterJob{
-          .job = std::move(job), .enforce_index = false, .job_modify_index = {}, .preserve_counts = false},
-      [this, id](const Answer& answer) {
-        auto& known = known_jobs_[id];
-        if (answer.index > known.index) known = {.index = answer.index, .stopped = false};
-      });
+  submit(registration_of(std::move(job)), [this, id](const Answer& answer) {
+    auto& known = known_jobs_[id];
+    if (answer.index > known.index) known = {.index = answer.index, .stopped = false};
+  });
 }
 
 void Workload::stop_job(Kind kind) {
@@ -150,16 +155,17 @@ void Workload::drain(std::size_t number) {
   strategy.deadline = std::chrono::seconds(rng_.between(1, 10));
   submit(core::server::DrainNode{.node = id, .drain = strategy, .mark_eligible = false},
          [](const Answer&) {});
-  world_.after(rng_.jitter(10s), [this, id] { bring_back(id); });
+  // If the node stayed ineligible, evaluations could wait for ever.
+  world_.after(rng_.jitter(10s), [this, id] {
+    insist(core::server::DrainNode{.node = id, .drain = std::nullopt, .mark_eligible = true});
+  });
 }
 
-// Repeats until acknowledged: if the node stayed ineligible, evaluations could wait for ever.
-void Workload::bring_back(const core::NodeId& id) {
+void Workload::insist(const core::server::Command& command) {
   auto done = std::make_shared<bool>(false);
-  submit(core::server::DrainNode{.node = id, .drain = std::nullopt, .mark_eligible = true},
-         [done](const Answer&) { *done = true; });
-  world_.after(1s, [this, id, done] {
-    if (!*done) bring_back(id);
+  submit(command, [done](const Answer&) { *done = true; });
+  world_.after(1s, [this, command, done] {
+    if (!*done) insist(command);
   });
 }
 
@@ -208,7 +214,8 @@ void Workload::report(const core::model::Node& self, const core::model::StateVie
     else if (alloc->job->type == "service" && users_ && rng_.chance(10))
       next = ClientStatus::failed;
     const bool judged = next == ClientStatus::running && alloc->client_status == next &&
-                        !alloc->deployment_id->empty() && !alloc->health.healthy;
+                        (!alloc->deployment_id->empty() || core::model::is_replacement(*alloc)) &&
+                        !alloc->health.healthy;
     if (next == alloc->client_status && !judged) continue;
     update.allocs.push_back(
         {.id = alloc->id, .client_status = next, .client_description = name, .task_states = {}});

@@ -35,13 +35,14 @@ class Workload {
   using Told = std::function<void(const core::server::Answer&)>;
   // Sends a request to any server; `told` is not called if it fails or is never answered.
   void submit(core::server::Command command, Told told);
+  // Repeats the request until it is acknowledged.
+  void insist(const core::server::Command& command);
   void user();
   void reader();
   void steer_deployments();
   void register_job(Kind kind);
   void stop_job(Kind kind);
   void drain(std::size_t node);
-  void bring_back(const core::NodeId& node);
   void client(std::size_t node);
   void beat(std::size_t node);
   void report(const core::model::Node& node, const core::model::StateView& view);
