@@ -9,7 +9,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -81,7 +80,7 @@ class PlanCheck {
 
   Ticket last_ticket_ = 0;
   std::map<Ticket, Accepted> in_flight_;
-  std::unordered_map<NodeId, std::vector<Share>> by_node_;
+  std::map<NodeId, std::vector<Share>> by_node_;
 };
 
 }  // namespace core::leader

@@ -2,7 +2,7 @@
 #include "core/model/cluster.h"
 
 #include <algorithm>
-#include <unordered_map>
+#include <map>
 #include <utility>
 
 #include "core/model/cluster_sets.h"
@@ -185,8 +185,8 @@ struct Cluster::Tables {
   RootKeys root_keys;
   Requests requests;
   Uses uses;
-  std::unordered_map<NodeId, Amount> added_uses;  // by the changes that are being applied
-  std::shared_ptr<const StateView> newest;        // the last snapshot; reset by the next change
+  std::map<NodeId, Amount> added_uses;      // by the changes that are being applied
+  std::shared_ptr<const StateView> newest;  // the last snapshot; reset by the next change
 
   void operator()(const JobChanged& c) {
     jobs.put(c.job);
