@@ -127,18 +127,34 @@ Scores Candidates::scores(HostIndex host) const {
   return out;
 }
 
-// Flattened: the first call judges every host, and the calls for each would take longer than the work.
-[[gnu::flatten]] void Candidates::refresh() {
+void Candidates::refresh() {
   const auto& changes = occupancy_.changes();
-  if (!seen_) {
-    std::vector<double> means(list_.size());
-    for (std::size_t i = 0; i < list_.size(); ++i) means[i] = judge(list_[i]);
-    means_ = ScoreBoard(std::move(means));
-  } else {
-    for (auto at = *seen_; at < changes.size(); ++at)
-      if (const auto i = find(changes[at])) means_.set(*i, judge(list_[*i]));
-  }
+  if (!seen_) judge_all();
+  for (auto at = seen_.value_or(changes.size()); at < changes.size(); ++at)
+    if (const auto i = find(changes[at])) means_.set(*i, judge(list_[*i]));
   seen_ = changes.size();
+}
+
+// Flattened: the calls for each host would take longer than the work.
+[[gnu::flatten]] void Candidates::judge_all() {
+  std::vector<double> means(list_.size());
+  for (std::size_t i = 0; i < list_.size(); ++i) {
+    auto& candidate = list_[i];
+    if (i == 0 || !list_[i - 1].will_do() || !score_alike(list_[i - 1].host, candidate.host)) {
+      means[i] = judge(candidate);
+      continue;
+    }
+    candidate.sum = list_[i - 1].sum;
+    candidate.said = list_[i - 1].said;
+    means[i] = means[i - 1];
+  }
+  means_ = ScoreBoard(std::move(means));
+}
+
+bool Candidates::score_alike(HostIndex a, HostIndex b) const {
+  return amount_.cores == 0 && affinities_.empty() && occupancy_.used(a) == occupancy_.used(b) &&
+         fleet_.hosts()[a].capacity == fleet_.hosts()[b].capacity &&
+         peers_.on(a, group_) == peers_.on(b, group_);
 }
 
 double Candidates::judge(Candidate& candidate) {

@@ -92,6 +92,9 @@ class Candidates {
 
  private:
   void collect(std::uint64_t rotation);
+  void judge_all();
+  // True only if the hosts have the same room and scores, as most idle ones do.
+  bool score_alike(HostIndex a, HostIndex b) const;
   // These return its score for means_.
   double judge(Candidate& candidate);
   double rule_out(Candidate& candidate);

@@ -146,3 +146,17 @@ TEST_CASE("sticky data stays on its node if it can", "[sched][rank]") {
   for (const auto& placement : world.run(*job).plan.placements)
     CHECK(placement.node_id == world.state().alloc(placement.previous_allocation)->node_id);
 }
+
+TEST_CASE("of two nodes that are used alike, a job that grows takes the one without it", "[sched][rank]") {
+  SmallCluster world(GENERATE(range(std::uint64_t{1}, std::uint64_t{9})));
+  world.add(NodeBuilder(1).meta("rack", "a"));
+  const auto web = [](std::int64_t count) { return JobBuilder("web").group("api", count).task("server"); };
+  world.run(*world.add(web(1)));
+  world.add(NodeBuilder(2).meta("rack", "b"));
+  world.run(*world.add(JobBuilder("other").group("api", 1).task("server").with([](Job& job) {
+    job.constraints.push_back({"${meta.rack}", "b", "="});
+  })));
+  const auto grown = world.add(web(2));
+  world.run(*grown);
+  CHECK(by_meta(world, *grown, "rack") == std::map<std::string, int>{{"a", 1}, {"b", 1}});
+}
