@@ -101,10 +101,10 @@ class CowSet {
   const View& now() const { return view_; }
 
  private:
-  // Leaves are small because copying one increments the reference count of each of its items, which are
-  // spread over memory; copying an inner node increments only its children's counts.
+  // Nodes are small because copying one increments the reference count of each of its items or children,
+  // which are spread over memory.
   static constexpr std::size_t kItems = 16;
-  static constexpr std::size_t kChildren = 64;
+  static constexpr std::size_t kChildren = 16;
 
   struct Child {
     std::uint64_t head;
