@@ -17,7 +17,7 @@ namespace core::leader {
 struct PendingPlan {
   EvalId eval;
   std::string token;          // of the lease it was made under
-  std::uint32_t attempt = 0;  // earlier plans of this evaluation that were refused or cut down
+  std::uint32_t attempt = 0;  // as in ScheduleTask
   model::Plan plan;
   std::vector<model::Evaluation> evals;  // to be written with the plan, if all of it is accepted
   Instant submitted{};                   // when its scheduler handed it in

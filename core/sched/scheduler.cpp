@@ -152,7 +152,7 @@ class Pass {
     for (const auto& alloc : work.update) {
       auto metrics = selector_->update_in_place(*alloc, work.index);
       if (metrics) {
-        add_update(work, *alloc, std::move(*metrics));
+        add_update(work, *alloc, *metrics);
         continue;
       }
       Place replacement{.name = alloc->name, .previous = alloc, .stop_previous = model::desired::kUpdating};

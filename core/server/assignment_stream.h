@@ -24,7 +24,7 @@ class AssignmentStream {
  private:
   struct Told {
     Index index;
-    std::uint64_t digest = 0;  // of its allocations: a copy of their ids would be 5 % of a server's memory
+    std::uint64_t digest = 0;  // of its allocations: far smaller than a copy of their ids
     std::string host_volumes;
   };
   NodeId node_;

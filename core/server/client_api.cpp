@@ -17,7 +17,7 @@ FetchedAllocs pack(const std::vector<model::AllocPtr>& allocs) {
     const auto [it, fresh] = numbers.try_emplace({alloc->job_key(), alloc->job_version, alloc->task_group},
                                                  static_cast<std::uint32_t>(out.jobs.size()));
     if (fresh) out.jobs.push_back(parts.of(alloc->job, alloc->task_group));
-    out.allocs.emplace_back(*alloc).metrics = {};  // a third of it, and of no use to a client
+    out.allocs.emplace_back(*alloc).metrics = {};  // large, and of no use to a client
     out.job_of.push_back(it->second);
   }
   return out;

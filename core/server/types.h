@@ -377,7 +377,7 @@ struct ScheduleTask {
   model::EvalPtr eval;
   std::string token;          // the broker's lease
   std::uint64_t seed = 0;     // for the worker's generator
-  std::uint32_t attempt = 0;  // earlier plans that were not accepted in full
+  std::uint32_t attempt = 0;  // plans in a row that were refused and placed nothing
 };
 struct ScheduleBatch {
   std::uint32_t worker = 0;

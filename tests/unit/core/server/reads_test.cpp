@@ -74,3 +74,20 @@ TEST_CASE("a dropped watch never fires", "[server][reads]") {
   CHECK(reads.take_woken(node_change("a")).empty());
   CHECK(reads.take_expired(kStart + 1h).empty());
 }
+
+TEST_CASE("a client hears of what the servers decide for its node, not of its own reports",
+          "[server][reads]") {
+  auto alloc = std::make_shared<core::model::Allocation>();
+  alloc->node_id = core::NodeId{"a"};
+  Reads reads;
+  reads.watch(1, {Topic::assignment, "a"}, kStart + 10s);
+  reads.watch(2, {Topic::assignment, "b"}, kStart + 10s);
+  CHECK(reads.take_woken({{core::Index{1}, core::model::AllocChanged{alloc, false}}}).empty());
+  const std::vector<core::server::Ticket> own{1};
+  SECTION("a decision") {
+    CHECK(reads.take_woken({{core::Index{2}, core::model::AllocChanged{alloc, true}}}) == own);
+  }
+  SECTION("a removal") {
+    CHECK(reads.take_woken({{core::Index{2}, core::model::AllocRemoved{{}, alloc->node_id, {}}}}) == own);
+  }
+}

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/server/server.h"
 #include "core/server/worker.h"
 #include "store/state/results.h"
@@ -188,4 +189,23 @@ TEST_CASE("what is scheduled again has no other worker beside it", "[server][att
   leader.pass(2ms);
   CHECK(leader.view().allocs_of({"default", JobId{"first"}}).size() == 1);
   CHECK(leader.batches().size() == 1);
+}
+
+TEST_CASE("nothing is handed out while plans wait to be checked", "[server][attempts]") {
+  constexpr auto kJobs = limits::kPlansInFlightMax + 10;
+  Leader leader;
+  leader.ask(server::RegisterNode{node()});
+  for (std::size_t i = 0; i < kJobs; ++i)
+    leader.add(JobBuilder("job-" + std::to_string(i)).task("t", 20, 10));
+  leader.apply();
+  const auto schedule_all = [&] {
+    std::size_t count = 0;
+    for (leader.pass(2ms); !leader.batches().empty(); leader.pass(2ms), ++count)
+      leader.schedule(std::string(leader.batches().front().tasks.front().eval->job_id.text).c_str());
+    return count;
+  };
+  const auto before = schedule_all();
+  CHECK(before == limits::kPlansInFlightMax + 2);  // the first that has to wait, and the other worker's
+  leader.apply();
+  CHECK(schedule_all() == kJobs - before);
 }
