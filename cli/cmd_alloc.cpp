@@ -6,6 +6,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/monitor.h"
+#include "cli/shown_tasks.h"
 #include "cli/usage.h"
 #include "cli/web_page.h"
 #include "core/model/alloc.h"
@@ -15,7 +16,6 @@ namespace {
 
 using core::model::Allocation;
 using core::model::AllocMetric;
-using core::model::TaskState;
 using Lines = std::vector<std::pair<std::string, std::string>>;
 
 std::string word(std::string_view text) { return std::string(text); }
@@ -80,9 +80,11 @@ void show_group_ports(const Call& call, const Allocation& alloc) {
 }
 
 // `usage`: null if unknown.
-void show_task(const Call& call, const std::string& name, const TaskState& state, const Allocation& alloc,
-               const TaskUsage* usage) {
-  call.out("\nTask \"" + name + "\" is \"" + word(core::to_word(state.state)) + "\"");
+void show_task(const Call& call, const ShownTask& task, const Allocation& alloc, const TaskUsage* usage) {
+  const auto& name = task.name;
+  const auto& state = task.state;
+  const auto lifecycle = task.lifecycle == "main" ? "" : " (" + task.lifecycle + ")";
+  call.out("\nTask \"" + name + "\"" + lifecycle + " is \"" + word(core::to_word(state.state)) + "\"");
   if (const auto it = alloc.task_resources->find(name); it != alloc.task_resources->end()) {
     const auto& resources = it->second;
     constexpr std::uint64_t kMiB = 1024 * 1024;
@@ -181,9 +183,9 @@ void show_modern(const Call& call, const Allocation& alloc) {
     else
       call.say("\nCouldn't retrieve stats: " + asked.error().detail);
   }
-  for (const auto& [name, state] : alloc.task_states) {
-    const auto used = usage.find(name);
-    show_task(call, name, state, alloc, used == usage.end() ? nullptr : &used->second);
+  for (const auto& task : shown_tasks(alloc)) {
+    const auto used = usage.find(task.name);
+    show_task(call, task, alloc, used == usage.end() ? nullptr : &used->second);
     if (call.has("stats") && used != usage.end()) show_usage(call.context, used->second);
   }
   if (verbose) show_scores(call, metrics);
@@ -195,10 +197,10 @@ void show_short(const Call& call, const Allocation& alloc) {
                             {"Created", call.time(alloc.create_time)},
                             {"Modified", call.time(alloc.modify_time)}}));
   std::vector<Row> rows{{"Name", "State", "Last Event", "Time", "Lifecycle"}};
-  for (const auto& [name, state] : alloc.task_states) {
+  for (const auto& [name, lifecycle, state] : shown_tasks(alloc)) {
     const bool any = !state.events.empty();
     rows.push_back({name, word(core::to_word(state.state)), any ? state.events.back().type : "",
-                    any ? absolute_time(state.events.back().time) : "", "main"});
+                    any ? absolute_time(state.events.back().time) : "", lifecycle});
   }
   call.out("\nTasks\n" + call.table(rows));
 }
@@ -218,7 +220,9 @@ core::Result<int> alloc_status(Call& call) {
     TRY(const auto alloc, call.shown<OldAllocation>(kFailing, reply.body.root()));
     return show_old(call, alloc), 0;
   }
-  TRY(const auto alloc, call.shown<Allocation>(kFailing, reply.body.root()));
+  TRY(auto alloc, call.shown<Allocation>(kFailing, reply.body.root()));
+  TRY(auto job, call.shown<core::model::Job>(kFailing, reply.body.root().find("Job").value));
+  alloc.job = std::make_shared<const core::model::Job>(std::move(job));
   if (call.has("short"))
     show_short(call, alloc);
   else

@@ -10,9 +10,10 @@ namespace {
 using core::model::Allocation;
 
 bool ended(const Allocation& alloc, const std::string& task) {
-  const auto state = alloc.task_states.find(task);
+  const auto states = alloc.task_states.unpack();
+  const auto state = states.find(task);
   return alloc.client_terminal() ||
-         (state != alloc.task_states.end() && state->second.state == core::model::TaskStatus::dead);
+         (state != states.end() && state->second.state == core::model::TaskStatus::dead);
 }
 
 core::Result<int> logs(Call& call) {

@@ -67,7 +67,7 @@ core::Result<std::vector<AllocStub>> running_allocs(const Call& call, const std:
 // Tasks that run and were named, with the time when they started.
 std::map<std::string, core::Timestamp> running_tasks(const Call& call, const Allocation& alloc) {
   std::map<std::string, core::Timestamp> out;
-  for (const auto& [name, state] : alloc.task_states)
+  for (const auto& [name, state] : alloc.task_states.unpack())
     if (state.state == core::model::TaskStatus::running && is_named(call.all("task"), name))
       out[name] = state.started_at;
   return out;

@@ -37,7 +37,7 @@ class LocalNode {
   // Null if the allocation is not on this node, or no longer.
   virtual core::model::AllocPtr alloc(const core::AllocId& id) const = 0;
   // Current states of the allocation's tasks; the servers may have older ones.
-  virtual std::map<std::string, core::model::TaskState> task_states(const core::AllocId& id) const = 0;
+  virtual core::model::TaskStates task_states(const core::AllocId& id) const = 0;
   virtual AllocDir directory(const core::AllocId& id) const = 0;
   // Functions that read the resource use of each running task. Call them on a worker.
   virtual std::map<std::string, ReadUse> use(const core::AllocId& id) const = 0;

@@ -394,7 +394,7 @@ core::model::AllocPtr NodeDriver::alloc(const core::AllocId& id) const {
   return runner == nullptr ? nullptr : runner->alloc();
 }
 
-std::map<std::string, core::model::TaskState> NodeDriver::task_states(const core::AllocId& id) const {
+core::model::TaskStates NodeDriver::task_states(const core::AllocId& id) const {
   const auto* runner = client_.alloc(id);
   if (runner == nullptr) return {};
   return runner->report().task_states;

@@ -91,7 +91,7 @@ class NodeDriver final : public LocalNode {
   const NodeMeta& meta() const override { return options_.meta; }
   void change_meta(MetaChanges changes, net::uv::Done<NodeMeta> done) override;
   core::model::AllocPtr alloc(const core::AllocId& id) const override;
-  std::map<std::string, core::model::TaskState> task_states(const core::AllocId& id) const override;
+  core::model::TaskStates task_states(const core::AllocId& id) const override;
   AllocDir directory(const core::AllocId& id) const override;
   std::map<std::string, ReadUse> use(const core::AllocId& id) const override;
   core::model::CheckResults checks(const core::AllocId& id) const override {

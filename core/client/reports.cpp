@@ -55,7 +55,7 @@ void Reports::learn(const model::Allocation& alloc) {
   known_.insert_or_assign(alloc.id, model::AllocClientUpdate{.id = alloc.id,
                                                              .client_status = alloc.client_status,
                                                              .client_description = alloc.client_description,
-                                                             .task_states = alloc.task_states,
+                                                             .task_states = alloc.task_states.unpack(),
                                                              .health = {.healthy = alloc.health.healthy,
                                                                         .canary = false,
                                                                         .at = alloc.health.at,

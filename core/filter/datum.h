@@ -5,6 +5,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +40,7 @@ struct Composite {
   // The object's member, the map's entry or the list's element (by its number) of that name.
   std::optional<Datum> (*find)(const void* at, std::string_view name) = nullptr;
   Datum (*element)(const void* at, std::size_t i) = nullptr;  // of a list
+  std::shared_ptr<const void> unpacked = {};  // holds what `at` points into, if that is not the object
 };
 
 class Datum {
@@ -53,6 +55,12 @@ class Datum {
   const T& as() const {
     return std::get<T>(value_);
   }
+  // The same, which keeps alive the copy that it is a part of.
+  Datum part_of(const std::shared_ptr<const void>& unpacked) && {
+    if (auto* const whole = std::get_if<Composite>(&value_); whole != nullptr && !whole->unpacked)
+      whole->unpacked = unpacked;
+    return std::move(*this);
+  }
 
  private:
   Kind kind_;
@@ -64,6 +72,10 @@ namespace detail {
 template <class T>
 concept Pointer = requires(const T& t) {
   *t;
+};
+template <class T>
+concept Packed = requires(const T& t) {  // core/model/packed_states.h
+  t.unpack();
 };
 template <class T>
 concept Texts = requires(const T& t, std::string_view key) {  // core/model/string_map.h
@@ -133,7 +145,10 @@ Datum element_of(const void* at, std::size_t i);
 template <class T>
 Datum see(const T& value) {
   constexpr Kind kind = detail::kind_of<T>();
-  if constexpr (kind == Kind::opaque)
+  if constexpr (detail::Packed<T>) {
+    const auto unpacked = std::make_shared<const decltype(value.unpack())>(value.unpack());
+    return see(*unpacked).part_of(unpacked);
+  } else if constexpr (kind == Kind::opaque)
     return {kind, {}};
   else if constexpr (detail::Pointer<T>) {
     if constexpr (requires { static_cast<bool>(value); })

@@ -39,7 +39,7 @@ Result<Datum> find(const Match& match, Datum at) {
     const auto& whole = at.as<Composite>();
     auto found = whole.find(whole.at, match.path[i]);
     if (!found) return not_found(match, i, at);
-    at = std::move(*found);
+    at = std::move(*found).part_of(whole.unpacked);
   }
   return at;
 }

@@ -79,7 +79,7 @@ std::string end_of(const model::TaskState& task) {
 
 std::string failure_of(const model::Allocation& alloc) {
   std::string out;
-  for (const auto& [name, task] : alloc.task_states)
+  for (const auto& [name, task] : alloc.task_states.unpack())
     if (task.failed) add_to_list(out, with_reason("task " + name, end_of(task)));
   return out.empty() ? alloc.client_description : out;
 }
@@ -111,9 +111,10 @@ void say_decided(const model::Allocation& was, const model::Allocation& now, con
 }
 
 void say_reported(const model::Allocation& was, const model::Allocation& now, const Sayer& say) {
-  for (const auto& [name, task] : now.task_states) {
-    const auto old = was.task_states.find(name);
-    if (task.restarts > (old == was.task_states.end() ? 0 : old->second.restarts))
+  const auto before = was.task_states.unpack();
+  for (const auto& [name, task] : now.task_states.unpack()) {
+    const auto old = before.find(name);
+    if (task.restarts > (old == before.end() ? 0 : old->second.restarts))
       say(Turn::detail, with_reason("task " + name + " restarted", end_of(task)));
   }
   const auto status = now.client_status;

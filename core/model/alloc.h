@@ -16,6 +16,7 @@
 #include "core/model/held.h"
 #include "core/model/job.h"
 #include "core/model/kept.h"
+#include "core/model/packed_states.h"
 #include "core/model/shape.h"
 #include "core/model/shared.h"
 
@@ -28,8 +29,6 @@ enum class ClientStatus { pending, running, complete, failed, lost, unknown };
 constexpr std::array<std::string_view, 6> words(ClientStatus) {
   return {"pending", "running", "complete", "failed", "lost", "unknown"};
 }
-enum class TaskStatus { pending, running, dead };
-constexpr std::array<std::string_view, 3> words(TaskStatus) { return {"pending", "running", "dead"}; }
 
 namespace desired {  // Allocation.DesiredDescription
 inline constexpr const char* kNotNeeded = "alloc not needed due to job update";
@@ -42,41 +41,6 @@ inline constexpr const char* kReconnected = "alloc not needed due to disconnecte
 inline constexpr const char* kRescheduled = "alloc was rescheduled because it failed";
 inline constexpr const char* kPreempted = "Preempted by alloc ID ";  // followed by the id
 }  // namespace desired
-
-// One thing that happened to a task. Details hold numbers as text (exit_code, signal, ...).
-struct TaskEvent {
-  std::string type;
-  WallTime time;
-  std::string display_message;
-  std::map<std::string, std::string> details;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Type", &TaskEvent::type);
-    visit("Time", &TaskEvent::time);
-    visit("DisplayMessage", &TaskEvent::display_message);
-    visit("Details", &TaskEvent::details);
-  }
-};
-inline constexpr std::size_t kTaskEventsKept = 10;
-
-struct TaskState {
-  TaskStatus state = TaskStatus::pending;
-  bool failed = false;
-  std::uint64_t restarts = 0;
-  Timestamp last_restart, started_at, finished_at;
-  std::vector<TaskEvent> events;  // oldest first, newest kTaskEventsKept
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("State", &TaskState::state);
-    visit("Failed", &TaskState::failed);
-    visit("Restarts", &TaskState::restarts);
-    visit("LastRestart", &TaskState::last_restart);
-    visit("StartedAt", &TaskState::started_at);
-    visit("FinishedAt", &TaskState::finished_at);
-    visit("Events", &TaskState::events);
-  }
-  bool successful() const { return state == TaskStatus::dead && !failed; }
-};
 
 struct DesiredTransition {
   std::optional<bool> migrate, reschedule, force_reschedule;
@@ -149,7 +113,7 @@ struct Allocation {
   DesiredTransition desired_transition;
   ClientStatus client_status = ClientStatus::pending;
   std::string client_description;
-  std::map<std::string, TaskState> task_states;
+  PackedStates task_states;
   AllocId previous_allocation, next_allocation;
   std::vector<AllocId> preempted_allocations;  // had to stop to make room for this one
   AllocId preempted_by;
@@ -228,6 +192,5 @@ std::string display_message(const TaskEvent& event);
 }  // namespace core::model
 
 namespace core {
-FIELDS_ELSEWHERE(model::TaskState)
 FIELDS_ELSEWHERE(model::Allocation)
 }  // namespace core

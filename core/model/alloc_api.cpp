@@ -129,8 +129,8 @@ std::string alloc_to_api(const Allocation& alloc, std::string_view job_json, Sha
     // v0.1.2 clients read Metrics without checking that it exists.
     if (core::detail::is_zero(member) && name != "Metrics") return;
     w.key(name);
-    if constexpr (std::is_same_v<Member, std::map<std::string, TaskState>>)
-      write_task_states(w, member);
+    if constexpr (std::is_same_v<Member, PackedStates>)
+      write_task_states(w, member.unpack());
     else
       encode(w, member);
   });
@@ -171,7 +171,7 @@ void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view
   member("ClientStatus", alloc.client_status);
   member("ClientDescription", alloc.client_description);
   w.key("TaskStates");
-  with_task_states ? write_task_states(w, alloc.task_states) : w.null();
+  with_task_states ? write_task_states(w, alloc.task_states.unpack()) : w.null();
   w.key("DeploymentStatus");
   if (core::detail::is_zero(alloc.health))
     w.null();

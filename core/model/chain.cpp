@@ -39,7 +39,7 @@ std::map<std::string, std::string> result_of(std::vector<AllocPtr> allocs) {
   std::map<std::string, std::string> out;
   for (const auto& alloc : allocs) {
     if (alloc->client_status != ClientStatus::complete) continue;
-    for (const auto& [task, state] : alloc->task_states)
+    for (const auto& [task, state] : alloc->task_states.unpack())
       for (const auto& event : state.events)
         for (const auto& [key, value] : event.details)
           if (event.type == kResultType && key.starts_with(kKeyPrefix))

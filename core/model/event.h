@@ -166,7 +166,7 @@ struct AllocClientUpdate {
   AllocId id;
   ClientStatus client_status = ClientStatus::pending;
   std::string client_description;
-  std::map<std::string, TaskState> task_states;
+  TaskStates task_states;
   AllocHealth health = {};  // the client sets `healthy` and `at`, the servers the rest
   template <class Visit>
   static void fields(Visit&& visit) {

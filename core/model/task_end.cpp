@@ -16,7 +16,7 @@ bool ended_by_its_group(const TaskState& state) {
 
 }  // namespace
 
-bool interrupted(const std::map<std::string, TaskState>& states) {
+bool interrupted(const TaskStates& states) {
   return std::any_of(states.begin(), states.end(), [](const auto& entry) {
     const auto& state = entry.second;
     return state.successful() && !state.events.empty() && state.events.back().type == "Killed" &&

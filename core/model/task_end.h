@@ -9,6 +9,6 @@ namespace core::model {
 // Whether a task was killed before it was finished, by a user, the agent or a shutdown of the node, so that
 // its work has to be done again. Tasks killed by the rules of their group, such as sidecars after the main
 // tasks finished, do not count.
-bool interrupted(const std::map<std::string, TaskState>& states);
+bool interrupted(const TaskStates& states);
 
 }  // namespace core::model

@@ -136,7 +136,7 @@ void write_events(json::Writer& w, const std::vector<TaskEvent>& events) {
 
 }  // namespace
 
-void write_task_states(json::Writer& w, const std::map<std::string, TaskState>& states) {
+void write_task_states(json::Writer& w, const TaskStates& states) {
   if (states.empty()) return w.null();
   w.begin_object();
   for (const auto& [task, state] : states) {
@@ -156,7 +156,7 @@ void write_task_states(json::Writer& w, const std::map<std::string, TaskState>& 
   w.end_object();
 }
 
-std::string task_states_to_api(const std::map<std::string, TaskState>& states) {
+std::string task_states_to_api(const TaskStates& states) {
   json::Writer w;
   write_task_states(w, states);
   return w.take();

@@ -11,7 +11,7 @@ namespace core::model {
 
 // As JSON. Every event has its message and its Details, and also the members that clients of releases before
 // 0.9 read instead, such as ExitCode, Signal and DriverError, if the details have the value.
-std::string task_states_to_api(const std::map<std::string, TaskState>& states);
-void write_task_states(json::Writer& w, const std::map<std::string, TaskState>& states);
+std::string task_states_to_api(const TaskStates& states);
+void write_task_states(json::Writer& w, const TaskStates& states);
 
 }  // namespace core::model

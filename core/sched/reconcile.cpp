@@ -35,7 +35,7 @@ bool node_gone(const Fleet& fleet, const NodeId& id) {
 bool had_to_go(const Allocation& alloc) {
   const auto& why = alloc.desired_description;
   return why == model::desired::kMigrating || why == model::desired::kLost || !alloc.preempted_by.empty() ||
-         model::interrupted(alloc.task_states);
+         model::interrupted(alloc.task_states.unpack());
 }
 
 // Whether the allocation is of an older version, or of an earlier job with the same name.
@@ -400,11 +400,11 @@ bool stands_still(const model::TaskGroup& group, const Setting& setting) {
 }
 
 bool ran_successfully(const Allocation& alloc) {
-  if (model::interrupted(alloc.task_states) || !alloc.preempted_by.empty()) return false;
+  const auto states = alloc.task_states.unpack();
+  if (model::interrupted(states) || !alloc.preempted_by.empty()) return false;
   if (alloc.client_status == ClientStatus::complete) return true;
-  return !alloc.task_states.empty() &&
-         std::all_of(alloc.task_states.begin(), alloc.task_states.end(),
-                     [](const auto& entry) { return entry.second.successful(); });
+  return !states.empty() &&
+         std::ranges::all_of(states, [](const auto& entry) { return entry.second.successful(); });
 }
 
 bool is_current(const Allocation& alloc, const Job& job) {

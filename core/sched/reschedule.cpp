@@ -45,7 +45,7 @@ const model::ReschedulePolicy* reschedule_policy(const model::Allocation& alloc)
 
 WallTime failed_at(const model::Allocation& alloc) {
   WallTime last;
-  for (const auto& [task, state] : alloc.task_states) last = std::max(last, state.finished_at.at);
+  for (const auto& [task, state] : alloc.task_states.unpack()) last = std::max(last, state.finished_at.at);
   return last.set() ? last : alloc.modify_time;
 }
 

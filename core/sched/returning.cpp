@@ -37,10 +37,11 @@ double placed_score(const Allocation& alloc) {
 // When the leader task started or, if there is none, the task that has been running for the longest time.
 std::optional<WallTime> running_since(const Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
+  const auto states = alloc.task_states.unpack();
   std::optional<WallTime> oldest;
   for (const auto& task : group == nullptr ? std::vector<model::Task>() : group->tasks) {
-    const auto state = alloc.task_states.find(task.name);
-    if (state == alloc.task_states.end() || !state->second.started_at.at.set() || task.lifecycle) continue;
+    const auto state = states.find(task.name);
+    if (state == states.end() || !state->second.started_at.at.set() || task.lifecycle) continue;
     const auto since = state->second.started_at.at;
     if (task.leader) return since;
     if (!oldest || since < *oldest) oldest = since;

@@ -9,7 +9,7 @@ using core::Errc;
 using core::Error;
 
 // Keeps only the newest events, and gives each event a message for people.
-void complete_events(std::map<std::string, model::TaskState>& states) {
+void complete_events(model::TaskStates& states) {
   for (auto& [task, state] : states) {
     auto& events = state.events;
     if (events.size() > model::kTaskEventsKept)
@@ -60,7 +60,7 @@ Status apply(model::AllocsUpdatedByClient event, Draft& draft, Applied& applied)
     }
     alloc.client_status = update.client_status;
     alloc.client_description = std::move(update.client_description);
-    alloc.task_states = std::move(update.task_states);
+    alloc.task_states = update.task_states;
     note_health(alloc, update.health, draft);
     draft.put(std::move(alloc), stored, Extent::changing, false);
   }

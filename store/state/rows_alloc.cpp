@@ -33,7 +33,7 @@ std::string doc_of(const model::Allocation& alloc) {
 // The task states in the form that lists of allocations show.
 std::optional<std::string> states_json(const model::Allocation& alloc) {
   if (alloc.task_states.empty()) return std::nullopt;
-  return model::task_states_to_api(alloc.task_states);
+  return model::task_states_to_api(alloc.task_states.unpack());
 }
 
 bool any(const model::DesiredTransition& t) {

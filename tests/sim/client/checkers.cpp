@@ -23,7 +23,7 @@ std::optional<core::WallTime> limit_of(const Allocation& alloc) {
 }
 
 bool has_lost_a_task(const Allocation& alloc) {
-  return std::any_of(alloc.task_states.begin(), alloc.task_states.end(), [&](const auto& one) {
+  return std::ranges::any_of(alloc.task_states.unpack(), [&](const auto& one) {
     return one.second.failed || (one.second.state == TaskStatus::dead && runs_for_ever(alloc, one.first));
   });
 }
@@ -64,9 +64,10 @@ std::string check_settled(const Allocation& alloc, const Processes& processes) {
     return alloc.id.text + " has not ended";
   if (group_of(alloc).update && !alloc.server_terminal() && !alloc.health.healthy)
     return alloc.id.text + " is neither healthy nor unhealthy";
+  const auto states = alloc.task_states.unpack();
   for (const auto& task : group_of(alloc).tasks) {
-    const auto told = alloc.task_states.find(task.name);
-    const bool running = told != alloc.task_states.end() && told->second.state == TaskStatus::running;
+    const auto told = states.find(task.name);
+    const bool running = told != states.end() && told->second.state == TaskStatus::running;
     if (running != processes.runs({alloc.id, task.name}))
       return "the servers do not know whether " + alloc.id.text + "/" + task.name + " runs";
   }

@@ -29,7 +29,7 @@ struct Rig {
     alloc.id.text = "a1";
     look({});  // a young agent
   }
-  void look(const std::map<std::string, TaskState>& tasks) {
+  void look(const core::model::TaskStates& tasks) {
     counters.begin();
     for (const auto& [name, state] : tasks) counters.set(alloc, name, state);
     counters.end();

@@ -115,9 +115,7 @@ class FakeNode final : public agent::client::LocalNode {
   core::model::AllocPtr alloc(const core::AllocId& id) const override {
     return id == alloc_->id ? alloc_ : nullptr;
   }
-  std::map<std::string, core::model::TaskState> task_states(const core::AllocId&) const override {
-    return states;
-  }
+  core::model::TaskStates task_states(const core::AllocId&) const override { return states; }
   agent::client::AllocDir directory(const core::AllocId& id) const override {
     return {dir.path(), dir / "control", id};
   }
@@ -138,7 +136,7 @@ class FakeNode final : public agent::client::LocalNode {
   void ask(core::client::Input wish) override { wishes.push_back(std::move(wish)); }
 
   TempDir dir;
-  std::map<std::string, core::model::TaskState> states;
+  core::model::TaskStates states;
   std::map<std::string, agent::client::TaskUse> uses;
   std::vector<core::client::Input> wishes;
 

@@ -19,8 +19,10 @@ std::string failure_after(std::vector<model::TaskEvent> all) {
   now.client_status = model::ClientStatus::failed;
   all.push_back(events::terminated({.exit_code = 130, .error = {}}, {}));
   for (auto& event : all) event.display_message = model::display_message(event);
-  now.task_states["t"].failed = true;
-  now.task_states["t"].events = std::move(all);
+  model::TaskStates states;
+  states["t"].failed = true;
+  states["t"].events = std::move(all);
+  now.task_states = states;
   history::Happenings said;
   history::say_changed(&was, now, said);
   REQUIRE(said.size() == 1);

@@ -149,7 +149,9 @@ TEST_CASE("task events read as sentences", "[model][api]") {
 
   const auto alloc = AllocBuilder(JobBuilder().share(), NodeBuilder().share())
                          .with([](Allocation& a) {
-                           a.task_states["server"].events = {{"Started", WallTime{7}, "", {}}};
+                           TaskStates states;
+                           states["server"].events = {{"Started", WallTime{7}, "", {}}};
+                           a.task_states = states;
                          })
                          .build();
   CHECK(at(alloc_to_api(alloc, ""), {"TaskStates", "server", "Events", "0", "DisplayMessage"}) ==
@@ -218,7 +220,7 @@ TEST_CASE("a job's stub counts its allocations", "[model][api]") {
 }
 
 TEST_CASE("what the details of an event say stands in members of its own, for old clients", "[model][api]") {
-  std::map<std::string, TaskState> states;
+  TaskStates states;
   auto& events = states["web"].events;
   events.push_back({.type = "Terminated",
                     .time = {},
@@ -236,7 +238,7 @@ TEST_CASE("what the details of an event say stands in members of its own, for ol
   CHECK(shown.element(0).find("DisplayMessage").value.string() == "Exit Code: 137, Signal: 9");
   CHECK(shown.element(1).find("TaskSignal").value.string() == "SIGHUP");
   CHECK(shown.element(2).find("KillTimeout").value.text() == "5000000000");
-  const auto back = core::from_json<std::map<std::string, TaskState>>(task_states_to_api(states));
+  const auto back = core::from_json<TaskStates>(task_states_to_api(states));
   REQUIRE(back.ok());
   CHECK(back->at("web").events.size() == 3);
 }

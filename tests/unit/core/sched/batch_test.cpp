@@ -40,10 +40,11 @@ TEST_CASE("batch work that was interrupted is done again, where there is room an
     alloc.desired_status = DesiredStatus::stop;
     alloc.desired_description = desired::kMigrating;
     alloc.client_status = ClientStatus::complete;
-    auto& state = alloc.task_states["server"];
+    TaskState state;
     state.state = TaskStatus::dead;
     for (const auto* type : {"Started", "Killing", "Terminated", "Killed"})
       state.events.push_back({.type = type, .time = {}, .display_message = {}, .details = {}});
+    alloc.task_states = TaskStates{{"server", state}};
   });
   const auto decision = world.run(*job, trigger::kNodeUpdate);
   REQUIRE(decision.plan.placements.size() == 1);

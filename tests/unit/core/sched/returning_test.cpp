@@ -120,7 +120,9 @@ TEST_CASE("the job says which one stays when the node is back", "[sched][disconn
       AllocMetric metrics;
       metrics.score_meta.push_back({.node = alloc.node_id, .scores = {}, .norm_score = value});
       alloc.metrics = metrics;
-      alloc.task_states["server"].started_at = {id == gone.original ? WallTime{1} : gone.world.now()};
+      auto states = alloc.task_states.unpack();
+      states["server"].started_at = {id == gone.original ? WallTime{1} : gone.world.now()};
+      alloc.task_states = states;
     });
   };
   score(gone.original, 0.3);

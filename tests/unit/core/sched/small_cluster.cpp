@@ -146,10 +146,12 @@ void SmallCluster::set_node(const NodeId& id, NodeStatus status) {
 void SmallCluster::set_client(const AllocId& id, ClientStatus status) {
   change(id, [&](Allocation& a) {
     a.client_status = status;
-    auto& task = a.task_states["server"];
+    auto states = a.task_states.unpack();
+    auto& task = states["server"];
     task.state = a.client_terminal() ? TaskStatus::dead : TaskStatus::running;
     task.failed = status == ClientStatus::failed;
     if (a.client_terminal()) task.finished_at = {now_};
+    a.task_states = states;
     if (status == ClientStatus::failed && !a.deployment_id->empty()) a.health.healthy = false;
   });
 }

@@ -51,7 +51,7 @@ TEST_CASE("task events are capped at the newest ten and readable", "[state]") {
   for (int i = 0; i < 13; ++i)
     report.allocs[0].task_states["server"].events.push_back({"Started", {test::kEpoch.ns + i}, "", {}});
   s.done(report);
-  const auto& events = s.alloc(1)->task_states.at("server").events;
+  const auto events = s.alloc(1)->task_states.unpack().at("server").events;
   REQUIRE(events.size() == kTaskEventsKept);
   CHECK(events.front().time.ns == test::kEpoch.ns + 3);
   CHECK_FALSE(events.front().display_message.empty());

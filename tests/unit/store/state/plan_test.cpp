@@ -45,7 +45,7 @@ TEST_CASE("an update in place keeps what came of the allocation so far", "[state
   CHECK(alloc->create_time == born);
   CHECK(alloc->alloc_modify_index == updated);
   CHECK(alloc->client_status == ClientStatus::running);
-  CHECK(alloc->task_states.at("server").state == TaskStatus::running);
+  CHECK(alloc->task_states.unpack().at("server").state == TaskStatus::running);
   CHECK(alloc->job_version == 1);
   CHECK(alloc->job->meta.at("v") == "2");
 }

@@ -74,6 +74,23 @@ TEST_CASE("allocations, nodes and evaluations are chosen by members that their l
   CHECK(parsed(list_job_evals(r.reader, s.key, {.filter = "Priority == 1"})).size() == 0);
 }
 
+TEST_CASE("allocations are chosen by the states and events of their tasks", "[state][reader][filter]") {
+  Reading r;
+  auto& s = r.scene;
+  s.done(s.placing(1, 3));
+  auto report = s.reporting(1, ClientStatus::running);
+  report.allocs[0].task_states["server"].state = TaskStatus::running;
+  report.allocs[0].task_states["server"].events = {{"Terminated", test::kEpoch, "", {{"exit_code", "3"}}}};
+  s.done(report);
+  const auto count = [&](const std::string& filter) {
+    return parsed(list_allocs(r.reader, {.filter = filter})).size();
+  };
+  CHECK(count("TaskStates is empty") == 2);
+  CHECK(count("server in TaskStates and TaskStates.server.State == running") == 1);
+  CHECK(count("server in TaskStates and TaskStates.server.Events.0.Details.exit_code == 3") == 1);
+  CHECK(count("server in TaskStates and TaskStates.server.Events.0.Type == Started") == 0);
+}
+
 TEST_CASE("a filter that does not fit is an error of who asks, also where there is nothing to look at",
           "[state][reader][filter]") {
   Reading r;

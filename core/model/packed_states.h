@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: MPL-2.0
+// The states of an allocation's tasks in one block of memory, which copies share. A server holds them for
+// every allocation and seldom reads them; those of a task that has just started take 90 bytes instead of 600.
+// The bytes never leave the process, so their form may change freely.
+#pragma once
+
+#include <memory>
+
+#include "core/model/task_state.h"
+
+namespace core::model {
+
+class PackedStates {
+ public:
+  PackedStates() = default;
+  PackedStates(const TaskStates& states);
+
+  TaskStates unpack() const;
+  bool empty() const { return block_ == nullptr; }
+  // Equal states have the same bytes.
+  friend bool operator==(const PackedStates& a, const PackedStates& b) { return a.bytes() == b.bytes(); }
+
+ private:
+  ByteView bytes() const;
+
+  std::shared_ptr<const char[]> block_;  // the number of the bytes, then they
+};
+
+// As TaskStates.
+void encode(json::Writer& w, const PackedStates& v);
+Status decode(json::Value v, PackedStates& out);
+
+}  // namespace core::model
