@@ -51,8 +51,9 @@ void Deployments::rebuild(const model::StateView& view) {
 void Deployments::on_change(const model::Change& change) {
   if (const auto* alloc = change.fact.get_if<model::AllocChanged>()) {
     const auto& changed = *alloc->alloc;
-    if (!changed.deployment_id->empty() && changed.health.modify_index == change.index)
-      dirty_.insert(*changed.deployment_id);
+    const bool news =
+        changed.health.modify_index == change.index || changed.client_status == model::ClientStatus::failed;
+    if (news && !changed.deployment_id->empty()) dirty_.insert(*changed.deployment_id);
   } else if (const auto* deployment = change.fact.get_if<model::DeploymentChanged>()) {
     dirty_.insert(deployment->deployment->id);
   }
@@ -99,16 +100,21 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
     if (alloc->is_healthy()) health = std::max(health, alloc->health.modify_index);
     if (alloc->job && alloc->job->everywhere() && !alloc->terminal() && !alloc->is_healthy())
       joined.insert(alloc->task_group);
-    if (!alloc->is_unhealthy() || alloc->server_terminal() || !alloc->next_allocation.empty()) continue;
+    const bool failed = alloc->client_status == model::ClientStatus::failed;
+    if (!failed && !alloc->is_unhealthy()) continue;
+    if (alloc->server_terminal() || !alloc->next_allocation.empty()) continue;
     const auto group = deployment.groups.find(alloc->task_group);
     if (group == deployment.groups.end()) continue;
-    const bool failed = alloc->client_status == model::ClientStatus::failed;
-    if (group->second.progress_deadline == Duration::zero() || (failed && !sched::next_reschedule(*alloc))) {
+    const bool may_retry = sched::next_reschedule(*alloc).has_value();
+    const bool hopeless = group->second.progress_deadline == Duration::zero() || (failed && !may_retry);
+    // An allocation that fails after it was healthy stays healthy: it is only rescheduled.
+    if (alloc->is_unhealthy() && hopeless) {
       if (ask(id, at.now))
         step.fail.push_back({id, model::deployment::kUnhealthy, group->second.auto_revert});
       return;
     }
-    if (failed && !alloc->desired_transition.reschedule.value_or(false)) again[alloc->id].reschedule = true;
+    if (may_retry && !alloc->desired_transition.reschedule.value_or(false))
+      again[alloc->id].reschedule = true;
   }
 
   std::optional<WallTime> deadline;

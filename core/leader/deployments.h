@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Watches deployments until they end. When allocations become healthy, the job is evaluated, so that the next
-// ones are replaced. Unhealthy allocations are rescheduled, and healthy canaries are promoted if the job asks
+// ones are replaced. Failed allocations are rescheduled, and healthy canaries are promoted if the job asks
 // for that. A deployment fails if it makes no progress until its deadline, or if an unhealthy allocation has
 // no attempts left.
 #pragma once

@@ -209,6 +209,8 @@ class GroupPass {
       return;
     }
     kept.push_back(alloc);
+    // If the deployment ended before the leader has marked the allocation, no evaluation would follow.
+    if (barred && setting_.deployment->active() && next_reschedule(*alloc)) work_.waits = true;
     if (!due) return;
     work_.waits = true;
     if (!awaited(*alloc)) out_.later.push_back({alloc, *due});

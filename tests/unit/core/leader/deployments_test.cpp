@@ -108,6 +108,25 @@ TEST_CASE("a failed allocation may run anew elsewhere", "[leader][deployment]") 
   CHECK(step.fail.empty());
 }
 
+TEST_CASE("an allocation that fails after it was healthy is rescheduled, and does not fail the deployment",
+          "[leader][deployment]") {
+  Watched w;
+  w.deployment.groups["web"].progress_deadline = GENERATE(Duration(10min), Duration());
+  w.put();
+  w.put_alloc(0, healthy);
+  w.evaluated();
+  w.after(0s);
+  auto alloc = *w.state.alloc({test::uuid(0xa0)});
+  alloc.client_status = ClientStatus::failed;
+  const auto now = std::make_shared<const Allocation>(alloc);
+  w.state.put(now);
+  w.machine.on_change({{++w.index}, AllocChanged{now}});
+  const auto step = w.after(2s);
+  REQUIRE(step.reschedule.size() == 1);
+  CHECK(step.reschedule.begin()->second.at(alloc.id).reschedule == true);
+  CHECK(step.fail.empty());
+}
+
 TEST_CASE("a deployment fails at once when nothing may run anew, or without a deadline for progress",
           "[leader][deployment]") {
   Watched w;

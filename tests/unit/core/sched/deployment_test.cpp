@@ -159,6 +159,26 @@ TEST_CASE("what failed in a deployment is tried again once the leader lets it", 
   }
 }
 
+TEST_CASE("a deployment is not successful while a failed allocation waits to be rescheduled",
+          "[sched][deployment]") {
+  Release r;
+  const auto job = r.add(web(2));
+  r.run(*job);
+  r.settle();
+  r.heal();
+  const auto failed = r.live(*job).at(0)->id;
+  r.set_client(failed, ClientStatus::failed);
+  r.pass(1min);
+  r.run(*job, kWatcher);
+  REQUIRE(r.deployment(*job)->status == DeploymentStatus::running);
+  r.change(failed, [](Allocation& a) { a.desired_transition.reschedule = true; });
+  CHECK(r.run(*job, kWatcher).plan.placements.size() == 1);
+  r.one_is_healthy(*job);
+  r.run(*job, kWatcher);
+  CHECK(r.deployment(*job)->status == DeploymentStatus::successful);
+  CHECK(r.running(*job) == "0o 0s 2n");
+}
+
 TEST_CASE("a change that is made in place belongs to a deployment, and is not held back",
           "[sched][deployment]") {
   Release r;
