@@ -79,7 +79,7 @@ all: build/nomad
 
 # Each step says which it is of how many, "[331/438]". The first counts them and says how long they may take.
 SECONDS_PER_STEP := 14 # of one processor
-TOTAL = $(eval TOTAL := $(shell $(MAKE) -n TOTAL=0 $(MAKECMDGOALS) 2>/dev/null | grep -c '^echo "  '))$(if $(filter 0 1 2 3 4 5 6 7 8 9,$(TOTAL)),,$(info compiling $(TOTAL) groups of files: about $(shell echo $$((($(TOTAL) * $(SECONDS_PER_STEP) / $$(nproc) + 59) / 60))) minutes the first time))$(TOTAL)
+TOTAL = $(eval TOTAL := $(shell $(MAKE) -n $(MAKEOVERRIDES) TOTAL=0 $(MAKECMDGOALS) 2>/dev/null | grep -c '^echo "  '))$(if $(filter 0 1 2 3 4 5 6 7 8 9,$(TOTAL)),,$(info compiling $(TOTAL) groups of files: about $(shell echo $$((($(TOTAL) * $(SECONDS_PER_STEP) / $$(nproc) + 59) / 60))) minutes the first time))$(TOTAL)
 STEPS :=
 step = $(if $(filter 0,$(TOTAL)),,$(eval STEPS += x)[$(words $(STEPS))/$(TOTAL)] )
 
