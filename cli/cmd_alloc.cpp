@@ -76,7 +76,32 @@ void show_group_ports(const Call& call, const Allocation& alloc) {
         if (port.to > 0) address += " -> " + std::to_string(port.to);
         rows.push_back({"*" + port.label, "yes", std::move(address)});
       }
-  if (rows.size() > 1) call.out("\nAllocation Addresses\n" + call.table(rows));
+  if (rows.size() == 1) return;
+  const auto& mode = alloc.shared->networks.front().mode;
+  call.out("\nAllocation Addresses" + (mode.empty() ? "" : " (mode = \"" + mode + "\")") + "\n" +
+           call.table(rows));
+}
+
+// `usage`: null if unknown.
+void show_resources(const Call& call, const core::model::Resources& resources, std::int64_t disk_mb,
+                    const TaskUsage* usage) {
+  const auto size = [](std::int64_t mb) { return size_text(static_cast<std::uint64_t>(mb) << 20); };
+  const auto used_cpu =
+      usage == nullptr ? "" : count(static_cast<std::int64_t>(usage->cpu.total_ticks)) + "/";
+  const auto used_memory = usage == nullptr ? "" : size_text(usage->memory.rss) + "/";
+  std::vector<Row> rows{{"CPU", "Memory", "Disk", "Addresses"},
+                        {used_cpu + count(resources.cpu) + " MHz", used_memory + size(resources.memory_mb),
+                         size(disk_mb), addresses(resources)}};
+  if (resources.memory_max_mb > 0) rows.push_back({"", "Max: " + size(resources.memory_max_mb), "", ""});
+  call.out("Task Resources\n" + call.table(rows, {}, ""));
+}
+
+// `type`: "host" or "csi".
+void show_mounts(const Call& call, const ShownTask& task, std::string_view type, const std::string& heading) {
+  std::vector<Row> rows{{"ID", "Read Only"}};
+  for (const auto& volume : task.mounted)
+    if (volume.type == type) rows.push_back({volume.name, volume.read_only ? "true" : "false"});
+  if (rows.size() > 1) call.out("\n" + heading + "\n" + call.table(rows));
 }
 
 // `usage`: null if unknown.
@@ -85,20 +110,8 @@ void show_task(const Call& call, const ShownTask& task, const Allocation& alloc,
   const auto& state = task.state;
   const auto lifecycle = task.lifecycle == "main" ? "" : " (" + task.lifecycle + ")";
   call.out("\nTask \"" + name + "\"" + lifecycle + " is \"" + word(core::to_word(state.state)) + "\"");
-  if (const auto it = alloc.task_resources->find(name); it != alloc.task_resources->end()) {
-    const auto& resources = it->second;
-    constexpr std::uint64_t kMiB = 1024 * 1024;
-    call.out(
-        "Task Resources\n" +
-        call.table(
-            {{"CPU", "Memory", "Disk", "Addresses"},
-             {(usage == nullptr ? "" : count(static_cast<std::int64_t>(usage->cpu.total_ticks)) + "/") +
-                  count(resources.cpu) + " MHz",
-              (usage == nullptr ? "" : size_text(usage->memory.rss) + "/") +
-                  size_text(static_cast<std::uint64_t>(resources.memory_mb) * kMiB),
-              size_text(static_cast<std::uint64_t>(alloc.shared->disk_mb) * kMiB), addresses(resources)}},
-            {}, ""));
-  }
+  if (const auto it = alloc.task_resources->find(name); it != alloc.task_resources->end())
+    show_resources(call, it->second, alloc.shared->disk_mb, usage);
   if (const auto held = alloc.held->find(name); held != alloc.held->end()) {
     Lines own;
     if (!held->second.cores.empty()) own.emplace_back("Reserved Cores", held->second.cores.text());
@@ -107,6 +120,8 @@ void show_task(const Call& call, const ShownTask& task, const Allocation& alloc,
         own.emplace_back("Device", devices.vendor + "/" + devices.type + "/" + devices.name + " " + id);
     call.out("\n" + call.key_values(own));
   }
+  show_mounts(call, task, "host", "Host Volumes:");
+  show_mounts(call, task, "csi", "CSI Volumes:");
   const auto or_na = [](core::Timestamp time) {
     return time.at.set() ? absolute_time(time.at) : std::string("N/A");
   };
@@ -197,7 +212,7 @@ void show_short(const Call& call, const Allocation& alloc) {
                             {"Created", call.time(alloc.create_time)},
                             {"Modified", call.time(alloc.modify_time)}}));
   std::vector<Row> rows{{"Name", "State", "Last Event", "Time", "Lifecycle"}};
-  for (const auto& [name, lifecycle, state] : shown_tasks(alloc)) {
+  for (const auto& [name, lifecycle, state, mounted] : shown_tasks(alloc)) {
     const bool any = !state.events.empty();
     rows.push_back({name, word(core::to_word(state.state)), any ? state.events.back().type : "",
                     any ? absolute_time(state.events.back().time) : "", lifecycle});

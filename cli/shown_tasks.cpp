@@ -9,11 +9,20 @@ namespace {
 constexpr std::string_view kLifecycles[] = {"prestart",  "prestart sidecar",  "main",
                                             "poststart", "poststart sidecar", "poststop"};
 
-std::string lifecycle_of(const core::model::TaskGroup* group, const std::string& name) {
-  if (group == nullptr) return "main";
+ShownTask shown_task(const core::model::TaskGroup* group, const std::string& name,
+                     const core::model::TaskState& state) {
+  ShownTask out{name, "main", state, {}};
+  if (group == nullptr) return out;
   const auto task = std::ranges::find(group->tasks, name, &core::model::Task::name);
-  if (task == group->tasks.end() || !task->lifecycle) return "main";
-  return task->lifecycle->hook + (task->lifecycle->sidecar ? " sidecar" : "");
+  if (task == group->tasks.end()) return out;
+  if (task->lifecycle) out.lifecycle = task->lifecycle->hook + (task->lifecycle->sidecar ? " sidecar" : "");
+  for (const auto& mount : task->volume_mounts) {
+    const auto volume = group->volumes.find(mount.volume);
+    if (volume == group->volumes.end()) continue;
+    out.mounted.push_back(volume->second);
+    out.mounted.back().read_only |= mount.read_only;
+  }
+  return out;
 }
 
 }  // namespace
@@ -21,7 +30,7 @@ std::string lifecycle_of(const core::model::TaskGroup* group, const std::string&
 std::vector<ShownTask> shown_tasks(const core::model::Allocation& alloc) {
   std::vector<ShownTask> out;
   for (const auto& [name, state] : alloc.task_states.unpack())
-    out.push_back({name, lifecycle_of(alloc.job->group(alloc.task_group), name), state});
+    out.push_back(shown_task(alloc.job->group(alloc.task_group), name, state));
   std::ranges::stable_sort(
       out, {}, [](const ShownTask& task) { return std::ranges::find(kLifecycles, task.lifecycle); });
   return out;

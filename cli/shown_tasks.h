@@ -13,6 +13,7 @@ struct ShownTask {
   std::string name;
   std::string lifecycle;  // "main", or the hook, such as "prestart" and "prestart sidecar"
   core::model::TaskState state;
+  std::vector<core::model::Volume> mounted;  // read-only if the volume or its mount is
 };
 
 // In the order in which they start, and then by name. REQUIRES: the allocation has its job.

@@ -90,6 +90,8 @@ TEST_CASE("a group has a network of its own, which outlives the agent and not th
   REQUIRE(await([&] { return fetched(network.address(0)) == "found\n"; }));
   const auto alloc = alloc_of(agent);
   CHECK(await([&] { return agent.cli({"alloc", "logs", alloc, "beside"}).out == "found\n"; }));
+  CHECK_THAT(agent.cli({"alloc", "status", alloc}).out,
+             Catch::Contains("Allocation Addresses (mode = \"bridge\")"));
 
   agent.signal(SIGKILL);
   agent.wait();

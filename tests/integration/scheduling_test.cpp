@@ -6,6 +6,7 @@
 #include "tests/integration/jobs.h"
 #include "tests/integration/secluded.h"
 #include "tests/integration/servers.h"
+#include "tests/integration/work.h"
 
 using namespace integration;
 using Catch::Contains;
@@ -94,6 +95,27 @@ TEST_CASE("the first leader takes the scheduler's settings from its configuratio
              Contains("\"SchedulerAlgorithm\":\"spread\"") &&
                  Contains("\"MemoryOversubscriptionEnabled\":false") &&
                  Contains("\"BatchSchedulerEnabled\":true") && Contains("\"ServiceSchedulerEnabled\":false"));
+}
+
+TEST_CASE("an allocation shows the memory that it may use beyond its own", "[scheduling]") {
+  const Directory data;
+  Agent agent({.arguments = {"-dev"},
+               .config = without_consul() + only_raw_exec(),
+               .data_dir = data.path(),
+               .ports = {}});
+  agent.start();
+  REQUIRE(ready(agent));
+  const auto status_when_allowed = [&](const std::string& allowed) {
+    REQUIRE(agent.cli({"operator", "scheduler", "set-config", "-memory-oversubscription=" + allowed}).code ==
+            0);
+    const auto id = "web-" + allowed;
+    REQUIRE(agent.cli({"job", "run", "-detach", "-"}, sleeper(id, 1, "memory = 16\nmemory_max = 32")).code ==
+            0);
+    REQUIRE(await([&] { return client_status(agent, id) == "running"; }));
+    return alloc_status(agent, id);
+  };
+  CHECK_THAT(status_when_allowed("true"), Contains("Max: 32 MiB"));
+  CHECK_THAT(status_when_allowed("false"), !Contains("Max: "));
 }
 
 TEST_CASE("a failed allocation that its job would not reschedule is replaced on request", "[reschedule]") {

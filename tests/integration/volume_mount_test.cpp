@@ -52,6 +52,9 @@ void mount_volumes(const std::string& driver, const std::string& engine) {
     CHECK(seen() == index + "\nfixed\nfixed is read-only\nasked is read-only\nmounted is read-only\nend\n");
   }
   CHECK(std::filesystem::exists(host.path() + "/open/x"));
+  CHECK_THAT(alloc_status(node.agent, "mounts"),
+             Contains("Host Volumes:\nID     Read Only\nown    false\nfixed  true\nasked  true\nopen   true\n"
+                      "open   false\n"));
   // A job that wants to write to a read-only volume is not placed.
   const auto refused = node.agent.cli(
       {"job", "run", "-"},
