@@ -91,6 +91,25 @@ TEST_CASE("a canary runs beside the others until it is promoted", "[deployment]"
   CHECK(again.err.find("can't promote terminal deployment") != std::string::npos);
 }
 
+TEST_CASE("a canary that fails after it was healthy is replaced", "[deployment]") {
+  Dev dev;
+  const auto rescheduling = [](const std::string& command) {
+    auto job = web_job(command, "canary = 1");
+    const std::string never = "attempts = 0\n      unlimited = false";
+    return job.replace(job.find(never), never.size(), "delay = \"5s\"");
+  };
+  REQUIRE(dev.agent.cli({"job", "run", "-"}, rescheduling("exec sleep 600")).code == 0);
+  REQUIRE(dev.agent.cli({"job", "run", "-detach", "-"}, rescheduling("exec sleep 601")).code == 0);
+  REQUIRE(await([&] {
+    return dev.latest("{{.JobVersion}} {{range .TaskGroups}}{{.HealthyAllocs}}{{end}}") == "1 1\n";
+  }));
+
+  const auto canary = newest_alloc(dev.agent, "web");
+  REQUIRE(dev.agent.cli({"alloc", "signal", "-s", "SIGKILL", canary}).code == 0);
+  CHECK(await([&] { return newest_alloc(dev.agent, "web") != canary && dev.versions() == "0 0 1\n"; }));
+  CHECK(dev.latest("{{.Status}}") == "running\n");
+}
+
 TEST_CASE("a deployment stands still while it is paused", "[deployment]") {
   Dev dev;
   REQUIRE(dev.agent.cli({"job", "run", "-"}, web_job("exec sleep 600", "max_parallel = 1")).code == 0);
