@@ -17,9 +17,73 @@ using model::DeployedGroup;
 // evaluation, and a step whose proposal was lost is repeated after it.
 constexpr Duration kApart = 1s;
 
-bool is_satisfied(const DeployedGroup& group, const model::FindAlloc& alloc) {
-  if (group.awaits_promotion()) return model::healthy_canaries(group, alloc) >= group.desired_canaries;
-  return group.healthy_allocs >= group.desired_total;
+// Whether enough allocations have become healthy, including those that were lost or drained afterwards.
+bool has_progressed(const DeployedGroup& group, const model::FindAlloc& find) {
+  if (!group.awaits_promotion()) return group.healthy_allocs >= group.desired_total;
+  return group.desired_canaries <= std::ranges::count_if(group.placed_canaries, [&](const AllocId& id) {
+           const auto canary = find(id);
+           return canary && canary->is_healthy();
+         });
+}
+
+// What the allocations of a deployment ask of the leader.
+struct Survey {
+  Index health;                             // when the last one became healthy
+  const DeployedGroup* hopeless = nullptr;  // a group whose unhealthy allocation ends the deployment
+  std::map<AllocId, model::DesiredTransition> again;  // to be rescheduled
+  // By group, when the oldest allocation without a verdict was placed. Not set if one will never be healthy.
+  std::map<std::string, WallTime> awaited;
+
+  void await(const std::string& group, WallTime since) {
+    auto& oldest = awaited.try_emplace(group, since).first->second;
+    oldest = std::min(oldest, since);
+  }
+};
+
+Survey survey(const model::Deployment& deployment, const model::StateView& view) {
+  Survey out;
+  for (const auto& alloc : view.allocs_of(deployment.job_key())) {
+    if (*alloc->deployment_id != deployment.id) continue;
+    if (alloc->is_healthy()) out.health = std::max(out.health, alloc->health.modify_index);
+    if (!alloc->terminal() && !alloc->health.healthy) out.await(alloc->task_group, alloc->create_time);
+    const bool failed = alloc->client_status == model::ClientStatus::failed;
+    if (!failed && !alloc->is_unhealthy()) continue;
+    if (alloc->server_terminal() || !alloc->next_allocation.empty()) continue;
+    const auto group = deployment.groups.find(alloc->task_group);
+    if (group == deployment.groups.end()) continue;
+    const bool may_retry = sched::next_reschedule(*alloc).has_value();
+    const bool hopeless = group->second.progress_deadline == Duration::zero() || (failed && !may_retry);
+    // One that failed while a plan was updating it in place has no verdict. That says nothing about the new
+    // version, so it is only rescheduled.
+    if (alloc->is_unhealthy() && hopeless && out.hopeless == nullptr) out.hopeless = &group->second;
+    if (alloc->is_unhealthy() || !may_retry) out.await(alloc->task_group, {});
+    if (may_retry && !alloc->desired_transition.reschedule.value_or(false))
+      out.again[alloc->id].reschedule = true;
+  }
+  return out;
+}
+
+// When the group fails the deployment. Allocations can still be awaited after enough have become healthy:
+// replacements, and those of a system job on nodes that joined. Each has a whole deadline to itself, because
+// the group's may be long past, as when a canary is drained while it waits for promotion.
+std::optional<WallTime> deadline_of(const std::string& name, const DeployedGroup& group, const Survey& allocs,
+                                    const model::FindAlloc& find) {
+  const auto required = group.require_progress_by.at;
+  if (!required.set()) return std::nullopt;
+  if (!has_progressed(group, find)) return required;
+  const auto awaited = allocs.awaited.find(name);
+  if (awaited == allocs.awaited.end()) return std::nullopt;
+  return std::max(required, awaited->second + group.progress_deadline);
+}
+
+bool promotes_itself(const model::Deployment& deployment, const model::FindAlloc& find) {
+  bool any = false;
+  for (const auto& [name, group] : deployment.groups) {
+    if (!group.awaits_promotion()) continue;
+    if (!group.auto_promote || model::healthy_canaries(group, find) < group.desired_canaries) return false;
+    any = true;
+  }
+  return any;
 }
 
 // Whether an evaluation of the job has seen the state at index `health`, when the last allocation became
@@ -92,43 +156,20 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
   const auto find = [&](const AllocId& alloc) { return at.view.alloc(alloc); };
   const bool paused = deployment.status == model::DeploymentStatus::paused;
 
-  Index health;
-  std::map<AllocId, model::DesiredTransition> again;
-  std::set<std::string> joined;  // groups of system jobs with allocations that are not healthy yet
-  for (const auto& alloc : at.view.allocs_of(deployment.job_key())) {
-    if (*alloc->deployment_id != id) continue;
-    if (alloc->is_healthy()) health = std::max(health, alloc->health.modify_index);
-    if (alloc->job && alloc->job->everywhere() && !alloc->terminal() && !alloc->is_healthy())
-      joined.insert(alloc->task_group);
-    const bool failed = alloc->client_status == model::ClientStatus::failed;
-    if (!failed && !alloc->is_unhealthy()) continue;
-    if (alloc->server_terminal() || !alloc->next_allocation.empty()) continue;
-    const auto group = deployment.groups.find(alloc->task_group);
-    if (group == deployment.groups.end()) continue;
-    const bool may_retry = sched::next_reschedule(*alloc).has_value();
-    const bool hopeless = group->second.progress_deadline == Duration::zero() || (failed && !may_retry);
-    // An allocation that fails after it was healthy stays healthy: it is only rescheduled.
-    if (alloc->is_unhealthy() && hopeless) {
-      if (ask(id, at.now))
-        step.fail.push_back({id, model::deployment::kUnhealthy, group->second.auto_revert});
-      return;
-    }
-    if (may_retry && !alloc->desired_transition.reschedule.value_or(false))
-      again[alloc->id].reschedule = true;
+  auto allocs = survey(deployment, at.view);
+  if (allocs.hopeless != nullptr) {
+    if (ask(id, at.now))
+      step.fail.push_back({id, model::deployment::kUnhealthy, allocs.hopeless->auto_revert});
+    return;
   }
 
   std::optional<WallTime> deadline;
   Duration longest{};  // of the groups' progress deadlines
-  bool revert = false, all_promote = true, any_canary = false;
+  bool revert = false;
   for (const auto& [name, group] : deployment.groups) {
-    if (group.awaits_promotion()) {
-      any_canary = true;
-      all_promote = all_promote && group.auto_promote && is_satisfied(group, find);
-    }
-    // Nodes that joined after the deployment began are not part of its total.
-    const bool satisfied = is_satisfied(group, find) && !joined.contains(name);
-    if (satisfied || !group.require_progress_by.at.set()) continue;
-    deadline = std::min(deadline.value_or(group.require_progress_by.at), group.require_progress_by.at);
+    const auto own = deadline_of(name, group, allocs, find);
+    if (!own) continue;
+    deadline = std::min(deadline.value_or(*own), *own);
     longest = std::max(longest, group.progress_deadline);
     revert = revert || group.auto_revert;
   }
@@ -136,11 +177,11 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
     if (ask(id, at.now)) step.fail.push_back({id, model::deployment::kTooSlow, revert});
     return;
   }
-  if (any_canary && all_promote && !paused) {
+  if (!paused && promotes_itself(deployment, find)) {
     if (ask(id, at.now)) step.promote.push_back(id);
-  } else if (!again.empty()) {
-    if (ask(id, at.now)) step.reschedule.emplace(id, std::move(again));
-  } else if (health > Index{} && !is_seen(health, deployment, at.view)) {
+  } else if (!allocs.again.empty()) {
+    if (ask(id, at.now)) step.reschedule.emplace(id, std::move(allocs.again));
+  } else if (allocs.health > Index{} && !is_seen(allocs.health, deployment, at.view)) {
     if (ask(id, at.now)) step.evaluate.push_back(id);
   }
   if (!deadline || paused) return;

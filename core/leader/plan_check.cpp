@@ -80,6 +80,19 @@ std::shared_ptr<const model::Plan> without_metrics(model::Plan& plan) {
   return copy;
 }
 
+// Whether the plan calls a deployment successful that still has an allocation which is not healthy. Its
+// scheduler may have seen that allocation preempted by an earlier plan of its batch, which was then refused.
+// If that plan is only on its way, the preemption has the job evaluated again.
+bool is_premature(const model::DeploymentChange& change, const model::Plan& plan,
+                  const model::StateView& view) {
+  if (change.status != model::DeploymentStatus::successful) return false;
+  return std::ranges::any_of(view.allocs_of(plan.job), [&](const model::AllocPtr& alloc) {
+    if (*alloc->deployment_id != change.id || alloc->terminal() || alloc->is_healthy()) return false;
+    return alloc->client_status != model::ClientStatus::unknown &&
+           std::ranges::find(plan.stops, alloc->id, &model::PlanStop::id) == plan.stops.end();
+  });
+}
+
 }  // namespace
 
 PlanCheck::Parts PlanCheck::parts_of(const model::Plan& plan, const model::StateView& view) {
@@ -288,6 +301,8 @@ PlanCheck::Verdict PlanCheck::check(model::Plan plan, const model::StateView& vi
     accepted.deployment.reset();
   }
   ASSERT(!verdict.whole || accepted.placements.size() == asked);  // only what was refused is left out
+  std::erase_if(accepted.deployment_changes,
+                [&](const auto& change) { return is_premature(change, accepted, view); });
   if (!accepted.empty()) verdict.ticket = remember(accepted, view);
   return verdict;
 }

@@ -77,10 +77,12 @@ DeploymentId Deploying::id() const { return *id_; }
 void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
   const auto total = work.update.size() + work.replace.size() + work.place.size();
   const auto* known = group_of(work.group->name);
-  const bool healthy =
-      known == nullptr || known->healthy_allocs >= std::max(known->desired_total, known->desired_canaries);
-  complete_ =
-      complete_ && total == 0 && !work.waits && healthy && (known == nullptr || !known->awaits_promotion());
+  // The count alone does not tell: it includes allocations that were replaced after they had been healthy.
+  const bool settled = work.unsettled == 0 && !work.unhealthy;
+  const bool done =
+      known == nullptr || (settled && !known->awaits_promotion() &&
+                           known->healthy_allocs >= std::max(known->desired_total, known->desired_canaries));
+  complete_ = complete_ && total == 0 && !work.waits && done;
 
   const auto update = update_of(*job_, *work.group);
   // Replacing lost allocations of the newest version is no update, and needs no deployment.

@@ -108,22 +108,16 @@ TEST_CASE("a failed allocation may run anew elsewhere", "[leader][deployment]") 
   CHECK(step.fail.empty());
 }
 
-TEST_CASE("an allocation that fails after it was healthy is rescheduled, and does not fail the deployment",
+TEST_CASE("an allocation that had failed when it joined is rescheduled, and does not fail the deployment",
           "[leader][deployment]") {
   Watched w;
   w.deployment.groups["web"].progress_deadline = GENERATE(Duration(10min), Duration());
   w.put();
-  w.put_alloc(0, healthy);
-  w.evaluated();
   w.after(0s);
-  auto alloc = *w.state.alloc({test::uuid(0xa0)});
-  alloc.client_status = ClientStatus::failed;
-  const auto now = std::make_shared<const Allocation>(alloc);
-  w.state.put(now);
-  w.machine.on_change({{++w.index}, AllocChanged{now}});
+  w.put_alloc(0, [](Allocation& a) { a.client_status = ClientStatus::failed; });
   const auto step = w.after(2s);
   REQUIRE(step.reschedule.size() == 1);
-  CHECK(step.reschedule.begin()->second.at(alloc.id).reschedule == true);
+  CHECK(step.reschedule.begin()->second.at({test::uuid(0xa0)}).reschedule == true);
   CHECK(step.fail.empty());
 }
 
@@ -184,11 +178,55 @@ TEST_CASE("a paused deployment has all the time it wants, and so has one that wa
     group.desired_canaries = 1;
     group.placed_canaries = {{test::uuid(0xa0)}};
     w.put_alloc(0, [](Allocation& a) { healthy(a), a.health.canary = true; });
+    w.put_alloc(1, [](Allocation& a) { a.deployment_id = {}; });  // of the version before
     w.evaluated();
   }
   w.put();
   w.after(0s);
   CHECK(w.after(24h).fail.empty());
+}
+
+TEST_CASE("an unhealthy allocation fails the deployment at its deadline, however many others were healthy",
+          "[leader][deployment]") {
+  Watched w;
+  w.deployment.groups["web"].healthy_allocs = 2;
+  w.put();
+  w.put_alloc(0, healthy);
+  w.put_alloc(1, [](Allocation& a) { a.health.healthy = false; });
+  CHECK(w.after(9min).fail.empty());
+  CHECK(w.after(10min).fail.size() == 1);
+}
+
+TEST_CASE("a healthy canary that leaves after the deadline is replaced, and its successor is judged",
+          "[leader][deployment]") {
+  Watched w;
+  auto& group = w.deployment.groups["web"];
+  group.desired_canaries = 1;
+  group.placed_canaries = {{test::uuid(0xa0)}, {test::uuid(0xa1)}};
+  w.put();
+  w.put_alloc(0, [](Allocation& a) {
+    a.health.healthy = a.health.canary = true;
+    a.desired_status = DesiredStatus::stop;
+  });
+  const auto put_successor = [&](std::optional<bool> is_healthy) {
+    w.put_alloc(1, [&](Allocation& a) {
+      a.create_time = kStart + 1h;
+      a.health.canary = true;
+      a.health.healthy = is_healthy;
+    });
+  };
+  put_successor(std::nullopt);
+  CHECK(w.after(69min).fail.empty());
+
+  SECTION("healthy") {
+    put_successor(true);
+    CHECK(w.after(24h).fail.empty());
+  }
+  SECTION("unhealthy") {
+    put_successor(false);
+    CHECK(w.after(69min + 1s).fail.size() == 1);
+  }
+  SECTION("silent") { CHECK(w.after(70min).fail.size() == 1); }
 }
 
 TEST_CASE("canaries are promoted by themselves when all of them do well", "[leader][deployment]") {

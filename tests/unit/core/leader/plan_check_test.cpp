@@ -366,3 +366,24 @@ TEST_CASE("a host volume that is gone, or has its only writer, is seen by the le
     CHECK(verdict.refused[0].second == "host volume data has a writer already");
   }
 }
+
+TEST_CASE("a deployment is not successful while it has an allocation that is not healthy",
+          "[leader][plan][deployment]") {
+  const auto job = half_job();
+  const auto node = NodeBuilder(1).share();
+  const DeploymentId deployment{test::uuid(0xd1)};
+  auto alloc = *of(job, node, 1);
+  alloc.deployment_id = deployment;
+  std::vector<AllocPtr> stopped;
+  bool successful = true;
+  SECTION("without a verdict") { successful = false; }
+  SECTION("healthy") { alloc.health.healthy = true; }
+  SECTION("away with its node") { alloc.client_status = ClientStatus::unknown; }
+  SECTION("stopped by the plan") { stopped = {of(job, node, 1)}; }
+  auto wanted = plan(job, {}, stopped);
+  wanted.deployment_changes.push_back(
+      {.id = deployment, .status = DeploymentStatus::successful, .description = ""});
+  MemoryState state;
+  state.put(node).put(job).put(std::make_shared<const Allocation>(alloc));
+  CHECK(PlanCheck().check(wanted, state).accepted.deployment_changes.empty() == !successful);
+}

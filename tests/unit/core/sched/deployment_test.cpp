@@ -179,6 +179,28 @@ TEST_CASE("a deployment is not successful while a failed allocation waits to be 
   CHECK(r.running(*job) == "0o 0s 2n");
 }
 
+TEST_CASE("an allocation and its replacement do not make up for another that is not healthy",
+          "[sched][deployment]") {
+  Release r;
+  const auto job = r.add(web(2));
+  r.run(*job);
+  r.settle();
+  const auto moved = r.live(*job).at(0)->id, other = r.live(*job).at(1)->id;
+  r.set_health(moved, true);
+  r.change(moved, [](Allocation& a) { a.desired_transition.migrate = true; });
+  const auto replacement = r.run(*job, kWatcher).plan.placements.at(0).id;
+  r.settle();
+  r.set_health(replacement, true);
+  REQUIRE(r.counts(*job) == "3/2/2");
+  r.run(*job, kWatcher);
+  CHECK(r.deployment(*job)->status == DeploymentStatus::running);
+
+  const bool healthy = GENERATE(true, false);
+  r.set_health(other, healthy);
+  r.run(*job, kWatcher);
+  CHECK(r.deployment(*job)->status == (healthy ? DeploymentStatus::successful : DeploymentStatus::running));
+}
+
 TEST_CASE("a change that is made in place belongs to a deployment, and is not held back",
           "[sched][deployment]") {
   Release r;
