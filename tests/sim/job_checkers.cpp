@@ -9,6 +9,7 @@
 #include "core/model/chain.h"
 #include "core/sched/changes.h"
 #include "core/sched/deploying.h"
+#include "core/sched/reschedule.h"
 
 namespace sim {
 namespace {
@@ -81,6 +82,17 @@ std::string check_pace(const core::model::Job& job, const core::model::StateView
       if (++unhealthy > core::sched::update_of(*alloc->job, alloc->job->groups[0])->max_parallel)
         return job.id.text + " has " + std::to_string(unhealthy) + " replacements that are not healthy";
     }
+  }
+  return "";
+}
+
+// A deployment is successful only if all that it had placed and that still runs is healthy.
+std::string check_success(const core::model::Job& job, const core::model::StateView& state) {
+  for (const auto& alloc : state.allocs_of(core::model::key(job))) {
+    if (alloc->terminal() || alloc->is_healthy()) continue;
+    const auto deployment = state.deployment(*alloc->deployment_id);
+    if (deployment && deployment->status == core::model::DeploymentStatus::successful)
+      return alloc->name + " is not healthy, but its deployment was successful";
   }
   return "";
 }
@@ -196,6 +208,18 @@ std::int64_t left_failed(const core::model::Job& job, const core::model::StateVi
   });
 }
 
+// In an active deployment, the scheduler reschedules only what the leader has marked.
+std::string check_marked(const core::model::Job& job, const core::model::StateView& state) {
+  for (const auto& alloc : state.allocs_of(core::model::key(job))) {
+    if (alloc->client_status != core::model::ClientStatus::failed || alloc->server_terminal()) continue;
+    const auto deployment = state.deployment(*alloc->deployment_id);
+    if (deployment && deployment->active() && core::sched::next_reschedule(*alloc) &&
+        alloc->next_allocation.empty() && !alloc->desired_transition.reschedule.value_or(false))
+      return alloc->name + " has failed, and is not marked for rescheduling";
+  }
+  return "";
+}
+
 std::string check_count(const core::model::Job& job, const core::model::StateView& state) {
   const auto allocs = state.allocs_of(core::model::key(job));
   const auto live =
@@ -226,7 +250,7 @@ std::string explained(std::string breach, const core::model::Job& job, const cor
 }  // namespace
 
 std::string check_job(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto check : {check_names, check_deployments, check_pace, check_overlap})
+  for (const auto check : {check_names, check_deployments, check_pace, check_success, check_overlap})
     if (auto breach = check(job, state); !breach.empty()) return explained(std::move(breach), job, state);
   return "";
 }
@@ -235,6 +259,8 @@ std::string check_job_converged(const core::model::Job& job, const core::model::
                                 core::WallTime now) {
   if (job.periodic) return job.periodic->prohibit_overlap ? "" : check_launches(job, state);
   if (job.starts_others()) return check_chain(job, state);
+  if (auto breach = check_marked(job, state); !breach.empty())
+    return explained(std::move(breach), job, state);
   if (awaits_deadline(job, state, now)) return "";
   if (job.everywhere()) return waits_for_capacity(job, state) ? "" : check_everywhere(job, state);
   return explained(check_count(job, state), job, state);

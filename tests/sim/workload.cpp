@@ -135,7 +135,25 @@ void Workload::register_job(Kind kind) {
   submit(registration_of(std::move(job)), [this, id](const Answer& answer) {
     auto& known = known_jobs_[id];
     if (answer.index > known.index) known = {.index = answer.index, .stopped = false};
+    if (users_ && rng_.chance(200)) fail_one_of(id);
   });
+}
+
+// Right after a registration, the report races with the plan that updates the allocation.
+void Workload::fail_one_of(const core::JobId& job) {
+  const auto* server = cluster_.any();
+  if (!server) return;
+  const auto view = server->server().view();
+  for (const auto& alloc : view->allocs_of({"default", job})) {
+    const auto node = view->node(alloc->node_id);
+    if (!node || alloc->terminal() || alloc->job->type != "service") continue;
+    core::server::UpdateAllocs update{.node = node->id, .secret_id = node->secret_id, .allocs = {}};
+    update.allocs.push_back({.id = alloc->id,
+                             .client_status = ClientStatus::failed,
+                             .client_description = Ledger::report_name(++reports_),
+                             .task_states = {}});
+    return submit(std::move(update), [](const Answer&) {});
+  }
 }
 
 void Workload::stop_job(Kind kind) {

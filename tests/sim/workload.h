@@ -41,6 +41,7 @@ class Workload {
   void reader();
   void steer_deployments();
   void register_job(Kind kind);
+  void fail_one_of(const core::JobId& job);
   void stop_job(Kind kind);
   void drain(std::size_t node);
   void client(std::size_t node);
