@@ -5,11 +5,6 @@
 
 #include "core/server/worker.h"
 #include "store/log/recovery.h"
-#include "store/log/tidy.h"
-#include "store/state/commit.h"
-#include "store/state/image.h"
-#include "store/state/reader.h"
-#include "store/state/results.h"
 #include "tests/sim/move_checkers.h"
 
 namespace sim {
@@ -138,47 +133,6 @@ void Node::die() {
   ++life_;  // events scheduled earlier are ignored
 }
 
-void Node::cut_power(test::Crash how) {
-  world_.say(name_ + " loses its power");
-  disk_.crash(how, rng_);
-  die();
-}
-
-void Node::cut_power_at(std::uint64_t change, test::Crash how) {
-  power_cut_ = PowerCut{disk_.operations() + change, how};
-}
-
-void Node::fail_disk(test::FaultyDisk::Operation::Kind kind, std::uint64_t skipped) {
-  disk_fault_ = DiskFault{kind, skipped};
-}
-
-void Node::set_full(bool full) { disk_.set_capacity(full ? disk_.used() : UINT64_MAX); }
-
-void Node::calm() {
-  power_cut_.reset();
-  vote_cut_.reset();
-  disk_fault_.reset();
-  set_full(false);
-  resume();
-}
-
-void Node::resume() {
-  if (!std::exchange(paused_, false)) return;
-  std::vector<std::vector<std::function<void()>>> held;
-  for (auto& [source, events] : std::exchange(held_, {})) held.push_back(std::move(events));
-  rng_.shuffle(held);
-  for (const auto& events : held)
-    for (const auto& event : events)
-      if (alive()) event();  // an earlier event may have killed the server
-}
-
-void Node::when_awake(std::function<void()> event, const std::string& source) {
-  if (!paused_) return event();
-  held_[source].push_back([this, life = life_, event = std::move(event)] {
-    if (life == life_) event();
-  });
-}
-
 void Node::give_up(const Error& error) {
   if (dying_) return;
   world_.say(name_ + " ends: " + error.detail);
@@ -190,31 +144,6 @@ void Node::give_up(const Error& error) {
     disk_.end_process();
     die();
   });
-}
-
-std::optional<test::Crash> Node::power_goes(const test::FaultyDisk::Operation& operation) const {
-  if (power_cut_ && operation.changes() && operation.number >= power_cut_->at_change) return power_cut_->how;
-  const bool vote =
-      operation.kind == test::FaultyDisk::Operation::Kind::sync && operation.path == name_ + "/hard_state";
-  return vote ? vote_cut_ : std::nullopt;
-}
-
-std::optional<Error> Node::on_disk_call(const test::FaultyDisk::Operation& operation) {
-  const Error gone{Errc::io, operation.path + ": the power is gone"};
-  if (dying_) return gone;
-  if (watcher_ && operation.changes()) watcher_(operation);
-  if (const auto how = power_goes(operation)) {
-    dying_ = true;
-    world_.after(core::Duration(1), [this, life = life_, how = *how] {
-      if (life == life_) cut_power(how);
-    });
-    return gone;
-  }
-  if (!disk_fault_ || operation.kind != disk_fault_->kind || disk_fault_->skipped-- > 0) return std::nullopt;
-  disk_fault_.reset();
-  disk_failed_ = true;
-  world_.say(name_ + ": an operation fails on " + operation.path);
-  return Error{Errc::io, operation.path + ": input/output error"};
 }
 
 void Node::in(core::Duration delay, std::function<void()> event) {
@@ -338,141 +267,6 @@ void Node::carry_out(core::raft::Output& out) {
         stored.status = next.error();
       feed(core::server::RaftInput{std::move(stored)});
     });
-}
-
-void Node::carry_out(const core::raft::DiskRead& read) {
-  if (const auto* log = std::get_if<core::raft::ReadLog>(&read)) {
-    feed(core::server::RaftInput{
-        core::raft::LogRead{log->to, log->from, log_->read(log->from, log->last, log->bytes_max)}});
-  } else {
-    const auto& piece = std::get<core::raft::ReadSnapshot>(read);
-    feed(core::server::RaftInput{
-        core::raft::SnapshotRead{piece.to, piece.snapshot, piece.offset,
-                                 snapshots_->read(piece.snapshot, piece.offset, piece.bytes_max)}});
-  }
-}
-
-void Node::save() {
-  for (auto step = saving_->next(clock()); !std::holds_alternative<core::server::Saving::Rest>(step);
-       step = saving_->next(clock())) {
-    later(options_.timings.sync, [this, step] {
-      if (const auto* tidy = std::get_if<core::server::Saving::Tidy>(&step))
-        tidy_log(*tidy);
-      else
-        write_log();
-    });
-  }
-}
-
-void Node::write_log() {
-  const auto saved = log_->save(saving_->batch());
-  if (!saved.ok()) {
-    if (!saving_->failed(saved.error(), clock())) return give_up(saved.error());
-    return wake();
-  }
-  const auto durable = saving_->saved(log_->wants_preparing());
-  for (const auto& envelope : durable.then_send) send_(id_, envelope);
-  save();
-  feed(core::server::RaftInput{durable.saved});
-}
-
-void Node::tidy_log(const core::server::Saving::Tidy& step) {
-  const auto tidied = store::log::tidy(*log_, step.drop_before);
-  if (!tidied.ok()) return saving_->not_tidied();
-  saving_->tidied(step, tidied->dropped_all, tidied->more);
-  save();
-}
-
-void Node::store() {
-  std::visit([this](const auto& step) { start(step); }, storing_->next(clock()));
-}
-
-void Node::start(const core::server::Storing::Apply& apply) {
-  later(options_.timings.apply,
-        [this, entries = apply.entries] { tell(store::state::advance(*machine_, entries)); });
-}
-
-void Node::tell(core::Result<core::server::Applied> applied) {
-  if (!applied.ok()) return give_up(applied.error());
-  storing_->applied(applied->view->index(), clock());
-  for (const auto& entry : applied->entries) ledger_.on_applied(id_, entry, applied->changes);
-  store();
-  feed(std::move(*applied));
-}
-
-void Node::start(core::server::Storing::Install) {
-  later(options_.timings.apply, [this] {
-    const auto& kept = snapshots_->list();
-    const auto found = std::find_if(kept.begin(), kept.end(),
-                                    [&](const auto& one) { return one.meta.last == install_.last; });
-    if (found == kept.end()) return give_up({Errc::not_found, "the snapshot to install is gone"});
-    world_.say(name_ + " installs a snapshot at " + std::to_string(install_.last.index.value));
-    auto installed = store::state::install(*machine_, found->path);
-    if (!installed.ok() && storing_->failed(installed.error(), clock())) {
-      tell_stored();
-      return wake();
-    }
-    if (installed.ok()) storing_->installed(installed->view->index());
-    tell(std::move(installed));
-    tell_stored();
-  });
-}
-
-// Entries are applied between this and the write, and between the write and its end.
-void Node::start(core::server::Storing::Gather) {
-  later(options_.timings.apply, [this] {
-    const auto begun = machine_->begin_commit();
-    if (!begun.ok()) return give_up(begun.error());
-    storing_->gathered((*begun)->index());
-    in(std::max(rng_.jitter(options_.timings.store), stalled_until_ - world_.now()), [this, commit = *begun] {
-      commit->write();
-      storing_->written(false, clock());
-      store();
-    });
-    store();
-  });
-}
-
-void Node::start(core::server::Storing::Finish) {
-  const auto committed = machine_->end_commit();
-  if (committed.ok())
-    storing_->finished(clock());
-  else if (!storing_->failed(committed.error(), clock()))
-    return give_up(committed.error());
-  store();
-  tell_stored();
-  wake();
-}
-
-void Node::when_stored(core::Index index, std::function<void(core::Status)> done) {
-  if (auto has = storing_->has(index)) return done(std::move(*has));
-  stored_waits_.emplace(index, std::move(done));
-  store();
-}
-
-void Node::tell_stored() {
-  while (!stored_waits_.empty() &&
-         (storing_->refusal() || stored_waits_.begin()->first <= storing_->stored())) {
-    const auto waited = stored_waits_.extract(stored_waits_.begin());
-    waited.mapped()(storing_->refusal() ? core::Status(*storing_->refusal()) : core::ok_status());
-  }
-}
-
-void Node::take_snapshot() {
-  when_stored(server_->view()->index(), [this](const core::Status& stored) {
-    if (!stored.ok()) return world_.say(name_ + " cannot make a snapshot: " + stored.error().detail);
-    const auto made = snapshots_->create(
-        [this](const std::string& path, const auto& between) -> core::Result<core::raft::SnapshotMeta> {
-          TRY(auto reader, store::state::open_reader(name_ + "/state.db"));
-          return store::state::write_image(reader, path, between);
-        });
-    if (!made.ok()) return world_.say(name_ + " cannot make a snapshot: " + made.error().detail);
-    static_cast<void>(snapshots_->keep(
-        store::snapshot::kSnapshotsKept));  // what cannot be deleted now is deleted next time
-    world_.say(name_ + " made a snapshot at " + std::to_string(made->meta.last.index.value));
-    feed(core::server::RaftInput{
-        core::raft::SnapshotTaken{.snapshot = made->meta, .trailing = options_.trailing}});
-  });
 }
 
 }  // namespace sim
