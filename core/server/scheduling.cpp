@@ -64,6 +64,9 @@ void submit(State& s, leader::PendingPlan pending) {
   auto verdict = duties.check.check(std::move(pending.plan), *s.view);
   for (const auto& [node, why] : verdict.refused)
     LOG(s.log, debug, "plan refused for node", {"eval_id", pending.eval}, {"node_id", node}, {"reason", why});
+  // Its only content was a deployment's success, which came too early.
+  if (verdict.whole && verdict.accepted.empty())
+    return propose(s, model::EvalsUpdated{std::move(pending.evals)}, lease);
   const bool placed_some = !verdict.accepted.placements.empty();
   if (!verdict.accepted.empty()) {
     model::PlansApplied event;
