@@ -60,11 +60,10 @@ void submit(State& s, leader::PendingPlan pending) {
   if (!duties.broker.outstanding(pending.eval, pending.token))
     return;  // the lease ran out: another worker has it
   Proposals::LeaseRef lease{.eval = pending.eval, .token = pending.token, .submitted = pending.submitted};
-  if (pending.plan.empty()) return propose(s, model::EvalsUpdated{std::move(pending.evals)}, lease);
   auto verdict = duties.check.check(std::move(pending.plan), *s.view);
   for (const auto& [node, why] : verdict.refused)
     LOG(s.log, debug, "plan refused for node", {"eval_id", pending.eval}, {"node_id", node}, {"reason", why});
-  // Its only content was a deployment's success, which came too early.
+  // The plan was empty, or held only a deployment's success that came too early.
   if (verdict.whole && verdict.accepted.empty())
     return propose(s, model::EvalsUpdated{std::move(pending.evals)}, lease);
   const bool placed_some = !verdict.accepted.placements.empty();
