@@ -209,3 +209,30 @@ TEST_CASE("nothing is handed out while plans wait to be checked", "[server][atte
   leader.apply();
   CHECK(schedule_all() == kJobs - before);
 }
+
+TEST_CASE("an evaluation is completed when the check leaves nothing of its plan", "[server][deployment]") {
+  const model::JobKey web{"default", JobId{"web"}};
+  Leader leader;
+  leader.ask(server::RegisterNode{node()});
+  leader.add(JobBuilder("web").task("t", 20, 10));
+  leader.apply();
+  leader.pass(2ms);
+  leader.schedule("web");
+  leader.apply();
+  const auto deployment = *leader.view().allocs_of(web).at(0)->deployment_id;
+
+  leader.ask(server::EvaluateJob{web});
+  leader.apply();
+  leader.pass(2ms);
+  auto scheduled = leader.work_on("web");
+  auto& result = scheduled.results.at(0);
+  const auto eval = result.eval;
+  REQUIRE(result.plan.empty());
+  result.plan.deployment_changes.push_back(
+      {.id = deployment, .status = model::DeploymentStatus::successful, .description = ""});
+  leader.hand_in(std::move(scheduled));
+  leader.pass(100ms);  // an update of evaluations alone waits for other entries
+  leader.apply();
+  CHECK(leader.view().deployment(deployment)->status == model::DeploymentStatus::running);
+  CHECK(leader.view().eval(eval)->status == model::EvalStatus::complete);
+}
