@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::uint64_t kSliceBytes = 1 * core::limits::kMiB;  // takes some milliseconds to sync
 constexpr std::uint64_t kZeroBytes = 64 * core::limits::kKiB;  // size of one write
+// The buffer for encoding is kept for the next batch, unless a burst has made it larger than this.
+constexpr std::size_t kScratchKeptBytes = 4 * core::limits::kMiB;
 
 std::uint64_t round_up(std::uint64_t size) { return (size + kHeaderBytes - 1) / kHeaderBytes * kHeaderBytes; }
 
@@ -80,6 +82,7 @@ Status RaftLog::save(std::span<const core::raft::Save> saves) {
     if (!ready.ok()) return fail(ready.error());
   }
   auto written = write(change, fresh);
+  if (scratch_.capacity() > kScratchKeptBytes) Bytes().swap(scratch_);
   return written.ok() ? written : fail(written.error());
 }
 

@@ -26,6 +26,7 @@ std::uint64_t Segment::size_of(std::span<const Entry> entries) {
 }
 
 void Segment::encode(std::span<const Entry> entries, Bytes& out) const {
+  out.reserve(out.size() + size_of(entries));
   auto index = last_.index;
   const auto* previous = &last_digest_;
   for (const auto& entry : entries) {
