@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A value stored as its compact JSON, for parts of an object that are hardly ever read. Copying it copies one
-// string, loading it from trusted JSON needs no decoding, and only value() decodes it.
+// A value stored as its compact JSON, for parts of an object that are hardly ever read. Copies share the
+// text, loading it from trusted JSON needs no decoding, and only value() decodes it.
 #pragma once
 
 #include <string>
@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/fields.h"
+#include "core/base/shared_bytes.h"
 
 namespace core::model {
 
@@ -15,18 +16,17 @@ template <HasFields T>
 class Kept {
  public:
   Kept() = default;  // T{}
-  Kept(const T& value) : text_(to_compact_json(value)) { forget_nothing(); }
+  Kept(const T& value) : Kept(of(to_compact_json(value))) {}
   // REQUIRES: the text is what encode() wrote of a T with a compact writer.
   static Kept of(std::string_view text) {
     Kept out;
-    out.text_ = text;
-    out.forget_nothing();
+    if (text != kNothing) out.text_ = SharedBytes(text);
     return out;
   }
 
   T value() const {  // T{} if the text does not decode, which only happens in a state that was edited by hand
     if (empty()) return {};
-    auto decoded = from_json<T>(text_);
+    auto decoded = from_json<T>(text_.view());
     return decoded.ok() ? std::move(decoded).value() : T{};
   }
   // Sets a member without decoding. REQUIRES: it and all members after it have their default, which for this
@@ -34,11 +34,13 @@ class Kept {
   template <class M>
   void append(std::string_view name, const M& member) {
     if (member == M{}) return;
-    const auto more = '"' + std::string(name) + "\":" + to_compact_json(member) + "}";
-    if (!empty()) text_.back() = ',';
-    text_ = (empty() ? "{" : text_) + more;
+    std::string longer(text());
+    longer.pop_back();  // the closing brace
+    if (!empty()) longer += ',';
+    longer += '"' + std::string(name) + "\":" + to_compact_json(member) + '}';
+    text_ = SharedBytes(longer);
   }
-  std::string_view text() const { return empty() ? kNothing : text_; }
+  std::string_view text() const { return empty() ? kNothing : text_.view(); }
   bool empty() const { return text_.empty(); }
   // Equal values have the same compact text.
   friend bool operator==(const Kept&, const Kept&) = default;
@@ -58,10 +60,7 @@ class Kept {
 
  private:
   static constexpr std::string_view kNothing = "{}";
-  void forget_nothing() {
-    if (text_ == kNothing) text_.clear();
-  }
-  std::string text_;
+  SharedBytes text_;
 };
 
 }  // namespace core::model

@@ -2,7 +2,6 @@
 #include "core/model/packed_states.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "core/base/binary_fields.h"
 
@@ -94,24 +93,13 @@ PackedStates::PackedStates(const TaskStates& states) {
   if (states.empty()) return;
   packing::Packer packer;
   put(packer, states);
-  const auto size = static_cast<std::uint32_t>(packer.bytes().size());
-  auto block = std::make_shared<char[]>(sizeof size + size);
-  std::memcpy(block.get(), &size, sizeof size);
-  std::ranges::copy(packer.bytes(), block.get() + sizeof size);
-  block_ = std::move(block);
-}
-
-ByteView PackedStates::bytes() const {
-  if (empty()) return {};
-  std::uint32_t size = 0;
-  std::memcpy(&size, block_.get(), sizeof size);
-  return {block_.get() + sizeof size, size};
+  bytes_ = SharedBytes(packer.bytes());
 }
 
 TaskStates PackedStates::unpack() const {
   TaskStates out;
   if (empty()) return out;
-  packing::Unpacker unpacker(bytes());
+  packing::Unpacker unpacker(bytes_.view());
   const auto unpacked = get(unpacker, out);
   ASSERT(unpacked.ok());
   return out;

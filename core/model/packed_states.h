@@ -4,8 +4,7 @@
 // The bytes never leave the process, so their form may change freely.
 #pragma once
 
-#include <memory>
-
+#include "core/base/shared_bytes.h"
 #include "core/model/task_state.h"
 
 namespace core::model {
@@ -16,14 +15,12 @@ class PackedStates {
   PackedStates(const TaskStates& states);
 
   TaskStates unpack() const;
-  bool empty() const { return block_ == nullptr; }
+  bool empty() const { return bytes_.empty(); }
   // Equal states have the same bytes.
-  friend bool operator==(const PackedStates& a, const PackedStates& b) { return a.bytes() == b.bytes(); }
+  friend bool operator==(const PackedStates&, const PackedStates&) = default;
 
  private:
-  ByteView bytes() const;
-
-  std::shared_ptr<const char[]> block_;  // the number of the bytes, then they
+  SharedBytes bytes_;
 };
 
 // As TaskStates.
