@@ -16,8 +16,6 @@ using test::Reading;
 
 namespace {
 
-std::string quoted(const std::string& text) { return '"' + text + '"'; }
-
 void register_job(test::Scene& s, const std::string& ns, const std::string& id, std::int64_t priority = 50) {
   JobRegistered event;
   event.job = test::JobBuilder(id)

@@ -14,8 +14,6 @@ using test::Reading;
 
 namespace {
 
-std::string quoted(const std::string& text) { return '"' + text + '"'; }
-
 void register_job(test::Scene& s, const std::string& ns, const std::string& id) {
   JobRegistered event;
   event.job = test::JobBuilder(id).with([&](Job& job) { job.ns = ns; }).build();
@@ -151,7 +149,7 @@ TEST_CASE("evaluations can be asked for by job and status", "[state][reader]") {
   CHECK(parsed(list_evals(r.reader, {})).size() == 3);
   CHECK(parsed(list_evals(r.reader, {.job = "other"})).size() == 2);
   CHECK(parsed(list_evals(r.reader, {.job = "other", .status = "blocked"})).column("ID") ==
-        Names{quoted(test::uuid(3))});
+        Names{core::quoted(test::uuid(3))});
 }
 
 TEST_CASE("allocations of a purged job show only when asked for", "[state][reader]") {

@@ -4,6 +4,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <csignal>
+
 #include "agent/client/drivers/processes.h"
 #include "tests/unit/agent/client/rig.h"
 
