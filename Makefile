@@ -134,7 +134,7 @@ endef
 $(eval $(call apart,))
 $(foreach folder,tests $(LONG_TESTS) $(FOR_SIZE) $(FOR_SPEED),$(eval $(call apart,$(folder)/)))
 $(patsubst %.cpp,$(OUT)/%.o,$(CATCHING)): $(PRECOMPILED_CATCHING)
-# What `nomad version` says of the source. Written anew only when it has changed.
+# What `nomad version` says of the source. Written again only when it has changed.
 $(OUT)/cli/commit.cpp: FORCE
 	@mkdir -p $(@D)
 	@echo "namespace cli { extern const char kCommit[]; const char kCommit[] = \"$$(git describe --always --dirty --exclude '*' --abbrev=10 2>/dev/null)\"; }" >$@.new

@@ -77,7 +77,7 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
   std::unique_ptr<Agent> agent(new Agent(loop, config, telemetry, logger));
   TRY(agent->certificates_, load_certificates(config));
   if (const auto& why = agent->certificates_.unusable)
-    LOG(logger, warn, "other agents that speak https cannot be asked", {"error", *why});
+    LOG(logger, warn, "cannot set up HTTPS requests to other agents", {"error", *why});
   TRY(agent->start_audit());
   TRY(agent->start_roles(std::move(on_failed)));
   TRY(agent->start_http());
@@ -126,8 +126,7 @@ core::Status Agent::start_audit() {
 
 void Agent::reopen_audit() {
   if (const auto opened = audit_ ? audit_->open() : core::ok_status(); !opened.ok())
-    LOG(log_, error, "the audit log cannot be opened anew; the old file is still written",
-        {"error", opened.error()});
+    LOG(log_, error, "cannot reopen the audit log; writing to the old file", {"error", opened.error()});
 }
 
 net::http::Handler Agent::logged(net::http::Handler handler) {

@@ -45,7 +45,7 @@ class Agent {
   // Applies the settings that can change at run time: certificates, a client's servers, and the keys of RPC.
   // If the certificates are unusable, changes nothing.
   core::Status reload(const config::Config& fresh);
-  // Opens the audit log anew, if there is one.
+  // Opens the audit log again, if there is one.
   void reopen_audit();
   using Monitor =
       std::function<std::shared_ptr<void>(core::Level, bool json, std::function<void(std::string_view)>)>;

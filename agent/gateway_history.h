@@ -43,13 +43,13 @@ class History {
                        std::size_t count, Done done) = 0;
   virtual void why(View view, core::history::Subject subject, Done done) = 0;
   virtual void difference(View view, Moment from, Done done) = 0;
-  // The events of some writes from this index of the API on, made by applying the log anew.
+  // The events of some writes from this index of the API on, made by applying the log again.
   struct Events {
     std::shared_ptr<core::server::EventRing> writes;  // made on another thread
     core::Index next;                                 // where to go on
   };
   virtual void events(core::Index from, net::uv::Done<Events> done) = 0;
-  // The digests of the log and of the state that applying it anew gives.
+  // The digests of the log and of the state that applying it again gives.
   virtual void replay(View view, Done done) = 0;
   // The same at the first stored state after that entry, and the digest of what is stored.
   virtual void verify(core::Index after, Done done) = 0;

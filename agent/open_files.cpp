@@ -32,10 +32,9 @@ OpenFiles::OpenFiles(net::uv::Loop& loop, core::Logger logger)
   wanted.rlim_cur = wanted.rlim_max;
   ::setrlimit(RLIMIT_NOFILE, &wanted);
   if (limit() < kEnough)
-    LOG(log_, warn, "few files may be open: connections are turned away when they are used up",
-        {"limit", limit()});
+    LOG(log_, warn, "the limit of open files is low: connections are refused near it", {"limit", limit()});
   else
-    LOG(log_, info, "files that may be open", {"limit", limit()});
+    LOG(log_, info, "limit of open files", {"limit", limit()});
   timer_.arm(loop_.now() + kCountEvery);
 }
 
@@ -44,8 +43,8 @@ void OpenFiles::look() {
   const auto turned_away = net::uv::turned_away();
   const auto more = turned_away - std::exchange(told_, turned_away);
   if (more > 0)
-    LOG(log_, warn, "connections were turned away: nearly all files that may be open are",
-        {"connections", more}, {"limit", limit()});
+    LOG(log_, warn, "connections were turned away: nearly all limit of open files are", {"connections", more},
+        {"limit", limit()});
 }
 
 void give_first_limit(int pid) {

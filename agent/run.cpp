@@ -230,7 +230,7 @@ class Run {
   }
 
   void failed(const core::Error& error) {
-    LOG(log_, error, "the agent cannot go on", {"error", error});
+    LOG(log_, error, "the agent cannot continue", {"error", error});
     end(1);
   }
 

@@ -95,8 +95,7 @@ Whereabouts::Whereabouts(net::uv::Loop& loop, const config::Config& config, OnMo
 
 void Whereabouts::moved(const std::string& bound) {
   const auto& now = best_.at(bound).now();
-  LOG(log_, info, "this agent is reached at another address now", {"address", now.ip},
-      {"interface", now.interface});
+  LOG(log_, info, "this agent's address changed", {"address", now.ip}, {"interface", now.interface});
   for (const auto& open : open_)
     if (open.bound == bound) addresses_.*open.which = net::uv::join_host_port(now.ip, open.port);
   on_moved_(addresses_);

@@ -61,12 +61,12 @@ core::Result<int> signal_alloc(Call& call) {
 
 Commands alloc_control_commands() {
   return {{{"alloc restart",
-            "Starts tasks anew where they run",
+            "Restarts tasks where they run",
             {"allocation", "[task]"},
             {option("task", "name", "As the second argument."),
              flag("all-tasks", "Also those that have ended, such as tasks that ran before the others."),
              kVerbose},
-            "Starts the allocation's running tasks, or one of them, anew on the same node."},
+            "Restarts the allocation's running tasks, or one of them, on the same node."},
            restart_alloc},
           {{"alloc signal",
             "Sends tasks a signal",

@@ -120,7 +120,7 @@ Commands job_children_commands() {
                     "Start nothing if an instance was started with the same token."),
              number("priority", "Instead of the job's own."),
              option("id-prefix-template", "text", "Goes into the instance's id, in front of its time."),
-             flag("detach", "Return as soon as the instance is there."),
+             flag("detach", "Return as soon as the instance exists."),
              flag("wait", "Return when the instance is over, with exit code 1 if it failed."), kVerbose, kUi},
             "Starts an instance of a parameterized job and follows its placement. The input is a file that "
             "its tasks "

@@ -82,11 +82,11 @@ core::Result<int> evaluate(Call& call) {
 
 Commands job_history_commands() {
   return {{{"job eval",
-            "Evaluates a job anew",
+            "Evaluates a job again",
             {"job"},
             {flag("force-reschedule", "Replace failed allocations now, whatever the job's policy."),
              flag("detach", "Print the evaluation's id and return."), kVerbose},
-            "Has a job evaluated anew and follows the evaluation."},
+            "Evaluates a job again and follows the evaluation."},
            evaluate},
           {{"job history",
             "Shows the versions of a job",

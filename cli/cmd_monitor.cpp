@@ -146,7 +146,7 @@ Commands monitor_commands() {
         "for errors."},
        ask_api},
       {{"system reconcile summaries",
-        "Counts the summaries of jobs anew",
+        "Counts the summaries of jobs again",
         {},
         {},
         "There is nothing to do here: they are counted with every change."},

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Has a server apply its log anew, and compares the digests: with what it has stored, or with another
+// Has a server apply its log again, and compares the digests: with what it has stored, or with another
 // server's.
 #include "cli/history_answers.h"
 
@@ -99,7 +99,7 @@ core::Result<int> operator_replay(Call& call) {
 Commands operator_replay_commands() {
   return {
       {{"operator replay",
-        "Applies a server's log anew and compares the digests",
+        "Applies a server's log again and compares the digests",
         {},
         {flag("verify", "Go through all that is kept, and compare with each snapshot and with the database."),
          option("against", "url", "Compare with this server too; may be repeated.")},

@@ -84,7 +84,7 @@ Commands root_keyring_commands() {
         {flag("now", "It is used at once."),
          option("prepublish", "duration",
                 "It is used after this time; who verifies identities knows it by then."),
-         flag("full", "It is used at once, and all variables are sealed anew with it."), kVerbose},
+         flag("full", "It is used at once, and all variables are sealed again with it."), kVerbose},
         "Makes another root key. What older keys sealed stays readable; servers do the same every 30 days."},
        rotate_root_keys},
       {{"operator root keyring remove",

@@ -77,7 +77,7 @@ Commands stopped_commands() {
       {{"operator raft state",
         "Prints the state of a stopped server",
         {"data-dir"},
-        {unused("last-index", "n", "the log is not applied anew: the state in the database is printed")},
+        {unused("last-index", "n", "the log is not applied again: the state in the database is printed")},
         "Prints the state in a server's database as JSON. The newest entries of its log may not be in it. "
         "The agent must be stopped.",
         {},

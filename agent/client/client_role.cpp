@@ -190,7 +190,7 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
   }
   if (!client.cloud.empty() && settings.fingerprints.has("env_" + client.cloud))
     if (const auto asked = fingerprint_cloud(client.cloud, client.cloud_metadata_address, node); !asked.ok())
-      LOG(log_, warn, "this node lacks the attributes of its cloud", {"cloud", client.cloud},
+      LOG(log_, warn, "cannot read this node's cloud attributes", {"cloud", client.cloud},
           {"error", asked.error()});
   TRY(node.host_volumes, host_volumes(client.host_volumes));
   node.reserved.cpu = client.reserved.cpu;
@@ -219,13 +219,14 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   auto log = logger.named("client");
   std::unique_ptr<ClientRole> role(new ClientRole(loop, config, log));
   core::Rng rng(net::secure::random_seed());
-  TRY(auto db, store::when_free(
-                   [&] { return store::client_state::ClientDb::open(role->env_, config.client.state_dir); },
-                   [&](const core::Error& error) {
-                     LOG(log, warn,
-                         "another program has the client's state locked: the start waits until it is done",
-                         {"error", error});
-                   }));
+  TRY(auto db,
+      store::when_free(
+          [&] { return store::client_state::ClientDb::open(role->env_, config.client.state_dir); },
+          [&](const core::Error& error) {
+            LOG(log, warn,
+                "another program has the client's state locked: waiting for the lock before starting",
+                {"error", error});
+          }));
   if (db.set_aside()) LOG(log, warn, "client state was damaged and is set aside", {"what", *db.set_aside()});
   LOG(log, info, "using state directory", {"state_dir", config.client.state_dir});
   LOG(log, info, "using alloc directory", {"alloc_dir", config.client.alloc_dir});
@@ -424,7 +425,7 @@ void ClientRole::follow_network(const config::Config& config) {
   network_ = std::make_unique<net::uv::AddressWatch>(
       loop_, [this] { return own_network(fingerprint_); },
       [this, renew] {
-        LOG(log_, info, "this node's network is another one now", {"address", network_->now().ip},
+        LOG(log_, info, "this node's network changed", {"address", network_->now().ip},
             {"interface", network_->now().interface});
         renew();
       });
@@ -458,28 +459,27 @@ void ClientRole::reload_servers(const config::Config& fresh) {
   if (servers == configured_) return;
   link_->change_servers(servers, [this, servers](const core::Status& changed) {
     if (!changed.ok()) {
-      LOG(log_, error, "the servers stay as they were", {"error", changed.error()});
+      LOG(log_, error, "cannot reload the list of servers; keeping the old one", {"error", changed.error()});
       return;
     }
     configured_ = servers;
-    LOG(log_, info, "other servers are configured", {"servers", configured_.size()});
+    LOG(log_, info, "reloaded the list of servers", {"servers", configured_.size()});
   });
 }
 
 void ClientRole::reload_key(const config::Config& fresh) {
   const auto own = config::client_credentials(fresh);
   if (!own.ok()) {
-    LOG(log_, error, "the key stays as it was", {"error", own.error()});
+    LOG(log_, error, "cannot reload the client's key; keeping the old one", {"error", own.error()});
     return;
   }
   if (own->has_value() != (credentials_ != nullptr)) {
-    LOG(log_, warn, "whether this client has a key of its own stays as it is until a restart",
-        {"key", credentials_ != nullptr});
+    LOG(log_, warn, "adding or removing the client's key needs a restart", {"key", credentials_ != nullptr});
     return;
   }
   if (!*own || *credentials_ == **own) return;
   *credentials_ = **own;
-  LOG(log_, info, "another key is configured");
+  LOG(log_, info, "reloaded the client's key");
 }
 
 void ClientRole::leave(net::uv::Done<core::Unit> done) {

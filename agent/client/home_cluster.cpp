@@ -48,7 +48,7 @@ void HomeCluster::joined(const std::string& cluster) {
   LOG(log_, info, "this client belongs to a cluster", {"cluster", id_});
   const auto written = store::replace_file(*env_, path_, id_ + "\n");
   if (!written.ok())
-    LOG(log_, error, "this client will not know its cluster after a restart", {"error", written.error()});
+    LOG(log_, error, "cannot store the id of this client's cluster", {"error", written.error()});
 }
 
 core::Status HomeCluster::judge(const net::uv::Address& server, const std::string& cluster,

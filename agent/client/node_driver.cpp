@@ -164,8 +164,7 @@ void NodeDriver::save() {
 void NodeDriver::save_again(cc::Save& batch, const core::Error& error) {
   ++saves_in_vain_;
   if ((saves_in_vain_ & (saves_in_vain_ - 1)) == 0)
-    LOG(log_, warn,
-        "another program has the client's state locked: what is new with tasks waits until it is done",
+    LOG(log_, warn, "another program has the client's state locked: changes of tasks wait for the lock",
         {"error", error});
   std::move(waiting_.records.begin(), waiting_.records.end(), std::back_inserter(batch.records));
   std::move(waiting_.then.begin(), waiting_.then.end(), std::back_inserter(batch.then));
@@ -239,7 +238,7 @@ core::Result<std::unique_ptr<CommandSession>> NodeDriver::open_inside(const Remo
       .words = wanted.words, .env = env(placed, wanted.task.task).variables(), .timeout = {}};
   auto session = it->second->open_inside(command, wanted.terminal, std::move(outlets));
   if (session.ok())
-    LOG(log_, info, "somebody runs a command in a task", {"alloc_id", wanted.task.alloc},
+    LOG(log_, info, "running a command in a task", {"alloc_id", wanted.task.alloc},
         {"task", wanted.task.task}, {"command", core::to_json(wanted.words)}, {"from", wanted.from});
   return session;
 }

@@ -83,7 +83,7 @@ void NodeDriver::migrate(const core::model::AllocPtr& alloc, std::vector<std::st
         if (brought.ok())
           return prepared(alloc->id, core::ok_status(),
                           "Data of allocation " + alloc->previous_allocation.text + " was brought along");
-        LOG(log_, warn, "the data of the allocation before is not brought along", {"alloc_id", alloc->id},
+        LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", alloc->id},
             {"error", brought.error()});
         auto note = "Begins without the data of allocation " + alloc->previous_allocation.text + ": " +
                     brought.error().detail;

@@ -61,7 +61,7 @@ void end_orphans(const std::string& control_root, const std::set<core::AllocId>&
     for (const auto& task : posix::list(control_root + "/" + alloc)) {
       const auto control_dir = control_root + "/" + alloc + "/" + task;
       if (end_supervised(control_dir).ok())
-        LOG(log, warn, "ended a task that this agent knows nothing of", {"alloc_id", alloc}, {"task", task});
+        LOG(log, warn, "stopped an unknown task", {"alloc_id", alloc}, {"task", task});
       else
         for (int round = 0; round < kRounds && !end_leftovers(control_dir, cgroup_name({{alloc}, task}));
              ++round)

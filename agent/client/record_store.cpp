@@ -56,7 +56,7 @@ core::Result<std::map<std::string, core::model::JobPtr>> restore_jobs(ClientDb& 
     if (job.ok())
       out.emplace(stored.key, std::make_shared<const core::model::Job>(std::move(*job)));
     else
-      LOG(log, error, "a stored job does not decode", {"job", stored.key}, {"error", job.error()});
+      LOG(log, error, "cannot decode a stored job", {"job", stored.key}, {"error", job.error()});
   }
   return out;
 }
@@ -83,7 +83,7 @@ core::Result<cc::Restored> restore_records(ClientDb& db, core::Logger& log) {
     const auto job = jobs.find(stored.job);
     if (decoded.ok() && job == jobs.end()) decoded = core::Error{core::Errc::corrupt, "its job is missing"};
     if (!decoded.ok()) {
-      LOG(log, error, "a stored allocation does not decode and is forgotten", {"alloc_id", stored.id},
+      LOG(log, error, "cannot decode a stored allocation; dropping it", {"alloc_id", stored.id},
           {"error", decoded.error()});
       TRY(db.remove_alloc(stored.id));
       continue;
@@ -99,7 +99,7 @@ core::Result<cc::Restored> restore_records(ClientDb& db, core::Logger& log) {
     if (place == places.end() || stored.state.empty()) continue;
     auto record = core::from_json<cc::TaskRecord>(stored.state);
     if (!record.ok()) {
-      LOG(log, error, "a stored task does not decode and is looked for anew", {"alloc_id", stored.alloc_id},
+      LOG(log, error, "cannot decode a stored task; ignoring its record", {"alloc_id", stored.alloc_id},
           {"task", stored.task}, {"error", record.error()});
       continue;
     }

@@ -95,7 +95,7 @@ void end_groups(const std::string& alloc_root, const std::set<core::AllocId>& kn
     if (alloc.empty() || known.contains(alloc) || !posix::exists(alloc_root + "/" + alloc.text)) continue;
     Cgroup group(find_cgroup_tree(), name);
     if (group.kill())
-      LOG(log, warn, "ended what a task that this agent knows nothing of had left", {"control_group", name});
+      LOG(log, warn, "stopped the processes left by an unknown task", {"control_group", name});
     for (int round = 0; round < kStrayRounds && !group.remove().ok(); ++round) ::poll(nullptr, 0, 5);
   }
 }
@@ -110,7 +110,7 @@ void end_strays(const std::string& control_root, const std::string& alloc_root,
     const auto pid = core::parse_integer<int>(name);
     const auto supervisor = pid ? supervisor_of(*pid, control, allocs) : std::nullopt;
     if (!supervisor || (supervisor->reachable && known.contains(supervisor->alloc))) continue;
-    LOG(log, warn, "ending a task that this agent knows nothing of", {"alloc_id", supervisor->alloc},
+    LOG(log, warn, "stopping an unknown task", {"alloc_id", supervisor->alloc},
         {"supervisor", supervisor->pid});
     end_task_of(*supervisor);
     ending.push_back(supervisor->pid);

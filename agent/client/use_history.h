@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // What each task used in the last hour, also one that has ended since. It is kept in memory only, 2 KB for
-// each task, and begins anew with the agent.
+// each task, and begins again with the agent.
 #pragma once
 
 #include <chrono>

@@ -35,7 +35,7 @@ void ConsulAdvertiser::compare(const core::Result<core::Bytes>& body) {
   const auto there = decode_registered(*body);
   if (!there.ok()) {
     if (!std::exchange(senseless_, true))
-      LOG(log_, warn, "Consul's list of services makes no sense", {"error", there.error()});
+      LOG(log_, warn, "cannot decode Consul's list of services", {"error", there.error()});
     return end_round(there.error());
   }
   senseless_ = false;

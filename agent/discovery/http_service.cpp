@@ -5,12 +5,19 @@
 #include <chrono>
 #include <utility>
 
+#include "net/http/connect.h"
+
 namespace agent::discovery {
 namespace {
 
 constexpr core::Duration kWarnAgain = std::chrono::minutes(10);
 
 constexpr std::size_t kReasonMax = 200;
+
+std::string shown(const net::http::Url& url) {
+  const auto& server = url.server;
+  return net::http::is_socket_path(server) ? server.host : net::uv::join_host_port(server.host, server.port);
+}
 
 // The first line of the body, for error messages.
 std::string reason(core::ByteView body) {
@@ -59,14 +66,14 @@ core::Result<core::Bytes> HttpService::judge(const std::string& what,
   }
   if (!std::exchange(reached_, true))
     LOG(log_, info, options_.name + (found_ ? " answers again" : " answers"),
-        {"address", net::uv::join_host_port(options_.where.server.host, options_.where.server.port)});
+        {"address", shown(options_.where)});
   found_ = true;
   return answer->body.text();
 }
 
 void HttpService::failed(const core::Error& error) {
   reached_ = false;
-  const auto address = net::uv::join_host_port(options_.where.server.host, options_.where.server.port);
+  const auto address = shown(options_.where);
   if (!options_.expected && !found_) {
     if (!std::exchange(told_, true))
       LOG(log_, debug, "no " + options_.name + " on this host", {"address", address}, {"error", error});
@@ -74,8 +81,7 @@ void HttpService::failed(const core::Error& error) {
   }
   if (warned_at_ && loop_.now() < *warned_at_ + kWarnAgain) return;
   warned_at_ = loop_.now();
-  LOG(log_, warn, options_.name + " does not do as it is asked; tried again and again", {"address", address},
-      {"error", error});
+  LOG(log_, warn, options_.name + " cannot be used; retrying", {"address", address}, {"error", error});
 }
 
 }  // namespace agent::discovery

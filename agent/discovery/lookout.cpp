@@ -22,7 +22,7 @@ void Lookout::look() {
 
 void Lookout::heard(const core::Result<Addresses>& said) {
   if (!said.ok()) {
-    LOG(log_, debug, "no servers could be asked for", {"error", said.error()});
+    LOG(log_, debug, "cannot look for servers", {"error", said.error()});
     return over(true);
   }
   if (said->empty()) return over(false);

@@ -159,7 +159,7 @@ void Archives::send_next(const ComingPtr& coming) {
 void Archives::finish(const ComingPtr& coming, Result<core::Index> result) {
   restoring_ = false;
   if (result.ok())
-    LOG(log_, warn, "a snapshot was restored: the state is another", {"index", *result});
+    LOG(log_, warn, "restored a snapshot; it replaces the state", {"index", *result});
   else
     LOG(log_, warn, "a snapshot was not restored", {"error", result.error()});
   std::exchange(coming->done, nullptr)(std::move(result));

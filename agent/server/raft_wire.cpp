@@ -172,7 +172,7 @@ void RaftWire::lost(const net::uv::Address& address) {
 void RaftWire::receive(core::ByteView body) {
   auto letter = decode(body);
   if (!letter.ok()) {
-    LOG(log_, warn, "dropped a message that is none of Raft's", {"error", letter.error()});
+    LOG(log_, warn, "dropped an invalid Raft message", {"error", letter.error()});
     return;
   }
   // Our own message: we sent it to the old address of a peer, which is now ours.

@@ -136,7 +136,7 @@ void ServerDriver::state_damaged(const core::Error& error) {
   if (std::exchange(state_damaged_, true)) return;  // every reader may report it
   const auto aside = hooks_.set_state_aside ? hooks_.set_state_aside() : core::ok_status();
   if (aside.ok())
-    LOG(log_, error, "state database is damaged: it is set aside, the next start builds it anew",
+    LOG(log_, error, "state database is damaged: it is set aside, the next start rebuilds it",
         {"path", state_path_});
   else
     LOG(log_, error, "state database is damaged and cannot be set aside: remove it before the next start",
@@ -261,7 +261,7 @@ void ServerDriver::carry_out(core::server::Output& out) {
   for (auto& raft : out.raft) carry_out(raft);
   if (out.diverged) {
     hooks_.on_failed({core::Errc::corrupt,
-                      "this server's history is not the cluster's; remove its data directory to join anew"});
+                      "this server's history is not the cluster's; remove its data directory to join again"});
     return;
   }
   for (const auto took : out.plans_settled) meters().plan_submit.add(took);

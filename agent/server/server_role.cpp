@@ -277,11 +277,11 @@ void ServerRole::reload(const config::Config& fresh) {
   const auto* gossip = gossip_->keys();
   const auto keys = config::rpc_keys(fresh, gossip ? std::optional(*gossip) : std::nullopt);
   if (!keys.ok()) {
-    LOG(log_, error, "the keys stay as they were", {"error", keys.error()});
+    LOG(log_, error, "cannot reload the RPC keys; keeping the old ones", {"error", keys.error()});
     return;
   }
   if (keys->has_value() != (credentials_ != nullptr)) {
-    LOG(log_, warn, "whether RPC is encrypted stays as it is until a restart",
+    LOG(log_, warn, "turning RPC encryption on or off needs a restart",
         {"encrypted", credentials_ != nullptr});
     return;
   }
@@ -290,7 +290,7 @@ void ServerRole::reload(const config::Config& fresh) {
   auto credentials = net::secure::Credentials::of_server(**keys);
   if (*credentials_ == credentials) return;
   *credentials_ = std::move(credentials);
-  LOG(log_, info, "other keys of RPC are configured", {"keys", (*keys)->keys().size()});
+  LOG(log_, info, "reloaded the RPC keys", {"keys", (*keys)->keys().size()});
 }
 
 void ServerRole::move(const config::Config& config) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Large structs that many files read, write and compare. FIELDS_ELSEWHERE(T) behind the struct keeps each of
-// these files from compiling its field list anew, which would be a fifth of the build's time;
+// these files from compiling its field list again, which would be a fifth of the build's time;
 // FIELDS_HERE(T) in one .cpp compiles it. Both stand in namespace core.
 #pragma once
 

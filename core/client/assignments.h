@@ -18,7 +18,7 @@ class Assignments {
  public:
   Assignments(Rng rng, SeenSaved seen) : rng_(rng), seen_(std::move(seen)) {}
 
-  // Sets the cluster that the assignments come from. Indexes of another cluster start anew, so what is
+  // Sets the cluster that the assignments come from. Indexes of another cluster start again, so what is
   // known is forgotten. True if seen() has changed.
   bool on_cluster(const std::string& cluster_id);
   // False if the list is older than one already seen.

@@ -171,7 +171,7 @@ void Client::forget(const AllocId& id, Output& out) {
 // The allocation had ended, but the servers have gone back to an older state in which it runs. So it has to
 // run again.
 void Client::begin_again(const AllocId& id, Now now, Output& out) {
-  LOG(log_, info, "allocation begins anew: the servers want it again", {"alloc", id});
+  LOG(log_, info, "restarting an allocation that the servers assigned again", {"alloc", id});
   auto next = find(id)->next_life(now);
   out.save.records.push_back(AllocForgotten{id});  // with the records of its tasks
   out.save.records.push_back(AllocSaved{next.alloc});

@@ -27,7 +27,7 @@ class Health {
   };
 
   // The allocation as the servers have it now: one that belongs to another deployment than before is judged
-  // anew.
+  // again.
   void watch(const model::Allocation& alloc, Now now);
   void on_checks(bool good) { checks_good_ = good; }
   void look(const Tasks& tasks, Now now);

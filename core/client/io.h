@@ -154,7 +154,7 @@ struct RestartAsked {
   AllocId alloc;
   std::string task;
   std::string reason = "User requested restart";
-  bool all = false;  // begin anew with all tasks, also those that have ended, in lifecycle order
+  bool all = false;  // begin again with all tasks, also those that have ended, in lifecycle order
 };
 struct SignalAsked {
   AllocId alloc;
@@ -183,7 +183,7 @@ struct Fetch {        // answered by Fetched or FetchFailed
   std::vector<AllocId> allocs;
 };
 // The state of allocations on this node; answered by ReportAccepted or ReportFailed. One is in flight at a
-// time. It does not wait for the save, because an agent that starts again finds out anew which tasks run. A
+// time. It does not wait for the save, because a restarted agent finds out by itself which tasks run. A
 // report that an allocation has ended is an Action instead: it must not reach the servers before the end is
 // recorded on disk.
 struct Report {

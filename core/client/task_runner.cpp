@@ -36,7 +36,7 @@ constexpr Move kMoves[] = {
     {Phase::killing, Phase::backoff},
     {Phase::backoff, Phase::pending},
     {Phase::backoff, Phase::dead},
-    {Phase::dead, Phase::pending},  // the whole allocation begins anew
+    {Phase::dead, Phase::pending},  // the whole allocation begins again
 };
 
 constexpr bool allowed(Phase from, Phase to) {

@@ -87,7 +87,7 @@ void hear_of_ourselves(State& s, const Alive& said, Output& out) {
 
 void meet(State& s, const Alive& said) {
   if (s.members.size() >= limits::kGossipMembersMax) {
-    LOG(s.logger, error, "too many members: one is not taken in", {"member", said.name},
+    LOG(s.logger, error, "too many members: ignoring a new one", {"member", said.name},
         {"limit", limits::kGossipMembersMax});
     return;
   }
@@ -209,7 +209,8 @@ void expire_suspicions(State& s, Output& out) {
   for (const auto& name : s.suspicion_deadlines.take_due(s.now)) {
     const auto& member = *s.members.find(name);
     const auto confirmations = s.suspicions.at(name).confirmations();
-    LOG(s.logger, info, "member did not object in time", {"member", name}, {"confirmations", confirmations});
+    LOG(s.logger, info, "suspected member did not refute in time", {"member", name},
+        {"confirmations", confirmations});
     hear(s, Dead{name, member.identity, member.incarnation, s.config.name}, Spread::yes, out);
   }
 }

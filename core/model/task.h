@@ -74,7 +74,7 @@ struct RestartPolicy {
   std::optional<Duration> interval;
   std::optional<Duration> delay;
   std::optional<std::string> mode;            // "fail" or "delay"
-  std::optional<bool> render_templates = {};  // anew for each restart
+  std::optional<bool> render_templates = {};  // again for each restart
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Attempts", &RestartPolicy::attempts);

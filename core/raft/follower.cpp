@@ -63,7 +63,7 @@ bool is_intact(Digest previous, std::span<const Entry> entries) {
 }
 
 void truncate(State& s, Index from, Output& out) {
-  LOG(s.logger, info, "cutting off entries that lost an election", {"from", from},
+  LOG(s.logger, info, "truncating entries that conflict with the leader's log", {"from", from},
       {"last", s.log.last().index});
   s.log.truncate_from(from);
   cut_configurations(s, from);

@@ -180,7 +180,7 @@ Result<Prepared> prepare(const StopAlloc& command, Setting& s) {
   if (!alloc) return Error{Errc::not_found, "allocation not found"};
   model::AllocTransitionsSet event;
   auto& wish = event.allocs[alloc->id];
-  // Allocations of system jobs and canaries have no other place to go to: they are stopped and placed anew.
+  // Allocations of system jobs and canaries have no other place to go to: they are stopped and placed again.
   const bool elsewhere = command.reschedule && !alloc->job->everywhere() && !alloc->health.canary;
   (elsewhere ? wish.force_reschedule : wish.migrate) = true;
   if (elsewhere) wish.reschedule = true;  // what clients of the API look at

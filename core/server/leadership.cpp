@@ -175,7 +175,7 @@ void advance_deployments(State& s) {
   for (auto& [id, allocs] : step.reschedule)
     propose(s, model::AllocTransitionsSet{.allocs = std::move(allocs), .evals = evals_of(id)});
   for (const auto& id : step.promote) {
-    LOG(s.log, info, "deployment promotes itself", {"deployment_id", id});
+    LOG(s.log, info, "promoting a deployment automatically", {"deployment_id", id});
     propose(s, model::DeploymentPromoted{.deployment = id, .groups = {}, .evals = evals_of(id)});
   }
   for (const auto& failure : step.fail) {

@@ -122,7 +122,7 @@ std::optional<Instant> next_hand_out(const State& s);
 
 // leadership.cpp
 void take_up_duties(State& s);
-// A restore replaced the state: builds the duties anew from it.
+// A restore replaced the state: builds the duties again from it.
 void renew_duties(State& s);
 void drop_duties(State& s, Output& out);
 // Marks nodes as ready that reconnected, once they have reported all their allocations that were unknown.

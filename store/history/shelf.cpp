@@ -58,7 +58,7 @@ Result<ShelvedSegment> Shelf::describe(Index first, bool retired) {
   return out;
 }
 
-// The history begins anew where the log does: behind a snapshot from the leader, or a lost segment.
+// The history begins again where the log does: behind a snapshot from the leader, or a lost segment.
 Status Shelf::list_segments(const Names& live, const Names& retired, Index last) {
   std::map<Index, bool> firsts;  // whether it is retired
   for (const auto* names : {&live, &retired})

@@ -41,8 +41,8 @@ class Shelf {
   // `env` outlives it.
   Shelf(Env& env, std::string directory) : env_(env), directory_(std::move(directory)) {}
 
-  // Lists the files anew, without those behind `last`, the newest applied entry. Errc::not_found: no state is
-  // left from which the log continues.
+  // Lists the files again, without those behind `last`, the newest applied entry. Errc::not_found: no state
+  // is left from which the log continues.
   Status look(Index last);
 
   // In order and without a hole; the first mark is not before the first segment. REQUIRES: look() succeeded.

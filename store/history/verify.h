@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Applies a stretch of the log anew, and compares the result with the state that the server has stored.
+// Applies a stretch of the log again, and compares the result with the state that the server has stored.
 #pragma once
 
 #include <optional>

@@ -111,7 +111,7 @@ class Recovery {
     const SegmentHeader header{generation, snapshot.last.index.next(), snapshot.last.term, snapshot.digest,
                                true};
     TRY(begin_segment(header, *entries));
-    out_.corrected.push_back("began the log anew behind the snapshot at entry " +
+    out_.corrected.push_back("began the log again behind the snapshot at entry " +
                              std::to_string(snapshot.last.index.value) +
                              ", which stands for what is damaged: " + damage.detail);
     return core::ok_status();
@@ -215,7 +215,7 @@ class Recovery {
     TRY(log.save({&anew, 1}));
     out_.terms.clear();
     out_.configurations.clear();
-    out_.corrected.push_back("began the log anew behind the snapshot at entry " + std::to_string(at.value));
+    out_.corrected.push_back("began the log again behind the snapshot at entry " + std::to_string(at.value));
     return core::ok_status();
   }
 

@@ -77,7 +77,7 @@ sandboxes() {
   becomes "a task that keeps a secret runs" 1 running keeper
   setting PrivateTmp=yes ProtectSystem=full
   kill "$(pgrep -f 'sleep 100000' -n)"
-  becomes "a task that starts anew after its agent finds its secret" "found: hush found: hush" \
+  becomes "a task that starts again after its agent finds its secret" "found: hush found: hush" \
     sh -c 'cat /var/lib/nomad/alloc/*/alloc/logs/t.stdout.0 | grep found | paste -sd " "'
   nomad stop keeper >/dev/null
   setting ProtectControlGroups=yes

@@ -75,7 +75,7 @@ TEST_CASE("servers form a cluster by a rendezvous alone, and need it only to be 
   rendezvous.agent.signal(SIGKILL);
   rendezvous.agent.wait();
   Machine late(server(3, 0, atlas(ports.http, "sesame")));
-  CHECK(late.agent.says("the rendezvous does not do as it is asked"));
+  CHECK(late.agent.says("the rendezvous cannot be used"));
   CHECK(writes(first, "without"));
   rendezvous.agent.start();
   CHECK(await([&] { return status_at(first, "s3.global") == "alive"; }, 60s));

@@ -40,7 +40,7 @@ std::string line_with(const std::string& path, const std::string& text) {
 
 }  // namespace
 
-TEST_CASE("the audit log says who asked what with which result and is opened anew on SIGHUP",
+TEST_CASE("the audit log says who asked what with which result and is opened again on SIGHUP",
           "[integration][audit]") {
   Directory data, logs;
   const auto path = logs.file("audit.log", "");

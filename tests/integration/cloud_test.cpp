@@ -96,6 +96,6 @@ TEST_CASE("a node starts with a warning if the metadata service does not describ
   }
   metadata.process.stop();
   const DevNode node(metadata.settings("aws"));
-  CHECK(node.agent.says("this node lacks the attributes of its cloud"));
+  CHECK(node.agent.says("cannot read this node's cloud attributes"));
   CHECK(cloud_facts(node.agent).empty());
 }

@@ -161,7 +161,7 @@ TEST_CASE("a Consul that is configured and not there is warned of once, one that
           "[integration][consul]") {
   FakeConsul never("sesame");
   Machine told(alone("told", "  bootstrap_expect = 2\n") + never.config());
-  CHECK(told.agent.says("Consul does not do as it is asked"));
+  CHECK(told.agent.says("Consul cannot be used"));
   Network network(1);  // where the default address is not that of this host's Consul
   if (skipped(network.missing())) return;
   std::optional<Machine> untold;
@@ -170,7 +170,7 @@ TEST_CASE("a Consul that is configured and not there is warned of once, one that
       0, [&] { untold.emplace("log_level = \"DEBUG\"\n" + alone("untold", "  bootstrap_expect = 2\n")); });
   ::unsetenv("CONSUL_HTTP_ADDR");
   // The agent must have searched for servers several times by now.
-  CHECK(await([&] { return untold->agent.said("no servers could be asked for") >= 2; }, 60s));
-  CHECK(told.agent.said("Consul does not do as it is asked") == 1);
+  CHECK(await([&] { return untold->agent.said("cannot look for servers") >= 2; }, 60s));
+  CHECK(told.agent.said("Consul cannot be used") == 1);
   CHECK(untold->agent.said("[WARN]  consul") == 0);
 }

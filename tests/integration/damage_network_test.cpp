@@ -103,7 +103,7 @@ TEST_CASE("a byte of one server rots while the others serve, and nothing is lost
   REQUIRE(await([&] { return !files(directory + "/server/snapshots", ".db").empty(); }));
   SECTION("in its log, as it runs") {
     flip(first_segment(directory), kSegmentHeader + 1500);
-    CHECK(servers[damaged].says("repaired with what another server had"));
+    CHECK(servers[damaged].says("repaired with data from another server"));
   }
   SECTION("in its log, while it is down") {
     servers.kill(damaged);
@@ -117,7 +117,7 @@ TEST_CASE("a byte of one server rots while the others serve, and nothing is lost
     flip(directory + "/server/state.db", 30);
     CHECK(load.goes_on());
     servers.start(damaged);
-    CHECK(servers[damaged].says("snapshot passed over: what=\""));
+    CHECK(servers[damaged].says("skipped a snapshot: what=\""));
   }
   SECTION("in its state, while it is down") {
     servers.kill(damaged);

@@ -106,8 +106,8 @@ TEST_CASE("a server whose data rots while it is down is repaired by the others a
   servers[damaged].start();
   REQUIRE(await([&] { return servers[damaged].get("/v1/agent/self").status == 200; }));
   if (!asked_for.empty()) {
-    CHECK(servers[damaged].said("other servers are asked for it: damage=\"" + asked_for) == 1);
-    CHECK(servers[damaged].said("repaired with what another server had") >= 1);
+    CHECK(servers[damaged].said("requesting it from other servers: damage=\"" + asked_for) == 1);
+    CHECK(servers[damaged].said("repaired with data from another server") >= 1);
   }
   CHECK(has(servers, damaged, ids));
   CHECK(same_histories(servers));
@@ -120,7 +120,7 @@ TEST_CASE("damage in different places of all three servers loses nothing", "[int
   for (int i = 0; i < 3; ++i) servers.kill(i);
   for (int i = 0; i < 3; ++i) flip(first_segment(servers.data_dir(i)), kSegmentHeader + 1500 + 3000 * i);
   for (int i = 0; i < 3; ++i) servers[i].start();
-  for (int i = 0; i < 3; ++i) CHECK(servers[i].says("repaired with what another server had"));
+  for (int i = 0; i < 3; ++i) CHECK(servers[i].says("repaired with data from another server"));
   REQUIRE(await([&] { return servers.leader() >= 0; }));
   for (int i = 0; i < 3; ++i) CHECK(has(servers, i, ids));
   CHECK(same_histories(servers));
@@ -135,11 +135,11 @@ TEST_CASE("a damaged server of a cluster that is away takes no part, and comes b
   const auto segment = first_segment(servers.data_dir(0));
   flip(segment, kSegmentHeader + 1500);
   servers[0].start();
-  CHECK(servers[0].says("no server that can be reached has what is lost"));
+  CHECK(servers[0].says("no reachable server has the lost data"));
   CHECK(servers[0].said(segment + ": offset ") >= 1);
   // Two servers would be a majority if the damaged one could vote. It must not vote before it is repaired.
   servers[1].start();
-  CHECK(servers[0].says("repaired with what another server had"));
+  CHECK(servers[0].says("repaired with data from another server"));
   REQUIRE(await([&] { return servers.leader() >= 0; }));
   servers[2].start();
   for (int i = 0; i < 3; ++i) CHECK(has(servers, i, ids));
@@ -172,7 +172,7 @@ TEST_CASE("entries that the others have compacted away are made up for by a snap
   for (int i = 0; i < 3; ++i) REQUIRE(compacted(i));
   servers[damaged].start();
   REQUIRE(await([&] { return servers[damaged].get("/v1/agent/self").status == 200; }));
-  CHECK(servers[damaged].said("began the log anew behind the snapshot") == 1);
+  CHECK(servers[damaged].said("began the log again behind the snapshot") == 1);
   CHECK(has(servers, damaged, ids));
   CHECK(same_histories(servers));
 }
@@ -186,7 +186,7 @@ TEST_CASE("rot in the log of a running server is found and repaired while it run
   const auto segment = first_segment(servers.data_dir(damaged));
   const auto before = first_records(segment);
   flip(segment, kSegmentHeader + 1500);
-  CHECK(servers[damaged].says("repaired with what another server had: damage=\"" + segment + ": offset "));
+  CHECK(servers[damaged].says("repaired with data from another server: damage=\"" + segment + ": offset "));
   CHECK(is_repair_of(before, first_records(segment)));
   for (const auto& id : write_jobs(servers, 5, "later")) ids.push_back(id);
   CHECK(servers[damaged].running());

@@ -135,7 +135,7 @@ TEST_CASE("what a crash left behind the last entry is cut, and what was acknowle
   CHECK(server.agent.put("/v1/jobs", api_job("after", "exit 0")).status == 200);
 }
 
-TEST_CASE("a state database that is damaged, gone, or of another cluster is built anew from the log",
+TEST_CASE("a state database that is damaged, gone, or of another cluster is built again from the log",
           "[integration][damage]") {
   Server server;
   server.begin(5);
@@ -199,7 +199,7 @@ TEST_CASE("a state database that a later release wrote is refused and left as it
 
 TEST_CASE(
     "an index of the state database that is damaged ends the agent when it is met, and the next start builds "
-    "it anew",
+    "it again",
     "[integration][damage]") {
   Server server;
   server.begin(5);
@@ -217,8 +217,7 @@ TEST_CASE(
     return !server.agent.running() || server.agent.said("rebuilt") > 0;
   });
   if (!server.agent.running()) {
-    CHECK(
-        has(server.agent.log(), "state database is damaged: it is set aside, the next start builds it anew"));
+    CHECK(has(server.agent.log(), "state database is damaged: it is set aside, the next start rebuilds it"));
     CHECK(fs::exists(state + ".damaged"));
     server.agent.start();
   }
@@ -255,7 +254,7 @@ TEST_CASE("a damaged snapshot is passed over while an older one and the log do",
     const bool started = elected(server.agent);
     CAPTURE(server.agent.log());
     REQUIRE(started);
-    CHECK(server.agent.says("snapshot passed over"));
+    CHECK(server.agent.says("skipped a snapshot"));
     CHECK(has(server.agent.log(), kept.back()));
     CHECK(server.jobs_there(1) == 1);
     CHECK(server.jobs_there(large_jobs, "large-") == large_jobs);

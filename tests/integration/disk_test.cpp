@@ -166,7 +166,7 @@ TEST_CASE(
       CHECK(server.get("/v1/job/" + id + "/allocations").body.find("No space left on device") !=
             std::string::npos);
     else
-      CHECK(client.log().find("the agent cannot go on: error=\"client state: ") != std::string::npos);
+      CHECK(client.log().find("the agent cannot continue: error=\"client state: ") != std::string::npos);
   }
   CHECK(::kill(pid, 0) == 0);
   disk.empty();

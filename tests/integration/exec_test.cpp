@@ -79,7 +79,7 @@ TEST_CASE("a command runs in a task of raw_exec, with its files, and ends with i
   Place place;
   CHECK(place.exec({"cat", "word"}).out == "here\n");
   try_all(place);
-  CHECK(place.agent.says("somebody runs a command in a task"));
+  CHECK(place.agent.says("running a command in a task"));
   CHECK(place.exec({"sh", "-c", "kill -9 $(cat pid); exec sleep 1000"}).code == 128 + 9);
 }
 

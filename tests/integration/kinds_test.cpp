@@ -293,7 +293,7 @@ TEST_CASE("a type of jobs is scheduled while any server of the region enables it
   CHECK(await([&] { return !pending("again"); }));
 }
 
-TEST_CASE("templates are rendered anew for a restart only if the policy says so", "[kinds][template]") {
+TEST_CASE("templates are rendered again for a restart only if the policy says so", "[kinds][template]") {
   const Dev dev;
   for (const std::string anew : {"true", "false"}) {
     const auto job =

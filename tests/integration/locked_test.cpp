@@ -91,7 +91,7 @@ TEST_CASE("a start waits for whoever has a database locked", "[integration][lock
   {
     LockedDatabase locked(data.path() + (of_server ? "/server/state.db" : "/client/state.db"));
     agent.start();
-    CHECK((of_server || agent.says("the start waits until it is done")));
+    CHECK((of_server || agent.says("waiting for the lock before starting")));
     CHECK(agent.running());
   }
   CHECK(await([&] { return ready(agent); }));

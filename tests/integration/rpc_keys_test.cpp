@@ -127,10 +127,10 @@ TEST_CASE("the keys of RPC change while server and client run", "[integration][k
   keyed.server.configure(
       alone("s0", "  bootstrap_expect = 1\n  rpc_key = [\"" + fresh + "\", \"" + keyed.key + "\"]\n"));
   keyed.server.signal(SIGHUP);
-  REQUIRE(keyed.server.says("other keys of RPC are configured: keys=2"));
+  REQUIRE(keyed.server.says("reloaded the RPC keys: keys=2"));
   client.configure(config_with(fresh));
   client.signal(SIGHUP);
-  REQUIRE(client.says("another key is configured"));
+  REQUIRE(client.says("reloaded the client's key"));
 
   // The server restarts with the new key only, so all connections must be made with it.
   keyed.server.configure(alone("s0", "  bootstrap_expect = 1\n" + key_line("rpc_key", fresh)));
@@ -155,9 +155,8 @@ TEST_CASE("a key cannot come to what has none, nor go, before a restart", "[inte
   both.configure("server {\n" + key_line("rpc_key", secure::generate_key()) + "}\nclient {\n" +
                  key_line("rpc_key", secure::generate_key()) + "}\n");
   both.signal(SIGHUP);
-  CHECK(both.says("server: whether RPC is encrypted stays as it is until a restart: encrypted=false"));
-  CHECK(both.says(
-      "client: whether this client has a key of its own stays as it is until a restart: key=false"));
+  CHECK(both.says("server: turning RPC encryption on or off needs a restart: encrypted=false"));
+  CHECK(both.says("client: adding or removing the client's key needs a restart: key=false"));
   CHECK(both.put("/v1/jobs", api_job("job", "exit 0")).status == 200);
 }
 

@@ -102,7 +102,7 @@ TEST_CASE("a task waits for a key, and starts again when the key changes", "[int
 
   SECTION("a source that is gone changes nothing that runs") {
     keys.stop();
-    REQUIRE(rig.agent.says("no answer for a template"));
+    REQUIRE(rig.agent.says("a template's query failed"));
     CHECK(client_status(rig.agent, "keyed") == "running");
     CHECK(rig.logs("keyed") == "80\n81\n");
   }

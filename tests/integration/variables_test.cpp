@@ -255,7 +255,7 @@ TEST_CASE("a task waits for its variable, and starts again when that changes",
   CHECK(started_again);
 }
 
-TEST_CASE("three servers tell variables whoever leads, and after all of them were started anew",
+TEST_CASE("three servers tell variables whoever leads, and after all of them were started again",
           "[integration][variables][servers]") {
   Servers servers;
   const int leader = servers.leader();

@@ -167,7 +167,7 @@ class Tab {
   shows(text) { return this.until(`document.body.innerText.includes(${JSON.stringify(text)})`); }
 
   // Waits for an element, and does something with it. Both are one step in the page, which could else be
-  // drawn anew between them.
+  // drawn again between them.
   act(element, deed) { return this.until(`(one => one && ((${deed})(one), true))(${element})`); }
   click(element) { return this.act(element, 'one => one.click()'); }
   // Presses the button or link with exactly this text, the topmost dialog's if one is open.

@@ -110,7 +110,7 @@ export default {
       await tab.value('window.stayed = true');
       await tab.press('Use this token');
       await tab.shows('No job yet.');
-      assert.ok(await tab.value('window.stayed'), 'the page was loaded anew');
+      assert.ok(await tab.value('window.stayed'), 'the page was loaded again');
       assert.deepEqual(
           await tab.value(`[Object.values(sessionStorage), localStorage.length, document.cookie]`),
           [[secret], 0, '']);

@@ -107,7 +107,7 @@ void ControllerWork::did(const std::string& id, ReportCsiWork outcome) {
   // The Calls object is still executing this callback.
   loop_.defer([calls = std::shared_ptr<Calls>(std::move(job.calls))] {});
   if (!outcome.error.empty())
-    LOG(log_, warn, "a controller plugin could not do what was asked of it", {"plugin", job.work.plugin_id},
+    LOG(log_, warn, "a request to a controller plugin failed", {"plugin", job.work.plugin_id},
         {"verb", core::to_word(job.work.verb)}, {"volume", job.work.volume.id}, {"error", outcome.error});
   job.outcome = std::move(outcome);
   job.outcome.id = id;
@@ -126,7 +126,7 @@ void ControllerWork::reported(const std::string& id, const core::Status& heard) 
   if (!heard.ok() && may_pass(heard.error().code))
     return job.again.arm(loop_.now() + pause_after(++job.failures, kAskAgainMax));
   if (!heard.ok())
-    LOG(log_, warn, "servers do not take what came of a controller plugin's work", {"error", heard.error()});
+    LOG(log_, warn, "cannot report a controller plugin's result to the servers", {"error", heard.error()});
   job.to_report = false;
   job.failures = 0;
   // A disk that stays attached cannot be used elsewhere, so detaching is retried until it works or the

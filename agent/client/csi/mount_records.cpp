@@ -67,7 +67,7 @@ std::vector<MountRecord> read_records(const Places& places, core::Logger& log) {
       if (record.ok() && file_name(record->name) == name)
         out.push_back(std::move(*record));
       else if (!name.ends_with(".new"))  // an agent ended while writing it
-        LOG(log, warn, "what was mounted cannot be read", {"file", file},
+        LOG(log, warn, "cannot read the record of a mounted volume", {"file", file},
             {"error", record.ok() ? "it is another volume's" : record.error().detail});
     }
   return out;

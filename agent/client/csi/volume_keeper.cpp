@@ -307,7 +307,7 @@ void VolumeKeeper::failed(const Key& key, Mount& mount, MountStep step, const co
   mount.again.arm(loop_.now() + pause_after(mount.failures, kLongestPause));
   if (!mount.steps.wanted()) {
     if ((mount.failures & (mount.failures - 1)) == 0)  // the 1st, 2nd, 4th ...
-      LOG(log_, warn, "a volume is not taken away yet", {"alloc_id", key.first}, {"volume", volume},
+      LOG(log_, warn, "cannot release a volume yet", {"alloc_id", key.first}, {"volume", volume},
           {"step", to_text(step)}, {"error", told});
     return;
   }
@@ -319,7 +319,7 @@ void VolumeKeeper::failed(const Key& key, Mount& mount, MountStep step, const co
     if (mount.failures == 2) hooks_.tell(key.first, "Waits for a volume: " + why);
     return;
   }
-  LOG(log_, warn, "an allocation does not get its volume", {"alloc_id", key.first}, {"volume", volume},
+  LOG(log_, warn, "cannot mount an allocation's volume", {"alloc_id", key.first}, {"volume", volume},
       {"step", to_text(step)}, {"error", told});
   answer_waiting(key.first, Error{error.code, why});
 }

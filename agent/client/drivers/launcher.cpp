@@ -72,7 +72,7 @@ const Trial& Launcher::host() {
   if (host_) return *host_;
   const auto text = ask_host();
   if (!text.ok())
-    LOG(log_, warn, "what this host lets tasks have could not be tried", {"error", text.error()});
+    LOG(log_, warn, "cannot detect which isolation this host supports", {"error", text.error()});
   return host_.emplace(parse_trial(text.ok() ? *text : ""));
 }
 

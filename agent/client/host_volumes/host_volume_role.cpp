@@ -166,12 +166,12 @@ void HostVolumeRole::work_on_next() {
 void HostVolumeRole::made(const Work& work, const core::Result<VolumePlugins::Made>& outcome) {
   auto volume = work.volume;
   if (!outcome.ok()) {
-    LOG(log_, error, "cannot make a host volume", {"volume", volume.name}, {"id", volume.id},
+    LOG(log_, error, "cannot create a host volume", {"volume", volume.name}, {"id", volume.id},
         {"error", outcome.error()});
     return report(work, outcome.error());
   }
   volume.host_path = outcome->path;
-  LOG(log_, info, "host volume is there", {"volume", volume.name}, {"id", volume.id},
+  LOG(log_, info, "host volume ready", {"volume", volume.name}, {"id", volume.id},
       {"path", volume.host_path});
   offer(volume);
   report(work, core::ok_status(), *outcome);
@@ -200,7 +200,7 @@ void HostVolumeRole::offer(const MadeVolume& volume) {
 
 void HostVolumeRole::withdraw(const std::string& id) {
   if (const auto gone = records_.remove(id); !gone.ok())
-    LOG(log_, warn, "the record of a host volume stays", {"id", id}, {"error", gone.error()});
+    LOG(log_, warn, "cannot remove the record of a host volume", {"id", id}, {"error", gone.error()});
   node_->change_node([&](core::model::Node& node) {
     return std::erase_if(node.host_volumes, [&](const auto& volume) { return volume.second.id == id; }) > 0;
   });

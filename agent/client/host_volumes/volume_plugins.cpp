@@ -123,7 +123,7 @@ Result<VolumePlugins::Made> make_folder(const std::string& root, const MadeVolum
   TRY(posix::make_directories(root, kPassableFolder));
   TRY(const auto folder, real_folder(root));
   const auto path = folder + volume.id;
-  if (!volume.host_path.empty() && !posix::exists(path))  // tasks would begin anew in an empty one
+  if (!volume.host_path.empty() && !posix::exists(path))  // tasks would begin again in an empty one
     return Error{Errc::not_found, "the directory " + path + " is gone; its disk may not be mounted"};
   const bool fresh = ::mkdir(path.c_str(), 0700) == 0;
   if (!fresh && errno != EEXIST) return posix::failure("mkdir " + path);

@@ -197,7 +197,7 @@ void IdentityRole::renewed(const Key& key, const core::Result<cs::SignedIdentiti
                                                     : answer->identities.front().refused;
   if (!why.empty()) {
     if (one.failures == 0)
-      LOG(log_, warn, "an identity is not renewed yet", {"task", key.first.task}, {"identity", key.second},
+      LOG(log_, warn, "cannot renew an identity yet", {"task", key.first.task}, {"identity", key.second},
           {"error", why});
     one.due = loop_.now() + after_failure(one.failures++, kRenewMin, kRenewAgainMax);
     return arm();
@@ -209,8 +209,8 @@ void IdentityRole::renewed(const Key& key, const core::Result<cs::SignedIdentiti
   const net::uv::Done<core::Unit> told =
       lifetime_.guard([this, key, identity, is_first](const core::Status& written) {
         if (!written.ok())
-          LOG(log_, warn, "the token of a task is not written", {"task", key.first.task},
-              {"identity", key.second}, {"error", written.error()});
+          LOG(log_, warn, "cannot write a task's token", {"task", key.first.task}, {"identity", key.second},
+              {"error", written.error()});
         if (!written.ok() || is_first) return;
         const auto reason = "Identity[" + identity.name + "]: new token acquired";
         if (identity.change_mode == "restart")

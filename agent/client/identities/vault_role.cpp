@@ -314,7 +314,7 @@ void VaultRole::renewed(const TaskId& task, const core::Result<cs::VaultGrant>& 
   if (answer.ok()) return keep(task, held.access, *answer);
   if (answer.error().code == Errc::unavailable) return later(task);
   // The token has expired, was revoked, or has reached its maximum lifetime.
-  LOG(log_, warn, "a task's token of Vault is not renewed; it gets another one", {"task", task.task},
+  LOG(log_, warn, "cannot renew a task's Vault token; requesting a new one", {"task", task.task},
       {"error", answer.error()});
   replace(task);
 }

@@ -34,11 +34,10 @@ void NetworkKeeper::release(const core::AllocId& alloc) {
 void NetworkKeeper::remove(std::function<core::Status()> job) {
   const auto told = lifetime_.guard([this](const core::Status& done) {
     if (!done.ok())
-      LOG(log_, warn, "a network is not taken down; it is tried again at the next start",
-          {"error", done.error()});
+      LOG(log_, warn, "cannot remove a network; will retry at the next start", {"error", done.error()});
   });
   if (const auto submitted = worker().submit(std::move(job), told); !submitted.ok())
-    LOG(log_, warn, "a network is not taken down", {"error", submitted.error()});
+    LOG(log_, warn, "cannot remove a network", {"error", submitted.error()});
 }
 
 void NetworkKeeper::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,

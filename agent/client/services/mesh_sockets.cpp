@@ -58,7 +58,8 @@ void MeshSockets::open(const core::AllocId& alloc, const char* name, const std::
   auto socket = where.ok() ? SocketRelay::open(loop_, directory, name, *where)
                            : core::Result<std::unique_ptr<SocketRelay>>(where.error());
   if (socket.ok()) return out.push_back(std::move(*socket));
-  LOG(log_, error, "tasks have no way to Consul", {"alloc_id", alloc}, {"error", socket.error()});
+  LOG(log_, error, "cannot connect an allocation's tasks to Consul", {"alloc_id", alloc},
+      {"error", socket.error()});
 }
 
 }  // namespace agent::client::services

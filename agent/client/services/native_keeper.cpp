@@ -37,8 +37,7 @@ void NativeKeeper::go_on() {
         busy_ = false;
         const auto why = answer.ok() ? std::string() : answer.error().detail;
         if (std::exchange(told_, why) != why && !why.empty())
-          LOG(log_, warn, "the servers do not take services yet; tried again and again",
-              {"error", answer.error()});
+          LOG(log_, warn, "cannot register services with the servers; retrying", {"error", answer.error()});
         books_.answered(answer.ok() ? core::ok_status() : core::Status(answer.error()), loop_.now());
         go_on();
       }));

@@ -106,7 +106,7 @@ void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
   const bool was_denied = std::exchange(watch.denied, denied);
   if (!answer.ok()) {
     if (watch.failures++ == 0)
-      LOG(log_, warn, "no answer for a template; what was known stays", {"wants", to_text(watch.need)},
+      LOG(log_, warn, "a template's query failed; keeping the last answer", {"wants", to_text(watch.need)},
           {"error",
            watch.need.has_secret ? "not shown, because it may quote a secret" : answer.error().detail});
     const auto delay =
@@ -116,7 +116,7 @@ void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
     return;
   }
   if (std::exchange(watch.failures, 0) > 0)
-    LOG(log_, info, "templates are answered again", {"wants", to_text(watch.need)});
+    LOG(log_, info, "a template's query succeeds again", {"wants", to_text(watch.need)});
   // An index also grows with changes of other items.
   const auto before = known_.find(watch.need);
   const bool is_new = before == known_.end() || !core::tmpl::same_answer(before->second, answer->value);

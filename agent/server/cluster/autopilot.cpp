@@ -64,8 +64,7 @@ void Autopilot::round() {
   });
   const auto advice = rules_.look(driver_.status(), heard, loop_.now());
   for (const auto& id : advice.take_out) {
-    LOG(log_, info, "a server failed and did not come back: it counts as one that left", {"name", names[id]},
-        {"id", id});
+    LOG(log_, info, "a failed server did not return; marking it as left", {"name", names[id]}, {"id", id});
     host_.force_leave(names[id], false);
   }
   if (!advice.promote.empty()) promote(advice.promote.front());
@@ -134,7 +133,7 @@ void Autopilot::promote(const core::ServerId& id) {
   LOG(log_, info, "a server is stable: it becomes a voter", {"id", id});
   driver_.change_peers(core::raft::PromotePeer{id}, lifetime_.guard([this](const core::Status& promoted) {
     promoting_ = false;
-    if (!promoted.ok()) LOG(log_, warn, "a server is no voter yet", {"error", promoted.error()});
+    if (!promoted.ok()) LOG(log_, warn, "cannot promote a server to voter yet", {"error", promoted.error()});
   }));
 }
 

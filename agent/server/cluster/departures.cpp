@@ -34,7 +34,7 @@ void Departures::remove_one() {
   LOG(log_, info, "removing a server that left", {"id", *gone});
   driver_.change_peers(core::raft::RemovePeer{*gone}, lifetime_.guard([this](const core::Status& removed) {
     removing_ = false;
-    if (!removed.ok()) LOG(log_, warn, "a server that left is not removed yet", {"error", removed.error()});
+    if (!removed.ok()) LOG(log_, warn, "cannot remove a server that left yet", {"error", removed.error()});
     timer_.arm(loop_.now() + (removed.ok() ? core::Duration(0) : kAgain));
   }));
 }

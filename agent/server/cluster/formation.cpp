@@ -110,7 +110,7 @@ void Formation::greet(const net::uv::Address& address) {
                   if (!body.ok()) return;  // it will be greeted again
                   const auto greeting = core::from_json<Greeting>(*body);
                   if (!greeting.ok())
-                    LOG(log_, warn, "a server answers something else", {"peer", net::uv::to_string(address)},
+                    LOG(log_, warn, "unexpected answer from a server", {"peer", net::uv::to_string(address)},
                         {"error", greeting.error()});
                   else if (judge(*greeting, address).ok())
                     met(*greeting, address);
@@ -122,10 +122,10 @@ void Formation::met(const Greeting& greeting, const net::uv::Address& address) {
   if (std::holds_alternative<Forming::Join>(move)) {
     ask_to_join(address);
   } else if (auto* begin = std::get_if<Forming::Begin>(&move)) {
-    LOG(log_, info, "beginning a cluster", {"servers", begin->servers.peers.size()});
+    LOG(log_, info, "bootstrapping a cluster", {"servers", begin->servers.peers.size()});
     driver_.bootstrap(std::move(begin->servers));
   } else if (const auto* crowd = std::get_if<Forming::Crowd>(&move)) {
-    LOG(log_, error, "more servers than bootstrap_expect: none begins a cluster", {"servers", crowd->servers},
+    LOG(log_, error, "more servers than bootstrap_expect: not bootstrapping", {"servers", crowd->servers},
         {"expect", crowd->expect});
   }
   arm();
@@ -154,10 +154,10 @@ core::Status Formation::judge(const Greeting& greeting, const net::uv::Address& 
 }
 
 void Formation::correct(core::raft::UpdateAddress correction) {
-  LOG(log_, info, "this server has another address than before", {"address", correction.address});
+  LOG(log_, info, "this server's address changed", {"address", correction.address});
   driver_.change_peers(std::move(correction), lifetime_.guard([this](const core::Status& changed) {
     forming_.corrected();
-    if (!changed.ok()) LOG(log_, warn, "the others do not know of it yet", {"error", changed.error()});
+    if (!changed.ok()) LOG(log_, warn, "cannot announce the new address yet", {"error", changed.error()});
   }));
 }
 
@@ -167,7 +167,7 @@ void Formation::ask_to_join(const net::uv::Address& member) {
                 lifetime_.guard([this](core::Result<core::Bytes> answer) {
                   forming_.joined(answer.ok());
                   if (!answer.ok())
-                    LOG(log_, warn, "not taken into the cluster yet", {"error", answer.error()});
+                    LOG(log_, warn, "not added to the cluster yet", {"error", answer.error()});
                 }));
 }
 
@@ -176,7 +176,7 @@ void Formation::take_in(const JoinCluster& who, const net::rpc::Reply& reply) {
   auto change = Forming::taking_in(who, known());
   if (!change) return reply.ok("{}");
   const bool is_new = std::holds_alternative<core::raft::AddPeer>(*change);
-  LOG(log_, info, is_new ? "taking in a server" : "a server has another address", {"id", who.id},
+  LOG(log_, info, is_new ? "adding a server" : "a server's address changed", {"id", who.id},
       {"address", who.address});
   driver_.change_peers(std::move(*change), [reply](const core::Status& status) {
     if (status.ok())

@@ -116,7 +116,7 @@ void Joins::rejoin() {
   for (const auto& other : host_.known_before()) at.push_back(other.endpoint);
   host_.join(std::move(at), lifetime_.guard([this](const core::Result<std::size_t>& joined) {
     if (joined.ok() && knows_others()) {
-      LOG(log_, info, "joined the members known before", {"servers", *joined});
+      LOG(log_, info, "rejoined the stored members", {"servers", *joined});
       return;
     }
     rejoin_timer_.arm(loop_.now() + rejoin_pause_);

@@ -33,15 +33,14 @@ MemberFile::MemberFile(net::uv::Loop& loop, store::Env& env, std::string directo
 
 core::gossip::Remembered MemberFile::read() {
   if (const auto made = env_.make_directories(directory_); !made.ok())
-    LOG(log_, warn, "members cannot be remembered", {"error", made.error()});
+    LOG(log_, warn, "cannot store the list of members", {"error", made.error()});
   const auto there = env_.exists(path_);
   if (!there.ok() || !*there) return {};
   const auto text = read_all(env_, path_);
   auto remembered = text.ok() ? core::gossip::decode_remembered(*text)
                               : core::Result<core::gossip::Remembered>(text.error());
   if (remembered.ok()) return std::move(*remembered);
-  LOG(log_, warn, "the list of members known before is of no use", {"path", path_},
-      {"error", remembered.error()});
+  LOG(log_, warn, "cannot use the stored list of members", {"path", path_}, {"error", remembered.error()});
   return {};
 }
 
@@ -55,7 +54,7 @@ void MemberFile::write_next() {
       [this, text = std::exchange(next_, {})]() mutable { return store::replace_file(env_, path_, text); },
       lifetime_.guard([this](const core::Status& written) {
         writing_ = false;
-        if (!written.ok()) LOG(log_, warn, "members cannot be remembered", {"error", written.error()});
+        if (!written.ok()) LOG(log_, warn, "cannot store the list of members", {"error", written.error()});
         if (!next_.empty()) write_next();
       }));
   writing_ = submitted.ok();

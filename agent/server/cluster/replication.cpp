@@ -112,9 +112,10 @@ void Replicator::apply_next() {
 
 void Replicator::end_round() {
   if (fault_ != told_ && fault_.empty())
-    LOG(log_, info, "all is copied from the authoritative region", {"region", options_.authority});
+    LOG(log_, info, "replication from the authoritative region is up to date",
+        {"region", options_.authority});
   if (fault_ != told_ && !fault_.empty())
-    LOG(log_, warn, "cannot copy all from the authoritative region", {"region", options_.authority},
+    LOG(log_, warn, "replication from the authoritative region failed", {"region", options_.authority},
         {"error", fault_});
   told_ = std::exchange(fault_, {});
   timer_.arm(loop_.now() + (told_.empty() ? kReplicationPause : kReplicationRetry));

@@ -75,7 +75,7 @@ void PastThread::run(std::function<core::Status(Desk&)> work, net::uv::Done<core
 
 void PastThread::complain(const core::Status& status) {
   if (status.ok() || std::exchange(complaint_, status.error().detail) == status.error().detail) return;
-  LOG(log_, warn, "cannot keep the history in order", {"error", status.error()});
+  LOG(log_, warn, "cannot maintain the history files", {"error", status.error()});
 }
 
 // A batch that replaced the state does not say what changed: it is left to a replay.

@@ -147,7 +147,7 @@ void Keyrings::answer_to(const KeyringQuestion& question, net::uv::Done<KeyringA
     return now();
   }
   // Prevents replay: a question recorded before this server restarted must not be carried out now.
-  if (question.life != links_.life) return refuse("the server was started anew meanwhile");
+  if (question.life != links_.life) return refuse("the server was started again meanwhile");
   const auto key = net::secure::parse_key(question.key);
   if (!key.ok()) return refuse(key.error().detail);
   own_->change(question.op, *key,

@@ -123,9 +123,9 @@ void Secrets::do_duties() {
                       lifetime_.guard([this](const core::Result<core::server::Answer>& rotated) {
                         rotating_ = false;
                         if (rotated.ok())
-                          LOG(log_, info, "another root key seals from now on");
+                          LOG(log_, info, "rotated the root key");
                         else
-                          LOG(log_, warn, "no other root key was made", {"error", rotated.error()});
+                          LOG(log_, warn, "cannot rotate the root key", {"error", rotated.error()});
                       }));
   if (!std::exchange(sealing_anew_, true)) seal_next_anew();
 }
@@ -152,7 +152,7 @@ void Secrets::seal_next_anew() {
                                 : core::Result<core::model::Items>(plain.error());
   if (!items.ok()) {
     sealing_anew_ = false;
-    LOG(log_, error, "a variable cannot be opened to be sealed anew", {"path", next->key.path},
+    LOG(log_, error, "cannot decrypt a variable to encrypt it with the new key", {"path", next->key.path},
         {"key", next->sealed.key_id});
     return;
   }
@@ -232,7 +232,7 @@ void Secrets::complete(core::server::Command command, net::uv::Done<core::server
 void Secrets::seal_items(core::server::SetVariable command, net::uv::Done<core::server::Command> done) {
   if (const auto fits = core::model::check_variable_path(command.variable.path); !fits.ok())
     return done(fits.error());
-  // A variable that was only locked has no items, also when it is encrypted anew.
+  // A variable that was only locked has no items, also when it is encrypted again.
   if (const auto fits = core::model::check_variable_items(command.items);
       !command.items.empty() && !fits.ok())
     return done(fits.error());

@@ -36,7 +36,7 @@ void VaultTokens::renew() {
         }
         const auto code = grant.error().code;
         if (failures_++ == 0)
-          LOG(log_, warn, "the agent's token of Vault is not renewed", {"error", grant.error()});
+          LOG(log_, warn, "cannot renew the agent's Vault token", {"error", grant.error()});
         if (code == Errc::unavailable) renew_at_.arm(loop_.now() + kRenewSoonest * std::min(failures_, 30U));
       }));
 }

@@ -144,8 +144,7 @@ void WrappingKeys::adopt(const std::vector<std::string>& keys, net::uv::Done<cor
   const auto written = lifetime_.guard([this, more, done](const core::Status& status) {
     if (!status.ok()) return done(core::within("the key of secrets is not written", status.error()));
     keys_ = more;
-    LOG(log_, info, "a key that opens root keys was written down", {"path", path_},
-        {"keys", keys_->keys().size()});
+    LOG(log_, info, "stored a wrapping key", {"path", path_}, {"keys", keys_->keys().size()});
     done(core::Unit{});
   });
   if (const auto submitted = worker_->submit(

@@ -81,7 +81,7 @@ void LogRepair::fill(std::size_t nth, const net::uv::Address& by) {
       [env = &env_, directory = directory_, hole = *hole_] { return hole.fill(*env, directory); },
       lifetime_.guard([this, nth, by](const core::Status& filled) {
         if (filled.ok()) {
-          LOG(log_, info, "repaired with what another server had", {"damage", hole_->hole().describe()},
+          LOG(log_, info, "repaired with data from another server", {"damage", hole_->hole().describe()},
               {"server", net::uv::to_string(by)});
           return look();
         }
@@ -98,11 +98,11 @@ void LogRepair::fill(std::size_t nth, const net::uv::Address& by) {
 void LogRepair::on_all_asked() {
   const auto& hole = hole_->hole();
   if (driver_.status().snapshot.index >= hole.last) {
-    LOG(log_, warn, "no other server has what is lost; a snapshot stands for it", {"damage", hole.describe()},
-        {"servers", others_.size()});
+    LOG(log_, warn, "no other server has the lost entries; a snapshot covers them",
+        {"damage", hole.describe()}, {"servers", others_.size()});
     return rest(kLookAgainAtEase);
   }
-  LOG(log_, warn, "no other server has what is lost; a snapshot is to stand for it",
+  LOG(log_, warn, "no other server has the lost entries; taking a snapshot that covers them",
       {"damage", hole.describe()}, {"servers", others_.size()});
   driver_.take_snapshot();
   rest(kLookAgain);

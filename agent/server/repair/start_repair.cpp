@@ -133,7 +133,7 @@ void StartRepair::look() {
         question_ = std::move(found->question);
         if (!question_) return end(damage_.empty() ? core::Status(refusal_) : core::ok_status());
         if (found->damage != damage_)
-          LOG(log_, error, "data is damaged: other servers are asked for it", {"damage", found->damage},
+          LOG(log_, error, "data is damaged: requesting it from other servers", {"damage", found->damage},
               {"servers", peers_.size()});
         damage_ = found->damage;
         ask(0);
@@ -194,7 +194,7 @@ void StartRepair::took(std::size_t nth, const net::uv::Address& by, core::Result
   question_ = std::move(step->next);
   if (step->took == Repair::Took::nothing) return ask(nth + 1);
   if (step->took == Repair::Took::some) return ask(nth);
-  LOG(log_, info, "repaired with what another server had", {"damage", damage_},
+  LOG(log_, info, "repaired with data from another server", {"damage", damage_},
       {"server", net::uv::to_string(by)});
   pause_ = kFirstWait;
   told_at_ = {};
@@ -205,7 +205,7 @@ void StartRepair::on_all_asked() {
   const auto now = loop_.now();
   if (!addresses_.empty() && (told_at_ == core::Instant{} || now - told_at_ >= kRepeatNotice)) {
     told_at_ = now;
-    LOG(log_, warn, "no server that can be reached has what is lost; asking on", {"damage", damage_},
+    LOG(log_, warn, "no reachable server has the lost data; retrying", {"damage", damage_},
         {"servers", peers_.size()});
   }
   ++round_;

@@ -102,7 +102,8 @@ Result<StateMachine> open_state(const std::string& path, const core::Logger& log
   return store::when_free(
       [&] { return StateMachine::open(path); },
       [&](const Error& error) {
-        LOG(logger, warn, "another program has the state database locked: the start waits until it is done",
+        LOG(logger, warn,
+            "another program has the state database locked: waiting for the lock before starting",
             {"path", path}, {"error", error});
       });
 }
@@ -186,7 +187,7 @@ Result<Recovered> recover(store::Env& env, const std::string& directory, std::si
   out.state_path = directory + "/state.db";
   TRY(auto found, read(env, directory, out.state_path, snapshots, log_options, logger));
   for (const auto& sentence : snapshots.damaged())
-    LOG(logger, warn, "snapshot passed over", {"what", sentence});
+    LOG(logger, warn, "skipped a snapshot", {"what", sentence});
   TRY(auto past, std::move(found.past));
   for (const auto& sentence : past.recovered.corrected)
     LOG(logger, warn, "log corrected", {"what", sentence});

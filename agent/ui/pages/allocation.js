@@ -48,8 +48,8 @@ function draw(live, alloc) {
   };
   const restart = (task) => m(Action, {
     label: task ? 'Restart task' : 'Restart',
-    question: task ? `${task} is started anew on the same node.` :
-                     'All running tasks are started anew on the same node.',
+    question: task ? `${task} is started again on the same node.` :
+                     'All running tasks are started again on the same node.',
     shell: command('nomad', 'alloc', 'restart', short(alloc.ID), task),
     run: () => act(address`/v1/client/allocation/${alloc.ID}/restart`, task ? {TaskName: task} : {}),
   });

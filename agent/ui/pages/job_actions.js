@@ -56,7 +56,7 @@ function dispatch(view, {ID: id, Namespace: namespace, ParameterizedJob: wants})
   });
 }
 
-// Returns when the tasks that ran have been started anew.
+// Returns when the tasks that ran have been started again.
 async function restartTasks(id, signal) {
   let index = 0;
   const next = async () => {
@@ -83,7 +83,7 @@ const restart = (view, running) => m(Action, {
   question: `The tasks of ${
       count(
           running.length,
-          'allocation')} are started anew, one allocation after another, while this stays open.`,
+          'allocation')} are started again, one allocation after another, while this stays open.`,
   more: ({done}) => done >= 0 && m('p', {role: 'status'}, `${done} of ${running.length} restarted.`),
   shell: () => view.shell('job restart', view.id),
   run: async (given, signal) => {

@@ -98,7 +98,7 @@ TEST_CASE("only so many old files are kept, and nothing else is touched", "[agen
   if (kept == 2) CHECK(content(dir / "nomad-1600000005000000000.log") == "4\n");
 }
 
-TEST_CASE("a file that another program has moved away is begun anew", "[agent][log]") {
+TEST_CASE("a file that another program has moved away is begun again", "[agent][log]") {
   const Directory dir;
   const auto file = opened({.path = dir / "nomad.log"});
   REQUIRE(file->write("one", at(1s)).ok());

@@ -53,7 +53,7 @@ TEST_CASE("a line reaches syslog with its facility and severity", "[agent][log]"
   CHECK(daemon.heard().find("<159>") == 0);
 }
 
-TEST_CASE("a syslog daemon that was started anew is found again", "[agent][log]") {
+TEST_CASE("a syslog daemon that was restarted is found again", "[agent][log]") {
   const auto path = own_path();
   auto first = std::make_unique<Daemon>(path);
   const auto syslog = Syslog::open("DAEMON", path.c_str());

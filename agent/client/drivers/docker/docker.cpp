@@ -92,8 +92,8 @@ void Docker::take(const docker::EngineFound& found) {
   engine_.set_version(found.api_version);
   if (!health_.take(found)) return;
   if (was_healthy && !found.info.healthy)
-    LOG(log_, warn, "the container engine is away", {"why", found.info.health_description});
-  if (!was_healthy && found.info.healthy) LOG(log_, info, "the container engine is there");
+    LOG(log_, warn, "the container engine is not available", {"why", found.info.health_description});
+  if (!was_healthy && found.info.healthy) LOG(log_, info, "the container engine is available");
   changed_();
 }
 

@@ -29,7 +29,7 @@ LogStream::~LogStream() {
 void LogStream::open() {
   const auto opened = [this](core::Result<std::shared_ptr<LogFiles>> files) {
     if (!files.ok()) {
-      LOG(log_, warn, "a task's output is not kept", {"task", options_.task}, {"error", files.error()});
+      LOG(log_, warn, "cannot store a task's output", {"task", options_.task}, {"error", files.error()});
       return end();
     }
     files_ = std::move(*files);
@@ -87,7 +87,7 @@ void LogStream::on_end(const core::Status& status) {
   paused_ = false;
   complete_ = status.ok();
   if (!status.ok() && status.error().code != core::Errc::unavailable) {
-    LOG(log_, warn, "the engine does not give a task's output", {"task", options_.task},
+    LOG(log_, warn, "cannot read a task's output from the engine", {"task", options_.task},
         {"error", status.error()});
     return end();
   }

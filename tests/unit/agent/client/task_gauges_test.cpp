@@ -61,7 +61,7 @@ TEST_CASE("a task's processor time is a share of what passed since the last look
   CHECK(rig.value("cpu.system") == Approx(10));
   CHECK(rig.value("cpu.total_percent") == Approx(60));
   CHECK(rig.value("cpu.total_ticks") == Approx(1200));
-  rig.look(of_cpu(1'000'000, 0), 2s);  // started anew
+  rig.look(of_cpu(1'000'000, 0), 2s);  // started again
   CHECK(rig.value("cpu.total_percent") == 0);
 }
 

@@ -95,7 +95,7 @@ TEST_CASE("who does not answer in time is an error", "[discovery][consul]") {
 TEST_CASE("that a configured Consul fails is warned of once, not at every question", "[discovery][consul]") {
   Rig rig([](const Request&, const Responder& responder) { responder.send(Response::empty(500)); });
   for (int i = 0; i < 5; ++i) CHECK_FALSE(rig.get("/v1/agent/self").ok());
-  CHECK(rig.log.count(Level::warn, "Consul does not do as it is asked") == 1);
+  CHECK(rig.log.count(Level::warn, "Consul cannot be used") == 1);
 }
 
 TEST_CASE("a missing Consul is logged once, at debug level", "[discovery][consul]") {

@@ -64,7 +64,7 @@ TEST_CASE("who has lost everybody asks once the patience is over", "[discovery]"
   CHECK(need.look(true, kStart + 18s));
 }
 
-TEST_CASE("patience begins anew when somebody was known meanwhile", "[discovery]") {
+TEST_CASE("patience begins again when somebody was known meanwhile", "[discovery]") {
   Need need(kRules, kStart);
   CHECK_FALSE(need.look(false, kStart));
   CHECK_FALSE(need.look(true, kStart + 3s));

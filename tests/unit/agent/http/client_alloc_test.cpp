@@ -46,7 +46,7 @@ TEST_CASE("processor use is a mean at first, then what was used since the last l
   const auto later = rates.of(task, {3'000'000'000, 500'000'000}, 12s, start + 2s);
   CHECK(later.user == Approx(0.5));
   CHECK(later.system == Approx(0.25));
-  CHECK(rates.of(task, {100'000'000, 0}, 1s, start + 4s).user == Approx(0.1));  // started anew
+  CHECK(rates.of(task, {100'000'000, 0}, 1s, start + 4s).user == Approx(0.1));  // started again
 }
 
 TEST_CASE("rates of tasks are forgotten when they are no longer requested", "[http][stats]") {

@@ -62,7 +62,7 @@ TEST_CASE("statsite gets lines over one connection", "[metrics][statsite]") {
   CHECK(receiver.connections == 1);
 }
 
-TEST_CASE("statsite is connected anew when the connection breaks", "[metrics][statsite]") {
+TEST_CASE("statsite is connected again when the connection breaks", "[metrics][statsite]") {
   TestLoop t;
   Receiver receiver(t);
   Statsite statsite(t.loop, receiver.where(), {}, std::chrono::milliseconds(10));

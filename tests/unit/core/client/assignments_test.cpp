@@ -40,7 +40,7 @@ TEST_CASE("assignments older than those seen change nothing", "[client]") {
     next.feed(Assigned{Index{19}, {}});
     CHECK(!next.take<KillTask>());
   }
-  SECTION("but another cluster's count from anew") {
+  SECTION("but another cluster's count from again") {
     node.feed(Registered{10s, "c2"});
     node.feed(Assigned{Index{3}, {}});
     CHECK(node.take<KillTask>());

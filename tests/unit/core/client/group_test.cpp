@@ -135,7 +135,7 @@ TEST_CASE("lifecycle tasks start in their order", "[client]") {
   }
 }
 
-TEST_CASE("an allocation that begins anew repeats its lifecycle", "[client]") {
+TEST_CASE("an allocation that begins again repeats its lifecycle", "[client]") {
   Spec spec;
   spec.group().tasks = {hook("after", "poststart"), hook("clean", "poststop"), hook("init", "prestart"),
                         make_task("main"), hook("proxy", "prestart", true)};
@@ -158,7 +158,7 @@ TEST_CASE("an allocation that begins anew repeats its lifecycle", "[client]") {
   CHECK(node.state("clean").state == core::model::TaskStatus::pending);
 }
 
-TEST_CASE("an allocation that has ended does not begin anew", "[client]") {
+TEST_CASE("an allocation that has ended does not begin again", "[client]") {
   Spec spec;
   spec.job.type = "batch";
   auto node = placed(spec);

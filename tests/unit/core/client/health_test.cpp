@@ -58,7 +58,7 @@ TEST_CASE("an allocation is healthy when it has run for ten seconds, and that is
   CHECK(node.reported() == true);
 }
 
-TEST_CASE("a restart begins the time anew, and the last failure is the end", "[client][health]") {
+TEST_CASE("a restart begins the time again, and the last failure is the end", "[client][health]") {
   Deployed node;
   node.run(9s);
   node.exit(1);

@@ -24,7 +24,7 @@ TEST_CASE("restarts within the policy come after the delay and up to a quarter m
   CHECK(std::get<Restart>(verdict).reason == "Restart within policy");
 }
 
-TEST_CASE("attempts count within an interval and anew after it", "[client][restart]") {
+TEST_CASE("attempts count within an interval and again after it", "[client][restart]") {
   core::Rng rng(1);
   RestartTracker tracker({.attempts = 1, .interval = 1min, .delay = 1s});
   CHECK(std::holds_alternative<Restart>(tracker.on_exit(kFailure, at(0s), rng)));

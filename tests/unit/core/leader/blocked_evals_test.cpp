@@ -85,7 +85,7 @@ TEST_CASE("a job keeps one blocked evaluation, that with the newest snapshot", "
   CHECK(evals.take_duplicates().empty());
 }
 
-TEST_CASE("one that was replaced is looked at anew by a class it did not fit", "[leader][blocked]") {
+TEST_CASE("one that was replaced is looked at again by a class it did not fit", "[leader][blocked]") {
   BlockedEvals evals;
   evals.block(blocked(1, "a", 10, {{"big", false}}));
   CHECK(evals.unblock("big", {20}).empty());

@@ -98,7 +98,7 @@ TEST_CASE("what gets healthy within a second of the last time goes together", "[
   CHECK(w.after(2s).evaluate.size() == 1);
 }
 
-TEST_CASE("a failed allocation may run anew elsewhere", "[leader][deployment]") {
+TEST_CASE("a failed allocation may run again elsewhere", "[leader][deployment]") {
   Watched w;
   w.after(0s);
   w.put_alloc(0, failed);
@@ -121,7 +121,7 @@ TEST_CASE("an allocation that had failed when it joined is rescheduled, and does
   CHECK(step.fail.empty());
 }
 
-TEST_CASE("a deployment fails at once when nothing may run anew, or without a deadline for progress",
+TEST_CASE("a deployment fails at once when nothing may run again, or without a deadline for progress",
           "[leader][deployment]") {
   Watched w;
   SECTION("no attempts") {

@@ -183,7 +183,7 @@ TEST_CASE("the old allocation makes room for its replacement, and runs on if the
   }
 }
 
-TEST_CASE("a purged job registered anew replaces what an older one left", "[sched][update]") {
+TEST_CASE("a purged job registered again replaces what an older one left", "[sched][update]") {
   SmallCluster world;
   world.add_nodes(1);
   const auto before = world.add(web(1));

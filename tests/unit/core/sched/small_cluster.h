@@ -51,8 +51,8 @@ class SmallCluster {
   core::model::DeploymentPtr deployment(const core::model::Job& job) const;
   void set_deployment(const core::model::Job& job, core::model::DeploymentStatus status);
   void promote(const core::model::Deployment& deployment);
-  // What a leader sees to: failed allocations may run anew, canaries that promote themselves do, what came to
-  // nothing fails.
+  // What a leader sees to: failed allocations may run again, canaries that promote themselves do, what came
+  // to nothing fails.
   void watch_deployments();
   void change(const core::AllocId& id, const std::function<void(core::model::Allocation&)>& change);
 

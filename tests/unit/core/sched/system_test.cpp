@@ -156,7 +156,7 @@ TEST_CASE("an ineligible node keeps what it runs until the job changes", "[sched
 }
 
 TEST_CASE(
-    "a system allocation that failed for good is tried again when its job or its node is looked at anew",
+    "a system allocation that failed for good is tried again when its job or its node is looked at again",
     "[sched][system]") {
   SmallCluster world;
   world.add_nodes(1);

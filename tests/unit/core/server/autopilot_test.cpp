@@ -75,7 +75,7 @@ TEST_CASE("a non-voter becomes a voter once it was healthy for the stabilization
   CHECK(cluster.look(2s).promote == Ids{{"d"}});
 }
 
-TEST_CASE("a server that was unhealthy meanwhile starts anew", "[autopilot]") {
+TEST_CASE("a server that was unhealthy meanwhile starts again", "[autopilot]") {
   Cluster cluster("bc");
   (void)cluster.look(0s);
   (void)cluster.look(30s);

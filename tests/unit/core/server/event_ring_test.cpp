@@ -107,7 +107,7 @@ TEST_CASE("changes without an event wake no subscriber", "[server][events]") {
   CHECK(ring.first() == ring.end());
 }
 
-TEST_CASE("after a restore everybody begins anew", "[server][events]") {
+TEST_CASE("after a restore everybody begins again", "[server][events]") {
   EventRing ring(4);
   ring.add(registered(10, "web"));
   const auto next = ring.end();

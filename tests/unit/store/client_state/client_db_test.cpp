@@ -221,7 +221,7 @@ TEST_CASE("what had a whole job with each allocation is kept with one, and only 
   CHECK(db.tasks()->size() == 1);
 }
 
-TEST_CASE("other servers count anew", "[store][client]") {
+TEST_CASE("other servers count again", "[store][client]") {
   test::TempDir dir;
   store::PosixEnv env;
   auto db = open(env, dir / "client");

@@ -160,7 +160,7 @@ TEST_CASE("the state at an entry is that of a server that stopped there", "[hist
   CHECK(served.env.list(served.kept + "/scratch").value().empty());
 }
 
-TEST_CASE("the index is made of the log, outlives a restart, and is made anew where it is damaged",
+TEST_CASE("the index is made of the log, outlives a restart, and is made again where it is damaged",
           "[history]") {
   Served served(4);
   const auto node = test::uuid(1);

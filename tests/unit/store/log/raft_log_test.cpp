@@ -180,7 +180,7 @@ TEST_CASE("an entry larger than a segment gets one of its own", "[store][log]") 
   CHECK(read_all(*opened.log).size() == last.value);
 }
 
-TEST_CASE("a log begun anew behind a snapshot has forgotten everything", "[store][log]") {
+TEST_CASE("a log begun again behind a snapshot has forgotten everything", "[store][log]") {
   FaultyDisk disk;
   History history;
   auto opened = open_log(disk);

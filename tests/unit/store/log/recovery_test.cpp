@@ -183,7 +183,7 @@ TEST_CASE("segments that newer ones cover and half-made files are removed", "[st
   CHECK(!*disk.exists(kHome + "/log/next.tmp"));
 }
 
-TEST_CASE("a log that does not reach the snapshot is begun anew behind it", "[store][log]") {
+TEST_CASE("a log that does not reach the snapshot is begun again behind it", "[store][log]") {
   FaultyDisk disk;
   History history;
   fill(disk, history, 10);
@@ -196,7 +196,7 @@ TEST_CASE("a log that does not reach the snapshot is begun anew behind it", "[st
   CHECK(opened.corrected.size() == 1);
 }
 
-TEST_CASE("a log that contradicts the snapshot is begun anew behind it", "[store][log]") {
+TEST_CASE("a log that contradicts the snapshot is begun again behind it", "[store][log]") {
   FaultyDisk disk;
   History history;
   const auto all = fill(disk, history, 10);

@@ -75,7 +75,7 @@ TEST_CASE("what was applied and not committed before a crash is applied again", 
   CHECK(*again->digest() == *straight->digest());
 }
 
-TEST_CASE("a write-ahead log that a reader keeps from beginning anew grows up to a limit", "[state]") {
+TEST_CASE("a write-ahead log that a reader keeps from beginning again grows up to a limit", "[state]") {
   test::TempDir directory;
   const auto path = directory / "state.db";
   Feed feed;

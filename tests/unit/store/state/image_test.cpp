@@ -63,7 +63,7 @@ TEST_CASE("a write-ahead log without its database is not taken for another's", "
     REQUIRE(size > 0);
     REQUIRE((*copy)->write_at(0, (*wal)->read_exactly(0, size).value()).ok());
   }
-  SECTION("when the database is made anew") {
+  SECTION("when the database is made again") {
     auto state = StateMachine::open(orphan);
     REQUIRE(state.ok());
     CHECK(state->applied().index == Index{0});

@@ -159,7 +159,7 @@ TEST_CASE("purging removes a job at once; an unknown one is no mistake", "[state
   fed.done(JobDeregistered{kWeb, true, {EvalBuilder(3, "web").build()}});
   CHECK(fed.view().eval(EvalId{test::uuid(3)}) != nullptr);
 
-  SECTION("registered again it begins anew") {
+  SECTION("registered again it starts over") {
     fed.done(registered(JobBuilder("web").build(), 4));
     CHECK(fed.view().job(kWeb)->version == 0);
     CHECK(fed.view().job(kWeb)->create_index == Index{4});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The same entries give the same state, however they are cut into batches and however often the
-// process began anew in between.
+// process began again in between.
 #include <catch2/catch.hpp>
 
 #include "core/base/rng.h"
@@ -43,7 +43,7 @@ TEST_CASE("one batch, many batches and restarts in between end in the same state
     auto state = opened(":memory:");
     CHECK(replay(state, log, 0, log.size()) == expected);
   }
-  SECTION("in batches of any size, the process beginning anew between some of them") {
+  SECTION("in batches of any size, the process beginning again between some of them") {
     test::TempDir directory;
     Rng rng(seed);
     auto state = std::make_unique<StateMachine>(opened(directory / "state.db"));

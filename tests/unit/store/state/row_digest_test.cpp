@@ -309,7 +309,7 @@ TEST_CASE("a reader does not serve a row that is not what was written", "[state]
   }
 }
 
-TEST_CASE("what an update leaves as it is, is not proved anew when it is damaged", "[state][rows]") {
+TEST_CASE("what an update leaves as it is, is not proved again when it is damaged", "[state][rows]") {
   Reading r;
   auto& s = r.scene;
   const auto fails = [&](const Event& event) {

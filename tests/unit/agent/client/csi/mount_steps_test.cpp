@@ -79,7 +79,7 @@ TEST_CASE("Whatever was begun is undone, and nothing else") {
   }
 }
 
-TEST_CASE("An agent that starts anew finds what is mounted and does the rest again") {
+TEST_CASE("A restarted agent finds what is mounted and does the rest again") {
   auto before = fresh();
   walk(before);
   MountSteps there(before.record(), true);

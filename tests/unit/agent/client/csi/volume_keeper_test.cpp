@@ -181,7 +181,7 @@ TEST_CASE("Two allocations share what is staged, and the last unstages it") {
   CHECK_FALSE(agent::client::posix::exists(staging));
 }
 
-TEST_CASE("An agent that starts anew undoes what is left of allocations that are over") {
+TEST_CASE("An agent that starts again undoes what is left of allocations that are over") {
   Rig rig;
   REQUIRE(rig.mount().ok());
   rig.story.clear();

@@ -182,12 +182,12 @@ TEST_CASE("a server that fails half-way is told of, and the operation can be ask
     };
     CHECK(world.refusal(KeyringOp::install, kSecond) == "2/3 nodes reported success");
   }
-  SECTION("because it was started anew, and what is said to its earlier life is not for it") {
+  SECTION("because it was started again, and what is said to its earlier life is not for it") {
     world.on_the_way = [&](const std::string& name, const core::Bytes& question) {
       if (question_after_list(name, question)) world.start(world.servers[2], 2);
     };
     CHECK(world.refusal(KeyringOp::install, kSecond) == "1/3 nodes reported failure");
-    CHECK(world.lines.all.find("started anew") != std::string::npos);
+    CHECK(world.lines.all.find("started again") != std::string::npos);
   }
   CHECK(world.servers[0].keys->keys().size() == 2);
   CHECK(world.servers[2].keys->keys().size() == 1);

@@ -72,7 +72,7 @@ std::string only_file_of(const std::string& directory) {
 
 }  // namespace
 
-TEST_CASE("a state database that a power cut set back behind the newest snapshot is built anew",
+TEST_CASE("a state database that a power cut set back behind the newest snapshot is built again",
           "[agent][server]") {
   store::PosixEnv env;
   const test::TempDir home;
@@ -109,7 +109,7 @@ TEST_CASE("what is damaged beside a large state is found as beside a small one",
     CHECK(refused.error().code == core::Errc::corrupt);
     CHECK_THAT(refused.error().detail, Catch::StartsWith(home / "hard_state"));
   }
-  SECTION("the state itself is built anew") {
+  SECTION("the state itself is built again") {
     overwrite(home / "state.db", 0, "rot");
     const auto server = start(env, home.path());
     CHECK(server.machine->applied().index == core::Index{2});
