@@ -20,7 +20,7 @@ namespace cli {
 core::Result<core::model::Allocation> find_alloc(const Api& api, const std::string& typed, bool by_job,
                                                  const std::string& group = {});
 // The same for a command with these flags.
-inline constexpr Flag kByJob = flag("job", "Take an allocation of the job of that name.");
+inline constexpr Flag kByJob = flag("job", "The argument is a job: use one of its allocations.");
 inline constexpr Flag kOfGroup = option("group", "name", "With -job: of this group.");
 inline core::Result<core::model::Allocation> named_alloc(const Call& call) {
   return find_alloc(call.api, call.word(0), call.has("job"), call.text("group"));

@@ -68,14 +68,13 @@ const std::vector<Flag>& Api::flags() {
   static const std::vector<Flag> kFlags{
       option("address", "url",
              "The agent to ask, or a socket as unix://<path>; else $NOMAD_ADDR or http://127.0.0.1:4646."),
-      option("region", "name", "Have it done in this region; else $NOMAD_REGION or the agent's own."),
-      option("namespace", "name", "Where jobs are looked for; else $NOMAD_NAMESPACE."),
-      option("token", "secret", "Who asks; else $NOMAD_TOKEN."),
+      option("region", "name", "The region that handles the request; else $NOMAD_REGION or the agent's own."),
+      option("namespace", "name", "The namespace to work in; else $NOMAD_NAMESPACE."),
+      option("token", "secret", "The ACL token; else $NOMAD_TOKEN."),
       flag("no-color", "Print plans and diffs without colours; also with $NO_COLOR or $NOMAD_CLI_NO_COLOR."),
       flag("force-color", "Print them in colours even into a pipe; also with $NOMAD_CLI_FORCE_COLOR."),
-      option(
-          "ca-cert", "file",
-          "For https: who has signed the agent's certificate; else $NOMAD_CACERT or whom the system trusts."),
+      option("ca-cert", "file",
+             "The CA certificate that verifies the agent; else $NOMAD_CACERT or the system's CAs."),
       option("ca-path", "folder", "The same, with every certificate in the folder; else $NOMAD_CAPATH."),
       option("client-cert", "file",
              "The certificate to show to agents that ask for one; else $NOMAD_CLIENT_CERT."),
@@ -83,7 +82,7 @@ const std::vector<Flag>& Api::flags() {
       option("tls-server-name", "name",
              "The name in the agent's certificate, if it is not that of the address; else "
              "$NOMAD_TLS_SERVER_NAME."),
-      flag("tls-skip-verify", "Take any certificate, whoever shows it; also with $NOMAD_SKIP_VERIFY=true."),
+      flag("tls-skip-verify", "Do not verify the agent's certificate; also with $NOMAD_SKIP_VERIFY=true."),
       flag("insecure", "The same.")};
   return kFlags;
 }

@@ -245,8 +245,8 @@ const std::vector<Flag> kMethodFlags{
 const std::vector<Flag> kRuleFlags{
     option("description", "text", "What it is for."),
     option("selector", "filter",
-           "For whom it is, like 'engineering in list.groups'. Without one: for all who sign in."),
-    option("bind-type", "type", "What it gives: a role, a policy, or management, which is everything."),
+           "Which users it applies to, like 'engineering in list.groups'. Without one: for all who sign in."),
+    option("bind-type", "type", "What it grants: role, policy or management."),
     option("bind-name", "name", "The name of the role or policy. '${value.team}' stands for a claim."),
     kJson,
     kTemplate};
@@ -294,7 +294,8 @@ Commands acl_method_commands() {
       {{"acl binding-rule update",
         "Changes a binding rule",
         {"id"},
-        first_flag(flag("no-merge", "Only what is said now, and nothing of what was."), kRuleFlags)},
+        first_flag(flag("no-merge", "Replace all settings instead of merging with the present ones."),
+                   kRuleFlags)},
        update_rule}};
 }
 

@@ -183,7 +183,8 @@ Commands acl_policy_commands() {
          option("job", "id", "Only the tasks of this job have it; needs -namespace."),
          option("group", "name", "Only those of this group of the job."),
          option("task", "name", "Only this task of the group.")},
-        "Writes a policy by the rules in a file (or '-'): docs/access.md shows some. With -namespace, the "
+        "Creates or updates a policy from the rules in a file (or '-'): docs/access.md shows some. With "
+        "-namespace, the "
         "tasks there have the policy without a token."},
        apply_policy},
       {{"acl policy delete", "Deletes a policy", {"name"}, {}}, delete_policy},
@@ -200,13 +201,14 @@ Commands acl_policy_commands() {
       {{"acl role info",
         "Shows a role",
         {"id"},
-        {flag("by-name", "The role is named, not its id."), kJson, kTemplate}},
+        {flag("by-name", "The argument is the role's name, not its id."), kJson, kTemplate}},
        role_info},
       {{"acl role list", "Lists roles", {}, {kJson, kTemplate}}, list_roles},
       {{"acl role update",
         "Changes a role",
         {"id"},
-        with_flag(kRoleFlags, flag("no-merge", "Only what is said now, and nothing of what was.")),
+        with_flag(kRoleFlags,
+                  flag("no-merge", "Replace all settings instead of merging with the present ones.")),
         "Changes a role: policies are added to those it has."},
        update_role}};
 }

@@ -58,12 +58,12 @@ Commands agent_commands() {
             {},
             flags(),
             "Runs an agent until a signal ends it: a server, a client, or with -dev both.\n\n"
-            "Each flag stands for a setting of the configuration and wins over it.",
+            "Each flag overrides a setting of the configuration.",
             {},
             {},
             Asks::no_agent},
            agent},
-          {{"agent-info", "Shows what an agent counts about itself", {}, {kJson, kTemplate}}, info}};
+          {{"agent-info", "Shows an agent's statistics", {}, {kJson, kTemplate}}, info}};
 }
 
 }  // namespace cli

@@ -71,7 +71,7 @@ Commands alloc_control_commands() {
           {{"alloc signal",
             "Sends tasks a signal",
             {"allocation", "[task]"},
-            {option("s", "signal", "Which; default SIGKILL."),
+            {option("s", "signal", "The signal; default SIGKILL."),
              option("task", "name", "As the second argument."), kVerbose},
             "Sends the allocation's running tasks, or one of them, a signal."},
            signal_alloc},

@@ -57,17 +57,17 @@ Commands alloc_exec_commands() {
   return {{{"alloc exec",
             "Runs a command in a task",
             {"allocation", "command..."},
-            {flag("i", "Give it what comes on standard input, as without this flag; -i=false does not."),
-             flag("t", "Give it a terminal; so it is where this runs on one, and -t=false does not."),
+            {flag("i", "Pass standard input to the command (the default); -i=false turns that off."),
+             flag("t", "Allocate a terminal (the default on a terminal); -t=false turns that off."),
              option("task", "name", "The task; may be left out when there is only one."), kByJob, kOfGroup,
              option("e", "character",
                     "At the beginning of a line, this and a full stop end a terminal's session; default ~, "
                     "or \"none\"."),
              kVerbose},
-            "Runs a command beside a task that runs: with its files, its user, its limits and its "
+            "Runs a command in a running task: with its files, its user, its limits and its "
             "environment. Exits as the command does. The command ends with the "
-            "task, and with this one.\n\nFlags of this command stand before the allocation; what follows it "
-            "is the command's own.",
+            "task, and with this one.\n\nFlags go before the allocation; everything after it is the command "
+            "to run.",
             {},
             {"exec"}},
            exec_in_alloc}};

@@ -124,9 +124,9 @@ core::Result<int> fs(Call& call) {
 }  // namespace
 
 Commands alloc_fs_commands() {
-  std::vector<Flag> flags{flag("stat", "Say what the path is instead of showing what is in it."),
+  std::vector<Flag> flags{flag("stat", "Show the file's metadata instead of its content."),
                           flag("H", "Sizes in bytes."),
-                          flag("f", "Go on as the file grows."),
+                          flag("f", "Follow the file as it grows."),
                           kByJob,
                           kOfGroup,
                           kVerbose};

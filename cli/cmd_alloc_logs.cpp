@@ -47,10 +47,10 @@ core::Result<int> logs(Call& call) {
 }  // namespace
 
 Commands alloc_logs_commands() {
-  std::vector<Flag> flags{flag("stdout", "Its standard output, as without this flag."),
+  std::vector<Flag> flags{flag("stdout", "Its standard output (the default)."),
                           flag("stderr", "Its standard error instead."),
                           option("task", "name", "Another way to name the task."),
-                          flag("f", "Go on as more comes, until the task has ended."),
+                          flag("f", "Follow the output until the task ends."),
                           kByJob,
                           kOfGroup,
                           kVerbose};

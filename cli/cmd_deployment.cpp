@@ -154,7 +154,7 @@ core::Result<int> job_promote(Call& call) {
 }  // namespace
 
 Commands deployment_commands() {
-  const auto detach = flag("detach", "Do not follow what comes of it.");
+  const auto detach = flag("detach", "Return at once instead of monitoring the result.");
   const auto group = option("group", "name", "Only this group; may be repeated.");
   return {
       {{"deployment list",
@@ -168,23 +168,22 @@ Commands deployment_commands() {
         {"[deployment]"},
         {flag("monitor", "Follow it until it is over."),
          unused("wait", "duration", "changes are shown when they happen"), kVerbose, kUi, kJson, kTemplate},
-        "Shows how far a version of a job has come to its allocations. Without a deployment, lists all."},
+        "Shows the progress of a deployment. Without a deployment, lists all."},
        deployment_status},
       {{"deployment promote",
         "Lets a version follow its canaries",
         {"deployment"},
         {group, detach, kVerbose},
-        "Says that the canaries of a deployment did well: they take their places, and the other "
-        "allocations are "
-        "replaced."},
+        "Promotes the canaries of a deployment, and updates the remaining allocations."},
        deployment_promote},
       {{"deployment pause",
         "Holds a deployment",
         {"deployment"},
         {kVerbose},
-        "Nothing more is replaced until the deployment is resumed. What is lost comes back as it was."},
+        "Pauses a deployment: no more allocations are updated until it is resumed. Lost ones are replaced in "
+        "the version they had."},
        deployment_pause},
-      {{"deployment resume", "Goes on with a paused deployment", {"deployment"}, {detach, kVerbose}},
+      {{"deployment resume", "Resumes a paused deployment", {"deployment"}, {detach, kVerbose}},
        deployment_resume},
       {{"deployment fail",
         "Ends a deployment as failed",
@@ -197,7 +196,7 @@ Commands deployment_commands() {
         "Goes on with a deployment that waits for other regions",
         {"deployment"},
         {detach, kVerbose},
-        "There are none here: jobs run in one region."},
+        "Only multiregion deployments can be blocked, and these are not supported."},
        deployment_unblock},
       {{"job deployments",
         "Lists the deployments of a job",

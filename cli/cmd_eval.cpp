@@ -128,8 +128,9 @@ Commands eval_commands() {
       {{"eval delete",
         "Deletes evaluations",
         {"[evaluation]"},
-        {option("filter", "expression", "All that this chooses."), flag("yes", "Do not ask.")},
-        "Deletes an evaluation, or those that a filter chooses, when too many wait. The scheduler must be "
+        {option("filter", "expression", "All evaluations that match this expression."),
+         flag("yes", "Do not ask.")},
+        "Deletes an evaluation, or those that match a filter, when too many wait. The scheduler must be "
         "paused: 'nomad operator scheduler set-config -pause-eval-broker=true'. Ended allocations of these "
         "evaluations stay until 'nomad system gc'."},
        eval_delete},

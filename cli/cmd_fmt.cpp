@@ -86,7 +86,7 @@ Commands fmt_commands() {
             {"[path...]"},
             {flag("check", "Changes nothing; the exit code is 1 if something would change."),
              flag("list", "Names the files that change; -list=false does not."),
-             flag("recursive", "Directories below, too."),
+             flag("recursive", "Include subdirectories."),
              flag("write", "Changes the files; -write=false only names them.")},
             "Lays out the .nomad and .hcl files given, or those of the directories given, or of this one. "
             "'-' reads "

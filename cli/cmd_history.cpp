@@ -132,38 +132,39 @@ core::Result<int> run_at(Call& call) {
 }  // namespace
 
 Commands history_commands() {
-  return {{{"history",
-            "Shows what happened to a job, node, allocation or evaluation",
-            {"object"},
-            {option("since", "moment", "Only what came after it."),
-             number("per-page", "The newest so many, not 1000."), kVerbose, kJson, kTemplate},
-            "Lists the changes in order, each with who or what made it. The object is a job, the name of a "
-            "node, or at "
-            "least 8 characters of an id; it need not exist any more."},
-           show_happenings},
-          {{"why",
-            "Shows what made an allocation or a job as it is",
-            {"object"},
-            {kVerbose, kJson, kTemplate},
-            "Prints the last decisive change, then its cause, and so on, back to somebody's request or to "
-            "what a node did."},
-           show_why},
-          {{"state at",
-            "Runs a command against the state as it was",
-            {"moment", "[command...]"},
-            {},
-            "The same as -at of the command: nomad state at 14:05 job status web. Without a command it "
-            "prints the index "
-            "of the moment, and how far back the server's history reaches."},
-           run_at},
-          {{"state diff",
-            "Shows how the jobs and nodes of two moments differ",
-            {"from", "[to]"},
-            {kVerbose, kJson, kTemplate},
-            "A moment is an index, a time such as 14:05, or a duration such as 10m for so long ago. Without "
-            "the second it "
-            "compares with the present. The exit code is 2 if the answer was cut off."},
-           show_difference}};
+  return {
+      {{"history",
+        "Shows what happened to a job, node, allocation or evaluation",
+        {"object"},
+        {option("since", "moment", "Only what came after it."),
+         number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
+        "Lists the changes in order, each with who or what made it. The object is a job, the name of a "
+        "node, or at "
+        "least 8 characters of an id; it need not exist any more."},
+       show_happenings},
+      {{"why",
+        "Explains the state of an allocation or a job",
+        {"object"},
+        {kVerbose, kJson, kTemplate},
+        "Prints the last decisive change, then its cause, and so on, back to somebody's request or to "
+        "what a node did."},
+       show_why},
+      {{"state at",
+        "Runs a command against the state as it was",
+        {"moment", "[command...]"},
+        {},
+        "The same as -at of the command: nomad state at 14:05 job status web. Without a command it "
+        "prints the index "
+        "of the moment, and how far back the server's history reaches."},
+       run_at},
+      {{"state diff",
+        "Shows how the jobs and nodes of two moments differ",
+        {"from", "[to]"},
+        {kVerbose, kJson, kTemplate},
+        "A moment is an index, a time such as 14:05, or a duration such as 10m for ten minutes ago. Without "
+        "the second it "
+        "compares with the present. The exit code is 2 if the answer was cut off."},
+       show_difference}};
 }
 
 }  // namespace cli

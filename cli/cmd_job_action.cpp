@@ -80,8 +80,8 @@ Commands job_action_commands() {
              option("group", "name", "The group, if several have such an action."),
              option("task", "name", "The task, if several have such an action."),
              option("alloc", "id", "Where to run it; by default in the newest running allocation."),
-             flag("i", "Give it what comes on standard input, as without this flag; -i=false does not."),
-             flag("t", "Give it a terminal; so it is where this runs on one, and -t=false does not."),
+             flag("i", "Pass standard input to the command (the default); -i=false turns that off."),
+             flag("t", "Allocate a terminal (the default on a terminal); -t=false turns that off."),
              option("e", "character",
                     "At the beginning of a line, this and a full stop end a terminal's session; default ~, "
                     "or \"none\".")},

@@ -196,14 +196,14 @@ Commands job_plan_commands() {
         {"path"},
         with_file_flags(
             {flag("diff", "What changes in the job; -diff=false leaves it out."),
-             flag("verbose", "Show groups and tasks that come or go in full."),
+             flag("verbose", "Show added and removed groups and tasks in full."),
              option("at", "time",
                     "Show the launches of a periodic job after this time, like 2030-01-31T12:00:00Z."),
-             flag("json-output", "Print what the API answers, as JSON."), kTemplate,
+             flag("json-output", "Print the API's response as JSON."), kTemplate,
              unused("policy-override", "", "there are no policies that could forbid a job"),
              unused("vault-token", "secret", "the agent's own is used"),
              unused("vault-namespace", "name", "the agent's own is used")}),
-        "Shows what a job file changes of the job that runs, and what the scheduler would do, and changes "
+        "Shows how a job file differs from the registered job, and what the scheduler would do. Changes "
         "nothing.\n\nExit code 0: the job is unchanged, or no allocation is touched; 1: some are; 255: an "
         "error.",
         {},

@@ -408,7 +408,7 @@ Commands job_status_commands() {
           {{"job status",
             "Lists jobs, or shows one",
             {"[job]"},
-            {flag("short", "Only what the job itself says."), flag("evals", "Show evaluations too."),
+            {flag("short", "Show only the job's own fields."), flag("evals", "Show evaluations too."),
              flag("all-allocs", "Show allocations of earlier jobs with this id, too."), kVerbose, kUi, kJson,
              kTemplate},
             "Lists the jobs, or shows one with its allocations. A job may be named by the beginning of its "

@@ -64,7 +64,7 @@ Commands job_tag_commands() {
             "Takes the name of a version away",
             {"job"},
             {name},
-            "Takes the name of a job's version away. The version stays as long as others do."},
+            "Removes a tag from a job's version, which is then kept only as long as untagged ones."},
            unset_tag}};
 }
 

@@ -128,7 +128,7 @@ Commands monitor_commands() {
         {flag("on-disk", "From the file that the agent's log_file names."),
          option("service-name", "unit", "From the journal: the agent's systemd unit, such as \"nomad\"."),
          option("logs-since", "duration", "How far back the journal is read; 72h if not given."),
-         flag("follow", "Go on with what is written to the journal."),
+         flag("follow", "Follow the journal as it grows."),
          option("node-id", "id", "Of the agent on this node."),
          option("server-id", "name", "Of this server: its name, its id, or \"leader\".")},
         "Prints what an agent has logged until now, from its log file or from its host's journal."},
@@ -138,7 +138,7 @@ Commands monitor_commands() {
         {"path"},
         {option("X", "method", "GET, or POST if there is something on stdin."),
          option("H", "header", "'Name: value'; may be repeated."),
-         option("filter", "expression", "Only what this chooses."),
+         option("filter", "expression", "Only items that match this expression."),
          flag("dryrun", "Print a curl command instead."),
          flag("verbose", "Show status and headers on stderr.")},
         "Prints an answer of the HTTP API as it comes. What is on stdin is the request's body. The exit code "

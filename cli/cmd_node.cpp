@@ -212,7 +212,7 @@ Commands node_commands() {
             "Lists nodes, or shows one",
             {"[node]"},
             {flag("self", "The node of the agent that answers."),
-             flag("short", "Only what the node itself says."),
+             flag("short", "Show only the node's own fields."),
              flag("allocs", "In the list, count running allocations."),
              flag("os", "In the list, name the operating systems."), flag("quiet", "List only the ids."),
              kFilter, kPerPage, kPageToken, flag("stats", "What the host uses, by processor and disk."),

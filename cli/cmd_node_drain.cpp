@@ -162,13 +162,13 @@ Commands node_drain_commands() {
           {{"node drain",
             "Moves work off a node",
             {"[node]"},
-            {flag("enable", "Begin."), flag("disable", "End, and let new work come again."), kSelf,
-             option("deadline", "duration", "How long work may take to move or finish; default 1h."),
+            {flag("enable", "Begin."), flag("disable", "End the drain, and make the node eligible again."),
+             kSelf, option("deadline", "duration", "How long work may take to move or finish; default 1h."),
              flag("force", "Move everything at once."), flag("no-deadline", "Wait for as long as it takes."),
              flag("ignore-system", "Leave system jobs running."),
              flag("keep-ineligible", "With -disable: still take no new work."),
-             option("m", "text", "Why; shown with the node's last drain."),
-             option("meta", "key=value", "More about it; may be repeated."),
+             option("m", "text", "The reason; shown with the node's last drain."),
+             option("meta", "key=value", "Metadata of the drain; may be repeated."),
              flag("monitor", "Only follow a drain that has begun."),
              flag("detach", "Do not wait until all work has moved."),
              flag("yes", "Do not ask when the node was named by part of its id.")},
@@ -182,7 +182,7 @@ Commands node_drain_commands() {
             {"[node]"},
             {flag("enable", "It may get new work."), flag("disable", "It may not; what runs there stays."),
              kSelf},
-            "Says whether new work may be placed on a node."},
+            "Sets whether new work may be placed on a node."},
            eligibility}};
 }
 

@@ -95,7 +95,7 @@ Commands node_meta_commands() {
             {"[key=value...]"},
             {node, option("unset", "keys", "Removes these keys; separated by commas.")},
             "Changes the metadata of a node, which jobs use as ${meta.KEY}, without a restart of its agent. "
-            "The changes stay when the agent restarts, and precede its configuration."},
+            "The changes stay when the agent restarts, and override its configuration."},
            apply_meta},
           {{"node meta read",
             "Shows the metadata of a node",

@@ -71,9 +71,9 @@ Commands operator_commands() {
       {{"operator log",
         "Prints what was committed",
         {},
-        {option("from", "index", "Begin there, not with the oldest entry that is kept."),
+        {option("from", "index", "The first entry to print; by default the oldest that is kept."),
          option("type", "names", "Only these, separated by commas: JobRegistered, PlansApplied, ..."),
-         flag("f", "Go on with what is committed from now on.")},
+         flag("f", "Follow the log as entries are committed.")},
         "Prints the committed entries of a server's log as lines of JSON: Index, Term, Time, Type, Digest "
         "(of the "
         "whole history up to the "
@@ -100,7 +100,11 @@ Commands operator_commands() {
         {},
         Asks::no_agent},
        salvage},
-      {{"system gc", "Forgets what is finished", {}, {}, "Forgets everything that is finished, however new."},
+      {{"system gc",
+        "Forgets what is finished",
+        {},
+        {},
+        "Removes everything that is finished, whatever its age."},
        collect_garbage}};
 }
 

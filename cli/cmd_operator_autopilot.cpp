@@ -108,35 +108,34 @@ core::Result<int> show_health(Call& call) {
 }  // namespace
 
 Commands operator_autopilot_commands() {
-  return {
-      {{"operator autopilot get-config",
-        "Shows how the leader looks after the servers",
-        {},
-        {flag("stale", "Answer even without a leader."), kJson, kTemplate}},
-       show_autopilot},
-      {{"operator autopilot health",
-        "Shows how the servers do",
-        {},
-        {kVerbose, kJson, kTemplate},
-        "Shows how the leader judges the servers, and how many of them may fail."},
-       show_health},
-      {{"operator autopilot set-config",
-        "Changes how the leader looks after the servers",
-        {},
-        {flag("cleanup-dead-servers", "Remove servers that failed for long; =false: keep them."),
-         option("last-contact-threshold", "duration", "Healthy servers answer the leader within this."),
-         number("max-trailing-logs", "Healthy servers lack at most so many entries."),
-         number("min-quorum", "Never leave fewer voters."),
-         option("server-stabilization-time", "duration",
-                "A server votes after it was healthy for this; one that failed for this is removed."),
-         flag("enable-redundancy-zones", "Refused: every server is equal."),
-         flag("disable-upgrade-migration", "Always so: upgrades never migrate servers."),
-         flag("enable-custom-upgrades", "Refused."),
-         unused("redundancy-zone-tag", "tag", "every server is equal"),
-         unused("upgrade-version-tag", "tag", "upgrades never migrate servers")},
-        "Changes these settings for the whole cluster. From then on they count, not the autopilot block of a "
-        "server's configuration."},
-       set_autopilot}};
+  return {{{"operator autopilot get-config",
+            "Shows the settings of autopilot",
+            {},
+            {flag("stale", "Answer even without a leader."), kJson, kTemplate}},
+           show_autopilot},
+          {{"operator autopilot health",
+            "Shows how the servers do",
+            {},
+            {kVerbose, kJson, kTemplate},
+            "Shows the health of the servers, and how many of them may fail."},
+           show_health},
+          {{"operator autopilot set-config",
+            "Changes how the leader looks after the servers",
+            {},
+            {flag("cleanup-dead-servers", "Remove servers that failed for long; =false: keep them."),
+             option("last-contact-threshold", "duration", "Healthy servers answer the leader within this."),
+             number("max-trailing-logs", "Healthy servers lack at most so many entries."),
+             number("min-quorum", "Never leave fewer voters."),
+             option("server-stabilization-time", "duration",
+                    "A server votes after it was healthy for this; one that failed for this is removed."),
+             flag("enable-redundancy-zones", "Refused: every server is equal."),
+             flag("disable-upgrade-migration", "Always so: upgrades never migrate servers."),
+             flag("enable-custom-upgrades", "Refused."),
+             unused("redundancy-zone-tag", "tag", "every server is equal"),
+             unused("upgrade-version-tag", "tag", "upgrades never migrate servers")},
+            "Changes these settings for the whole cluster. From then on they override the autopilot block of "
+            "a server's configuration."},
+           set_autopilot}};
 }
 
 }  // namespace cli

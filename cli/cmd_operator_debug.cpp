@@ -176,7 +176,7 @@ Commands operator_debug_commands() {
          unused("log-include-location", "", "lines have no location"),
          unused("log-file-export", "", kNoLogFile),
          unused("log-lookback", "duration", kNoLogFile),
-         unused("verbose", "", "everything is said"),
+         unused("verbose", "", "the output is always complete"),
          unused("consul-http-addr", "value", kOnlyNomad),
          unused("consul-token", "value", kOnlyNomad),
          unused("consul-token-file", "value", kOnlyNomad),

@@ -88,9 +88,9 @@ Commands operator_keyring_commands() {
             "Shows or changes the keys of gossip",
             {},
             {flag("list", "Show the keys that are installed."),
-             option("install", "key", "Take what is sealed with this key, too."),
-             option("use", "key", "Seal with this key from now on; it must be installed."),
-             option("remove", "key", "Forget this key; not while it is in use.")},
+             option("install", "key", "Also accept messages that are encrypted with this key."),
+             option("use", "key", "Encrypt with this key from now on; it must be installed."),
+             option("remove", "key", "Remove this key; refused while it is in use.")},
             "Shows or changes the cluster keys of all servers, those of other regions too. A change that one "
             "of them "
             "cannot make is made on "

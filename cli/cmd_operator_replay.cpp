@@ -101,9 +101,10 @@ Commands operator_replay_commands() {
       {{"operator replay",
         "Applies a server's log again and compares the digests",
         {},
-        {flag("verify", "Go through all that is kept, and compare with each snapshot and with the database."),
+        {flag("verify",
+              "Replay the whole retained log, and compare with each snapshot and with the database."),
          option("against", "url", "Compare with this server too; may be repeated.")},
-        "Prints the digests of the log and of the state. The server works on a copy, and goes on serving. It "
+        "Prints the digests of the log and of the state. The server works on a copy, and keeps serving. It "
         "needs a "
         "management token. The exit code is 2 if something differs."},
        operator_replay}};

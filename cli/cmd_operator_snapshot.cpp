@@ -123,7 +123,7 @@ Commands operator_snapshot_commands() {
         "Checks and shows a snapshot",
         {"file"},
         {flag("json", "Print it as JSON.")},
-        "Checks all of a snapshot and shows what it is. No agent is needed.",
+        "Verifies a snapshot and shows its metadata. No agent is needed.",
         {},
         {},
         Asks::no_agent},
@@ -141,21 +141,20 @@ Commands operator_snapshot_commands() {
         "Brings a snapshot's state back",
         {"file"},
         {},
-        "Makes the state in a snapshot that of the running cluster, on all its servers. Everything written "
+        "Replaces the state of the running cluster with a snapshot, on all its servers. Everything written "
         "since the "
-        "snapshot is lost. The "
-        "servers stay the members they are. A damaged file, or one of another region, is refused and changes "
+        "snapshot is lost. The cluster's membership does not change. A damaged file, or one of another "
+        "region, is refused and changes "
         "nothing."},
        restore_snapshot},
       {{"operator snapshot save",
         "Saves the cluster's state",
         {"[file]"},
-        {flag("stale", "Of the server that answers, though it may be behind or without a leader."),
+        {flag("stale", "Take it from the server that answers, even if that is behind or has no leader."),
          unused("redact", "", "snapshots never have keys in them")},
         "Writes a snapshot of the cluster's state to a file, by default to "
-        "nomad-state-<date>-<seconds>.snap. It is "
-        "complete and proves "
-        "itself, and can be read as an SQLite database. A file that exists is not overwritten."},
+        "nomad-state-<date>-<seconds>.snap. It is complete, carries its own checksums, and can be read as an "
+        "SQLite database. A file that exists is not overwritten."},
        save_snapshot},
       {{"operator snapshot state",
         "Prints the state in a snapshot",

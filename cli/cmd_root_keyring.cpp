@@ -76,21 +76,23 @@ Commands root_keyring_commands() {
         "Lists the keys that seal variables",
         {},
         {kVerbose},
-        "Lists the root keys: they seal variables and sign the identities of tasks."},
+        "Lists the root keys: they encrypt variables and sign the identities of tasks."},
        list_root_keys},
       {{"operator root keyring rotate",
         "Makes another root key",
         {},
         {flag("now", "It is used at once."),
-         option("prepublish", "duration",
-                "It is used after this time; who verifies identities knows it by then."),
-         flag("full", "It is used at once, and all variables are sealed again with it."), kVerbose},
-        "Makes another root key. What older keys sealed stays readable; servers do the same every 30 days."},
+         option(
+             "prepublish", "duration",
+             "Publish it now and use it after this time, so that verifiers of identities have it by then."),
+         flag("full", "It is used at once, and all variables are encrypted again with it."), kVerbose},
+        "Creates a new root key, as servers do every 30 days. Data encrypted with older keys stays "
+        "readable."},
        rotate_root_keys},
       {{"operator root keyring remove",
         "Forgets a root key",
         {"key"},
-        {flag("force", "Though variables are sealed with it: they are lost.")}},
+        {flag("force", "Even if variables are encrypted with it; these are lost.")}},
        remove_root_key}};
 }
 

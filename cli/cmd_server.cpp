@@ -158,7 +158,7 @@ Commands server_commands() {
             "Makes servers know each other",
             {"address..."},
             {},
-            "Makes the server known to others; one address of theirs is enough.",
+            "Joins the server to a cluster; the address of one member is enough.",
             {"server-join"}},
            join},
           {{"server members",

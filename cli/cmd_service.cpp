@@ -137,7 +137,7 @@ core::Result<int> service_delete(Call& call) {
 
 Commands service_commands() {
   return {{{"alloc checks",
-            "Shows what came of an allocation's service checks",
+            "Shows the results of an allocation's service checks",
             {"allocation"},
             {kVerbose, kJson, kTemplate}},
            alloc_checks},

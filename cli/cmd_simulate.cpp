@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// `simulate`: what the scheduler would do if nodes or jobs came or went.
+// `simulate`: what the scheduler would do if nodes or jobs were added or removed.
 #include <algorithm>
 
 #include "agent/run.h"
@@ -128,7 +128,7 @@ std::vector<Flag> simulate_flags() {
 Commands simulate_commands() {
   return {
       {{"simulate",
-        "Shows what the scheduler would do if nodes or jobs came or went",
+        "Shows what the scheduler would do if nodes or jobs were added or removed",
         {},
         simulate_flags(),
         "Runs the scheduler on a copy of the cluster's state, and shows which allocations would move, and "

@@ -85,7 +85,7 @@ Commands ui_commands() {
         {"[id]"},
         {flag("show-url", "Print the address and open nothing."),
          flag("authenticate",
-              "Sign the pages in as whose token is in use. It must happen within 10 minutes.")},
+              "Sign in to the pages with the token in use. The link is valid for 10 minutes.")},
         "Opens the agent's web pages with xdg-open; with the id of a job, an allocation or a node, or the "
         "beginning of it, the page about that."},
        open_ui}};

@@ -18,7 +18,7 @@ using core::model::VariableMeta;
 
 constexpr Flag kOut = option(
     "out", "format",
-    "How to show the variable: go-template, hcl, json, none or table. What is not for a terminal is JSON.");
+    "How to show the variable: go-template, hcl, json, none or table. Into a pipe the default is json.");
 constexpr Flag kThrough = option("template", "template", "The template of -out=go-template.");
 constexpr Flag kCheckIndex = option(
     "check-index", "n", "Only if the variable was last changed at this index; 0: only if there is none.");
@@ -289,7 +289,7 @@ Commands var_commands() {
   return {{{"var put",
             "Writes a variable",
             {"path-or-file", "[key=value...]"},
-            {kCheckIndex, flag("force", "Whatever the variable is now."),
+            {kCheckIndex, flag("force", "Overwrite the variable without checking its index."),
              option("in", "format",
                     "Of a specification without a known ending, or from standard input: hcl or json."),
              kOut, kThrough, flag("verbose", "Say on standard error what was done."), kUi},
@@ -311,8 +311,8 @@ Commands var_commands() {
           {{"var list",
             "Lists variables",
             {"[prefix]"},
-            {option("filter", "expression", "Only those that it chooses."),
-             number("per-page", "So many at once."),
+            {option("filter", "expression", "Only variables that match this expression."),
+             number("per-page", "The most items on one page."),
              option("page-token", "token", "Where the page before ended."),
              option("out", "format", "go-template, json, table, or terse: only paths."), kThrough, kUi},
             "Lists variables without their items."},

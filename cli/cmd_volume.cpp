@@ -402,8 +402,8 @@ core::Result<int> plugin_status(Call& call) {
   return 0;
 }
 
-constexpr Flag kPluginType = option("type", "type", "\"csi\", as without this flag.");
-constexpr Flag kVolumeDetach = flag("detach", "Do not tell the state of a host volume.");
+constexpr Flag kPluginType = option("type", "type", "\"csi\", the default.");
+constexpr Flag kVolumeDetach = flag("detach", "Do not print the state of a host volume.");
 constexpr Flag kVolumeId = option("id", "volume", "Change this host volume instead of making one.");
 constexpr Flag kNoVolumePolicies =
     unused("policy-override", "", "there are no policies that could forbid a volume");
@@ -420,7 +420,7 @@ Commands volume_commands() {
       {{"volume init",
         "Writes an example volume file",
         {"[file]"},
-        {option("type", "type", "\"csi\", as without this flag, or \"host\"."),
+        {option("type", "type", "\"csi\", the default, or \"host\"."),
          flag("json", "Write it as JSON, to volume.json.")},
         "Writes an example of a volume specification, volume.hcl unless another name is given.",
         {},
@@ -453,7 +453,7 @@ Commands volume_commands() {
       {{"volume delete",
         "Deletes a volume",
         {"volume"},
-        {option("type", "type", "\"csi\", as without this flag, or \"host\"."), kVolumeSecret,
+        {option("type", "type", "\"csi\", the default, or \"host\"."), kVolumeSecret,
          flag("force", "Even if the node of the host volume is down. Its data stays there.")},
         "Deletes an unused volume with its data, and from the cluster."},
        delete_volume},

@@ -123,7 +123,7 @@ std::string hint(const core::Error& error, const Api& api) {
     return "\nThe agent wants to see a certificate: name its file and that of its key with -client-cert and "
            "-client-key, or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY.";
   if (says("No cluster leader"))
-    return "\nThe servers have no leader at the moment; 'nomad server members' shows who is there.";
+    return "\nThe servers have no leader at the moment; 'nomad server members' shows the members.";
   return "";
 }
 

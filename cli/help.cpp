@@ -17,7 +17,7 @@ constexpr std::size_t kColumnOfTexts = 34;  // at most: the text of a longer fla
 struct Group {
   std::string_view word, synopsis;
 };
-constexpr std::array kGroups{Group{"acl", "Who may do what: tokens, roles, policies and logins"},
+constexpr std::array kGroups{Group{"acl", "Access control: tokens, roles, policies and logins"},
                              Group{"alloc", "Shows allocations, their files and logs, and stops them"},
                              Group{"config", "Checks configurations"},
                              Group{"deployment", "Shows how updates of jobs go, and promotes or fails them"},
@@ -28,7 +28,7 @@ constexpr std::array kGroups{Group{"acl", "Who may do what: tokens, roles, polic
                              Group{"operator", "Keys, metrics, snapshots and voters of the servers"},
                              Group{"plugin", "Shows the storage plugins of the cluster"},
                              Group{"server", "Shows servers, and joins them to each other"},
-                             Group{"scaling", "Shows the limits within which counts may change"},
+                             Group{"scaling", "Shows scaling policies"},
                              Group{"service", "Shows where services are found"},
                              Group{"state", "Shows the state as it was, and how it has changed"},
                              Group{"system", "Cleans up"},

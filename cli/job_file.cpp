@@ -82,10 +82,10 @@ std::vector<Flag> with_file_flags(std::vector<Flag> others) {
                 {option("var", "name=value", "A value for a variable of the file; may be repeated."),
                  option("var-file", "path", "A file of such values; may be repeated."),
                  flag("hcl2-strict",
-                      "Refuse values for variables that the file lacks, as without this flag; "
+                      "Refuse values for variables that the file lacks (the default); "
                       "-hcl2-strict=false ignores them."),
                  flag("hcl1", "Read the file as HCL 1: no variables or functions."),
-                 flag("json", "The file is JSON, which is found out without this flag, too.")});
+                 flag("json", "The file is JSON; that is also detected without this flag.")});
   return others;
 }
 

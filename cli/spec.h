@@ -30,15 +30,17 @@ constexpr Flag unused(std::string_view name, std::string_view value, std::string
 
 inline constexpr Flag kVerbose = flag("verbose", "Show whole ids and exact times.");
 inline constexpr Flag kUi = flag("ui", "Also open the web page about it.");  // offer_page() in web_page.h
-inline constexpr Flag kJson = flag("json", "Print what the API answers, as JSON.");
+inline constexpr Flag kJson = flag("json", "Print the API's response as JSON.");
 // Call::parse() sends all requests to that moment. Not the -at of `job plan`, which is a time to come.
 inline constexpr Flag kAt = option(
-    "at", "moment", "Show how it was then: an index, 14:05, \"2026-11-22 14:05\", or 10m for so long ago.");
+    "at", "moment",
+    "Show the state at this moment: an index, 14:05, \"2026-11-22 14:05\", or 10m for ten minutes ago.");
 // For lists: Call::choice() makes the request's parameters of them.
-inline constexpr Flag kFilter = option("filter", "expression", "Only what this chooses.");
-inline constexpr Flag kPerPage = number("per-page", "At most so many.");
-inline constexpr Flag kPageToken = option("page-token", "token", "Begin there, as the page before says.");
-inline constexpr Flag kTemplate = option("t", "template", "Print that answer through a Go template.");
+inline constexpr Flag kFilter = option("filter", "expression", "Only items that match this expression.");
+inline constexpr Flag kPerPage = number("per-page", "The most items on one page.");
+inline constexpr Flag kPageToken =
+    option("page-token", "token", "Where to start; the previous page prints this token.");
+inline constexpr Flag kTemplate = option("t", "template", "Format the response with a Go template.");
 
 enum class Asks { agent, no_agent };  // `no_agent`: does not use the API, and has no -address etc.
 
