@@ -167,7 +167,7 @@ void show_modern(const Call& call, const Allocation& alloc) {
               {"Client Status", word(core::to_word(alloc.client_status))},
               {"Client Description", alloc.client_description},
               {"Desired Status", word(core::to_word(alloc.desired_status))},
-              {"Desired Description", alloc.desired_description},
+              {"Desired Description", *alloc.desired_description},
               {"Created", call.time(alloc.create_time)},
               {"Modified", call.time(alloc.modify_time)}};
   if (!alloc.deployment_id->empty()) {
@@ -177,9 +177,9 @@ void show_modern(const Call& call, const Allocation& alloc) {
                                                                     : "unhealthy");
     if (alloc.is_canary()) lines.emplace_back("Canary", "true");
   }
-  if (!alloc.next_allocation.empty())
-    lines.emplace_back("Replacement Alloc ID", call.id(alloc.next_allocation.text));
-  if (!alloc.preempted_by.empty()) lines.emplace_back("Preempted By", call.id(alloc.preempted_by.text));
+  if (!alloc.next_allocation->empty())
+    lines.emplace_back("Replacement Alloc ID", call.id(alloc.next_allocation->text));
+  if (!alloc.preempted_by->empty()) lines.emplace_back("Preempted By", call.id(alloc.preempted_by->text));
   for (const auto& victim : alloc.preempted_allocations)
     lines.emplace_back("Preempted Alloc ID", call.id(victim.text));
   if (verbose)

@@ -125,8 +125,8 @@ core::Status await_start(const Call& call, const core::AllocId& id,
 // Waits until the allocation has a replacement that runs.
 core::Status await_replacement(const Call& call, const core::AllocId& id) {
   TRY(const auto before,
-      await_alloc(call, id, [](const Allocation& now) { return !now.next_allocation.empty(); }));
-  TRY(const auto after, await_alloc(call, before.next_allocation, [](const Allocation& now) {
+      await_alloc(call, id, [](const Allocation& now) { return !now.next_allocation->empty(); }));
+  TRY(const auto after, await_alloc(call, *before.next_allocation, [](const Allocation& now) {
         return now.client_terminal() || now.client_status == core::model::ClientStatus::running;
       }));
   return after.client_terminal() ? core::Status(stopped(call, after.id)) : core::ok_status();

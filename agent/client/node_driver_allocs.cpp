@@ -20,7 +20,7 @@ void NodeDriver::on(cc::PrepareAlloc& action) {
   const auto* group = action.alloc->job->group(action.alloc->task_group);
   if (group != nullptr)
     for (const auto& task : group->tasks) tasks.push_back(task.name);
-  const auto& before = action.alloc->previous_allocation;
+  const auto& before = *action.alloc->previous_allocation;
   const bool here = action.inherits && client_.alloc(before) != nullptr;
   const bool elsewhere = action.inherits && !here && group->ephemeral_disk->migrate;
   const auto answer = lifetime_.guard([this, alloc = action.alloc, tasks, elsewhere](core::Status built) {
@@ -82,10 +82,10 @@ void NodeDriver::migrate(const core::model::AllocPtr& alloc, std::vector<std::st
         loop_.defer([over] {});  // the Migration is still executing this callback
         if (brought.ok())
           return prepared(alloc->id, core::ok_status(),
-                          "Data of allocation " + alloc->previous_allocation.text + " was brought along");
+                          "Data of allocation " + alloc->previous_allocation->text + " was brought along");
         LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", alloc->id},
             {"error", brought.error()});
-        auto note = "Begins without the data of allocation " + alloc->previous_allocation.text + ": " +
+        auto note = "Begins without the data of allocation " + alloc->previous_allocation->text + ": " +
                     brought.error().detail;
         const auto submitted = disk_.submit(
             [directory, tasks, alloc]() -> core::Status {

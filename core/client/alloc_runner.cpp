@@ -79,7 +79,7 @@ bool AllocRunner::done() const {
 
 bool AllocRunner::inherits() const {
   const auto* placed = group();
-  if (alloc_->previous_allocation.empty() || placed == nullptr || !placed->ephemeral_disk) return false;
+  if (alloc_->previous_allocation->empty() || placed == nullptr || !placed->ephemeral_disk) return false;
   const auto& disk = *placed->ephemeral_disk;
   return (disk.sticky || disk.migrate) && !begun();
 }

@@ -121,7 +121,7 @@ std::optional<AllocId> Client::in_the_way(const AllocRunner& runner) {
     return other != nullptr && !other->done();
   };
   if (runner.stopping() || runner.begun()) return std::nullopt;
-  if (runner.inherits() && runs(alloc.previous_allocation)) return alloc.previous_allocation;
+  if (runner.inherits() && runs(*alloc.previous_allocation)) return *alloc.previous_allocation;
   const auto& preempted = alloc.preempted_allocations;
   const auto found = std::find_if(preempted.begin(), preempted.end(), runs);
   return found == preempted.end() ? std::nullopt : std::optional(*found);
@@ -150,7 +150,7 @@ void Client::begin_successors(const AllocId& id, Now now, Output& out) {
 // Another allocation still has to take over its data.
 bool Client::awaited(const AllocId& id) const {
   return std::any_of(allocs_.begin(), allocs_.end(), [&](const auto& item) {
-    return item.second.alloc()->previous_allocation == id && item.second.preparing() &&
+    return *item.second.alloc()->previous_allocation == id && item.second.preparing() &&
            item.second.inherits();
   });
 }

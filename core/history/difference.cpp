@@ -74,7 +74,7 @@ void compare_work(const model::StateView& from, const model::StateView& to, cons
     if (alloc->terminal() || to.alloc(alloc->id) || out.size() > kDifferencesMax) continue;
     auto gone = *alloc;
     gone.desired_status = model::DesiredStatus::stop;
-    gone.desired_description = "it is gone";
+    gone.desired_description = std::string("it is gone");
     say_changed(alloc.get(), gone, out);
   }
 }

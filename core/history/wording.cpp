@@ -90,8 +90,8 @@ std::string placement_of(const model::Allocation& alloc) {
   auto out = "placed on " + (alloc.node_name.empty() ? alloc.node_id.text : alloc.node_name) + " as " +
              std::string(place) + ", version " + std::to_string(alloc.job_version);
   if (alloc.is_canary()) out += ", a canary";
-  if (!alloc.previous_allocation.empty())
-    out.append(", instead of ").append(key_of(alloc.previous_allocation.text));
+  if (!alloc.previous_allocation->empty())
+    out.append(", instead of ").append(key_of(alloc.previous_allocation->text));
   return out;
 }
 
@@ -105,7 +105,7 @@ void say_decided(const model::Allocation& was, const model::Allocation& now, con
   else if (wanted.reschedule != before.reschedule || wanted.force_reschedule != before.force_reschedule)
     say(Turn::moved, "is to be replaced");
   if (now.server_terminal() && !was.server_terminal())
-    say(Turn::ended, with_reason("stopped", now.desired_description)).because = now.preempted_by.text;
+    say(Turn::ended, with_reason("stopped", *now.desired_description)).because = now.preempted_by->text;
   else if (now.client_status == ClientStatus::unknown && was.client_status != ClientStatus::unknown)
     say(Turn::ended, "unknown: its node is disconnected");
 }

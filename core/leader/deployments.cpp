@@ -48,7 +48,7 @@ Survey survey(const model::Deployment& deployment, const model::StateView& view)
     if (!alloc->terminal() && !alloc->health.healthy) out.await(alloc->task_group, alloc->create_time);
     const bool failed = alloc->client_status == model::ClientStatus::failed;
     if (!failed && !alloc->is_unhealthy()) continue;
-    if (alloc->server_terminal() || !alloc->next_allocation.empty()) continue;
+    if (alloc->server_terminal() || !alloc->next_allocation->empty()) continue;
     const auto group = deployment.groups.find(alloc->task_group);
     if (group == deployment.groups.end()) continue;
     const bool may_retry = sched::next_reschedule(*alloc).has_value();

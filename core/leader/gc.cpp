@@ -24,7 +24,7 @@ Cutoff cutoff(WallTime now, Duration threshold, bool no_age) { return {now + -th
 
 // Whether the scheduler may still need this failed allocation, to reschedule it.
 bool may_be_rescheduled(const model::Allocation& alloc, const model::Job& job, WallTime now) {
-  if (alloc.client_status != model::ClientStatus::failed || !alloc.next_allocation.empty()) return false;
+  if (alloc.client_status != model::ClientStatus::failed || !alloc.next_allocation->empty()) return false;
   const auto* group = job.group(alloc.task_group);
   if (!group || !group->reschedule_policy) return false;
   const auto& policy = *group->reschedule_policy;

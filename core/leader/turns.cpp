@@ -19,7 +19,7 @@ std::int64_t at_once(const model::Allocation& alloc) {
 bool is_down(const model::Allocation& other, std::uint64_t job_version) {
   if (other.client_status != model::ClientStatus::failed)
     return other.client_status == model::ClientStatus::pending;
-  return other.next_allocation.empty() && other.job_version == job_version;
+  return other.next_allocation->empty() && other.job_version == job_version;
 }
 
 }  // namespace

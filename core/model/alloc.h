@@ -22,10 +22,10 @@
 
 namespace core::model {
 
-enum class DesiredStatus { run, stop, evict };
+enum class DesiredStatus : std::uint8_t { run, stop, evict };
 constexpr std::array<std::string_view, 3> words(DesiredStatus) { return {"run", "stop", "evict"}; }
 // unknown: the node is disconnected, and the allocation may still run there.
-enum class ClientStatus { pending, running, complete, failed, lost, unknown };
+enum class ClientStatus : std::uint8_t { pending, running, complete, failed, lost, unknown };
 constexpr std::array<std::string_view, 6> words(ClientStatus) {
   return {"pending", "running", "complete", "failed", "lost", "unknown"};
 }
@@ -93,6 +93,8 @@ struct AllocHealth {
   }
 };
 
+// A server may hold millions of these. Members that most leave empty are Shared, which is half the size of a
+// string.
 struct Allocation {
   AllocId id;
   std::string ns = "default";
@@ -109,18 +111,18 @@ struct Allocation {
   Shared<Holdings> held;  // cores and devices that its tasks have exclusively
   Kept<AllocMetric> metrics;
   DesiredStatus desired_status = DesiredStatus::run;
-  std::string desired_description;
-  DesiredTransition desired_transition;
   ClientStatus client_status = ClientStatus::pending;
+  DesiredTransition desired_transition;
+  Shared<std::string> desired_description;
   std::string client_description;
   PackedStates task_states;
-  AllocId previous_allocation, next_allocation;
+  Shared<AllocId> previous_allocation, next_allocation;
   std::vector<AllocId> preempted_allocations;  // had to stop to make room for this one
-  AllocId preempted_by;
+  Shared<AllocId> preempted_by;
   std::optional<RescheduleTracker> reschedule_tracker;
   Shared<DeploymentId> deployment_id;
   AllocHealth health;  // DeploymentStatus
-  EvalId followup_eval;
+  Shared<EvalId> followup_eval;
   Index create_index, modify_index, alloc_modify_index;  // alloc_modify_index: last server-side write
   WallTime create_time, modify_time;
   template <class Visit>
@@ -169,6 +171,8 @@ struct Allocation {
   bool is_healthy() const { return health.healthy.value_or(false); }
   bool is_unhealthy() const { return !health.healthy.value_or(true); }
 };
+// With its reference counts it fits a block of 640 bytes; the next size of the server's heap is 768.
+static_assert(sizeof(Allocation) <= 624);
 using AllocPtr = std::shared_ptr<const Allocation>;
 
 // The allocation as it has to stop, because `by` takes its room.

@@ -166,7 +166,7 @@ void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view
   member("JobVersion", alloc.job_version);
   member("TaskGroup", alloc.task_group);
   member("DesiredStatus", alloc.desired_status);
-  member("DesiredDescription", alloc.desired_description);
+  member("DesiredDescription", *alloc.desired_description);
   member("DesiredTransition", alloc.desired_transition);
   member("ClientStatus", alloc.client_status);
   member("ClientDescription", alloc.client_description);
@@ -177,11 +177,11 @@ void write_alloc_stub(json::Writer& w, const Allocation& alloc, std::string_view
     w.null();
   else
     encode(w, alloc.health);
-  member("FollowupEvalID", alloc.followup_eval);
-  member("NextAllocation", alloc.next_allocation);
+  member("FollowupEvalID", *alloc.followup_eval);
+  member("NextAllocation", *alloc.next_allocation);
   member("RescheduleTracker", alloc.reschedule_tracker);
   member("PreemptedAllocations", alloc.preempted_allocations);
-  member("PreemptedByAllocation", alloc.preempted_by);
+  member("PreemptedByAllocation", *alloc.preempted_by);
   member("CreateIndex", alloc.create_index);
   member("ModifyIndex", alloc.modify_index);
   member("CreateTime", alloc.create_time);

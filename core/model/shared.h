@@ -15,7 +15,11 @@ template <class T>
 class Shared {
  public:
   Shared() = default;  // T{}, without an allocation
-  Shared(T value) : value_(std::make_shared<const T>(std::move(value))) {}
+  Shared(T value) {
+    if constexpr (requires { value.empty(); })
+      if (value.empty()) return;
+    value_ = std::make_shared<const T>(std::move(value));
+  }
 
   const T& operator*() const { return value_ ? *value_ : nothing(); }
   const T* operator->() const { return &**this; }

@@ -98,7 +98,7 @@ class Rebalancing {
         if (moves(alloc)
                 ? !alloc->client_terminal()
                 : !alloc->terminal() && alloc->client_status == ClientStatus::pending &&
-                      !alloc->previous_allocation.empty() && moves(view_.alloc(alloc->previous_allocation)))
+                      !alloc->previous_allocation->empty() && moves(view_.alloc(*alloc->previous_allocation)))
           ++out;
     });
     return out;

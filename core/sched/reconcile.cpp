@@ -33,8 +33,8 @@ bool node_gone(const Fleet& fleet, const NodeId& id) {
 
 // Whether the allocation was moved, lost, preempted or interrupted, so that its place has to be filled again.
 bool had_to_go(const Allocation& alloc) {
-  const auto& why = alloc.desired_description;
-  return why == model::desired::kMigrating || why == model::desired::kLost || !alloc.preempted_by.empty() ||
+  const auto& why = *alloc.desired_description;
+  return why == model::desired::kMigrating || why == model::desired::kLost || !alloc.preempted_by->empty() ||
          model::interrupted(alloc.task_states.unpack());
 }
 
@@ -114,7 +114,7 @@ class GroupPass {
         failed_.push_back(alloc);
       else
         kept_.push_back(alloc);
-    } else if (!alloc->next_allocation.empty()) {
+    } else if (!alloc->next_allocation->empty()) {
       return;  // it was replaced
     } else if (batch() && ran_successfully(*alloc)) {
       kept_.push_back(alloc);  // done, and stays done
@@ -136,7 +136,7 @@ class GroupPass {
       return stop(model::desired::kNotNeeded);
     if (!failed && node_gone(setting_.fleet, alloc->node_id)) return stop(model::desired::kLost, true);
     if (alloc->desired_transition.migrate.value_or(false)) return stop(model::desired::kMigrating);
-    if (failed && !alloc->next_allocation.empty()) return;
+    if (failed && !alloc->next_allocation->empty()) return;
     std::vector<AllocPtr> again;
     if (failed)
       sort_in_failed(alloc, work_.canaries, again);
@@ -163,7 +163,7 @@ class GroupPass {
 
   // Keeps the allocation's place free, unless it was replaced already.
   void wait_for(const AllocPtr& alloc) {
-    if (!alloc->next_allocation.empty()) return;
+    if (!alloc->next_allocation->empty()) return;
     names_.take(alloc->name);
     waited_for_.push_back(alloc);
   }
@@ -174,7 +174,7 @@ class GroupPass {
     const bool never = policy != nullptr && !policy->unlimited.value_or(false) && policy->attempts == 0;
     if (never || !model::absence(*alloc).replace)
       wait_for(alloc);
-    else if (alloc->next_allocation.empty())
+    else if (alloc->next_allocation->empty())
       away_.push_back(alloc);
   }
 
@@ -203,7 +203,7 @@ class GroupPass {
                         !wish.force_reschedule.value_or(false);
     const auto due = barred ? std::nullopt : next_reschedule(*alloc);
     const bool now =
-        due && (alloc->followup_eval == setting_.eval.id || *due - setting_.now <= kRescheduleWindow);
+        due && (*alloc->followup_eval == setting_.eval.id || *due - setting_.now <= kRescheduleWindow);
     if (now || wish.force_reschedule.value_or(false)) {
       failed.push_back(alloc);
       return;
@@ -219,8 +219,8 @@ class GroupPass {
   // Whether a follow-up evaluation will take care of the allocation. The one that it names may never have
   // been written: it is dropped if its plan is accepted only in part.
   bool awaited(const Allocation& alloc) const {
-    if (alloc.followup_eval.empty()) return false;
-    const auto followup = setting_.view().eval(alloc.followup_eval);
+    if (alloc.followup_eval->empty()) return false;
+    const auto followup = setting_.view().eval(*alloc.followup_eval);
     return followup && !followup->terminal();
   }
 
@@ -384,7 +384,7 @@ bool may_come_back(const AllocPtr& alloc, const Setting& setting, Reconciled& ou
   if (!node || !wanted.forgives() || !model::may_return(*alloc)) return false;
   const auto until = model::lost_at(wanted, *node);
   if (until && *until - setting.now <= kRescheduleWindow) return false;
-  const auto followup = alloc->followup_eval.empty() ? nullptr : setting.view().eval(alloc->followup_eval);
+  const auto followup = alloc->followup_eval->empty() ? nullptr : setting.view().eval(*alloc->followup_eval);
   const bool awaited = !until || (followup && !followup->terminal());
   if (alloc->client_status != ClientStatus::unknown || !awaited) out.away.push_back({alloc, until});
   return true;
@@ -403,7 +403,7 @@ bool stands_still(const model::TaskGroup& group, const Setting& setting) {
 
 bool ran_successfully(const Allocation& alloc) {
   const auto states = alloc.task_states.unpack();
-  if (model::interrupted(states) || !alloc.preempted_by.empty()) return false;
+  if (model::interrupted(states) || !alloc.preempted_by->empty()) return false;
   if (alloc.client_status == ClientStatus::complete) return true;
   return !states.empty() &&
          std::ranges::all_of(states, [](const auto& entry) { return entry.second.successful(); });

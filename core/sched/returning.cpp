@@ -17,12 +17,12 @@ using model::ClientStatus;
 // The allocation that has its place now: the last in the chain of replacements.
 AllocPtr successor(const AllocPtr& alloc, const model::StateView& view) {
   AllocPtr last;
-  auto next = alloc->next_allocation;
+  auto next = *alloc->next_allocation;
   for (int steps = 0; !next.empty() && steps < 1000; ++steps) {
     const auto found = view.alloc(next);
     if (!found || found->id == alloc->id) break;
     last = found;
-    next = found->next_allocation;
+    next = *found->next_allocation;
   }
   return last;
 }
@@ -74,7 +74,7 @@ bool original_stays(const Allocation& original, const Allocation& other) {
 }  // namespace
 
 bool is_back(const Allocation& alloc, const model::StateView& view) {
-  if (alloc.terminal() || alloc.next_allocation.empty() || alloc.client_status == ClientStatus::unknown)
+  if (alloc.terminal() || alloc.next_allocation->empty() || alloc.client_status == ClientStatus::unknown)
     return false;
   const auto node = view.node(alloc.node_id);
   return node && !node->away();

@@ -288,7 +288,7 @@ class Pass {
     out.networks = networks_of(alloc);
     out.held = *alloc.held;
     out.metrics = metrics;
-    out.previous_allocation = alloc.previous_allocation;
+    out.previous_allocation = *alloc.previous_allocation;
     out.reschedule_tracker = alloc.reschedule_tracker;
   }
 
@@ -301,7 +301,7 @@ class Pass {
       note.id = alloc->id;
       note.node_id = alloc->node_id;
       note.desired_status = alloc->desired_status;
-      note.description = alloc->desired_description;
+      note.description = *alloc->desired_description;
       note.followup_eval = eval;
     }
     std::move(delayed.evals.begin(), delayed.evals.end(), std::back_inserter(out_.follow_ups));

@@ -147,7 +147,7 @@ Result<Prepared> prepare(const EvaluateJob& command, Setting& s) {
   if (command.force_reschedule)
     for (const auto& alloc : s.view.allocs_of(command.job))
       if (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal() &&
-          alloc->next_allocation.empty())
+          alloc->next_allocation->empty())
         event.allocs[alloc->id].force_reschedule = true;
   event.evals.push_back(make_eval(*job, model::trigger::kJobRegister, s));
   Answer answer;

@@ -33,7 +33,7 @@ bool wants_replacement(const model::Allocation& alloc, const model::AllocClientU
       (update.client_status == model::ClientStatus::complete && model::interrupted(update.task_states));
   // An allocation of a system job is not tried on another node, and its client has used up all restarts.
   if (alloc.job->everywhere() && !model::interrupted(update.task_states)) return false;
-  return over && !alloc.server_terminal() && alloc.next_allocation.empty() && alloc.followup_eval.empty();
+  return over && !alloc.server_terminal() && alloc.next_allocation->empty() && alloc.followup_eval->empty();
 }
 
 // The jobs with live allocations on the node, in their current versions.

@@ -10,10 +10,10 @@ DataSources data_sources(const std::vector<model::AllocPtr>& allocs, const model
   DataSources out;
   for (const auto& alloc : allocs) {
     const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
-    if (alloc->previous_allocation.empty() || group == nullptr || !group->ephemeral_disk ||
+    if (alloc->previous_allocation->empty() || group == nullptr || !group->ephemeral_disk ||
         !group->ephemeral_disk->migrate)
       continue;
-    const auto previous = view.alloc(alloc->previous_allocation);
+    const auto previous = view.alloc(*alloc->previous_allocation);
     const auto node =
         previous && previous->node_id != alloc->node_id ? view.node(previous->node_id) : nullptr;
     if (node && node->status != model::NodeStatus::down)

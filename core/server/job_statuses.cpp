@@ -48,7 +48,7 @@ void write_alloc(json::Writer& w, const model::Allocation& alloc) {
   member("ClientStatus", alloc.client_status);
   member("NodeID", alloc.node_id);
   member("JobVersion", alloc.job_version);
-  member("FollowupEvalID", alloc.followup_eval);
+  member("FollowupEvalID", *alloc.followup_eval);
   member("HasPausedTask", false);
   // Also there without a deployment: the official web pages read its members.
   w.key("DeploymentStatus");

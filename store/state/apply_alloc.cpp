@@ -55,7 +55,7 @@ Status apply(model::AllocsUpdatedByClient event, Draft& draft, Applied& applied)
     complete_events(update.task_states);
     auto alloc = *stored;
     if (stored->client_status == model::ClientStatus::unknown && !stored->server_terminal()) {
-      alloc.desired_description.clear();  // it said that the client is disconnected
+      alloc.desired_description = {};  // it said that the client is disconnected
       alloc.followup_eval = {};
     }
     alloc.client_status = update.client_status;

@@ -40,14 +40,14 @@ void keep_history(model::Allocation& alloc, const model::Allocation& stored) {
   alloc.followup_eval = stored.followup_eval;
   if (alloc.deployment_id->empty()) alloc.deployment_id = stored.deployment_id;
   if (alloc.deployment_id == stored.deployment_id) alloc.health = stored.health;
-  if (alloc.previous_allocation.empty()) alloc.previous_allocation = stored.previous_allocation;
+  if (alloc.previous_allocation->empty()) alloc.previous_allocation = stored.previous_allocation;
   if (alloc.preempted_allocations.empty()) alloc.preempted_allocations = stored.preempted_allocations;
   if (!alloc.reschedule_tracker) alloc.reschedule_tracker = stored.reschedule_tracker;
 }
 
 void link_previous(const core::AllocId& previous, const core::AllocId& next, Draft& draft) {
   const auto stored = draft.alloc(previous);
-  if (!stored || stored->next_allocation == next) return;
+  if (!stored || *stored->next_allocation == next) return;
   auto alloc = *stored;
   alloc.next_allocation = next;
   draft.put(std::move(alloc), stored, Extent::changing, false);  // the client does not need the link
@@ -60,7 +60,7 @@ void place(const model::PlacedAllocs& placed, const model::Placement& placement,
   if (stored && stored->server_terminal()) return;
   auto alloc = placed.of(placement, job);
   if (stored) keep_history(alloc, *stored);
-  const auto previous = alloc.previous_allocation;
+  const auto previous = *alloc.previous_allocation;
   const auto id = alloc.id;
   claim_sticky_volumes(alloc, draft);
   draft.put(std::move(alloc), stored, Extent::whole);

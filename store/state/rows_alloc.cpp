@@ -54,14 +54,14 @@ Result<std::int64_t> put_alloc(RowWriter& rows, const model::Allocation& a, Put 
                    .job_modify_index = a.job->job_modify_index.value,
                    .task_group = a.task_group,
                    .desired_status = core::to_word(a.desired_status),
-                   .desired_description = a.desired_description,
+                   .desired_description = *a.desired_description,
                    .desired_transition = json_if(any(a.desired_transition), a.desired_transition),
                    .client_status = core::to_word(a.client_status),
                    .client_description = a.client_description,
                    .task_states = states_json(a),
-                   .previous_allocation = a.previous_allocation.text,
-                   .next_allocation = a.next_allocation.text,
-                   .followup_eval = a.followup_eval.text,
+                   .previous_allocation = a.previous_allocation->text,
+                   .next_allocation = a.next_allocation->text,
+                   .followup_eval = a.followup_eval->text,
                    .reschedule = json_if(a.reschedule_tracker.has_value(), a.reschedule_tracker),
                    .create_index = a.create_index.value,
                    .modify_index = a.modify_index.value,
@@ -71,7 +71,7 @@ Result<std::int64_t> put_alloc(RowWriter& rows, const model::Allocation& a, Put 
                    .deployment_id = a.deployment_id->text,
                    .health = json_if(!core::detail::is_zero(a.health), a.health),
                    .preempted = json_if(!a.preempted_allocations.empty(), a.preempted_allocations),
-                   .preempted_by = a.preempted_by.text});
+                   .preempted_by = a.preempted_by->text});
 }
 
 Status insert_alloc(RowWriter& rows, const model::Allocation& a) {
@@ -124,21 +124,21 @@ Result<AllocReader::Read> AllocReader::read(const Query& query) {
   a.job_version = row.job_version;
   a.task_group = row.task_group;
   TRY(read_word(row.desired_status, a.desired_status));
-  a.desired_description = row.desired_description;
+  a.desired_description = std::string(row.desired_description);
   TRY(read_json(row.desired_transition.value_or(""), a.desired_transition));
   TRY(read_word(row.client_status, a.client_status));
   a.client_description = row.client_description;
   TRY(read_json(row.task_states.value_or(""), a.task_states));
-  a.previous_allocation.text = row.previous_allocation;
-  a.next_allocation.text = row.next_allocation;
-  a.followup_eval.text = row.followup_eval;
+  a.previous_allocation = core::AllocId{std::string(row.previous_allocation)};
+  a.next_allocation = core::AllocId{std::string(row.next_allocation)};
+  a.followup_eval = core::EvalId{std::string(row.followup_eval)};
   TRY(read_json(row.reschedule.value_or(""), a.reschedule_tracker));
   if (deployment_->text != row.deployment_id)
     deployment_ = core::DeploymentId{std::string(row.deployment_id)};
   a.deployment_id = deployment_;
   TRY(read_json(row.health.value_or(""), a.health));
   TRY(read_json(row.preempted.value_or(""), a.preempted_allocations));
-  a.preempted_by.text = row.preempted_by;
+  a.preempted_by = core::AllocId{std::string(row.preempted_by)};
   a.create_index = {row.create_index};
   a.modify_index = {row.modify_index};
   a.alloc_modify_index = {row.alloc_modify_index};

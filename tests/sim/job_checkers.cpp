@@ -55,10 +55,10 @@ std::string check_deployments(const core::model::Job& job, const core::model::St
       if (alloc->terminal() || *alloc->deployment_id != deployment->id) continue;
       const auto group = deployment->groups.find(alloc->task_group);
       if (group == deployment->groups.end() || !group->second.awaits_promotion()) continue;
-      const auto before = state.alloc(alloc->previous_allocation);
+      const auto before = state.alloc(*alloc->previous_allocation);
       const bool was_there =
           alloc->create_index < deployment->create_index || took_on_version(*alloc, before) ||
-          (before ? before->desired_description != core::model::desired::kUpdating : job.everywhere());
+          (before ? *before->desired_description != core::model::desired::kUpdating : job.everywhere());
       if (alloc->is_canary() && ++canaries[alloc->task_group] > group->second.desired_canaries)
         return job.id.text + " has too many canaries";
       if (!alloc->is_canary() && !was_there) return alloc->name + " follows a canary that was not promoted";
@@ -75,8 +75,8 @@ std::string check_pace(const core::model::Job& job, const core::model::StateView
     std::int64_t unhealthy = 0;
     for (const auto& alloc : state.allocs_of(core::model::key(job))) {
       if (alloc->terminal() || *alloc->deployment_id != deployment->id || alloc->is_healthy()) continue;
-      const auto before = state.alloc(alloc->previous_allocation);
-      if (!before || before->desired_description != core::model::desired::kUpdating ||
+      const auto before = state.alloc(*alloc->previous_allocation);
+      if (!before || *before->desired_description != core::model::desired::kUpdating ||
           std::min(alloc->create_index, before->alloc_modify_index) < deployment->create_index)
         continue;
       if (++unhealthy > core::sched::update_of(*alloc->job, alloc->job->groups[0])->max_parallel)
@@ -214,7 +214,7 @@ std::string check_marked(const core::model::Job& job, const core::model::StateVi
     if (alloc->client_status != core::model::ClientStatus::failed || alloc->server_terminal()) continue;
     const auto deployment = state.deployment(*alloc->deployment_id);
     if (deployment && deployment->active() && core::sched::next_reschedule(*alloc) &&
-        alloc->next_allocation.empty() && !alloc->desired_transition.reschedule.value_or(false))
+        alloc->next_allocation->empty() && !alloc->desired_transition.reschedule.value_or(false))
       return alloc->name + " has failed, and is not marked for rescheduling";
   }
   return "";

@@ -31,8 +31,8 @@ bool is_moved(const core::model::Allocation& alloc) {
 }  // namespace
 
 std::string check_preemptions(const StateView& state) {
-  for (const auto& victim : allocs_where(state, [](const auto& one) { return !one.preempted_by.empty(); })) {
-    const auto by = state.alloc(victim->preempted_by);
+  for (const auto& victim : allocs_where(state, [](const auto& one) { return !one.preempted_by->empty(); })) {
+    const auto by = state.alloc(*victim->preempted_by);
     if (by && (by->node_id != victim->node_id || by->job->priority < victim->job->priority + 10))
       return victim->name + " was preempted by " + by->name + ", which is elsewhere or no more important";
   }
@@ -54,7 +54,7 @@ std::string check_moves(const StateView& state) {
 
 std::string check_balanced(const StateView& state) {
   const auto moving = allocs_where(state, [&state](const auto& one) {
-    const auto before = state.alloc(one.previous_allocation);
+    const auto before = state.alloc(*one.previous_allocation);
     return !one.terminal() && (is_moved(one) || (before && is_moved(*before) && !one.health.healthy));
   });
   if (!moving.empty()) return moving.front()->name + " is still moving";

@@ -302,7 +302,7 @@ Plan plan_of(const Evaluation& eval, const Job& job, const std::vector<AllocPtr>
     if (!alloc->shared->networks.empty()) placement.networks[""] = alloc->shared->networks;
     for (const auto& [task, resources] : *alloc->task_resources)
       if (!resources.networks.empty()) placement.networks[task] = resources.networks;
-    placement.previous_allocation = alloc->previous_allocation;
+    placement.previous_allocation = *alloc->previous_allocation;
     plan.placements.push_back(std::move(placement));
   }
   for (const auto& alloc : stop) {

@@ -120,7 +120,7 @@ MakeStep TemplateRole::step() {
     if (const auto& restart = spec.task->restart_policy; restart && restart->render_templates.value_or(false))
       tasks_.erase(spec.id);
     const auto rolling = [](const core::model::Template& file) { return file.change_mode == "rolling"; };
-    if (spec.run == 1 && !spec.alloc->previous_allocation.empty() &&
+    if (spec.run == 1 && !spec.alloc->previous_allocation->empty() &&
         std::any_of(spec.task->templates.begin(), spec.task->templates.end(), rolling))
       turns_.inherit(spec.id.alloc);
     return std::make_unique<AwaitTemplates>(loop_, templates_of(spec.alloc, *spec.task), spec,

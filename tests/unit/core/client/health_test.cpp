@@ -154,7 +154,7 @@ TEST_CASE("a replacement outside a deployment is judged by its migrate block", "
   spec.job.groups[0].migrate = {
       .health_check = what_counts, .min_healthy_time = 30s, .healthy_deadline = 1min};
   auto alloc = place(spec);
-  alloc->previous_allocation = {"a0"};
+  alloc->previous_allocation = AllocId{"a0"};
   Node node;
   node.join();
   node.assign({alloc}, 20);

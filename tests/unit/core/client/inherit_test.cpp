@@ -16,7 +16,7 @@ Spec sticky() {
 
 core::model::AllocPtr successor(const Spec& spec) {
   auto alloc = place(spec, "a2", 30);
-  alloc->previous_allocation = {"a1"};
+  alloc->previous_allocation = AllocId{"a1"};
   return alloc;
 }
 

@@ -175,7 +175,8 @@ TEST_CASE("a failed allocation stays while it may be rescheduled", "[leader][gc]
   }
   SECTION("not when it has been already") {
     with_policy(0, true);
-    w.alloc(2, w.eval(1), ClientStatus::failed, kOld, [](Allocation& a) { a.next_allocation = {"next"}; });
+    w.alloc(2, w.eval(1), ClientStatus::failed, kOld,
+            [](Allocation& a) { a.next_allocation = AllocId{"next"}; });
     goes = true;
   }
   SECTION("not without a policy that says so") {

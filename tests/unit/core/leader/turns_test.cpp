@@ -77,7 +77,7 @@ TEST_CASE("an instance that has failed holds the others back until it is replace
   failed.client_status = ClientStatus::failed;
   group.state.put(std::make_shared<const Allocation>(failed));
   CHECK_FALSE(group.take(0));
-  failed.next_allocation = {test::uuid(77)};
+  failed.next_allocation = AllocId{test::uuid(77)};
   group.state.put(std::make_shared<const Allocation>(failed));
   CHECK(group.take(0));
 }

@@ -37,7 +37,7 @@ TEST_CASE("a plan's placement becomes the allocation it describes", "[model][pla
       AllocBuilder(job, node, 2)
           .with([](Allocation& a) {
             a.shared.change([](auto& shared) { shared.networks[0].dynamic_ports[0].value = 20123; });
-            a.previous_allocation.text = test::uuid(9);
+            a.previous_allocation = core::AllocId{std::string(test::uuid(9))};
           })
           .share();
   const auto eval = EvalBuilder(8, *job).build();
@@ -49,7 +49,7 @@ TEST_CASE("a plan's placement becomes the allocation it describes", "[model][pla
   CHECK(made.job_version == 3);
   CHECK(made.job == job);
   CHECK(made.shared->networks[0].dynamic_ports[0].value == 20123);
-  CHECK(made.previous_allocation.text == test::uuid(9));
+  CHECK(made.previous_allocation->text == test::uuid(9));
   CHECK(made.desired_status == DesiredStatus::run);
   CHECK(made.client_status == ClientStatus::pending);
   CHECK(amount(plan, plan.placements[0]) == amount(*wanted));

@@ -38,7 +38,7 @@ TEST_CASE("batch work that was interrupted is done again, where there is room an
   world.set_client(done->id, ClientStatus::complete);
   world.change(stopped->id, [](Allocation& alloc) {
     alloc.desired_status = DesiredStatus::stop;
-    alloc.desired_description = desired::kMigrating;
+    alloc.desired_description = std::string(desired::kMigrating);
     alloc.client_status = ClientStatus::complete;
     TaskState state;
     state.state = TaskStatus::dead;

@@ -122,7 +122,7 @@ TEST_CASE("a change that running tasks cannot follow replaces them", "[sched][up
   CHECK(names(world.live(*job)) == Names{"api[0]", "api[1]", "api[2]"});
   for (const auto& alloc : world.live(*job)) {
     CHECK_FALSE(old.contains(alloc->id));
-    CHECK(old.contains(alloc->previous_allocation));
+    CHECK(old.contains(*alloc->previous_allocation));
     CHECK(alloc->job_version == 1);
   }
 }

@@ -148,14 +148,14 @@ TEST_CASE("a preempted allocation is told by whom, and its job finds another pla
   CHECK(winner->preempted_allocations == std::vector{victim});
   const auto stopped = world.state().alloc(victim);
   CHECK(stopped->desired_status == DesiredStatus::evict);
-  CHECK(stopped->desired_description == "Preempted by alloc ID " + winner->id.text);
-  CHECK(stopped->preempted_by == winner->id);
+  CHECK(*stopped->desired_description == "Preempted by alloc ID " + winner->id.text);
+  CHECK(*stopped->preempted_by == winner->id);
 
   CHECK(world.run(*low, trigger::kPreemption).eval.failed_groups.size() == 1);
   world.add_nodes(1, 2);
   world.run(*low, trigger::kQueuedAllocs);
   REQUIRE(world.live(*low).size() == 1);
-  CHECK(world.live(*low).front()->previous_allocation == victim);
+  CHECK(*world.live(*low).front()->previous_allocation == victim);
 }
 
 TEST_CASE("a preempted batch job does its work again", "[sched][preempt]") {

@@ -114,7 +114,7 @@ TEST_CASE("a replacement that is not healthy yet counts as missing", "[sched][re
   f.block();
   const auto id = f.state().allocs_of(key(*f.moving)).front()->id;
   f.change(id, [](Allocation& a) {
-    a.previous_allocation = {"moved"};
+    a.previous_allocation = AllocId{"moved"};
     a.deployment_id = DeploymentId{};
     a.health = {};
   });

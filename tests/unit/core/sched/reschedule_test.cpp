@@ -127,7 +127,7 @@ TEST_CASE("a failed allocation waits for its time and then moves on", "[sched][r
   CHECK(later.triggered_by == trigger::kAllocFailure);
   CHECK(later.status_description == "created for delayed rescheduling");
   CHECK(later.wait_until.at == world.now() + Duration(30s));
-  CHECK(world.state().alloc(failed->id)->followup_eval == later.id);
+  CHECK(*world.state().alloc(failed->id)->followup_eval == later.id);
   CHECK(world.state().alloc(failed->id)->desired_status == DesiredStatus::run);
 
   SECTION("when its evaluation comes") {
@@ -169,8 +169,8 @@ TEST_CASE("failures within a few seconds share an evaluation", "[sched][reschedu
   world.set_client(live[2]->id, ClientStatus::failed);
   const auto decision = world.run(*job, trigger::kAllocFailure);
   CHECK(decision.follow_ups.size() == 2);
-  CHECK(world.state().alloc(live[0]->id)->followup_eval == world.state().alloc(live[1]->id)->followup_eval);
-  CHECK(world.state().alloc(live[0]->id)->followup_eval != world.state().alloc(live[2]->id)->followup_eval);
+  CHECK(*world.state().alloc(live[0]->id)->followup_eval == *world.state().alloc(live[1]->id)->followup_eval);
+  CHECK(*world.state().alloc(live[0]->id)->followup_eval != *world.state().alloc(live[2]->id)->followup_eval);
 }
 
 TEST_CASE("a failed allocation without attempts left keeps its place", "[sched][reschedule]") {

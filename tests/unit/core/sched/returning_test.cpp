@@ -134,10 +134,10 @@ TEST_CASE("the job says which one stays when the node is back", "[sched][disconn
   CHECK((live[0]->id == gone.original) == wanted.original_stays);
   CHECK(decision.plan.placements.empty());
   const auto& stopped = *gone.world.state().alloc(wanted.original_stays ? second : gone.original);
-  CHECK(stopped.desired_description == desired::kReconnected);
+  CHECK(*stopped.desired_description == desired::kReconnected);
   // It is settled: a later failure is rescheduled as any other.
   CHECK(gone.world.run(*gone.job, trigger::kNodeUpdate).plan.empty());
-  CHECK(live[0]->next_allocation.empty());
+  CHECK(live[0]->next_allocation->empty());
 }
 
 TEST_CASE("an instance of an older version is never kept", "[sched][disconnect]") {

@@ -115,8 +115,8 @@ void SmallCluster::apply(const sched::Decision& decision) {
     alloc.modify_index = next();
     alloc.modify_time = now_;
     count(alloc, before);
-    if (!before && !alloc.previous_allocation.empty())
-      change(alloc.previous_allocation, [&](Allocation& a) { a.next_allocation = alloc.id; });
+    if (!before && !alloc.previous_allocation->empty())
+      change(*alloc.previous_allocation, [&](Allocation& a) { a.next_allocation = alloc.id; });
     state_.put(std::make_shared<const Allocation>(std::move(alloc)));
   }
   state_.put(std::make_shared<const Evaluation>(decision.eval));

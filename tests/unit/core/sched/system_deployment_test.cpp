@@ -301,8 +301,8 @@ TEST_CASE("whatever happens, a system job is once on each node, and not more of 
     std::int64_t replacing = 0;
     for (const auto& alloc : f.live(*job)) {
       if (++there[alloc->node_id] > 1) FAIL_CHECK("twice on a node");
-      const auto before = f.state().alloc(alloc->previous_allocation);
-      const bool replaces = before && before->desired_description == desired::kUpdating;
+      const auto before = f.state().alloc(*alloc->previous_allocation);
+      const bool replaces = before && *before->desired_description == desired::kUpdating;
       if (replaces && sched::is_current(*alloc, *job) && !alloc->is_healthy()) ++replacing;
     }
     if (replacing > max_parallel) FAIL_CHECK("too many at a time");

@@ -146,7 +146,7 @@ TEST_CASE("an urgent job waits for a plan in flight before it preempts what that
   REQUIRE(winners.size() == 1);
   const auto losers = leader.view().allocs_of({"default", JobId{"low"}});
   REQUIRE(losers.size() == 1);
-  CHECK(losers[0]->preempted_by == winners[0]->id);
+  CHECK(*losers[0]->preempted_by == winners[0]->id);
   const auto evals = leader.view().evals_of({"default", JobId{"low"}});
   CHECK(std::any_of(evals.begin(), evals.end(),
                     [](const auto& eval) { return eval->triggered_by == model::trigger::kPreemption; }));

@@ -68,9 +68,9 @@ TEST_CASE("a stop says why, and what became of the client if that is lost", "[st
   const auto index = s.done(event);
   const auto alloc = s.alloc(1);
   CHECK(alloc->desired_status == DesiredStatus::stop);
-  CHECK(alloc->desired_description == desired::kLost);
+  CHECK(*alloc->desired_description == desired::kLost);
   CHECK(alloc->client_status == ClientStatus::lost);
-  CHECK(alloc->followup_eval == EvalId{"later"});
+  CHECK(*alloc->followup_eval == EvalId{"later"});
   CHECK(alloc->alloc_modify_index == index);
   CHECK(s.view().used_on(alloc->node_id) == Amount{});
 }
@@ -82,8 +82,8 @@ TEST_CASE("a replacement and what it replaces name each other", "[state]") {
   auto event = s.placing(2);
   event.plans[0].placements[0].previous_allocation = s.alloc(1)->id;
   const auto index = s.done(event);
-  CHECK(s.alloc(2)->previous_allocation == s.alloc(1)->id);
-  CHECK(s.alloc(1)->next_allocation == s.alloc(2)->id);
+  CHECK(*s.alloc(2)->previous_allocation == s.alloc(1)->id);
+  CHECK(*s.alloc(1)->next_allocation == s.alloc(2)->id);
   CHECK(s.alloc(1)->modify_index == index);
   CHECK(s.alloc(1)->alloc_modify_index == told);
 }

@@ -22,7 +22,7 @@ TEST_CASE("a placement stops what it preempts, and both say so", "[state][preemp
   r.scene.done(preempting(r.scene, 2, 1));
   const auto victim = r.scene.alloc(1), winner = r.scene.alloc(2);
   CHECK(victim->desired_status == DesiredStatus::evict);
-  CHECK(victim->preempted_by == winner->id);
+  CHECK(*victim->preempted_by == winner->id);
 
   core::server::Query query;
   query.ask = core::server::Ask::allocs;
@@ -34,7 +34,7 @@ TEST_CASE("a placement stops what it preempts, and both say so", "[state][preemp
 
   auto again = store::state::StateMachine::open(r.path);
   REQUIRE(again.ok());
-  CHECK(again->view()->alloc(victim->id)->preempted_by == winner->id);
+  CHECK(*again->view()->alloc(victim->id)->preempted_by == winner->id);
   CHECK(again->view()->alloc(winner->id)->preempted_allocations == std::vector{victim->id});
 }
 
@@ -45,7 +45,7 @@ TEST_CASE("an allocation that ended before it was preempted stays complete", "[s
   s.done(s.reporting(1, ClientStatus::complete));
   s.done(event);
   CHECK(s.alloc(1)->desired_status == DesiredStatus::run);
-  CHECK(s.alloc(1)->preempted_by.empty());
+  CHECK(s.alloc(1)->preempted_by->empty());
 }
 
 TEST_CASE("an allocation is preempted also by a placement whose version of the job is no longer kept",
