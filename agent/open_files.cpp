@@ -43,7 +43,7 @@ void OpenFiles::look() {
   const auto turned_away = net::uv::turned_away();
   const auto more = turned_away - std::exchange(told_, turned_away);
   if (more > 0)
-    LOG(log_, warn, "connections were turned away: nearly all limit of open files are", {"connections", more},
+    LOG(log_, warn, "refused connections: the limit of open files is nearly reached", {"connections", more},
         {"limit", limit()});
 }
 
