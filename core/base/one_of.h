@@ -7,12 +7,16 @@
 //   using Shape = OneOf<ShapeKinds>;
 //   extern template class OneOf<ShapeKinds>;  // in the header
 //   template class OneOf<ShapeKinds>;         // in one .cpp
+//
+// Large kinds are held on the heap: a job is moved some twenty times between the request and the state. A
+// OneOf that was moved from may only be destroyed, moved or assigned to.
 #pragma once
 
 #include <algorithm>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <new>
 #include <optional>
 #include <type_traits>
@@ -22,11 +26,18 @@
 
 namespace core {
 
+namespace detail {
+template <class T>
+inline constexpr bool kBoxed = sizeof(T) > 256;
+template <class T>
+using Stored = std::conditional_t<kBoxed<T>, std::unique_ptr<T>, T>;
+}  // namespace detail
+
 template <class... T>
 struct Kinds {
   static constexpr std::size_t kCount = sizeof...(T);
-  static constexpr std::size_t kBytes = std::max({sizeof(T)...});
-  static constexpr std::size_t kAlignment = std::max({alignof(T)...});
+  static constexpr std::size_t kBytes = std::max({sizeof(detail::Stored<T>)...});
+  static constexpr std::size_t kAlignment = std::max({alignof(detail::Stored<T>)...});
 
   // kCount if U is none of the kinds.
   template <class U>
@@ -68,13 +79,12 @@ class OneOf {
  public:
   OneOf();  // of the first kind
   template <class T>
-  requires KindOf<std::remove_cvref_t<T>, List> OneOf(T&& value)
-      : index_(List::template kIndexOf<std::remove_cvref_t<T>>) {
-    new (bytes_) std::remove_cvref_t<T>(std::forward<T>(value));
+  requires KindOf<std::remove_cvref_t<T>, List> OneOf(T&& value) {
+    make<std::remove_cvref_t<T>>(std::forward<T>(value));
   }
   template <KindOf<List> T>
-  explicit OneOf(std::in_place_type_t<T>) : index_(List::template kIndexOf<T>) {
-    new (bytes_) T{};
+  explicit OneOf(std::in_place_type_t<T>) {
+    make<T>();
   }
   OneOf(const OneOf& other);
   OneOf(OneOf&& other) noexcept;
@@ -102,7 +112,12 @@ class OneOf {
   template <KindOf<List> T>
   T& as() & {
     ASSERT(is<T>());
-    return *std::launder(reinterpret_cast<T*>(bytes_));
+    if constexpr (detail::kBoxed<T>) {
+      ASSERT(stored<T>() != nullptr);
+      return *stored<T>();
+    } else {
+      return stored<T>();
+    }
   }
   template <KindOf<List> T>
   const T& as() const& {
@@ -138,8 +153,26 @@ class OneOf {
  private:
   static constexpr const List* kList = nullptr;  // only its type counts
   static_assert(List::kCount <= UINT8_MAX);
-  template <class Other>
-  void take(Other&& other);
+  template <class T>
+  detail::Stored<T>& stored() {
+    return *std::launder(reinterpret_cast<detail::Stored<T>*>(bytes_));
+  }
+  template <class T, class... From>
+  void make(From&&... from) {
+    index_ = List::template kIndexOf<T>;
+    if constexpr (detail::kBoxed<T>)
+      new (bytes_) std::unique_ptr<T>(new T(std::forward<From>(from)...));
+    else
+      new (bytes_) T(std::forward<From>(from)...);
+  }
+  // Like visit(), but with the box of a large kind.
+  template <class Fn, class... T>
+  void visit_stored(Fn fn, const Kinds<T...>*) {
+    static constexpr void (*kCalls[])(Fn&,
+                                      OneOf&) = {[](Fn& call, OneOf& self) { call(self.stored<T>()); }...};
+    kCalls[index_](fn, *this);
+  }
+  void take(OneOf&& other);
   void clear();
 
   alignas(List::kAlignment) std::byte bytes_[List::kBytes];
@@ -150,11 +183,11 @@ class OneOf {
 
 template <class List>
 OneOf<List>::OneOf() {
-  new (bytes_) decltype(detail::first_kind(kList))();
+  make<decltype(detail::first_kind(kList))>();
 }
 template <class List>
 OneOf<List>::OneOf(const OneOf& other) {
-  take(other);
+  other.visit([this]<class T>(const T& value) { this->template make<T>(value); });
 }
 template <class List>
 OneOf<List>::OneOf(OneOf&& other) noexcept {
@@ -177,15 +210,13 @@ OneOf<List>::~OneOf() {
   clear();
 }
 template <class List>
-template <class Other>
-void OneOf<List>::take(Other&& other) {
+void OneOf<List>::take(OneOf&& other) {
   index_ = other.index_;
-  std::forward<Other>(other).visit(
-      [this]<class T>(T&& value) { new (bytes_) std::remove_cvref_t<T>(std::forward<T>(value)); });
+  other.visit_stored([this]<class T>(T& value) { new (bytes_) T(std::move(value)); }, kList);
 }
 template <class List>
 void OneOf<List>::clear() {
-  visit([]<class T>(T& value) { value.~T(); });
+  visit_stored([]<class T>(T& value) { value.~T(); }, kList);
 }
 
 }  // namespace core

@@ -58,7 +58,8 @@ class [[nodiscard]] Result {
  public:
   using Value = T;
 
-  Result(T value) : ok_(true), value_(std::move(value)) {}
+  Result(T&& value) : ok_(true), value_(std::move(value)) {}
+  Result(const T& value) requires std::copy_constructible<T> : ok_(true), value_(value) {}
   Result(Error error) : ok_(false), error_(std::move(error)) {}
   Result(Result&& other) noexcept : ok_(other.ok_) { take(std::move(other)); }
   Result(const Result& other) requires std::copy_constructible<T> : ok_(other.ok_) { take(other); }

@@ -15,7 +15,7 @@ namespace store::state {
 using core::Status;
 
 // apply_job.cpp
-Status apply(model::JobRegistered event, Draft& draft, Applied& applied);
+Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied);
 Status apply(model::JobDeregistered event, Draft& draft, Applied& applied);
 // Adds an event to the history of the group.
 void note_scaling(const model::JobKey& job, model::GroupScaling scaling, Draft& draft);

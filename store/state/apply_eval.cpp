@@ -19,7 +19,7 @@ void cancel_blocked(const model::JobKey& job, const core::EvalId& by, Draft& dra
   }
 }
 
-void put_eval(model::Evaluation eval, Draft& draft) {
+void put_eval(model::Evaluation&& eval, Draft& draft) {
   if (eval.ns.empty()) eval.ns = "default";
   if (eval.priority == 0) eval.priority = model::kPriorityDefault;
   const auto id = eval.id;

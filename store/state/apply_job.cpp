@@ -52,7 +52,7 @@ void stamp(std::vector<model::Evaluation>& evals, Index job_modify_index) {
   for (auto& eval : evals) eval.job_modify_index = job_modify_index;
 }
 
-Status apply(model::JobRegistered event, Draft& draft, Applied& applied) {
+Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   auto& job = event.job;
   if (job.id.empty()) return Error{Errc::rejected, "missing job ID for registration"};
   const auto stored = draft.job(model::key(job));

@@ -107,7 +107,7 @@ void Draft::remove(const model::NodePtr& gone) {
 
 // ---- evaluations -----------------------------------------------------------------------------------
 
-void Draft::put(model::Evaluation next) {
+void Draft::put(model::Evaluation&& next) {
   const auto before = eval(next.id);
   next.create_index = before ? before->create_index : index_;
   if (before) next.create_time = before->create_time;

@@ -124,7 +124,7 @@ class Draft {
   void put(model::Node next, Extent extent);
   void remove(const model::NodePtr& gone);
   // Sets modify_time, and create_time unless it is set, to the time of the entry.
-  void put(model::Evaluation next);
+  void put(model::Evaluation&& next);
   void remove(const model::EvalPtr& gone);
   // `before` is the stored allocation, null if there is none. alloc_modify_index is updated only if
   // server_side.
@@ -150,7 +150,7 @@ class Draft {
   // the job that the same entry will add next; they are counted now so that the job's status is right at
   // once. `submission`: the text that it was written in. `kept`: so many versions stay; 0: the usual number,
   // or as many as there were.
-  void put_version(model::Job next, std::size_t evals_coming,
+  void put_version(model::Job&& next, std::size_t evals_coming,
                    const std::optional<model::JobSubmission>& submission = {}, std::size_t kept = 0);
   void remove(const model::JobPtr& gone);
   // All launches of the periodic job up to `launched` have been handled.

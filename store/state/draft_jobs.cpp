@@ -29,7 +29,7 @@ std::size_t count_listed(const JobBook& book) {
 
 }  // namespace
 
-void Draft::put_version(model::Job next, std::size_t evals_coming,
+void Draft::put_version(model::Job&& next, std::size_t evals_coming,
                         const std::optional<model::JobSubmission>& submission, std::size_t kept) {
   const auto key = model::key(next);
   const auto before = job(key);

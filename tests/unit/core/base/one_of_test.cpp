@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/one_of.h"
 
+#include <array>
 #include <catch2/catch.hpp>
 #include <memory>
 #include <string>
@@ -10,7 +11,11 @@ using namespace core;
 namespace {
 
 using Counted = std::shared_ptr<int>;
-struct SampleKinds : Kinds<int, std::string, Counted> {};
+struct Large {
+  Counted counted;
+  std::array<char, 1000> bytes{};
+};
+struct SampleKinds : Kinds<int, std::string, Counted, Large> {};
 using Sample = OneOf<SampleKinds>;
 
 }  // namespace
@@ -38,6 +43,24 @@ TEST_CASE("copies, moves and assignments between kinds keep each value exactly o
     first = std::as_const(first);
     CHECK(first.as<Counted>() == counted);
     CHECK(counted.use_count() == 3);
+  }
+  CHECK(counted.use_count() == 1);
+}
+
+TEST_CASE("a large value stays in place when it is moved, and a copy is its own", "[core][base]") {
+  STATIC_REQUIRE(sizeof(Sample) < sizeof(Large));
+  const auto counted = std::make_shared<int>();
+  {
+    Sample first = Large{counted};
+    const auto* const place = &first.as<Large>();
+    const Sample moved = std::move(first);
+    CHECK(&moved.as<Large>() == place);
+    first = moved;
+    first.as<Large>().bytes[0] = 'x';
+    CHECK(moved.as<Large>().bytes[0] == 0);
+    CHECK(counted.use_count() == 3);
+    first = 7;
+    CHECK(counted.use_count() == 2);
   }
   CHECK(counted.use_count() == 1);
 }
