@@ -38,21 +38,37 @@ Status decode_up_to(json::Value v, std::uint64_t greatest, std::uint64_t& out) {
   return Unit{};
 }
 
-Members::Members(json::Value object) : object_(object), status_(Unit{}) {
-  if (object.kind() != json::Kind::object) status_ = mismatch("an object", object);
+}  // namespace detail
+
+namespace {
+
+// The same bit for names that differ only in case.
+std::uint64_t bit_of(std::string_view name) {
+  const std::size_t letter = name.empty() ? 0 : name.front() & 0x1f;
+  return std::uint64_t{1} << (name.size() * 7 + letter) % 64;
 }
 
-std::optional<json::Value> Members::find(std::string_view name) {
-  if (!status_.ok()) return std::nullopt;
+}  // namespace
+
+MemberReader::MemberReader(json::Value object) : object_(object) {
+  if (object.kind() != json::Kind::object) {
+    status_ = detail::mismatch("an object", object);
+    return;
+  }
+  for (std::size_t i = 0; i < object.size(); ++i) names_ |= bit_of(object.name(i));
+}
+
+std::optional<json::Value> MemberReader::find(std::string_view name) {
+  if ((names_ & bit_of(name)) == 0 || !status_.ok()) return std::nullopt;
   const auto found = object_.find(name, hint_);
   hint_ = found.next_hint;
   if (!found.present || found.value.is_null()) return std::nullopt;
   return found.value;
 }
 
-void Members::failed(std::string_view name, Error error) { status_ = within(name, std::move(error)); }
-
-}  // namespace detail
+void MemberReader::note(std::string_view name, const Status& decoded) {
+  if (!decoded.ok()) status_ = within(name, decoded.error());
+}
 
 Status decode(json::Value v, bool& out) {
   if (v.kind() != json::Kind::boolean) return detail::mismatch("a boolean", v);

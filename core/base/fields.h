@@ -6,6 +6,7 @@
 // and WallTimes are integer nanoseconds (a Go duration string is read too), Timestamps RFC 3339 or null.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <map>
 #include <memory>
@@ -197,18 +198,23 @@ bool same_marked(const T& a, const T& b, Mark) {
   return same;
 }
 
+namespace detail {
+// Not inlined, so that there is one function for each type and not code for each of thousands of members.
+template <class T>
+[[gnu::noinline]] void encode_member(json::Writer& w, json::Name name, const T& member, const T& usual,
+                                     Zeros zeros) {
+  if (w.compact() ? detail::equal(member, usual) : zeros == Zeros::omit && detail::is_zero(member)) return;
+  w.field(name);
+  encode(w, member);
+}
+}  // namespace detail
+
 // Writes only the members, for objects that get further members.
 template <HasFields T>
 void encode_members(json::Writer& w, const T& v, Zeros zeros = Zeros::keep) {
   [[maybe_unused]] static const T kDefault{};  // a struct may have no fields
-  const bool compact = w.compact();
-  T::fields([&](const char* name, auto at, auto...) {
-    const auto& member = v.*at;
-    if (compact ? detail::equal(member, kDefault.*at) : zeros == Zeros::omit && detail::is_zero(member))
-      return;
-    w.key(name);
-    encode(w, member);
-  });
+  T::fields(
+      [&](json::Name name, auto at, auto...) { detail::encode_member(w, name, v.*at, kDefault.*at, zeros); });
 }
 
 template <HasFields T>
@@ -231,6 +237,19 @@ std::string to_compact_json(const T& v) {
   encode(w, v);
   return w.take();
 }
+// The same without the named members of `v` itself.
+template <HasFields T>
+std::string to_compact_json(const T& v, std::initializer_list<std::string_view> without) {
+  static const T kDefault{};
+  json::Writer w(true);
+  w.begin_object();
+  T::fields([&](json::Name name, auto at, auto...) {
+    if (std::find(without.begin(), without.end(), name.text()) == without.end())
+      detail::encode_member(w, name, v.*at, kDefault.*at, Zeros::keep);
+  });
+  w.end_object();
+  return w.take();
+}
 
 // ---- in --------------------------------------------------------------------------------------
 
@@ -240,21 +259,6 @@ Error unknown_word(std::string_view word);
 Error within_element(std::size_t index, Error error);
 Status decode_between(json::Value v, std::int64_t least, std::int64_t greatest, std::int64_t& out);
 Status decode_up_to(json::Value v, std::uint64_t greatest, std::uint64_t& out);
-
-// The members of one object asked for by name, and the first error found in one of them.
-class Members {
- public:
-  explicit Members(json::Value object);
-  // The member, unless it is absent or null or an error was found before.
-  std::optional<json::Value> find(std::string_view name);
-  void failed(std::string_view name, Error error);
-  Status result() && { return std::move(status_); }
-
- private:
-  json::Value object_;
-  std::size_t hint_ = 0;
-  Status status_;
-};
 }  // namespace detail
 
 Status decode(json::Value v, bool& out);
@@ -341,15 +345,38 @@ Status decode(json::Value v, std::map<K, T>& out) {
   return Unit{};
 }
 
+// Decodes the members of one object by name, up to the first error.
+class MemberReader {
+ public:
+  explicit MemberReader(json::Value object);
+
+  // Leaves `out` as it is if the member is absent or null. Not inlined, as encode_member().
+  template <class T>
+  [[gnu::noinline]] void read(json::Name name, T& out) {
+    if (const auto found = find(name.text())) note(name.text(), decode(*found, out));
+  }
+  // A visitor of field lists that reads the members of `out`.
+  template <class T>
+  auto into(T& out) {
+    return [this, &out](json::Name name, auto member, auto...) { read(name, out.*member); };
+  }
+  Status status() && { return std::move(status_); }
+
+ private:
+  std::optional<json::Value> find(std::string_view name);
+  void note(std::string_view name, const Status& decoded);
+
+  json::Value object_;
+  std::uint64_t names_ = 0;  // a Bloom filter of the object's names: most members of a struct are absent
+  std::size_t hint_ = 0;
+  Status status_ = Unit{};
+};
+
 template <HasFields T>
 Status decode(json::Value v, T& out) {
-  detail::Members members(v);
-  each_field(out, [&](const char* name, auto& member) {
-    const auto found = members.find(name);
-    if (!found) return;
-    if (auto status = decode(*found, member); !status.ok()) members.failed(name, std::move(status).error());
-  });
-  return std::move(members).result();
+  MemberReader reader(v);
+  T::fields(reader.into(out));
+  return std::move(reader).status();
 }
 
 // Parses text and decodes it; errors carry line and column, or the field's path.

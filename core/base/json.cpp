@@ -241,9 +241,6 @@ Result<Document> parse(std::string_view text, ParseLimits limits) {
 // The caller follows the grammar, so the only state is whether a comma is due. RapidJSON's writer keeps a
 // stack of levels and takes twice as long.
 struct Writer::State {
-  explicit State(bool is_compact) : compact(is_compact) {}
-
-  const bool compact;
   bool follows = false;  // a value was written on this level: a comma comes before the next
   std::size_t size = 0, room = sizeof first;
   std::unique_ptr<char[]> grown;  // once it is too much for `first`
@@ -283,11 +280,21 @@ struct Writer::State {
     out[text.size() + 1] = '"';
   }
 
+  void plain_key(std::string_view name) {
+    char* out = push(name.size() + (follows ? 4 : 3));
+    if (follows) *out++ = ',';
+    *out++ = '"';
+    copy(name, out);
+    out[name.size()] = '"';
+    out[name.size() + 1] = ':';
+    follows = false;
+  }
+
   template <class T>
   void digits(T v) {
-    char text[std::numeric_limits<T>::digits10 + 3];
-    const auto end = std::to_chars(text, text + sizeof text, v).ptr;
-    put({text, static_cast<std::size_t>(end - text)});
+    constexpr auto kMost = std::numeric_limits<T>::digits10 + 3;
+    char* const out = push(kMost);
+    size = static_cast<std::size_t>(std::to_chars(out, out + kMost, v).ptr - begin());
   }
 
  private:
@@ -298,10 +305,11 @@ struct Writer::State {
     std::memcpy(out + text.size() - kBytes, text.data() + text.size() - kBytes, kBytes);
   }
   static void copy(std::string_view text, char* out) {
-    if (text.size() < 4 || text.size() > 32) return void(text.copy(out, text.size()));
-    text.size() >= 16  ? copy_ends<16>(text, out)
-    : text.size() >= 8 ? copy_ends<8>(text, out)
-                       : copy_ends<4>(text, out);
+    if (text.size() < 2 || text.size() > 64) return void(text.copy(out, text.size()));
+    if (text.size() >= 32) return copy_ends<32>(text, out);
+    if (text.size() >= 16) return copy_ends<16>(text, out);
+    if (text.size() >= 8) return copy_ends<8>(text, out);
+    text.size() >= 4 ? copy_ends<4>(text, out) : copy_ends<2>(text, out);
   }
   void grow(std::size_t count) {
     room = std::max(room * 2, size + count);
@@ -311,7 +319,7 @@ struct Writer::State {
   }
 };
 
-Writer::Writer(bool compact) : state_(std::make_unique<State>(compact)) {}
+Writer::Writer(bool compact) : state_(std::make_unique_for_overwrite<State>()), compact_(compact) {}
 Writer::~Writer() = default;
 Writer::Writer(Writer&&) noexcept = default;
 Writer& Writer::operator=(Writer&&) noexcept = default;
@@ -326,11 +334,13 @@ void Writer::end_object() { state_->close('}'); }
 void Writer::begin_array() { state_->open('['); }
 void Writer::end_array() { state_->close(']'); }
 void Writer::key(std::string_view name) {
+  if (is_plain(name)) return state_->plain_key(name);
   state_->before_value();
   state_->quoted(name);
   state_->put(':');
   state_->follows = false;
 }
+void Writer::field(Name name) { state_->plain_key(name.text()); }
 void Writer::null() { raw("null"); }
 void Writer::boolean(bool v) { raw(v ? "true" : "false"); }
 void Writer::int64(std::int64_t v) {
@@ -366,7 +376,6 @@ void Writer::raw(std::string_view json) {
   state_->put(json);
 }
 
-bool Writer::compact() const { return state_->compact; }
 std::string_view Writer::view() const { return {state_->begin(), state_->size}; }
 
 std::string Writer::take() {

@@ -15,6 +15,21 @@ namespace core::json {
 enum class Kind { null, boolean, number, string, array, object };
 std::string_view to_string(Kind kind);  // "null", "a boolean", "a number", ... for messages
 
+// The name of a member, given as a literal. The compiler counts its length and checks that it needs no
+// escapes.
+class Name {
+ public:
+  consteval Name(const char* text) : text_(text) {
+    for (; text[size_] != '\0'; ++size_)
+      ASSERT(text[size_] >= ' ' && text[size_] <= '~' && text[size_] != '"' && text[size_] != '\\');
+  }
+  std::string_view text() const { return {text_, size_}; }
+
+ private:
+  const char* text_;
+  std::size_t size_ = 0;
+};
+
 // A value inside a Document, which must outlive it. Cheap to copy.
 class Value {
  public:
@@ -95,6 +110,8 @@ class Writer {
   void begin_array();
   void end_array();
   void key(std::string_view name);
+  // The same as key(), but faster.
+  void field(Name name);
   void null();
   void boolean(bool v);
   void int64(std::int64_t v);
@@ -104,7 +121,7 @@ class Writer {
   void string(std::string_view v);
   // Splices text that is one JSON value already.
   void raw(std::string_view json);
-  bool compact() const;
+  bool compact() const { return compact_; }
 
   // The text so far. REQUIRES for take(): one complete value; the writer is empty afterwards.
   std::string_view view() const;
@@ -115,6 +132,7 @@ class Writer {
  private:
   struct State;
   std::unique_ptr<State> state_;
+  bool compact_;
 };
 
 // The same value indented by 4 spaces and ended by a newline, as `?pretty` answers.

@@ -123,17 +123,22 @@ std::size_t mend_at(std::string& out, std::string_view json, std::size_t at) {
 }  // namespace
 
 Glance glance(std::string_view text) {
-  std::uint64_t seen = 0;
   Glance out;
-  for (std::size_t at = 0; at < text.size(); at += sizeof seen) {
-    const auto word = word_at(text, at);
-    seen |= word;
-    // '[' and '{', which differ in one bit, become zero; then each byte 1 that was zero; then their sum.
-    const auto other = (word | repeat(0x20)) ^ repeat('{');
-    const auto zero = ~(((other & repeat(0x7f)) + repeat(0x7f)) | other) & repeat(0x80);
-    out.openings += repeat(zero >> 7) >> 56;
-  }
-  out.ascii = (seen & repeat(0x80)) == 0;
+  unsigned char seen = 0;
+  const auto count = [&](const char* bytes, std::size_t size) {
+    unsigned char openings = 0, bits = 0;
+    for (std::size_t i = 0; i < size; ++i) {
+      bits |= static_cast<unsigned char>(bytes[i]);
+      openings += (bytes[i] | 0x20) == '{';  // or '[', which differs in that bit
+    }
+    seen |= bits;
+    out.openings += openings;
+  };
+  // The compiler uses vector instructions for blocks of a known size.
+  constexpr std::size_t kBlock = 64;
+  for (; text.size() >= kBlock; text.remove_prefix(kBlock)) count(text.data(), kBlock);
+  count(text.data(), text.size());
+  out.ascii = seen < 0x80;
   return out;
 }
 

@@ -13,28 +13,6 @@ using core::decode;
 using json::Kind;
 using json::Value;
 
-// Decodes members of `object` one by one, and stops at the first error.
-class MemberReader {
- public:
-  explicit MemberReader(Value object) : object_(object) {}
-
-  template <class T>
-  void operator()(const char* name, T& member) {
-    if (!status_.ok()) return;
-    const auto found = object_.find(name, hint_);
-    hint_ = found.next_hint;
-    if (!found.present || found.value.is_null()) return;
-    status_ = decode(found.value, member);
-    if (!status_.ok()) status_ = within(name, std::move(status_).error());
-  }
-  Status status() && { return std::move(status_); }
-
- private:
-  Value object_;
-  std::size_t hint_ = 0;
-  Status status_ = Unit{};
-};
-
 // The elements of the member from which `decoded` was read, one for each. If the object has two members of
 // that name, they may be those of the other one.
 template <class T>
@@ -68,9 +46,9 @@ Status share_restart(Value owner, std::vector<Service>& services) {
   for (std::size_t i = 0; i < sent.size(); ++i) {
     json::Raw restart;
     if (sent[i].kind() == Kind::object) {
-      MemberReader read(sent[i]);
-      read("CheckRestart", restart);
-      TRY(std::move(read).status());
+      MemberReader reader(sent[i]);
+      reader.read("CheckRestart", restart);
+      TRY(std::move(reader).status());
     }
     for (auto& check : services[i].checks)
       if (!check.check_restart.given()) check.check_restart = restart;
@@ -109,9 +87,9 @@ Result<bool> read_update(Value owner, UpdateStrategy& out) {
   TRY(decode(found.value, alone));
   const auto parallel = found.value.find("MaxParallel");
   if (alone == UpdateStrategy{} && parallel.present && !parallel.value.is_null()) return false;
-  MemberReader read(found.value);
-  UpdateStrategy::fields([&](const char* name, auto member, auto...) { read(name, out.*member); });
-  TRY(std::move(read).status());
+  MemberReader reader(found.value);
+  UpdateStrategy::fields(reader.into(out));
+  TRY(std::move(reader).status());
   return true;
 }
 
@@ -133,10 +111,10 @@ Status complete_updates(Value job, Job& out) {
 Status inherit(Value job, Job& out) {
   std::optional<MigrateStrategy> migrate;
   std::optional<ReschedulePolicy> reschedule;
-  MemberReader read(job);
-  read("Migrate", migrate);
-  read("Reschedule", reschedule);
-  TRY(std::move(read).status());
+  MemberReader reader(job);
+  reader.read("Migrate", migrate);
+  reader.read("Reschedule", reschedule);
+  TRY(std::move(reader).status());
   for (auto& group : out.groups) {
     fill(group.migrate, migrate);
     if (!reschedule) continue;
@@ -158,12 +136,12 @@ Result<Job> job_from_api(Value value) {
   if (value.kind() != Kind::object) return core::detail::mismatch("an object", value);
   Job job;
   job.node_pool.clear();  // if the job names none, its namespace does
-  MemberReader read(value);
-  Job::spec_fields([&](const char* name, auto member, auto...) { read(name, job.*member); });
-  read("Stop", job.stop);
-  read("Version", job.version);
-  read("JobModifyIndex", job.job_modify_index);
-  TRY(std::move(read).status());
+  MemberReader reader(value);
+  Job::spec_fields(reader.into(job));
+  reader.read("Stop", job.stop);
+  reader.read("Version", job.version);
+  reader.read("JobModifyIndex", job.job_modify_index);
+  TRY(std::move(reader).status());
   TRY(adapt_parts(value, job));
   TRY(inherit(value, job));
   TRY(complete_updates(value, job));

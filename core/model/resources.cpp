@@ -13,14 +13,9 @@ Status decode(json::Value v, Port& out) {
     out.label = "static_" + std::to_string(out.value);
   } else {
     if (v.kind() != json::Kind::object) return core::detail::mismatch("a port", v);
-    Status status = Unit{};
-    each_field(out, [&](const char* name, auto& member) {
-      const auto found = v.find(name);
-      if (!status.ok() || !found.present || found.value.is_null()) return;
-      status = core::decode(found.value, member);
-      if (!status.ok()) status = within(name, std::move(status).error());
-    });
-    TRY(status);
+    MemberReader reader(v);
+    Port::fields(reader.into(out));
+    TRY(std::move(reader).status());
   }
   if (out.value < 0 || out.value > kPortMax || out.to < -1 || out.to > kPortMax)
     return Error{Errc::invalid, "port number is not in [0, 65535]"};

@@ -82,6 +82,20 @@ TEST_CASE("what is encoded decodes to the same text", "[json][fields]") {
   CHECK(core::to_json(*outer) == text);
 }
 
+TEST_CASE("named members are left out of the outermost object only", "[json][fields]") {
+  Outer outer;
+  outer.name = "a";
+  outer.inner["k"].x = 2;
+  CHECK(core::to_compact_json(outer, {"Name", "X"}) == R"({"Inner":{"k":{"X":2}}})");
+  CHECK(core::to_compact_json(outer, {"Name", "Inner"}) == "{}");
+}
+
+TEST_CASE("decoding stops at the first field that is wrong", "[json][fields]") {
+  const auto outer = core::from_json<Outer>(R"({"":1,"Wait":true,"Name":7})");
+  REQUIRE(!outer.ok());
+  CHECK(outer.error().detail == "Name: expected a string, found a number");
+}
+
 TEST_CASE("commas come where values follow each other, on every level", "[json]") {
   core::json::Writer w;
   w.begin_object();

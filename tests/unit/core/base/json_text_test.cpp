@@ -139,9 +139,9 @@ TEST_CASE("an error behind a mended text has its place in the original", "[json]
 }
 
 TEST_CASE("a byte that needs an escape is found at each place of a text of each length", "[json]") {
-  for (std::size_t size = 0; size <= 40; ++size) {
+  for (std::size_t size = 0; size <= 70; ++size) {
     std::string plain;
-    while (plain.size() < size) plain += static_cast<char>('0' + plain.size());
+    while (plain.size() < size) plain += static_cast<char>('0' + plain.size() % 41);
     json::Writer w;
     w.string(plain);
     CHECK(w.view() == '"' + plain + '"');
@@ -149,5 +149,14 @@ TEST_CASE("a byte that needs an escape is found at each place of a text of each 
     for (std::size_t at = 0; at < size; ++at)
       for (const char special : {'"', '\\', '\x1f', '\0', '\x80'})
         if (json::is_plain(std::string(plain).replace(at, 1, 1, special))) FAIL(size << " " << at);
+  }
+}
+
+TEST_CASE("brackets and bytes beyond ASCII are seen at each place of a long text", "[json]") {
+  const std::string brackets = std::string(300, '[') + std::string(300, '{');
+  CHECK(json::glance(brackets).ascii);
+  for (std::size_t at = 0; at < brackets.size(); ++at) {
+    const auto seen = json::glance(std::string(brackets).replace(at, 1, "\xfb"));
+    if (seen.ascii || seen.openings != brackets.size() - 1) FAIL(at);
   }
 }
