@@ -16,6 +16,7 @@ std::string make_uuid(Rng& rng) {
   const std::uint64_t words[2] = {rng.next(), rng.next()};
   std::string out(kUuidLength, '-');
   std::size_t nibble = 0;
+#pragma GCC unroll 36
   for (std::size_t i = 0; i < kUuidLength; ++i) {
     if (is_hyphen_place(i)) continue;
     auto value = (words[nibble / 16] >> (4 * (nibble % 16))) & 0xf;
@@ -29,6 +30,7 @@ std::string make_uuid(Rng& rng) {
 
 bool is_uuid(std::string_view text) {
   if (text.size() != kUuidLength) return false;
+#pragma GCC unroll 36
   for (std::size_t i = 0; i < kUuidLength; ++i) {
     const char c = text[i];
     const bool fits = is_hyphen_place(i) ? c == '-' : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');

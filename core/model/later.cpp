@@ -114,19 +114,6 @@ concept OptionalStruct = HasFields<typename T::value_type> && requires(T maybe) 
   maybe.has_value();
 };
 
-template <class T>
-const T& sample_of() {
-  static const T sample{};
-  return sample;
-}
-
-template <class T>
-std::vector<std::string_view> names_of() {
-  std::vector<std::string_view> out;
-  each_field(sample_of<T>(), [&](const char* name, const auto&) { out.emplace_back(name); });
-  return out;
-}
-
 // Where a value stands. Few values are reported, so the text is made only then.
 struct Path {
   const Path* above = nullptr;  // null for the job itself
@@ -149,7 +136,8 @@ class Look {
   template <class T>
   void at(json::Value v, const Path& where) {
     if constexpr (HasFields<T>) {
-      if (v.kind() == Kind::object) members<T>(v, where);
+      static const auto kKnown = describe<T>();
+      if (v.kind() == Kind::object) members(kKnown, v, where);
     } else if constexpr (ListOfStructs<T>) {
       for (std::size_t i = 0; v.kind() == Kind::array && i < v.size(); ++i)
         at<typename T::value_type>(v.element(i), {&where, {}, i});
@@ -159,25 +147,46 @@ class Look {
   }
 
  private:
+  struct Field {
+    std::string_view name;
+    void (Look::*inside)(json::Value, const Path&);  // null if the field holds no struct
+  };
+  struct Struct {
+    std::string_view owner;
+    std::vector<Field> fields;
+
+    void add(const char* name, decltype(Field::inside) inside) { fields.push_back({name, inside}); }
+  };
+
   template <class T>
-  void members(json::Value v, const Path& where) {
-    static const auto known = names_of<T>();
-    const auto& sample = sample_of<T>();
-    const auto inside = [&](std::string_view name) { return Path{&where, name, {}}; };
-    each_field(sample, [&]<class Member>([[maybe_unused]] const char* name, const Member&) {
+  static Struct describe() {
+    const T sample{};
+    Struct out{owner(sample), {}};
+    each_field(sample, [&]<class Member>(const char* name, const Member&) {
       if constexpr (HasFields<Member> || ListOfStructs<Member> || OptionalStruct<Member>)
-        if (const auto found = v.find(name); found.present) at<Member>(found.value, inside(name));
+        out.add(name, &Look::at<Member>);
+      else
+        out.add(name, nullptr);
     });
-    std::vector<bool> given(known.size());
+    return out;
+  }
+
+  void members(const Struct& known, json::Value v, const Path& where) {
+    const auto& fields = known.fields;
+    const auto path = [&](std::string_view name) { return Path{&where, name, {}}; };
+    for (const auto& [name, inside] : fields)
+      if (inside != nullptr)
+        if (const auto found = v.find(name); found.present) (this->*inside)(found.value, path(name));
+    std::vector<bool> given(fields.size());
     for (std::size_t i = 0; i < v.size(); ++i) {
       const auto name = v.name(i);
-      const auto ours = std::find_if(known.begin(), known.end(), [&](auto k) { return same_word(k, name); });
-      if (ours == known.end()) {
-        if (!read_otherwise(owner(sample), name))
-          unknown(owner(sample), name, v.member(i), inside(name).text());
-      } else if (*ours == name) {  // given twice: it is unclear which one counts
-        const auto which = static_cast<std::size_t>(ours - known.begin());
-        if (given[which]) out_.refused.push_back(inside(name).text() + " is given twice");
+      const auto ours = std::find_if(fields.begin(), fields.end(),
+                                     [&](const Field& field) { return same_word(field.name, name); });
+      if (ours == fields.end()) {
+        if (!read_otherwise(known.owner, name)) unknown(known.owner, name, v.member(i), path(name).text());
+      } else if (ours->name == name) {  // given twice: it is unclear which one counts
+        const auto which = static_cast<std::size_t>(ours - fields.begin());
+        if (given[which]) out_.refused.push_back(path(name).text() + " is given twice");
         given[which] = true;
       }
     }

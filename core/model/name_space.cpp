@@ -57,12 +57,12 @@ Status validate(const Namespace& ns) {
   return Unit{};
 }
 
-Status check_place(const Job& job, const RecordPtr& ns) {
+Status check_place(const Job& job, const std::optional<Namespace>& ns) {
   if (!ns && job.ns != kDefaultNamespace)
     return Error{Errc::rejected,
                  "job " + quoted(job.id.text) + " is in nonexistent namespace " + quoted(job.ns)};
-  const auto rules = ns ? from_record<Namespace>(*ns).capabilities : std::nullopt;
-  if (!rules) return Unit{};
+  if (!ns || !ns->capabilities) return Unit{};
+  const auto& rules = ns->capabilities;
   Names drivers, modes;
   for (const auto& group : job.groups) {
     for (const auto& task : group.tasks)

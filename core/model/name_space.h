@@ -49,9 +49,9 @@ struct Namespace {
 
 // Errc::rejected, with Nomad's text.
 Status validate(const Namespace& ns);
-// Whether the job may run in the namespace, and use the drivers and networks that it uses. `ns` is null if
+// Whether the job may run in the namespace, and use the drivers and networks that it uses. `ns` is empty if
 // the namespace does not exist.
-Status check_place(const Job& job, const RecordPtr& ns);
+Status check_place(const Job& job, const std::optional<Namespace>& ns);
 // The namespace of everything that names none.
 Namespace default_namespace();
 

@@ -55,11 +55,4 @@ PoolScheduling scheduling_of(const StateView& view, const std::string& pool) {
   return stored.ok() ? *stored : PoolScheduling{};
 }
 
-NamespacePools pools_of(const StateView& view, const std::string& ns) {
-  const auto record = view.record({RecordKind::name_space, ns});
-  if (!record) return {};
-  const auto stored = pools_of(from_record<Namespace>(*record));
-  return stored.ok() ? *stored : NamespacePools{};
-}
-
 }  // namespace core::model

@@ -43,8 +43,7 @@ json::Raw to_raw(const NamespacePools& pools);
 Result<PoolScheduling> scheduling_of(const NodePool& pool);
 Result<NamespacePools> pools_of(const Namespace& ns);
 
-// The stored settings; the defaults if there is no pool or namespace of that name.
+// The stored settings; the defaults if there is no pool of that name.
 PoolScheduling scheduling_of(const StateView& view, const std::string& pool);
-NamespacePools pools_of(const StateView& view, const std::string& ns);
 
 }  // namespace core::model

@@ -15,10 +15,10 @@ class Notes {
  public:
   Notes(std::vector<std::string>& out, std::string where) : out_(out), where_(std::move(where)) {}
 
-  void add(bool said, const std::string& words) {
-    if (said) out_.push_back(where_ + words);
+  void add(bool said, std::string_view words) const {
+    if (said) out_.push_back(where_ + std::string(words));
   }
-  Notes inside(const std::string& where) { return {out_, where_ + where + ": "}; }
+  Notes inside(const std::string& where) const { return {out_, where_ + where + ": "}; }
 
  private:
   std::vector<std::string>& out_;
@@ -28,7 +28,7 @@ class Notes {
 // Whether the value is neither the default nor zero, which stands for an unset one.
 bool set(Duration value, Duration usual) { return value != Duration{} && value != usual; }
 
-void check_services(const std::vector<Service>& services, Notes notes) {
+void check_services(const std::vector<Service>& services, const Notes& notes) {
   for (const auto& service : services) {
     const auto name = quoted(service.name);
     notes.add(service.provider.empty() && !sidecar_of(service),  // a sidecar needs Consul
@@ -48,7 +48,7 @@ void check_services(const std::vector<Service>& services, Notes notes) {
   }
 }
 
-void check_update(const UpdateStrategy& update, const std::string& type, Notes notes) {
+void check_update(const UpdateStrategy& update, const std::string& type, const Notes& notes) {
   if (type == "service") return;
   if (type != "system")
     return notes.add(update.max_parallel > 0, "update has no effect on a " + type + " job");
@@ -56,7 +56,7 @@ void check_update(const UpdateStrategy& update, const std::string& type, Notes n
             "update stagger has no effect: the next nodes follow when the last ones are healthy");
 }
 
-void check_task_networks(const std::vector<NetworkResource>& networks, Notes notes) {
+void check_task_networks(const std::vector<NetworkResource>& networks, const Notes& notes) {
   for (const auto& network : networks) {
     notes.add(!network.mode.empty() && network.mode != "host",
               "network mode has no effect: it is the group's network that says so");
@@ -67,7 +67,7 @@ void check_task_networks(const std::vector<NetworkResource>& networks, Notes not
   }
 }
 
-void check_group_network(const TaskGroup& group, Notes notes) {
+void check_group_network(const TaskGroup& group, const Notes& notes) {
   const bool raw = std::any_of(group.tasks.begin(), group.tasks.end(),
                                [](const Task& task) { return task.driver == "raw_exec"; });
   for (const auto& network : group.networks) {
@@ -81,8 +81,9 @@ void check_group_network(const TaskGroup& group, Notes notes) {
   }
 }
 
-void check_consul(const json::Raw& consul, Notes notes) {
-  const auto document = json::parse(consul.text.empty() ? "null" : consul.text);
+void check_consul(const json::Raw& consul, const Notes& notes) {
+  if (!consul.given()) return;
+  const auto document = json::parse(consul.text);
   if (!document.ok() || document->root().kind() != json::Kind::object) return;
   for (std::size_t i = 0; i < document->root().size(); ++i) {
     const auto value = document->root().member(i);
@@ -91,7 +92,7 @@ void check_consul(const json::Raw& consul, Notes notes) {
   }
 }
 
-void check_time_zone(const Periodic& periodic, Notes notes) {
+void check_time_zone(const Periodic& periodic, const Notes& notes) {
   const auto is_interval = [](const std::string& spec) { return spec.find("@every") != std::string::npos; };
   const auto& specs = periodic.specs;
   const bool intervals =
@@ -100,7 +101,7 @@ void check_time_zone(const Periodic& periodic, Notes notes) {
             "periodic time_zone has no effect: @every counts from 1970 in UTC");
 }
 
-void check_task(const Task& task, const Job& job, Notes notes) {
+void check_task(const Task& task, const Job& job, const Notes& notes) {
   check_services(task.services, notes);
   notes.add(task.dispatch_payload && !job.parameterized,
             "dispatch_payload has no effect: the job is not parameterized");
@@ -120,7 +121,7 @@ void check_task(const Task& task, const Job& job, Notes notes) {
   check_task_networks(task.resources->networks, notes);
 }
 
-void check_group(const TaskGroup& group, const Job& job, Notes notes) {
+void check_group(const TaskGroup& group, const Job& job, const Notes& notes) {
   if (group.update) check_update(*group.update, job.type, notes);
   check_services(group.services, notes);
   check_group_network(group, notes);

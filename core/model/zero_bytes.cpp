@@ -4,49 +4,56 @@
 namespace core::model {
 namespace {
 
-// The path from a value to its first zero byte; nullopt if it has none.
-using Way = std::optional<std::string>;
-
-Way way(const std::string& text) { return text.find('\0') == std::string::npos ? Way() : Way(""); }
+// Each has_zero() leaves in `path` the way from the value to its first zero byte.
+bool has_zero(const std::string& text, std::string&) { return text.find('\0') != std::string::npos; }
 
 // In JSON a zero byte is \u0000. An odd number of backslashes in front makes it an escaped backslash and the
 // text "u0000".
-Way way(const json::Raw& raw) {
+bool has_zero(const json::Raw& raw, std::string&) {
   constexpr std::string_view kZero = "\\u0000";
   for (auto at = raw.text.find(kZero); at != std::string::npos; at = raw.text.find(kZero, at + 1)) {
     std::size_t backslashes = 0;
     while (backslashes < at && raw.text[at - backslashes - 1] == '\\') ++backslashes;
-    if (backslashes % 2 == 0) return "";
+    if (backslashes % 2 == 0) return true;
   }
-  return std::nullopt;
+  return false;
+}
+
+bool found_in(std::string_view name, std::string& path) {
+  if (!path.empty() && !path.starts_with('[')) path.insert(0, ".");
+  path.insert(0, name);
+  return true;
 }
 
 template <class T>
-Way way(const T& value) {
-  Way found;
-  const auto look = [&](std::string_view name, const auto& inner) {
-    if (found) return;
-    if (const auto rest = way(inner))
-      found = std::string(name) + (rest->empty() || rest->starts_with('[') ? "" : ".") + *rest;
-  };
+bool has_zero(const T& value, std::string& path) {
+  bool found = false;
   if constexpr (HasFields<T>) {
-    each_field(value, look);
+    each_field(value, [&](const char* name, const auto& inner) {
+      if (!found && has_zero(inner, path)) found = found_in(name, path);
+    });
   } else if constexpr (requires { typename T::mapped_type; }) {
-    for (const auto& [key, inner] : value) {
-      look(key, key);
-      look(key, inner);
-    }
+    for (const auto& [key, inner] : value)
+      if (has_zero(key, path) || has_zero(inner, path)) return found_in(key, path);
   } else if constexpr (requires { value.has_value(); }) {
-    if (value) found = way(*value);
+    found = value && has_zero(*value, path);
   } else if constexpr (requires { value.data(); }) {
-    for (std::size_t i = 0; i < value.size(); ++i) look("[" + std::to_string(i) + "]", value[i]);
+    for (std::size_t i = 0; i < value.size(); ++i)
+      if (has_zero(value[i], path)) return found_in("[" + std::to_string(i) + "]", path);
   }
   return found;
 }
 
+template <class T>
+std::string path_to_zero(const T& value) {
+  std::string path;
+  has_zero(value, path);
+  return path;
+}
+
 }  // namespace
 
-std::string zero_byte_in(const Task& task) { return way(task).value_or(""); }
-std::string zero_byte_in(const std::map<std::string, std::string>& texts) { return way(texts).value_or(""); }
+std::string zero_byte_in(const Task& task) { return path_to_zero(task); }
+std::string zero_byte_in(const std::map<std::string, std::string>& texts) { return path_to_zero(texts); }
 
 }  // namespace core::model

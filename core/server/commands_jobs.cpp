@@ -24,9 +24,15 @@ Status check_eval_priority(std::int64_t priority) {
   return Error{Errc::invalid, "Eval priority must be between 1 and 100 inclusively"};
 }
 
-// A job that names no pool gets that of its namespace.
-Status settle_pool(model::Job& job, const model::StateView& view) {
-  const auto pools = model::pools_of(view, job.ns);
+// Checks the job against its namespace and its pool. A job that names no pool gets that of its namespace.
+Status settle_place(model::Job& job, const model::StateView& view) {
+  std::optional<model::Namespace> ns;
+  model::NamespacePools pools;
+  if (const auto record = view.record({model::RecordKind::name_space, job.ns})) {
+    ns = model::from_record<model::Namespace>(*record);
+    if (auto stored = model::pools_of(*ns); stored.ok()) pools = std::move(*stored);
+  }
+  TRY(model::check_place(job, ns));
   if (job.node_pool.empty()) job.node_pool = pools.default_pool;
   if (!sched::may_use_pool(pools, job.node_pool))
     return Error{Errc::rejected, "used node pool " + quoted(job.node_pool) + " is not allowed in namespace " +
@@ -93,8 +99,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   TRY(check_job(job));
   const auto stored = s.view.job(model::key(job));
   if (stored) TRY(model::check_update(*stored, job));
-  TRY(model::check_place(job, s.view.record({model::RecordKind::name_space, job.ns})));
-  TRY(settle_pool(job, s.view));
+  TRY(settle_place(job, s.view));
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
   job.consul_token.clear();
   job.vault_token.clear();

@@ -240,7 +240,7 @@ TEST_CASE("whatever a job can say is obeyed, refused or warned of", "[model][job
   for (const auto& path : paths) {
     auto job = usual;
     change(job, path);
-    const bool told = !validate(job).empty() || !warnings(job).empty() || !check_place(job, nullptr).ok() ||
+    const bool told = !validate(job).empty() || !warnings(job).empty() || !check_place(job, {}).ok() ||
                       !check_pool(job, nullptr).ok();
     INFO(path << (told ? " is obeyed, and complained of" : " has no effect, and nobody says so"));
     if (!told) CHECK(obeyed(path));
