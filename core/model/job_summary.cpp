@@ -50,10 +50,12 @@ JobSummary summarize(const Job& job, const std::vector<AllocPtr>& allocs,
   return out;
 }
 
-std::string job_stub_to_api(const Job& job, const JobSummary& summary) {
+namespace {
+
+std::string job_stub(const Job& job, const JobSummary* summary) {
   json::Writer w;
-  const auto member = [&](const char* name, const auto& value) {
-    w.key(name);
+  const auto member = [&](json::Name name, const auto& value) {
+    w.field(name);
     core::encode(w, value);
   };
   w.begin_object();
@@ -69,15 +71,22 @@ std::string job_stub_to_api(const Job& job, const JobSummary& summary) {
   member("Periodic", job.periodic.has_value());
   member("ParameterizedJob", job.parameterized.has_value() && !job.dispatched);
   member("Stop", job.stop);
-  member("Status", job.status);
-  member("StatusDescription", job.status_description);
-  member("JobSummary", summary);
+  if (summary != nullptr) {
+    member("Status", job.status);
+    member("StatusDescription", job.status_description);
+    member("JobSummary", *summary);
+  }
   member("CreateIndex", job.create_index);
-  member("ModifyIndex", job.modify_index);
+  if (summary != nullptr) member("ModifyIndex", job.modify_index);
   member("JobModifyIndex", job.job_modify_index);
   member("SubmitTime", job.submit_time);
   w.end_object();
   return w.take();
 }
+
+}  // namespace
+
+std::string job_stub_to_api(const Job& job, const JobSummary& summary) { return job_stub(job, &summary); }
+std::string job_stub_of_version(const Job& job) { return job_stub(job, nullptr); }
 
 }  // namespace core::model

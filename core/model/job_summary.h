@@ -60,5 +60,7 @@ JobSummary summarize(const Job& job, const std::vector<AllocPtr>& allocs,
                      const std::map<std::string, std::int64_t>& queued);
 // The API's list stub of a job as JSON text.
 std::string job_stub_to_api(const Job& job, const JobSummary& summary);
+// The same without the members that change while a version is current: status, summary and ModifyIndex.
+std::string job_stub_of_version(const Job& job);
 
 }  // namespace core::model

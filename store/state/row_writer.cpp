@@ -32,13 +32,6 @@ class Texts {
 
 std::string last_sql(const TableSpec& table) { return "SELECT max(seq) FROM " + std::string(table.name); }
 
-std::int64_t digest_of(const TableSpec& table, std::span<const Bound> bound) {
-  std::vector<Value> values;
-  values.reserve(bound.size());
-  for (const auto& value : bound) values.push_back(value.value());
-  return row_digest(table, values);
-}
-
 }  // namespace
 
 RowWriter::Written& RowWriter::written(const TableSpec& table) { return written_[place_of(table)]; }
@@ -53,18 +46,26 @@ Result<std::int64_t> RowWriter::next_seq(const TableSpec& table) {
   return ++last;
 }
 
+Status RowWriter::write(const TableSpec& table, std::string_view sql, std::span<const Bound> values,
+                        std::int64_t seq) {
+  bound_.assign(values.begin(), values.end());
+  if (table.has_seq()) bound_.emplace_back(seq);
+  digested_.clear();
+  for (const auto& value : bound_) digested_.push_back(value.value());
+  const auto digest = row_digest(table, digested_);
+  bound_.emplace_back(digest);
+  TRY(db_.run_all(sql, bound_));
+  written(table).change.add(digest);
+  return core::ok_status();
+}
+
 Result<std::int64_t> RowWriter::insert_values(const TableSpec& table, std::span<const Bound> values) {
   static const Texts kTexts(insert_sql);
   std::int64_t seq = 0;
-  std::vector<Bound> all(values.begin(), values.end());
   if (table.has_seq()) {
     TRY(seq, next_seq(table));
-    all.emplace_back(seq);
   }
-  const auto digest = digest_of(table, all);
-  all.emplace_back(digest);
-  TRY(db_.run_all(kTexts.of(table), all));
-  written(table).change.add(digest);
+  TRY(write(table, kTexts.of(table), values, seq));
   return seq;
 }
 
@@ -80,13 +81,8 @@ Result<std::int64_t> RowWriter::update_values(const TableSpec& table, std::span<
     seq = row.integer(0);
     before = row.integer(1);
   }
-  std::vector<Bound> all(values.begin(), values.end());
-  all.emplace_back(seq);
-  const auto digest = digest_of(table, all);
-  all.emplace_back(digest);
-  TRY(db_.run_all(kUpdate.of(table), all));
+  TRY(write(table, kUpdate.of(table), values, seq));
   written(table).change.drop(before);
-  written(table).change.add(digest);
   return seq;
 }
 

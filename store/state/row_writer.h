@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "store/state/row_digest.h"
 #include "store/state/tables.h"
@@ -50,11 +51,16 @@ class RowWriter {
   };
   Result<std::int64_t> insert_values(const TableSpec& table, std::span<const Bound> values);
   Result<std::int64_t> update_values(const TableSpec& table, std::span<const Bound> values);
+  // Runs the statement with the values, `seq` if the table has one, and their digest.
+  Status write(const TableSpec& table, std::string_view sql, std::span<const Bound> values, std::int64_t seq);
   Written& written(const TableSpec& table);
   Result<std::int64_t> next_seq(const TableSpec& table);
 
   Connection& db_;
   std::array<Written, kTables.size()> written_;
+  // Of the row that is being written; members, so that no row allocates them.
+  std::vector<Bound> bound_;
+  std::vector<Value> digested_;
 };
 
 }  // namespace store::state

@@ -7,7 +7,6 @@
 
 #include "core/model/chain.h"
 #include "store/state/rows.h"
-#include "store/state/splice.h"
 
 namespace store::state {
 namespace {
@@ -53,11 +52,6 @@ Status with_stored(Connection& db, const Table& table, std::string_view sql, std
   return core::ok_status();
 }
 
-std::string stub_of(const model::Job& job) {
-  return without(model::job_stub_to_api(job, {}),
-                 {"Status", "StatusDescription", "JobSummary", "ModifyIndex"});
-}
-
 // For changes of the job's status that leave its specification as it is.
 Status update_status(RowWriter& rows, const model::Job& job, const model::JobSummary& summary) {
   static const auto kSelect = select_sql(kJobTable) + " WHERE namespace = ?1 AND id = ?2";
@@ -88,8 +82,8 @@ Status put_version(RowWriter& rows, const model::JobKey& key, const Version& v, 
 
 Status insert_version(RowWriter& rows, const model::JobKey& key, const Version& v) {
   ASSERT(v.body != nullptr);
-  const auto doc = without(core::to_compact_json(*v.body),
-                           {"Status", "StatusDescription", "Stable", "VersionTag", "ModifyIndex"});
+  const auto doc =
+      core::to_compact_json(*v.body, {"Status", "StatusDescription", "Stable", "VersionTag", "ModifyIndex"});
   return put_version(rows, key, v, doc, v.submission ? MaybeText(*v.submission) : std::nullopt, Put::insert);
 }
 
@@ -170,7 +164,8 @@ Status write_job(RowWriter& rows, const JobWrites& job) {
   TRY(write_versions(rows, job));
   if (mark.now && !mark.whole) return update_status(rows, *mark.now, job.summary);
   if (mark.now)
-    return put_job(rows, *mark.now, job.summary, stub_of(*mark.now), mark.fresh ? Put::insert : Put::update);
+    return put_job(rows, *mark.now, job.summary, model::job_stub_of_version(*mark.now),
+                   mark.fresh ? Put::insert : Put::update);
   if (!mark.fresh) TRY(rows.remove(kJobTable, "namespace = ?1 AND id = ?2", {job.key.ns, job.key.id.text}));
   return core::ok_status();
 }
