@@ -58,7 +58,7 @@ class BlockedEvals {
   bool missed_unblock(const model::Evaluation& eval) const;
   model::EvalPtr take(const model::JobKey& job);
 
-  std::map<model::JobKey, Blocked> by_job_;
+  std::map<model::JobKey, Blocked, model::IdFirst> by_job_;
   std::map<Arrival, model::JobKey> by_arrival_;
   std::map<model::JobKey, std::set<model::JobKey>> waiting_;  // which jobs wait for this one
   Arrival arrivals_ = 0;

@@ -78,8 +78,9 @@ void write_lifecycles(json::Writer& w, const Allocation& alloc) {
   for (const auto& [name, resources] : *alloc.task_resources) {
     w.key(name);
     std::optional<Lifecycle> lifecycle;
-    for (const auto& task : group ? group->tasks : std::vector<Task>())
-      if (task.name == name) lifecycle = task.lifecycle;
+    if (group != nullptr)
+      for (const auto& task : group->tasks)
+        if (task.name == name) lifecycle = task.lifecycle;
     encode(w, lifecycle);
   }
   w.end_object();

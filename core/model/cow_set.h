@@ -11,6 +11,7 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <memory>
@@ -25,7 +26,12 @@ namespace core::model {
 
 // The first 8 bytes, big-endian, so that numbers order as the texts do.
 inline std::uint64_t text_head(std::string_view text) {
+  static_assert(std::endian::native == std::endian::little);
   std::uint64_t head = 0;
+  if (text.size() >= sizeof head) {
+    std::memcpy(&head, text.data(), sizeof head);
+    return __builtin_bswap64(head);
+  }
   for (std::size_t i = 0; i < sizeof head; ++i)
     head = head << 8 | (i < text.size() ? static_cast<std::uint8_t>(text[i]) : 0);
   return head;
@@ -113,6 +119,19 @@ class CowSet {
     const T& first() const { return *smallest; }
   };
   struct Node {
+    explicit Node(std::uint64_t made_in) : generation(made_in) {}
+    Node(const Node&) = delete;
+    ~Node() { prefetch_counts(); }
+    // Each atomic change of a reference count waits for its cache miss, so ask for all counts at once.
+    // make_shared puts them just before the object.
+    void prefetch_counts() const {
+      const auto prefetch = [](const void* object) {
+        __builtin_prefetch(static_cast<const char*>(object) - 1, 1);
+      };
+      for (const auto& entry : items) prefetch(entry.item.get());
+      for (const auto& child : children) prefetch(child.node.get());
+    }
+
     std::uint64_t generation;
     std::vector<Entry> items;     // of a leaf
     std::vector<Child> children;  // of an inner node
@@ -157,10 +176,14 @@ template <class T, class Order>
 template <class Slot>
 std::size_t CowSet<T, Order>::lower_bound(const std::vector<Slot>& slots, std::uint64_t head,
                                           const Key& key) {
-  const auto below = [&](const Slot& slot) {
-    return slot.head != head ? slot.head < head : Order::key(slot.first()) < key;
-  };
-  return static_cast<std::size_t>(std::partition_point(slots.begin(), slots.end(), below) - slots.begin());
+  // Counting reads all cache lines of the node at once; a binary search would wait for one after the other.
+  auto first = slots.begin(), last = first;
+  for (const auto& slot : slots) {
+    first += slot.head < head;
+    last += slot.head <= head;
+  }
+  const auto below = [&](const Slot& slot) { return Order::key(slot.first()) < key; };
+  return static_cast<std::size_t>(std::partition_point(first, last, below) - slots.begin());
 }
 
 template <class T, class Order>
@@ -213,8 +236,14 @@ bool CowSet<T, Order>::scan_node(const Node& node, const Key* from, Visit&& visi
 template <class T, class Order>
 void CowSet<T, Order>::own(NodePtr& node) {
   if (node->generation == generation_) return;
-  node = std::make_shared<Node>(*node);
-  node->generation = generation_;
+  auto copy = std::make_shared<Node>(generation_);
+  node->prefetch_counts();
+  const auto with_room = [](const auto& from, auto& to) {
+    to.reserve(from.size() + 1);
+    to = from;
+  };
+  node->leaf() ? with_room(node->items, copy->items) : with_room(node->children, copy->children);
+  node = std::move(copy);
 }
 
 // REQUIRES: not empty.
@@ -230,10 +259,10 @@ void CowSet<T, Order>::put(Item item) {
   const auto key = Order::key(*item);
   Entry entry{head_of(key), item};  // `item` owns what `key` refers to
   auto& root = view_.root_;
-  if (!root) root = std::make_shared<Node>(Node{generation_, {}, {}});
+  if (!root) root = std::make_shared<Node>(generation_);
   auto right = put_below(root, entry, key);
   if (!right) return;
-  auto above = std::make_shared<Node>(Node{generation_, {}, {}});
+  auto above = std::make_shared<Node>(generation_);
   above->children.push_back(child_of(std::move(root)));
   above->children.push_back(child_of(std::move(right)));
   root = std::move(above);
@@ -248,7 +277,7 @@ void CowSet<T, Order>::fill(std::vector<Entry> entries) {
   std::uint64_t last = 0;
   for (std::size_t at = 0; at < entries.size();) {
     const auto end = std::min(entries.size(), at + kItems);
-    auto leaf = std::make_shared<Node>(Node{generation_, {}, {}});
+    auto leaf = std::make_shared<Node>(generation_);
     leaf->items.reserve(end - at);
     for (; at < end; ++at) {
       ASSERT(last <= entries[at].head);
@@ -262,7 +291,7 @@ void CowSet<T, Order>::fill(std::vector<Entry> entries) {
     for (std::size_t at = 0; at < level.size(); at += kChildren) {
       const auto begin = level.begin() + static_cast<std::ptrdiff_t>(at);
       const auto end = level.begin() + static_cast<std::ptrdiff_t>(std::min(level.size(), at + kChildren));
-      auto node = std::make_shared<Node>(Node{generation_, {}, {}});
+      auto node = std::make_shared<Node>(generation_);
       node->children.assign(std::make_move_iterator(begin), std::make_move_iterator(end));
       above.push_back(child_of(std::move(node)));
     }
@@ -309,7 +338,7 @@ typename CowSet<T, Order>::NodePtr CowSet<T, Order>::split(std::vector<Slot>& sl
                                                            bool appended) {
   if (slots.size() <= limit) return nullptr;
   const auto keep = slots.begin() + static_cast<std::ptrdiff_t>(appended ? limit : slots.size() / 2);
-  auto right = std::make_shared<Node>(Node{generation_, {}, {}});
+  auto right = std::make_shared<Node>(generation_);
   ((*right).*member).assign(std::make_move_iterator(keep), std::make_move_iterator(slots.end()));
   slots.erase(keep, slots.end());
   return right;

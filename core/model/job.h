@@ -340,6 +340,13 @@ struct JobKey {
     visit("JobID", &JobKey::id);
   }
 };
+// For large maps that are only searched: most jobs are in one namespace, so this compares half as many texts.
+struct IdFirst {
+  bool operator()(const JobKey& a, const JobKey& b) const {
+    const auto order = a.id.text.compare(b.id.text);
+    return order != 0 ? order < 0 : a.ns < b.ns;
+  }
+};
 inline JobKey key(const Job& job) { return {job.ns, job.id}; }
 
 // Sets defaults as a Nomad 1.1.0 server does, by job type, names an unnamed job after its id, and rewrites

@@ -40,6 +40,7 @@ void Overlay::add(const Plan& plan) {
 }
 
 void Overlay::refer_to(const Plan& plan) {
+  if (plan.placements.empty() && plan.stops.empty()) return;
   if (!only_creates(plan)) return add(plan);
   for (const auto& placement : plan.placements) added_[placement.node_id] += amount(plan, placement);
   folded_.push_back(&plan);

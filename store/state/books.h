@@ -124,7 +124,7 @@ struct ComingRestore {
 struct Books {
   Position position;
   TimeTable times;
-  std::map<model::JobKey, JobBook> jobs;  // includes purged jobs that still have allocations
+  std::map<model::JobKey, JobBook, model::IdFirst> jobs;  // also purged jobs that still have allocations
   std::map<std::string, Collection> collections;
   std::deque<model::RequestPtr> requests;  // requests with a known outcome, oldest first
   std::array<Index, kTableCount> table_indexes{};
