@@ -88,7 +88,8 @@ void Candidates::collect(std::uint64_t rotation) {
     if (available[i] > 0) filtered_.nodes_available[fleet_.roster()->datacenters()[i]] = available[i];
 }
 
-double Candidates::affinity(HostIndex host) const {
+// Not inlined: judge_all() would take in all the code of constraints.
+[[gnu::noinline]] double Candidates::affinity(HostIndex host) const {
   const auto& at = fleet_.hosts()[host];
   if (affinity_by_class_.empty()) return affinities_.score(*at.node);
   auto& known = affinity_by_class_[at.computed_class];
