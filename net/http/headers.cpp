@@ -26,6 +26,18 @@ Field field_at(std::string_view wire, std::size_t at) {
   return {at, end + 2, line.substr(0, colon), core::ascii::trim(line.substr(colon + 2), " \t")};
 }
 
+// Where the first field of that name starts, from `at` on; else the end. Most names that a request is asked
+// for are absent, so other fields are skipped without being taken apart.
+std::size_t next_named(std::string_view wire, std::string_view name, std::size_t at) {
+  while (at + name.size() < wire.size()) {
+    if (wire[at + name.size()] == ':' && same_name(wire.substr(at, name.size()), name)) return at;
+    const auto end = wire.find('\n', at);
+    ASSERT(end != std::string_view::npos);
+    at = end + 1;
+  }
+  return wire.size();
+}
+
 bool is_control(char c) { return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f; }
 
 void append_clean(core::Bytes& out, std::string_view value) {
@@ -69,12 +81,9 @@ void Headers::remove(std::string_view name) {
 }
 
 std::optional<std::string_view> Headers::find(std::string_view name) const {
-  for (std::size_t at = 0; at < wire_.size();) {
-    const auto field = field_at(wire_, at);
-    if (same_name(field.name, name)) return field.value;
-    at = field.end;
-  }
-  return std::nullopt;
+  const auto at = next_named(wire_, name, 0);
+  if (at == wire_.size()) return std::nullopt;
+  return field_at(wire_, at).value;
 }
 
 bool Headers::has_token(std::string_view name, std::string_view token) const {

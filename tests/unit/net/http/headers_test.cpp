@@ -19,6 +19,15 @@ TEST_CASE("header names compare without case and the first field wins", "[http][
   CHECK(h.wire() == "X-A: 3\r\n");
 }
 
+TEST_CASE("a name inside a value or another name is no field", "[http][headers]") {
+  Headers h;
+  h.add("A", "Host: x");
+  h.add("X-Host", "y");
+  CHECK_FALSE(h.find("Host").has_value());
+  h.add("Host", "");
+  CHECK(h.find("Host") == "");
+}
+
 TEST_CASE("a value cannot end its line", "[http][headers]") {
   Headers h;
   h.add("X-A", "one\r\nX-Evil: two");
