@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Runs two functions at the same time, on two threads. Used only to load or create a state and to replay the
-// log; the store starts no other threads. Data that both functions write must be split between them, or
-// atomic.
+// Runs two functions at the same time, on two threads. Used only to load a large state and to replay the log;
+// the store starts no other threads. Data that both functions write must be split between them, or atomic.
 #pragma once
 
 #include <functional>

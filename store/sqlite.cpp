@@ -29,8 +29,6 @@ constexpr std::size_t kStatementsKept = 512;
 constexpr std::size_t kSqlShown = 120;
 // Instructions of SQLite's virtual machine between two calls of `between`: some 60 rows copied.
 constexpr int kInstructionsBetween = 256;
-// The header says whether the database uses a write-ahead log (2) or not (1). In memory there can be none.
-constexpr std::size_t kHeaderBytes = 100, kWriteFormat = 18, kReadFormat = 19;
 
 Errc code_of(int result, int system_error) {
   switch (result & 0xff) {
@@ -278,7 +276,7 @@ Status set_journal(Connection& db, const SqliteOptions& options) {
   if (mode != wanted && mode != "memory")  // a database in memory supports no other mode
     return Error{Errc::io, db.path() + ": the journal stays " + mode.value_or("unknown")};
   const bool normal = options.wal && !options.sync_every_commit;
-  TRY(db.execute(normal ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = FULL"));
+  if (options.synced) TRY(db.execute(normal ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = FULL"));
   TRY(db.execute("PRAGMA wal_autocheckpoint = " + std::to_string(options.checkpoint_pages)));
   // After a burst of writes SQLite truncates the log file to this size when it next reuses it.
   return db.execute("PRAGMA journal_size_limit = 67108864");
@@ -313,6 +311,7 @@ Result<Connection> Connection::open(const std::string& path, const SqliteOptions
   // No temporary files next to the database, no functions with side effects called from the schema of a file,
   // and damaged pages are reported when they are read.
   TRY(db.execute("PRAGMA temp_store = MEMORY; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON"));
+  if (!options.synced) TRY(db.execute("PRAGMA synchronous = OFF"));
   if (options.application_id != 0) TRY(check_application(db, options));
   TRY(set_journal(db, options));
   TRY(db.get_integer("SELECT count(*) FROM sqlite_schema"));  // the first read: fails if this is no database
@@ -320,6 +319,8 @@ Result<Connection> Connection::open(const std::string& path, const SqliteOptions
 }
 
 Result<Connection> Connection::from_bytes(ByteView bytes, const SqliteOptions& options) {
+  // The header says whether the database uses a write-ahead log (2) or not (1). In memory there can be none.
+  constexpr std::size_t kHeaderBytes = 100, kWriteFormat = 18, kReadFormat = 19;
   if (bytes.size() < kHeaderBytes) return Error{Errc::corrupt, "too short for a database"};
   TRY(auto db, open(":memory:", {.cache_kib = options.cache_kib}));
   auto* const copy = static_cast<unsigned char*>(sqlite3_malloc64(bytes.size()));
@@ -338,16 +339,6 @@ Result<Connection> Connection::from_bytes(ByteView bytes, const SqliteOptions& o
   if (options.application_id != 0) TRY(check_application(db, options));
   TRY(db.get_integer("SELECT count(*) FROM sqlite_schema"));
   return db;
-}
-
-Result<core::Bytes> Connection::to_bytes() {
-  sqlite3_int64 size = 0;
-  const std::unique_ptr<void, void (*)(void*)> copy(sqlite3_serialize(state_->handle(), "main", &size, 0),
-                                                    sqlite3_free);
-  if (!copy) return Error{Errc::io, path() + ": cannot be copied into memory"};
-  core::Bytes bytes(static_cast<const char*>(copy.get()), static_cast<std::size_t>(size));
-  bytes[kWriteFormat] = bytes[kReadFormat] = 2;
-  return bytes;
 }
 
 Status Connection::execute(const std::string& sql) {

@@ -134,6 +134,8 @@ struct SqliteOptions {
   std::size_t cache_kib = 8 * 1024;
   // Pages in the write-ahead log at which a commit copies it into the database file, which takes two syncs.
   std::size_t checkpoint_pages = 1000;
+  // Off: nothing is synced. For a file that the caller syncs and renames once it is complete.
+  bool synced = true;
 };
 
 class Connection {
@@ -142,8 +144,6 @@ class Connection {
   static core::Result<Connection> open(const std::string& path, const SqliteOptions& options);
   // Opens a database in memory that starts as a copy of the database in `bytes`.
   static core::Result<Connection> from_bytes(core::ByteView bytes, const SqliteOptions& options);
-  // The bytes of a file that holds this database, with a write-ahead log as its journal.
-  core::Result<core::Bytes> to_bytes();
   Connection(Connection&&) noexcept;
   Connection& operator=(Connection&&) noexcept;
   ~Connection();  // REQUIRES: all its queries are destroyed

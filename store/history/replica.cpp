@@ -46,8 +46,7 @@ Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Shelf& shelf, con
                                                std::string path, const state::Omitted& omitted) {
   std::unique_ptr<Replica> out(new Replica(env, std::move(path), mark.last.index));
   if (mark.last.index == Index{}) {
-    TRY(const auto image, state::empty_image());
-    TRY(state::create_from(env, image, out->path_));
+    TRY(state::create_empty(env, out->path_));
   } else {
     TRY(const auto file, shelf.open(mark));
     TRY(copy_mark(env, *file, out->path_));

@@ -68,21 +68,20 @@ Status recover_from_image(Env& env, const std::string& image, const std::string&
   return env.sync_directory(directory_of(live));
 }
 
-Result<core::Bytes> empty_image() {
-  TRY(auto db, Connection::open(":memory:", {.application_id = kApplicationId}));
-  TRY(migrate(db));
-  return db.to_bytes();
-}
-
-Status create_from(Env& env, core::ByteView image, const std::string& live) {
+Status create_empty(Env& env, const std::string& live) {
   // SQLite would apply a write-ahead log that was left behind to the new database.
   TRY(const bool orphaned, env.exists(live + "-wal"));
   if (orphaned) TRY(discard(env, live));
   const auto incoming = live + ".incoming";
-  TRY(const auto file, env.open(incoming, Open::replace));
-  TRY(file->write_at(0, image));
-  TRY(file->sync());
-  TRY(file->close());
+  for (const auto* suffix : {"", "-journal", "-wal", "-shm"}) TRY(remove_if_there(env, incoming + suffix));
+  {
+    TRY(auto db, Connection::open(incoming, {.application_id = kApplicationId, .synced = false}));
+    TRY(migrate(db));
+  }
+  {
+    TRY(auto file, env.open(incoming, Open::write));
+    TRY(file->sync());
+  }
   return env.rename(incoming, live);
 }
 

@@ -27,11 +27,9 @@ core::Status check_image(const std::string& path);
 // the new one, or none; in the last case call this again. REQUIRES: no connection to `live` is open.
 core::Status recover_from_image(Env& env, const std::string& image, const std::string& live);
 
-// The bytes of an empty state database. Touches no file.
-core::Result<core::Bytes> empty_image();
-// Creates the state database with one sync; creating it in place takes a dozen. A crash leaves a
+// Creates an empty state database with one sync; creating it in place takes a dozen. A crash leaves a
 // complete database or none. REQUIRES: no file at `live`.
-core::Status create_from(Env& env, core::ByteView image, const std::string& live);
+core::Status create_empty(Env& env, const std::string& live);
 
 // Renames a state database that was found damaged while in use to <live>.damaged, so that the next start
 // builds a new one. Connections to it may still be open.

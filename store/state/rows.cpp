@@ -21,7 +21,6 @@ Status write_rows(Connection& db, const Writes& writes) {
 }
 
 Status load_rows(Connection& db, model::Cluster& cluster, Books& books) {
-  TRY(const auto reading, Transaction::begin(db, Transaction::Kind::read));  // one lock for all statements
   TRY(load_meta(db, books));
   TRY(load_requests(db, cluster, books));
   TRY(load_nodes(db, cluster));

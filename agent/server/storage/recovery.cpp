@@ -119,15 +119,10 @@ Result<Read> read(store::Env& env, const std::string& directory, const std::stri
     store::by_two(state, past);
     return out;
   }
-  TRY(const bool there, env.exists(path));
-  Result<core::Bytes> image = Error{};
-  // A new log waits for several syncs, during which the schema is made.
-  there ? past() : store::by_two(past, [&] { image = store::state::empty_image(); });
+  past();
   if (!out.past.ok()) return out;
-  if (!there) {
-    TRY(const auto bytes, std::move(image));
-    TRY(store::state::create_from(env, bytes, path));
-  }
+  TRY(const bool there, env.exists(path));
+  if (!there) TRY(store::state::create_empty(env, path));
   state();
   return out;
 }

@@ -131,7 +131,7 @@ TEST_CASE("an empty database is made whole, and not beside an orphaned write-ahe
     REQUIRE(orphan.ok());
     REQUIRE((*orphan)->write_at(0, "left behind").ok());
   }
-  REQUIRE(store::state::create_from(env, *store::state::empty_image(), path).ok());
+  REQUIRE(store::state::create_empty(env, path).ok());
   CHECK(!*env.exists(path + "-wal"));
   CHECK(!*env.exists(path + ".incoming"));
   auto state = StateMachine::open(path);
