@@ -10,7 +10,6 @@ namespace net::http {
 namespace {
 
 struct Field {
-  std::size_t start = 0;
   std::size_t end = 0;  // after the "\r\n"
   std::string_view name;
   std::string_view value;
@@ -23,7 +22,7 @@ Field field_at(std::string_view wire, std::size_t at) {
   const auto line = wire.substr(at, end - at);
   const auto colon = line.find(": ");
   ASSERT(colon != std::string_view::npos);
-  return {at, end + 2, line.substr(0, colon), core::ascii::trim(line.substr(colon + 2), " \t")};
+  return {end + 2, line.substr(0, colon), core::ascii::trim(line.substr(colon + 2), " \t")};
 }
 
 // Where the first field of that name starts, from `at` on; else the end. Most names that a request is asked
@@ -70,14 +69,8 @@ void Headers::set(std::string_view name, std::string_view value) {
 }
 
 void Headers::remove(std::string_view name) {
-  for (std::size_t at = 0; at < wire_.size();) {
-    const auto field = field_at(wire_, at);
-    if (same_name(field.name, name)) {
-      wire_.erase(field.start, field.end - field.start);
-    } else {
-      at = field.end;
-    }
-  }
+  for (auto at = next_named(wire_, name, 0); at < wire_.size(); at = next_named(wire_, name, at))
+    wire_.erase(at, field_at(wire_, at).end - at);
 }
 
 std::optional<std::string_view> Headers::find(std::string_view name) const {
