@@ -165,6 +165,8 @@ Status validate(const Node& node);
 Status check_secret(const Node& node, std::string_view secret);
 // The API's Node object and its list stub, as JSON text. SecretID is always "".
 std::string node_to_api(const Node& node, Shape shape = Shape::current);
+// The API's object without the members that change between two registrations.
+std::string node_without_status(const Node& node);
 // `with_resources` adds NodeResources and ReservedResources, as ?resources=true asks.
 std::string node_stub_to_api(const Node& node, bool with_resources = false, bool with_os = false);
 

@@ -173,32 +173,31 @@ void write_reserved_resources(json::Writer& w, const Node& node) {
   JsonMembers(members.under("Networks")).add("ReservedHostPorts", port_ranges(node.reserved.networks));
 }
 
-void write_identity(JsonMembers& members, const Node& node) {
+// `with_status`: also the members that change between two registrations.
+void write_identity(JsonMembers& members, const Node& node, bool with_status) {
   members.add("ID", node.id)
       .add("Datacenter", node.datacenter)
       .add("Name", node.name)
       .add("NodeClass", node.node_class)
-      .add("NodePool", node.node_pool)
-      .add("Drain", node.drain.has_value() || is_in_drain_mode(node.events))
-      .add("SchedulingEligibility", node.eligibility)
-      .add("Status", node.status)
-      .add("StatusDescription", node.status_description)
-      .add("Drivers", node.drivers)
-      .add("HostVolumes", node.host_volumes)
-      .add("LastDrain", last_drain(node.events))
-      .add("CreateIndex", node.create_index)
-      .add("ModifyIndex", node.modify_index);
+      .add("NodePool", node.node_pool);
+  if (with_status)
+    members.add("Drain", node.drain.has_value() || is_in_drain_mode(node.events))
+        .add("SchedulingEligibility", node.eligibility)
+        .add("Status", node.status)
+        .add("StatusDescription", node.status_description);
+  members.add("Drivers", node.drivers).add("HostVolumes", node.host_volumes);
+  if (with_status) members.add("LastDrain", last_drain(node.events));
+  members.add("CreateIndex", node.create_index);
+  if (with_status) members.add("ModifyIndex", node.modify_index);
 }
 
 std::string host_of(const std::string& address) { return address.substr(0, address.rfind(':')); }
 
-}  // namespace
-
-std::string node_to_api(const Node& node, Shape shape) {
+std::string node_json(const Node& node, bool with_status) {
   json::Writer w;
   {
     JsonMembers members(w);
-    write_identity(members, node);
+    write_identity(members, node, with_status);
     members.add("SecretID", std::string())
         .add("HTTPAddr", node.http_addr)
         .add("TLSEnabled", speaks_https(node))
@@ -209,12 +208,12 @@ std::string node_to_api(const Node& node, Shape shape) {
         .add("Devices", node.devices)
         .add("Links", node.links)
         .add("Meta", node.meta)
-        .add("ComputedClass", node.computed_class)
-        .add("DrainStrategy", node.drain)
-        .add("StatusUpdatedAt", node.status_updated_at.ns / 1'000'000'000)
-        .add("Events", node.events)
-        .add("CSIControllerPlugins", node.csi_controllers)
-        .add("CSINodePlugins", node.csi_nodes);
+        .add("ComputedClass", node.computed_class);
+    if (with_status)
+      members.add("DrainStrategy", node.drain)
+          .add("StatusUpdatedAt", node.status_updated_at.ns / 1'000'000'000)
+          .add("Events", node.events);
+    members.add("CSIControllerPlugins", node.csi_controllers).add("CSINodePlugins", node.csi_nodes);
     // What only Nomad's own clients have settings or uses for.
     members.add("CgroupParent", std::string("/nomad"))
         .add("NodeMaxAllocs", 0)
@@ -226,14 +225,23 @@ std::string node_to_api(const Node& node, Shape shape) {
     write_node_resources(members.under("NodeResources"), node, true);
     write_reserved_resources(members.under("ReservedResources"), node);
   }
-  return shape == Shape::current ? w.take() : to_v0_1_2(w.view()).value();
+  return w.take();
 }
+
+}  // namespace
+
+std::string node_to_api(const Node& node, Shape shape) {
+  auto text = node_json(node, true);
+  return shape == Shape::current ? std::move(text) : to_v0_1_2(text).value();
+}
+
+std::string node_without_status(const Node& node) { return node_json(node, false); }
 
 std::string node_stub_to_api(const Node& node, bool with_resources, bool with_os) {
   json::Writer w;
   {
     JsonMembers members(w);
-    write_identity(members, node);
+    write_identity(members, node, true);
     members.add("Address", host_of(node.http_addr));
     members.add("Version", std::string(node.attributes.find("nomad.version").value_or("")));
     if (with_resources) {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/base/json_members.h"
-#include "core/model/last_drain.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
-#include "store/state/splice.h"
 
 namespace store::state {
 namespace {
@@ -60,32 +57,12 @@ Result<Answer> list_nodes(Connection& db, const ListOptions& options) {
 }
 
 Result<Answer> get_node(Connection& db, const core::NodeId& id, Shape shape) {
-  Answer answer;
-  {
-    TRY(auto rows, db.query("SELECT " + columns(kNodeTable, "n") + ", " + columns(kNodeDocTable, "d") +
-                                " FROM node n JOIN node_doc d ON d.node = n.seq WHERE n.id = ?1",
-                            id.text));
-    TRY(const bool found, rows.step());
-    if (found) {
-      TRY(const auto row, read_row(kNodeTable, rows));
-      TRY(const auto document, read_row(kNodeDocTable, rows, width(kNodeTable)));
-      model::NodeEvents events;
-      TRY(read_json(row.events.value_or(""), events));
-      core::json::Writer w;
-      core::JsonMembers(w, without(document.doc, {"LastDrain"}))
-          .text("Status", row.status)
-          .text("StatusDescription", row.status_description)
-          .add("StatusUpdatedAt", row.status_updated_at / 1'000'000'000)
-          .text("SchedulingEligibility", row.eligibility)
-          .add("Drain", row.drain.has_value() || model::is_in_drain_mode(events))
-          .raw("DrainStrategy", row.drain.value_or(""))
-          .raw("Events", row.events.value_or(""))
-          .add("LastDrain", model::last_drain(events))
-          .add("ModifyIndex", row.modify_index);
-      answer.json = w.take();
-      answer.index = {row.modify_index};
-      return shaped(std::move(answer), shape);
-    }
+  TRY(const auto node, load_node(db, id.text));
+  if (node) {
+    Answer answer;
+    answer.json = model::node_to_api(*node, shape);
+    answer.index = node->modify_index;
+    return answer;
   }
   TRY(const auto index, table_index(db, Table::nodes));
   return missing(index);

@@ -2,7 +2,6 @@
 // node and node_doc. `doc` is the API object without the members that change after a registration. `stub` is
 // the list entry, ready to be sent.
 #include "store/state/rows.h"
-#include "store/state/splice.h"
 
 namespace store::state {
 namespace {
@@ -27,10 +26,7 @@ Result<std::int64_t> put_node(RowWriter& rows, const model::Node& node, Put how)
 
 Status insert_node(RowWriter& rows, const model::Node& node) {
   TRY(const auto seq, put_node(rows, node, Put::insert));
-  const auto doc = without(model::node_to_api(node),
-                           {"Status", "StatusDescription", "StatusUpdatedAt", "SchedulingEligibility",
-                            "Drain", "DrainStrategy", "Events", "LastDrain", "ModifyIndex"});
-  TRY(rows.insert(kNodeDocTable, {.node = seq, .doc = doc}));
+  TRY(rows.insert(kNodeDocTable, {.node = seq, .doc = model::node_without_status(node)}));
   return core::ok_status();
 }
 
