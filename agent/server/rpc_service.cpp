@@ -134,7 +134,7 @@ void RpcService::fetch(core::ByteView body, Done done) {
       allocs.push_back(std::move(alloc));
   core::json::Writer w(true);
   w.begin_object();
-  core::encode_members(w, cs::pack(allocs));
+  packer_.write_members(w, allocs);
   core::encode_members(w, cs::data_sources(allocs, *driver_.view()));
   w.end_object();
   done(w.take());

@@ -25,6 +25,7 @@
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
+#include "core/server/alloc_packer.h"
 #include "core/server/assignment_stream.h"
 #include "core/server/identity_claims.h"
 
@@ -105,6 +106,7 @@ class RpcService {
   VaultTokens& vault_;
   core::server::IdentitySettings tokens_;
   CsiDesk csi_;
+  core::server::AllocPacker packer_;
 };
 
 }  // namespace agent::server

@@ -101,9 +101,11 @@ inline constexpr std::size_t kReapIdsMax = 7281;
 // overtake them.
 inline constexpr std::size_t kPlansInFlightMax = 64;
 
-// Allocations a node asks for, or reports on, in one request: fits a frame with room to spare.
+// Allocations a node asks for in one request: fits a frame with room to spare.
 inline constexpr std::size_t kAllocFetchMax = 128;
-inline constexpr std::size_t kAllocReportMax = 256;
+// Of the texts of jobs that a server keeps for the next node that asks: those of a few thousand groups.
+inline constexpr std::size_t kJobPartsKeptBytes = 4 * kMiB;
+inline constexpr std::size_t kAllocReportMax = 256;  // allocations that a node reports on in one request
 
 // Versions of a job that can be looked at and gone back to, as many as Nomad keeps.
 inline constexpr std::size_t kJobVersionsKept = 6;

@@ -7,22 +7,6 @@
 
 namespace core::server {
 
-// An allocation comes with its group's part of the job only, shared by all of the same group and version.
-FetchedAllocs pack(const std::vector<model::AllocPtr>& allocs) {
-  FetchedAllocs out;
-  out.allocs.reserve(allocs.size());
-  model::JobParts parts;
-  std::map<std::tuple<model::JobKey, std::uint64_t, std::string>, std::uint32_t> numbers;
-  for (const auto& alloc : allocs) {
-    const auto [it, fresh] = numbers.try_emplace({alloc->job_key(), alloc->job_version, alloc->task_group},
-                                                 static_cast<std::uint32_t>(out.jobs.size()));
-    if (fresh) out.jobs.push_back(parts.of(alloc->job, alloc->task_group));
-    out.allocs.emplace_back(*alloc).metrics = {};  // large, and of no use to a client
-    out.job_of.push_back(it->second);
-  }
-  return out;
-}
-
 // Servers of earlier releases send whole jobs, so the group's part is taken out here, too.
 Result<std::vector<model::AllocPtr>> unpack(FetchedAllocs fetched) {
   if (fetched.job_of.size() != fetched.allocs.size())

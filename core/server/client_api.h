@@ -107,7 +107,6 @@ struct SignedIdentities {
   }
 };
 
-FetchedAllocs pack(const std::vector<model::AllocPtr>& allocs);
 // Gives each allocation its job. Errc::corrupt when `job_of` does not match `allocs` and `jobs`.
 Result<std::vector<model::AllocPtr>> unpack(FetchedAllocs fetched);
 

@@ -93,6 +93,30 @@ TEST_CASE("a client without its servers says so, keeps its tasks, and is back wi
   CHECK(await([] { return task_pid("stays-marker") == 0; }));
 }
 
+TEST_CASE("a client that was away while a job was purged and registered again runs the new job",
+          "[integration][client]") {
+  Pair pair;
+  pair.server.start();
+  pair.client.start();
+  REQUIRE(ready(pair.server, 1));
+  const auto job = [](const std::string& name) {
+    return api_job("reborn", "while :; do sleep 1; done # reborn-" + name);
+  };
+  REQUIRE(pair.server.put("/v1/jobs", job("first")).status == 200);
+  REQUIRE(await([&] { return client_status(pair.server, "reborn") == "running"; }));
+  pair.client.signal(SIGKILL);
+  REQUIRE(pair.client.wait() == -SIGKILL);
+  REQUIRE(pair.server.remove("/v1/job/reborn?purge=true").status == 200);
+  // Else the allocation would be updated, not stopped.
+  REQUIRE(await([&] { return has(pair.server.get("/v1/allocations").body, R"("DesiredStatus":"stop")"); }));
+  REQUIRE(pair.server.put("/v1/jobs", job("second")).status == 200);
+  REQUIRE(await([&] { return client_status(pair.server, "reborn") == "pending"; }));
+  pair.client.start();  // fetches both allocations at once
+  CHECK(await([] { return task_pid("reborn-second") != 0 && task_pid("reborn-first") == 0; }));
+  pair.server.remove("/v1/job/reborn?purge=true");
+  CHECK(await([] { return task_pid("reborn-marker") == 0; }));
+}
+
 TEST_CASE("a client that starts before its server finds it", "[integration][client]") {
   Pair pair;
   pair.client.start();
