@@ -32,12 +32,13 @@ core::Result<std::uint64_t> read_entries(store::Env& env, const std::string& dir
   TRY(auto listing, store::log::list_segments(env, directory + "/log"));
   if (!listing.unreadable.empty()) return listing.unreadable.front();
   const auto segments = listing.live.size();
+  core::Bytes buffer;
   for (std::size_t i = 0; i < segments; ++i) {
     auto& found = listing.live[i];
     std::optional<core::Index> must_reach;
     if (i + 1 < segments) must_reach = listing.live[i + 1].header.first.prev();
     TRY(const auto scan,
-        store::log::scan_segment(env, std::move(found.file), found.header, must_reach, on_entry));
+        store::log::scan_segment(env, std::move(found.file), found.header, must_reach, buffer, on_entry));
     if (scan.damage) return scan.damage->error();
   }
   return std::uint64_t{segments};

@@ -55,10 +55,15 @@ class File {
   // Exactly `size` bytes, or Errc::corrupt naming the offset where the file ends.
   Result<Bytes> read_exactly(std::uint64_t offset, std::size_t size_wanted) {
     Bytes bytes(size_wanted, '\0');
+    TRY(fill(offset, bytes));
+    return bytes;
+  }
+  // The same into memory of the caller: as many bytes as `bytes` has.
+  Status fill(std::uint64_t offset, Bytes& bytes) {
     TRY(const auto got, read_at(offset, bytes.data(), bytes.size()));
-    if (got == size_wanted) return bytes;
+    if (got == bytes.size()) return core::ok_status();
     return Error{Errc::corrupt, path() + ": ends at offset " + std::to_string(offset + got) + ", " +
-                                    std::to_string(size_wanted - got) + " bytes more were expected"};
+                                    std::to_string(bytes.size() - got) + " bytes more were expected"};
   }
 };
 

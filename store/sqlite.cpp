@@ -276,7 +276,7 @@ Status set_journal(Connection& db, const SqliteOptions& options) {
   if (mode != wanted && mode != "memory")  // a database in memory supports no other mode
     return Error{Errc::io, db.path() + ": the journal stays " + mode.value_or("unknown")};
   const bool normal = options.wal && !options.sync_every_commit;
-  if (options.synced) TRY(db.execute(normal ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = FULL"));
+  TRY(db.execute(normal ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = FULL"));
   TRY(db.execute("PRAGMA wal_autocheckpoint = " + std::to_string(options.checkpoint_pages)));
   // After a burst of writes SQLite truncates the log file to this size when it next reuses it.
   return db.execute("PRAGMA journal_size_limit = 67108864");
@@ -311,9 +311,9 @@ Result<Connection> Connection::open(const std::string& path, const SqliteOptions
   // No temporary files next to the database, no functions with side effects called from the schema of a file,
   // and damaged pages are reported when they are read.
   TRY(db.execute("PRAGMA temp_store = MEMORY; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON"));
-  if (!options.synced) TRY(db.execute("PRAGMA synchronous = OFF"));
+  if (options.draft) TRY(db.execute("PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY"));
   if (options.application_id != 0) TRY(check_application(db, options));
-  TRY(set_journal(db, options));
+  if (!options.draft) TRY(set_journal(db, options));
   TRY(db.get_integer("SELECT count(*) FROM sqlite_schema"));  // the first read: fails if this is no database
   return db;
 }

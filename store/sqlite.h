@@ -134,8 +134,9 @@ struct SqliteOptions {
   std::size_t cache_kib = 8 * 1024;
   // Pages in the write-ahead log at which a commit copies it into the database file, which takes two syncs.
   std::size_t checkpoint_pages = 1000;
-  // Off: nothing is synced. For a file that the caller syncs and renames once it is complete.
-  bool synced = true;
+  // Nothing is synced, and no journal is written. For a file that the caller syncs and renames once it is
+  // complete.
+  bool draft = false;
 };
 
 class Connection {

@@ -84,11 +84,12 @@ class Recovery {
 
   Result<std::vector<Segment>> scan(std::vector<FoundSegment>& live) {
     std::vector<Segment> segments;
+    Bytes buffer;
     for (std::size_t i = 0; i < live.size(); ++i) {
       std::optional<Index> must_reach;
       if (i + 1 < live.size()) must_reach = live[i + 1].header.first.prev();
       TRY(check_joint(segments, live[i]));
-      TRY(auto scan, scan_segment(env_, std::move(live[i].file), live[i].header, must_reach,
+      TRY(auto scan, scan_segment(env_, std::move(live[i].file), live[i].header, must_reach, buffer,
                                   [this](const Entry& entry) { return note(entry); }));
       if (scan.damage) return scan.damage->error();
       if (must_reach)

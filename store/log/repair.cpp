@@ -134,12 +134,13 @@ std::string Hole::describe() const {
 Result<std::optional<Hole>> find_hole(Env& env, const std::string& directory) {
   TRY(auto listing, list_segments(env, log_directory(directory)));
   if (!listing.unreadable.empty()) return listing.unreadable.front();
+  Bytes buffer;
   for (std::size_t i = 0; i < listing.live.size(); ++i) {
     const auto* next = i + 1 < listing.live.size() ? &listing.live[i + 1].header : nullptr;
     std::optional<Index> must_reach;
     if (next != nullptr) must_reach = next->first.prev();
-    TRY(const auto scan,
-        scan_segment(env, std::move(listing.live[i].file), listing.live[i].header, must_reach, ignore));
+    TRY(const auto scan, scan_segment(env, std::move(listing.live[i].file), listing.live[i].header,
+                                      must_reach, buffer, ignore));
     if (!scan.damage) continue;
     TRY(auto hole, measure(env, scan, next));
     return std::optional<Hole>(std::move(hole));
@@ -215,6 +216,7 @@ class Salvage {
   // there.
   Status walk(Listing& listing, SegmentHeader& next) {
     for (const auto& error : listing.unreadable) out_.reasons.push_back(error.detail);
+    Bytes buffer;
     for (std::size_t i = 0; i < listing.live.size(); ++i) {
       auto& found = listing.live[i];
       const bool joins = i == 0 ? found.header.first.prev() <= covered_
@@ -225,7 +227,8 @@ class Salvage {
       }
       std::optional<Index> must_reach;
       if (i + 1 < listing.live.size()) must_reach = listing.live[i + 1].header.first.prev();
-      TRY(const auto scan, scan_segment(env_, std::move(found.file), found.header, must_reach, ignore));
+      TRY(const auto scan,
+          scan_segment(env_, std::move(found.file), found.header, must_reach, buffer, ignore));
       const auto last = scan.segment.last();
       next = {next.generation, last.index.next(), last.term, scan.segment.last_digest(),
               i == 0 && scan.segment.empty()};

@@ -12,11 +12,6 @@ bool is_seal_of(ByteView bytes, const Digest& salt, const Segment& segment) {
   return seal && seal->index == segment.last().index && seal->digest == segment.last_digest();
 }
 
-Result<Bytes> read_whole(File& file) {
-  TRY(const auto size, file.size());
-  return file.read_exactly(0, size);
-}
-
 // Decides whether the bytes after the last readable entry are zeros, a seal, a torn write or damage.
 void judge_tail(Scan& scan, ByteView bytes, const Digest& salt, const Error& why) {
   const auto end = scan.segment.end();
@@ -61,9 +56,11 @@ Error Damage::error() const {
 }
 
 Result<Scan> scan_segment(Env& env, std::unique_ptr<File> file, const SegmentHeader& header,
-                          std::optional<Index> must_reach,
+                          std::optional<Index> must_reach, Bytes& bytes,
                           const std::function<Status(const Entry&)>& on_entry) {
-  TRY(const auto bytes, read_whole(*file));
+  TRY(const auto size, file->size());
+  bytes.resize(size);
+  TRY(file->fill(0, bytes));
   const auto salt = salt_of(header);
   const auto payload = std::make_shared<Bytes>();
   Scan scan{Segment(env, std::move(file), header, bytes.size()), std::nullopt, 0, kHeaderBytes, false};

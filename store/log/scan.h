@@ -40,8 +40,9 @@ Index proven_durable(ByteView bytes, const Digest& salt);
 
 // `must_reach`: the last entry before the next newer segment; everything after it is void. Empty for the
 // newest segment. `on_entry` is called for each verified entry; it may use the payload only during the call.
+// The file is read into `bytes`: new memory for each segment would take a third of a scan's time.
 Result<Scan> scan_segment(Env& env, std::unique_ptr<File> file, const SegmentHeader& header,
-                          std::optional<Index> must_reach,
+                          std::optional<Index> must_reach, Bytes& bytes,
                           const std::function<Status(const Entry&)>& on_entry);
 
 }  // namespace store::log

@@ -75,8 +75,10 @@ Status create_empty(Env& env, const std::string& live) {
   const auto incoming = live + ".incoming";
   for (const auto* suffix : {"", "-journal", "-wal", "-shm"}) TRY(remove_if_there(env, incoming + suffix));
   {
-    TRY(auto db, Connection::open(incoming, {.application_id = kApplicationId, .synced = false}));
+    TRY(auto db, Connection::open(incoming, {.application_id = kApplicationId, .draft = true}));
     TRY(migrate(db));
+    // The file remembers this. Set later, it would cost a journal and its syncs.
+    TRY(db.execute("PRAGMA journal_mode = WAL"));
   }
   {
     TRY(auto file, env.open(incoming, Open::write));

@@ -134,6 +134,11 @@ TEST_CASE("an empty database is made whole, and not beside an orphaned write-ahe
   REQUIRE(store::state::create_empty(env, path).ok());
   CHECK(!*env.exists(path + "-wal"));
   CHECK(!*env.exists(path + ".incoming"));
+  {
+    auto reader = store::Connection::open(path, {.access = store::Access::read_only});
+    REQUIRE(reader.ok());
+    CHECK(reader->get_text("PRAGMA journal_mode").value() == "wal");
+  }
   auto state = StateMachine::open(path);
   REQUIRE(state.ok());
   CHECK(state->applied().index == Index{0});
