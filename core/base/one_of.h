@@ -8,8 +8,9 @@
 //   extern template class OneOf<ShapeKinds>;  // in the header
 //   template class OneOf<ShapeKinds>;         // in one .cpp
 //
-// Large kinds are held on the heap: a job is moved some twenty times between the request and the state. A
-// OneOf that was moved from may only be destroyed, moved or assigned to.
+// Large kinds are held on the heap: a job is moved some twenty times between the request and the state. So
+// are kinds with a member `kRare`, which then take no room in all other values. A OneOf that was moved from
+// may only be destroyed, moved or assigned to.
 #pragma once
 
 #include <algorithm>
@@ -28,7 +29,9 @@ namespace core {
 
 namespace detail {
 template <class T>
-inline constexpr bool kBoxed = sizeof(T) > 256;
+concept Rare = T::kRare;
+template <class T>
+inline constexpr bool kBoxed = sizeof(T) > 256 || Rare<T>;
 template <class T>
 using Stored = std::conditional_t<kBoxed<T>, std::unique_ptr<T>, T>;
 }  // namespace detail

@@ -24,6 +24,7 @@ struct JobChanged {
   JobPtr job;
 };
 struct JobRemoved {
+  static constexpr bool kRare = true;
   JobKey job;
   JobPtr before = {};  // the last version; null if the state machine did not keep it
 };
@@ -31,6 +32,7 @@ struct NodeChanged {
   NodePtr node;
 };
 struct NodeRemoved {
+  static constexpr bool kRare = true;
   NodeId node;
   NodePtr before = {};
 };
@@ -38,6 +40,7 @@ struct EvalChanged {
   EvalPtr eval;
 };
 struct EvalRemoved {
+  static constexpr bool kRare = true;
   EvalId eval;
   JobKey job;
 };
@@ -46,6 +49,7 @@ struct AllocChanged {
   bool server_side = true;  // false: only what the client reports changed
 };
 struct AllocRemoved {
+  static constexpr bool kRare = true;
   AllocId alloc;
   NodeId node;
   JobKey job;
@@ -97,6 +101,8 @@ struct Change {
   Index index;  // of the log entry that caused it
   Fact fact;
 };
+// One batch of entries may make a hundred thousand of them.
+static_assert(sizeof(Change) <= 40);
 
 }  // namespace core::model
 

@@ -213,9 +213,8 @@ struct Cluster::Tables {
     evals.erase(c.eval.text);
   }
   void operator()(const AllocChanged& c) {
-    const auto before = allocs.now().find(c.alloc->id.text);
+    const auto before = allocs.put(c.alloc);
     if (before) forget(*before, *c.alloc);
-    allocs.put(c.alloc);
     allocs_by_job.put(c.alloc);
     allocs_by_node.put(c.alloc);
     allocs_by_eval.put(c.alloc);

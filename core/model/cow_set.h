@@ -84,8 +84,8 @@ class CowSet {
   CowSet(const CowSet&) = delete;
   CowSet& operator=(const CowSet&) = delete;
 
-  // Adds the item, or replaces the one with the same key.
-  void put(Item item);
+  // Adds the item, or replaces the one with the same key and returns that.
+  Item put(Item item);
   // How a set stores an item: the head of its key, and the pointer.
   struct Entry {
     std::uint64_t head;
@@ -254,18 +254,19 @@ typename CowSet<T, Order>::Child CowSet<T, Order>::child_of(NodePtr node) {
 }
 
 template <class T, class Order>
-void CowSet<T, Order>::put(Item item) {
+typename CowSet<T, Order>::Item CowSet<T, Order>::put(Item item) {
   ASSERT(item != nullptr);
   const auto key = Order::key(*item);
-  Entry entry{head_of(key), item};  // `item` owns what `key` refers to
+  Entry entry{head_of(key), std::move(item)};
   auto& root = view_.root_;
   if (!root) root = std::make_shared<Node>(generation_);
   auto right = put_below(root, entry, key);
-  if (!right) return;
+  if (!right) return std::move(entry.item);
   auto above = std::make_shared<Node>(generation_);
   above->children.push_back(child_of(std::move(root)));
   above->children.push_back(child_of(std::move(right)));
   root = std::move(above);
+  return nullptr;
 }
 
 // Builds the leaves first, then level by level; all nodes are full, except for the last of each level.
@@ -300,7 +301,7 @@ void CowSet<T, Order>::fill(std::vector<Entry> entries) {
   if (!level.empty()) view_.root_ = std::move(level.front().node);
 }
 
-// Returns the right half when the node had to be split.
+// Returns the right half when the node had to be split. Leaves the replaced item in `entry`, or null.
 template <class T, class Order>
 typename CowSet<T, Order>::NodePtr CowSet<T, Order>::put_below(NodePtr& node, Entry& entry, const Key& key) {
   own(node);
@@ -320,7 +321,7 @@ typename CowSet<T, Order>::NodePtr CowSet<T, Order>::put_in_leaf(Node& leaf, Ent
   auto& items = leaf.items;
   const auto i = lower_bound(items, entry.head, key);
   if (matches(items, i, entry.head, key)) {
-    items[i] = std::move(entry);
+    items[i].item.swap(entry.item);
     return nullptr;
   }
   const bool appended = i == items.size();

@@ -54,7 +54,7 @@ Result<Prepared> prepare(const DrainNode& command, Setting& s);
 Result<Prepared> prepare(const SetEligibility& command, Setting& s);
 Result<Prepared> prepare(const EvaluateNode& command, Setting& s);
 Result<Prepared> prepare(const PurgeNode& command, Setting& s);
-Result<Prepared> prepare(const UpdateAllocs& command, Setting& s);
+Result<Prepared> prepare(UpdateAllocs&& command, Setting& s);
 Result<Prepared> prepare(const StopAlloc& command, Setting& s);
 Result<Prepared> prepare(const MoveAllocs& command, Setting& s);
 Result<Prepared> prepare(const SendSnapshotPiece& command, Setting& s);

@@ -209,16 +209,17 @@ Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
       .collected_by = ""});
 }
 
-Result<Prepared> prepare(const UpdateAllocs& command, Setting& s) {
+Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
   TRY(authenticated(command.node, command.secret_id, s));
   model::AllocsUpdatedByClient event{.allocs = {}, .evals = {}};
   std::map<model::JobKey, model::JobPtr> failed, back;
-  for (const auto& update : command.allocs) {
-    const auto alloc = s.view.alloc(update.id);
+  event.allocs.reserve(command.allocs.size());
+  for (auto& reported : command.allocs) {
+    const auto alloc = s.view.alloc(reported.id);
     if (!alloc) continue;  // collected meanwhile
     if (alloc->node_id != command.node)
-      return Error{Errc::denied, "allocation " + update.id.text + " is not on this node"};
-    event.allocs.push_back(update);
+      return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
+    const auto& update = event.allocs.emplace_back(std::move(reported));
     if (alloc->client_status == model::ClientStatus::unknown && !alloc->server_terminal())
       if (const auto job = s.view.job(alloc->job_key())) back.emplace(alloc->job_key(), job);
     if (!wants_replacement(*alloc, update)) continue;

@@ -14,43 +14,38 @@ Version* JobBook::version(Index job_modify_index) {
   return at != versions.end() && at->job_modify_index == job_modify_index ? &*at : nullptr;
 }
 
-void Books::count(const model::Evaluation& eval) {
-  auto& book = jobs[eval.job_key()];
-  ++book.evals;
-  if (!eval.terminal()) ++book.live_evals;
-  if (eval.status == model::EvalStatus::blocked) book.blocked.insert(eval.id);
+void JobBook::count(const model::Evaluation& eval) {
+  ++evals;
+  if (!eval.terminal()) ++live_evals;
+  if (eval.status == model::EvalStatus::blocked) blocked.insert(eval.id);
 }
 
-void Books::discount(const model::Evaluation& eval) {
-  auto& book = jobs[eval.job_key()];
-  ASSERT(book.evals > 0);
-  --book.evals;
-  if (!eval.terminal()) --book.live_evals;
-  if (eval.status == model::EvalStatus::blocked) book.blocked.erase(eval.id);
+void JobBook::discount(const model::Evaluation& eval) {
+  ASSERT(evals > 0);
+  --evals;
+  if (!eval.terminal()) --live_evals;
+  if (eval.status == model::EvalStatus::blocked) blocked.erase(eval.id);
 }
 
-void Books::count(const model::Allocation& alloc) {
-  count(alloc.job_key(), alloc.job->job_modify_index, 1, alloc.terminal() ? 0 : 1);
+void JobBook::count(const model::Allocation& alloc) {
+  count(alloc.job->job_modify_index, 1, alloc.terminal() ? 0 : 1);
 }
 
-void Books::count(const model::JobKey& job, Index job_modify_index, std::uint32_t allocs,
-                  std::uint32_t live) {
-  auto& book = jobs[job];
-  book.allocs += allocs;
-  book.live_allocs += live;
-  auto* const version = book.version(job_modify_index);
-  ASSERT(version != nullptr);
-  version->allocs += allocs;
+void JobBook::count(Index job_modify_index, std::uint32_t added, std::uint32_t live) {
+  allocs += added;
+  live_allocs += live;
+  auto* const placed_from = version(job_modify_index);
+  ASSERT(placed_from != nullptr);
+  placed_from->allocs += added;
 }
 
-void Books::discount(const model::Allocation& alloc) {
-  auto& book = jobs[alloc.job_key()];
-  ASSERT(book.allocs > 0);
-  --book.allocs;
-  if (!alloc.terminal()) --book.live_allocs;
-  auto* const version = book.version(alloc.job->job_modify_index);
-  ASSERT(version != nullptr);
-  --version->allocs;
+void JobBook::discount(const model::Allocation& alloc) {
+  ASSERT(allocs > 0);
+  --allocs;
+  if (!alloc.terminal()) --live_allocs;
+  auto* const placed_from = version(alloc.job->job_modify_index);
+  ASSERT(placed_from != nullptr);
+  --placed_from->allocs;
 }
 
 model::JobStatus derive_status(const model::Job& job, const JobBook& book, std::size_t evals_coming) {

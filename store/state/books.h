@@ -101,6 +101,14 @@ struct JobBook {
   std::map<std::string, core::JobId> dispatched;  // dispatched children by idempotency token
   std::set<core::JobId> followers;                // jobs that name this one for a chain (core/model/chain.h)
 
+  // Call these when an object of the job is added or removed.
+  void count(const model::Evaluation& eval);
+  void discount(const model::Evaluation& eval);
+  void count(const model::Allocation& alloc);
+  // Adds `added` allocations of one version, of which `live` are not terminal.
+  void count(Index job_modify_index, std::uint32_t added, std::uint32_t live);
+  void discount(const model::Allocation& alloc);
+
   Version* version(Index job_modify_index);
   bool empty() const {
     return allocs == 0 && evals == 0 && versions.empty() && dispatched.empty() && followers.empty();
@@ -129,14 +137,6 @@ struct Books {
   std::deque<model::RequestPtr> requests;  // requests with a known outcome, oldest first
   std::array<Index, kTableCount> table_indexes{};
   ComingRestore restore;
-
-  // Call these when an object is added or removed.
-  void count(const model::Evaluation& eval);
-  void discount(const model::Evaluation& eval);
-  void count(const model::Allocation& alloc);
-  // Adds `allocs` allocations of one version of a job, of which `live` are not terminal.
-  void count(const model::JobKey& job, Index job_modify_index, std::uint32_t allocs, std::uint32_t live);
-  void discount(const model::Allocation& alloc);
 };
 
 // Derives a job's status from its allocations and evaluations. A dead job stays dead when those are deleted.

@@ -10,6 +10,14 @@
 #include "store/state/summary.h"
 
 namespace store::state {
+namespace {
+
+template <class Object>
+bool belongs_to(const Object& object, const model::JobKey& job) {
+  return object.job_id == job.id && object.ns == job.ns;
+}
+
+}  // namespace
 
 void Draft::begin_entry(const raft::Entry& entry) {
   named_ = entry.request.set();
@@ -25,14 +33,11 @@ void Draft::begin_entry(const raft::Entry& entry) {
 
 void Draft::end_entry() {
   count_deployments();
-  const auto touched = std::exchange(touched_, {});
-  for (const auto& key : touched) {
-    const auto book = books_.jobs.find(key);
-    if (book == books_.jobs.end()) continue;
+  for (const auto& [key, book] : std::exchange(touched_, {})) {
     if (const auto current = job(key))
-      put_status(*current, derive_status(*current, book->second));
-    else if (book->second.empty())
-      books_.jobs.erase(book);
+      put_status(*current, derive_status(*current, *book));
+    else if (book->empty())
+      books_.jobs.erase(key);
   }
 }
 
@@ -59,6 +64,12 @@ void Draft::emit(model::Fact fact) { changes_.push_back({index_, std::move(fact)
 void Draft::touch_table(Table table) {
   books_.table_indexes[static_cast<std::size_t>(table)] = index_;
   dirty_.tables.set(static_cast<std::size_t>(table));
+}
+
+JobBook& Draft::touch_job(const model::JobKey& key) {
+  auto& book = touched_[key];
+  if (book == nullptr) book = &books_.jobs[key];
+  return *book;
 }
 
 Dirty::JobMark& Draft::note_job(const model::JobKey& key, Extent extent) {
@@ -114,10 +125,11 @@ void Draft::put(model::Evaluation&& next) {
   if (!next.create_time.set()) next.create_time = time_;
   next.modify_index = index_;
   next.modify_time = time_;
-  touched_.insert(next.job_key());
-  if (before) books_.discount(*before);
-  books_.count(next);
-  const bool moved = before && before->job_key() != next.job_key();
+  const auto key = next.job_key();
+  auto& book = touch_job(key);
+  const bool moved = before && !belongs_to(*before, key);
+  if (before) (moved ? books_.jobs[before->job_key()] : book).discount(*before);
+  book.count(next);
   auto now = std::make_shared<const model::Evaluation>(std::move(next));
   note(dirty_.evals, now->id, before, now, moved ? Extent::whole : Extent::changing);
   touch_table(Table::evals);
@@ -125,8 +137,7 @@ void Draft::put(model::Evaluation&& next) {
 }
 
 void Draft::remove(const model::EvalPtr& gone) {
-  touched_.insert(gone->job_key());
-  books_.discount(*gone);
+  touch_job(gone->job_key()).discount(*gone);
   note(dirty_.evals, gone->id, gone, nullptr, Extent::whole);
   touch_table(Table::evals);
   emit(model::EvalRemoved{gone->id, gone->job_key()});
@@ -143,10 +154,9 @@ void Draft::put(model::Allocation next, const model::AllocPtr& before, Extent ex
   if (server_side) next.alloc_modify_index = index_;
   count_deployed(next, before);
   const auto key = next.job_key();
-  touched_.insert(key);
-  books_.count(next);
-  if (before) books_.discount(*before);
-  auto& book = books_.jobs[key];
+  auto& book = touch_job(key);
+  book.count(next);
+  if (before) (belongs_to(*before, key) ? book : books_.jobs[before->job_key()]).discount(*before);
   if (is_counted(next, book) &&
       (before ? on_moved(book.summary, *before, next) : on_placed(book.summary, next)))
     summary_changed(key, book);
@@ -160,10 +170,9 @@ void Draft::put(model::Allocation next, const model::AllocPtr& before, Extent ex
 
 void Draft::remove(const model::AllocPtr& gone) {
   const auto key = gone->job_key();
-  touched_.insert(key);
-  auto& book = books_.jobs[key];
+  auto& book = touch_job(key);
   if (is_counted(*gone, book) && on_forgotten(book.summary, *gone)) summary_changed(key, book);
-  books_.discount(*gone);
+  book.discount(*gone);
   forget_versions(key, book);
   note(dirty_.allocs, gone->id, gone, nullptr, Extent::whole);
   touch_table(Table::allocs);
@@ -177,9 +186,14 @@ bool Draft::is_counted(const model::Allocation& alloc, const JobBook& book) cons
 
 void Draft::summary_changed(const model::JobKey& key, JobBook& book) {
   book.summary.modify_index = index_;
-  summarized_.insert(key);
-  note_job(key, Extent::changing);
+  if (summarized_.try_emplace(key, &book).second) note_job(key, Extent::changing);
   touch_table(Table::job_summary);
+}
+
+std::vector<const model::JobSummary*> Draft::take_summaries() {
+  std::vector<const model::JobSummary*> out;
+  for (const auto& [key, book] : std::exchange(summarized_, {})) out.push_back(&book->summary);
+  return out;
 }
 
 void Draft::set_queued(const model::JobKey& key, const std::map<std::string, std::int64_t>& by_group) {
@@ -332,7 +346,7 @@ std::vector<model::AllocPtr> Draft::allocs_of(const model::JobKey& job) const {
   auto out = before_.allocs_of(job);
   std::erase_if(out, [&](const auto& alloc) { return dirty_.allocs.contains(alloc->id); });
   for (const auto& [id, alloc] : dirty_.allocs)
-    if (alloc.now && alloc.now->job_id == job.id && alloc.now->ns == job.ns) out.push_back(alloc.now);
+    if (alloc.now && belongs_to(*alloc.now, job)) out.push_back(alloc.now);
   return out;
 }
 

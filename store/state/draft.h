@@ -95,8 +95,9 @@ class Draft {
   // Returns what must be written. The draft must not be used afterwards.
   Dirty take_dirty() { return std::move(dirty_); }
   std::vector<model::Change> take_changes() { return std::move(changes_); }
-  // The jobs whose summaries have changed since the last call, without those that are gone.
-  std::set<model::JobKey> take_summarized() { return std::exchange(summarized_, {}); }
+  // The summaries that have changed since the last call, without those of jobs that are gone. Valid until the
+  // next entry.
+  std::vector<const model::JobSummary*> take_summaries();
 
   // Objects including the changes of this draft; null if there is none.
   model::NodePtr node(const core::NodeId& id) const;
@@ -187,6 +188,8 @@ class Draft {
   void drop_services(const core::AllocId& alloc);
   void count_deployed(model::Allocation& next, const model::AllocPtr& before);
   void touch_table(Table table);
+  // The job's book, made if there is none. end_entry() will derive the job's status.
+  JobBook& touch_job(const model::JobKey& key);
   Dirty::JobMark& note_job(const model::JobKey& key, Extent extent);
   void put_status(const model::Job& current, model::JobStatus status);
   void note_dispatched(const model::JobKey& parent, const model::Job& child, bool there);
@@ -213,8 +216,9 @@ class Draft {
   std::vector<model::Change> changes_;
   Dirty dirty_;
   std::map<core::DeploymentId, model::Deployment> counted_;  // deployments whose counts changed
-  std::set<model::JobKey> touched_;                          // jobs whose status must be derived
-  std::set<model::JobKey> summarized_;
+  // Jobs whose status must be derived, and jobs whose summary has changed. Only end_entry() removes a book,
+  // and only one without a job.
+  std::map<model::JobKey, JobBook*> touched_, summarized_;
   std::vector<model::JobPtr> ended_;
   std::optional<core::Error> failure_;
 };

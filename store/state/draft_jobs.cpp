@@ -33,8 +33,7 @@ void Draft::put_version(model::Job&& next, std::size_t evals_coming,
                         const std::optional<model::JobSubmission>& submission, std::size_t kept) {
   const auto key = model::key(next);
   const auto before = job(key);
-  touched_.insert(key);
-  auto& book = books_.jobs[key];
+  auto& book = touch_job(key);
   if (before) {
     if (auto* const last = book.version(before->job_modify_index)) freeze(*last, *before);
   } else {
@@ -154,9 +153,8 @@ std::optional<std::uint64_t> Draft::tagged_version(const model::JobKey& key, con
 
 void Draft::remove(const model::JobPtr& gone) {
   const auto key = model::key(*gone);
-  touched_.insert(key);
+  auto& book = touch_job(key);
   note(dirty_.jobs, key, gone, nullptr, Extent::whole);
-  auto& book = books_.jobs[key];
   retire_versions(key, book, 0);
   book.summary = {};
   summarized_.erase(key);
@@ -183,8 +181,7 @@ void Draft::count_child(const model::Job& child, std::optional<model::JobStatus>
 }
 
 void Draft::note_dispatched(const model::JobKey& parent, const model::Job& child, bool there) {
-  touched_.insert(parent);
-  auto& dispatched = books_.jobs[parent].dispatched;
+  auto& dispatched = touch_job(parent).dispatched;
   if (there)
     dispatched.emplace(child.dispatch_token, child.id);
   else
@@ -193,9 +190,7 @@ void Draft::note_dispatched(const model::JobKey& parent, const model::Job& child
 
 void Draft::note_follower(const model::Job& job, bool there) {
   for (const auto& id : model::jobs_followed(job)) {
-    const model::JobKey first{job.ns, id};
-    touched_.insert(first);
-    auto& followers = books_.jobs[first].followers;
+    auto& followers = touch_job({job.ns, id}).followers;
     if (there)
       followers.insert(job.id);
     else

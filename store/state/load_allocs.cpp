@@ -151,7 +151,7 @@ Status load_allocs(Connection& db, model::Cluster& cluster, Books& books) {
     for (const auto& run : rows.runs) {
       const auto job = (*next)->job_key();
       TRY(const auto version, find_version(db, books, job, run.job_modify_index));
-      books.count(job, run.job_modify_index, run.allocs, run.live);
+      books.jobs.at(job).count(run.job_modify_index, run.allocs, run.live);
       for (auto left = run.allocs; left > 0; --left, ++next) {
         (*next)->job = version;
         all.push_back(std::move(*next));

@@ -37,7 +37,7 @@ Status load_evals(Connection& db, model::Cluster& cluster, Books& books) {
   return load_table(db, kEvalTable, std::move(rows), [&](const EvalRow& row) -> Status {
     auto eval = std::make_shared<model::Evaluation>();
     TRY(read_json(row.doc, *eval));
-    books.count(*eval);
+    books.jobs[eval->job_key()].count(*eval);
     const auto index = eval->modify_index;
     loaded.add(index, model::EvalChanged{std::move(eval)});
     return core::ok_status();

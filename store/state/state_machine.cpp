@@ -149,9 +149,12 @@ struct StateMachine::State {
   void settle(Batch& batch) {
     auto changes = draft->take_changes();
     cluster.apply(changes);
-    for (const auto& key : draft->take_summarized()) cluster.put(books.jobs.at(key).summary);
+    for (const auto* summary : draft->take_summaries()) cluster.put(*summary);
     publish();
-    std::move(changes.begin(), changes.end(), std::back_inserter(batch.changes));
+    if (batch.changes.empty())
+      batch.changes = std::move(changes);
+    else
+      std::move(changes.begin(), changes.end(), std::back_inserter(batch.changes));
   }
 
   Result<Batch> advance(std::span<const raft::Entry> entries) {

@@ -18,6 +18,12 @@ struct Large {
 struct SampleKinds : Kinds<int, std::string, Counted, Large> {};
 using Sample = OneOf<SampleKinds>;
 
+struct Seldom {
+  static constexpr bool kRare = true;
+  std::string text;
+};
+struct SmallKinds : Kinds<int, Seldom> {};
+
 }  // namespace
 
 TEST_CASE("a value is of the kind that it was made of, by default the first", "[core][base]") {
@@ -63,6 +69,13 @@ TEST_CASE("a large value stays in place when it is moved, and a copy is its own"
     CHECK(counted.use_count() == 2);
   }
   CHECK(counted.use_count() == 1);
+}
+
+TEST_CASE("a rare kind takes no room in values of other kinds", "[core][base]") {
+  using Small = OneOf<SmallKinds>;
+  STATIC_REQUIRE(sizeof(Small) < sizeof(Seldom));
+  const Small rare = Seldom{"kept"};
+  CHECK(Small(rare).as<Seldom>().text == "kept");
 }
 
 TEST_CASE("a kind can be chosen by what is known of its type", "[core][base]") {

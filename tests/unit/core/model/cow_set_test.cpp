@@ -68,7 +68,8 @@ TEST_CASE("a set that changes at random stays what a map would be, and so do its
     if (rng.chance(erase_per_mille)) {
       CHECK(set.erase(key) == (model.erase(key) > 0));
     } else {
-      set.put(entry(key, step));
+      const auto held = set.now().find(key);
+      REQUIRE(set.put(entry(key, step)) == held);
       model[key] = step;
     }
     const auto probe = random_key(rng);
