@@ -79,6 +79,10 @@ std::optional<Lease> EvalBroker::dequeue(Instant now) {
   return lease;
 }
 
+const model::Evaluation* EvalBroker::peek() const {
+  return ready_.empty() ? nullptr : held_.at(std::get<EvalId>(*ready_.begin())).eval.get();
+}
+
 bool EvalBroker::outstanding(const EvalId& eval, const std::string& token) const {
   const auto it = leases_.find(eval);
   return it != leases_.end() && it->second == token;

@@ -50,6 +50,8 @@ class EvalBroker {
   void enqueue(model::EvalPtr eval, Instant now, WallTime wall);
   // The next evaluation, leased until now + kNackTimeout; nothing when none is ready.
   std::optional<Lease> dequeue(Instant now);
+  // What dequeue() would lease; null when none is ready.
+  const model::Evaluation* peek() const;
   // Does `token` hold the lease?
   bool outstanding(const EvalId& eval, const std::string& token) const;
   // Acknowledges or refuses a lease; false if the token does not hold it. A refused evaluation is ready again

@@ -115,15 +115,22 @@ std::int64_t allocs_wanted(const State& s, const model::Evaluation& eval) {
   return count;
 }
 
-// What is to be scheduled again, and then the next evaluations of the broker.
+Duties::Work work_of(const model::Evaluation& eval) {
+  return eval.type == model::core_job::kType ? Duties::Work::housekeeping : Duties::Work::placing;
+}
+
+// What is to be scheduled again, and then the next evaluations of the broker. A batch has one kind of work,
+// since the garbage collection of a large cluster takes seconds, for which no plan should wait.
 std::vector<ScheduleTask> take_batch(State& s) {
   std::int64_t allocs = 0;
   auto tasks = take_again(*s.duties);
   s.duties->alone = !tasks.empty();
   for (const auto& task : tasks) allocs += allocs_wanted(s, *task.eval);
   while (!s.scheduler.pause_eval_broker && tasks.size() < s.config.evals_per_batch && allocs < kBatchAllocs) {
+    const auto* const next = s.duties->broker.peek();
+    if (next == nullptr || (!tasks.empty() && work_of(*next) != work_of(*tasks.front().eval))) break;
     auto lease = s.duties->broker.dequeue(s.now);
-    if (!lease) break;
+    ASSERT(lease.has_value());
     allocs += allocs_wanted(s, *lease->eval);
     tasks.push_back({.eval = std::move(lease->eval),
                      .token = std::move(lease->token),
@@ -139,12 +146,14 @@ bool is_again_due(const Duties& duties) {
 }
 
 // None while plans wait to be checked: a worker would not see them, and would give their room away again.
-// What is scheduled again has no other worker beside it. All workers prefer the same nearly full nodes, so it
-// could otherwise lose that race until its attempts are used up, and then wait for a minute.
+// While something is scheduled again, no other worker places. All workers prefer the same nearly full nodes,
+// so it could otherwise lose that race until its attempts are used up, and then wait for a minute.
 std::optional<std::uint32_t> idle_worker(const State& s) {
   const auto& duties = *s.duties;
   if (duties.plans.size() > 0) return std::nullopt;
-  if (!duties.busy_workers.empty() && (duties.alone || is_again_due(duties))) return std::nullopt;
+  const bool placing = std::any_of(duties.busy_workers.begin(), duties.busy_workers.end(),
+                                   [](const auto& busy) { return busy.second == Duties::Work::placing; });
+  if (placing && (duties.alone || is_again_due(duties))) return std::nullopt;
   for (std::uint32_t worker = 0; worker < s.config.workers; ++worker)
     if (!duties.busy_workers.contains(worker)) return worker;
   return std::nullopt;
@@ -210,7 +219,7 @@ void hand_out_evals(State& s, Output& out) {
     auto tasks = take_batch(s);
     if (tasks.empty()) return;
     duties.next_batch = s.now + kBatchInterval;
-    duties.busy_workers.insert(*worker);
+    duties.busy_workers.emplace(*worker, work_of(*tasks.front().eval));
     out.schedule.push_back({.worker = *worker,
                             .tasks = std::move(tasks),
                             .view = s.view,

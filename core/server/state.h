@@ -4,6 +4,7 @@
 // evaluations and takes plans back, leadership.cpp builds and drops the duties.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 
@@ -40,14 +41,15 @@ struct Duties {
   leader::VariableLocks variable_locks;
   leader::Turns turns;
   leader::GcSchedule gc;
-  std::set<std::uint32_t> busy_workers;
+  enum class Work { placing, housekeeping };
+  std::map<std::uint32_t, Work> busy_workers;
   // Evaluations whose plan was accepted only in part. They are scheduled again once that part is applied.
   struct Again {
     ScheduleTask task;
     leader::PlanCheck::Ticket after;
   };
   std::vector<Again> again;
-  bool alone = false;  // the last batch has some of them, and no other may begin before it ends
+  bool alone = false;  // the last batch has some of them, and no other may place before it ends
   std::shared_ptr<const sched::Roster> roster = {};  // that a worker has used last
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
