@@ -7,6 +7,7 @@
 
 #include "core/base/assert.h"
 #include "core/leader/volume_use.h"
+#include "core/sched/changes.h"
 #include "core/sched/holds.h"
 #include "core/sched/ports.h"
 #include "core/sched/preempt.h"
@@ -157,7 +158,7 @@ bool PlanCheck::replaces_living(const Part& part, const Parts& parts, const Bear
     if (placement->canary || (!previous && !takes_free_name(*placement))) return false;
     const auto [first, last] = bearers.equal_range(placement->name);
     return std::any_of(first, last, [&](const auto& bearer) {
-      if (previous && bearer.second->job_version <= previous->job_version) return false;
+      if (previous && sched::version_order(*bearer.second) <= sched::version_order(*previous)) return false;
       return bearer.second->id != placement->id && runs_on(*bearer.second, parts, view);
     });
   });

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/sched/changes.h"
+
 namespace core::leader {
 namespace {
 
@@ -16,10 +18,10 @@ std::int64_t at_once(const model::Allocation& alloc) {
 
 // One that is starting does not work either, and may never: its replacement has the new files too. A failed
 // one counts until it is replaced, or else each failure would let the change break the next instance.
-bool is_down(const model::Allocation& other, std::uint64_t job_version) {
+bool is_down(const model::Allocation& other, const model::Allocation& asking) {
   if (other.client_status != model::ClientStatus::failed)
     return other.client_status == model::ClientStatus::pending;
-  return other.next_allocation->empty() && other.job_version == job_version;
+  return other.next_allocation->empty() && sched::version_order(other) == sched::version_order(asking);
 }
 
 }  // namespace
@@ -35,7 +37,7 @@ Status Turns::take(const model::StateView& view, const model::Allocation& alloc,
   const auto others = view.allocs_of({alloc.ns, alloc.job_id});
   const auto away = std::count_if(others.begin(), others.end(), [&](const model::AllocPtr& other) {
     return other->task_group == alloc.task_group && other->id != alloc.id && !other->server_terminal() &&
-           (until_.contains(other->id) || is_down(*other, alloc.job_version));
+           (until_.contains(other->id) || is_down(*other, alloc));
   });
   if (const auto most = at_once(alloc); most > 0 && away >= most) return not_now;
   until_[alloc.id] = now + kLast;

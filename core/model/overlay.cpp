@@ -49,7 +49,8 @@ void Overlay::refer_to(const Plan& plan) {
 // Whether each placement is a new allocation of the job's current version, and nothing else changes.
 bool Overlay::only_creates(const Plan& plan) const {
   const auto job = base_.job(plan.job);
-  if (!job || job->version != plan.job_version || !plan.stops.empty() || refers_to(plan.job)) return false;
+  if (!job || !plan.is_for(*job) || job->version != plan.job_version) return false;
+  if (!plan.stops.empty() || refers_to(plan.job)) return false;
   return std::all_of(plan.placements.begin(), plan.placements.end(), [&](const Placement& placement) {
     return version_of(plan, placement) == job->version && placement.preempted.empty() &&
            !allocs_.contains(placement.id) && !base_.alloc(placement.id);
@@ -79,7 +80,7 @@ void Overlay::lay(const Plan& plan) const {
     put(std::make_shared<const Allocation>(std::move(after)));
   }
   const auto current = base_.job(plan.job);
-  if (!current || current->version != plan.job_version) return;
+  if (!current || !plan.is_for(*current) || current->version != plan.job_version) return;
   const PlacedAllocs placed(plan);
   for (const auto& placement : plan.placements) {
     const auto before =

@@ -107,7 +107,8 @@ struct Plan {
   bool all_at_once = false;
   JobKey job;  // only its key and version, never the job itself
   std::uint64_t job_version = 0;
-  Index snapshot_index;  // index of the view that the scheduler read
+  Index job_create_index = {};  // 0 in the plans of earlier releases
+  Index snapshot_index;         // index of the view that the scheduler read
   std::vector<PlanGroup> groups;
   std::vector<PlanStop> stops;
   std::vector<Placement> placements;
@@ -120,12 +121,17 @@ struct Plan {
     visit("AllAtOnce", &Plan::all_at_once);
     visit("Job", &Plan::job);
     visit("JobVersion", &Plan::job_version);
+    visit("JobCreateIndex", &Plan::job_create_index);
     visit("SnapshotIndex", &Plan::snapshot_index);
     visit("Groups", &Plan::groups);
     visit("Stops", &Plan::stops);
     visit("Placements", &Plan::placements);
     visit("Deployment", &Plan::deployment);
     visit("DeploymentChanges", &Plan::deployment_changes);
+  }
+  // False if the job was purged and registered again since: its versions then have the same numbers.
+  bool is_for(const Job& registered) const {
+    return job_create_index == Index{} || job_create_index == registered.create_index;
   }
   bool empty() const {
     return stops.empty() && placements.empty() && !deployment && deployment_changes.empty();

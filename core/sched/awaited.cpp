@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/model/after.h"
+#include "core/sched/changes.h"
 
 namespace core::sched {
 namespace {
@@ -103,7 +104,7 @@ std::vector<std::string> hold_waiting(GroupWork& work, const model::Job& job,
   work.update.clear();
   work.replace.clear();
   std::erase_if(work.place, [&](const Place& place) {
-    return job.everywhere() || !place.previous || !place.previous->job;
+    return job.everywhere() || !place.previous || !version_to_keep(*place.previous, job);
   });
   for (auto& place : work.place) place.job = place.previous->job;
   return missing;

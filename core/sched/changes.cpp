@@ -69,4 +69,12 @@ bool needs_replacement(const model::Job& before, const model::Job& after, std::s
   });
 }
 
+VersionOrder version_order(const model::Allocation& alloc) {
+  return {alloc.job ? alloc.job->create_index : Index{}, alloc.job_version};
+}
+
+model::JobPtr version_to_keep(const model::Allocation& alloc, const model::Job& job) {
+  return alloc.job && alloc.job->create_index >= job.create_index ? alloc.job : nullptr;
+}
+
 }  // namespace core::sched

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Whether an allocation must be replaced to follow a new version of its job, or can be updated in place.
+// Compares the versions of a job: which is newer, and whether an allocation must be replaced to follow a new
+// one, or can be updated in place.
 #pragma once
 
 #include <string_view>
+#include <utility>
 
-#include "core/model/job.h"
+#include "core/model/alloc.h"
 
 namespace core::sched {
 
@@ -12,5 +14,14 @@ namespace core::sched {
 // environment or resources, the group's disk or ports, affinities and spreads. The numbers of allocated ports
 // do not count. Also true if one of the jobs lacks the group.
 bool needs_replacement(const model::Job& before, const model::Job& after, std::string_view group);
+
+// Orders allocations by the versions of their job. The number alone does not: a job that is purged and
+// registered again starts at version 0, while allocations of the purged one may still run.
+using VersionOrder = std::pair<Index, std::uint64_t>;
+VersionOrder version_order(const model::Allocation& alloc);
+
+// The version in which the allocation is replaced while that of `job` is held back: its own, or null if that
+// is of a purged job, which is never started again.
+model::JobPtr version_to_keep(const model::Allocation& alloc, const model::Job& job);
 
 }  // namespace core::sched

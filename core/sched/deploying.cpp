@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
+#include "core/sched/changes.h"
 
 namespace core::sched {
 namespace {
@@ -117,10 +118,12 @@ void Deploying::limit(GroupWork& work, const std::vector<model::AllocPtr>& alloc
   const bool awaits = group != nullptr && group->awaits_promotion();
   const bool goes_on = !current_ || current_->status == model::DeploymentStatus::running;
   const bool failed = current_ && current_->status == model::DeploymentStatus::failed;
-  // New places that replace nothing wait while the deployment is paused or awaits promotion. Once it has
+  // Places that have no version to keep wait while the deployment is paused or awaits promotion. Once it has
   // failed they are filled: that takes nothing away from the older version.
   if (awaits || (!goes_on && !failed))
-    std::erase_if(work.place, [](const Place& place) { return !place.previous; });
+    std::erase_if(work.place, [&](const Place& place) {
+      return !place.previous || !version_to_keep(*place.previous, *job_);
+    });
   if (awaits || !goes_on) keep_versions(work);
   if (awaits && goes_on) add_canaries(work, group->desired_canaries, allocs);
   const auto placed = static_cast<std::int64_t>(work.place.size());
@@ -147,7 +150,7 @@ std::int64_t Deploying::place_canaries(GroupWork& work, std::int64_t wanted) con
     if (missing > 0 && (current ? place.previous->is_canary() : running))
       choose(place);
     else if (!current)
-      place.job = place.previous->job;
+      place.job = version_to_keep(*place.previous, *job_);
   }
   // Where no node has an older version, the new ones show whether this one is good.
   if (work.replace.empty())
@@ -175,8 +178,8 @@ void Deploying::limit_everywhere(GroupWork& work, const model::UpdateStrategy& u
 // Allocations of older versions are replaced in their own version.
 void Deploying::keep_versions(GroupWork& work) const {
   for (auto& place : work.place)
-    if (!place.canary && place.previous && place.previous->job && !is_current(*place.previous, *job_))
-      place.job = place.previous->job;
+    if (!place.canary && place.previous && !is_current(*place.previous, *job_))
+      place.job = version_to_keep(*place.previous, *job_);
 }
 
 // Canaries have the names of the allocations that they are to replace; further ones the lowest free names.

@@ -150,7 +150,7 @@ class EverywherePass {
     for (const auto& alloc : work_.update) running.insert(alloc->job->job_modify_index);
     for (auto& place : work_.place)
       if (place.previous && place.previous->job && running.contains(place.previous->job->job_modify_index))
-        place.job = place.previous->job;
+        place.job = version_to_keep(*place.previous, job_);
   }
 
   // The node is away, so no client will report the end: the allocation is lost, unless it may come back.

@@ -79,7 +79,7 @@ class GroupPass {
     forget_before_stop();
     if (stands_still(group_, setting_))
       std::stable_sort(left_.begin(), left_.end(),
-                       [](const auto& a, const auto& b) { return a->job_version > b->job_version; });
+                       [](const auto& a, const auto& b) { return version_order(*a) > version_order(*b); });
     give_way();
     remove_surplus();
     for (const auto& alloc : kept_) update(alloc);
@@ -154,11 +154,12 @@ class GroupPass {
   // Drops ended allocations that are older than all running versions: the job was stopped in between, and
   // their places were given up.
   void forget_before_stop() {
-    std::uint64_t oldest = 0;
+    if (left_.empty()) return;
+    std::optional<VersionOrder> oldest;
     for (const auto* list : {&kept_, &migrating_, &lost_, &failed_})
       for (const auto& alloc : *list)
-        oldest = oldest == 0 ? alloc->job_version : std::min(oldest, alloc->job_version);
-    std::erase_if(left_, [&](const AllocPtr& alloc) { return alloc->job_version < oldest; });
+        if (!oldest || version_order(*alloc) < *oldest) oldest = version_order(*alloc);
+    std::erase_if(left_, [&](const AllocPtr& alloc) { return version_order(*alloc) < oldest; });
   }
 
   // Keeps the allocation's place free, unless it was replaced already.
@@ -227,19 +228,16 @@ class GroupPass {
   // A promoted canary replaces the older allocation with the same name at once, because it has been running
   // in addition to the count. So it does if that has failed, and waits to be rescheduled.
   void give_way() {
-    const auto version = [](const Allocation& alloc) {
-      return std::pair(alloc.job ? alloc.job->create_index : Index{}, alloc.job_version);
-    };
     const auto alike = [](const AllocPtr& a, const AllocPtr& b) { return a->name == b->name; };
     if (migrating_.empty() && std::adjacent_find(kept_.begin(), kept_.end(), alike) == kept_.end()) return;
-    std::map<std::string_view, std::pair<Index, std::uint64_t>> newest;
+    std::map<std::string_view, VersionOrder> newest;
     for (const auto* list : {&kept_, &migrating_})
       for (const auto& alloc : *list)
-        if (!alloc->terminal()) newest[alloc->name] = std::max(newest[alloc->name], version(*alloc));
+        if (!alloc->terminal()) newest[alloc->name] = std::max(newest[alloc->name], version_order(*alloc));
     for (auto* list : {&kept_, &migrating_})
       std::erase_if(*list, [&](const AllocPtr& alloc) {
         const bool done = alloc->terminal() && alloc->client_status != ClientStatus::failed;
-        if (done || version(*alloc) >= newest[alloc->name]) return false;
+        if (done || version_order(*alloc) >= newest[alloc->name]) return false;
         out_.stops.push_back({alloc, model::desired::kNotNeeded});
         return true;
       });

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "core/model/absence.h"
+#include "core/sched/changes.h"
 
 namespace core::sched {
 namespace {
@@ -49,12 +50,8 @@ std::optional<WallTime> running_since(const Allocation& alloc) {
   return oldest;
 }
 
-auto version(const Allocation& alloc) {
-  return std::tuple(alloc.job ? alloc.job->create_index : Index{}, alloc.job_version);
-}
-
 bool original_stays(const Allocation& original, const Allocation& other) {
-  if (version(original) != version(other)) return version(original) > version(other);
+  if (version_order(original) != version_order(other)) return version_order(original) > version_order(other);
   const bool other_runs = other.client_status == ClientStatus::running;
   switch (model::absence(original).stays) {
     case model::Stays::keep_original:

@@ -58,6 +58,7 @@ class Pass {
     if (!job_) return;
     plan.all_at_once = job_->all_at_once;
     plan.job_version = job_->version;
+    plan.job_create_index = job_->create_index;
   }
 
   Decision run() {

@@ -16,7 +16,8 @@ struct React {
   Index index;
 
   void operator()(const model::JobChanged&) const {}
-  void operator()(const model::JobRemoved& c) const { s.duties->blocked.forget(c.job); }
+  // Its blocked evaluation is kept until the next one cancels or replaces it: forgotten, it would never end.
+  void operator()(const model::JobRemoved&) const {}
 
   void operator()(const model::NodeChanged& c) const {
     if (c.node->status == model::NodeStatus::down) s.duties->heartbeats.forget(c.node->id);

@@ -88,15 +88,16 @@ void apply_plan(const model::Plan& plan, Draft& draft) {
   // not.
   for (const auto& placement : plan.placements)
     for (const auto& id : placement.preempted) evict(id, placement.id, draft);
-  // If the job was purged meanwhile, or had so many new versions that this one is no longer kept, no version
-  // is found and its placements are skipped. Its stops stand all the same: later plans count on their room.
+  // If the job was purged meanwhile, or had so many new versions that this one is no longer kept, its
+  // placements are skipped. Its stops stand all the same: later plans count on their room.
+  if (const auto job = draft.job(plan.job); job && !plan.is_for(*job)) return;
   std::map<std::uint64_t, model::JobPtr> versions;
   const model::PlacedAllocs placed(plan);
   for (const auto& placement : plan.placements) {
     const auto version = model::version_of(plan, placement);
     const auto [known, fresh] = versions.try_emplace(version);
     if (fresh) known->second = draft.version(plan.job, version);
-    if (known->second) place(placed, placement, known->second, draft);
+    if (known->second && plan.is_for(*known->second)) place(placed, placement, known->second, draft);
   }
   draft.count_deployments();
 }

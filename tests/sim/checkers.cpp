@@ -43,7 +43,9 @@ std::string check_node(const core::model::Node& node, const core::model::StateVi
 std::string check_acknowledged(const core::model::StateView& state, const Workload& told) {
   for (const auto& [id, known] : told.jobs()) {
     const auto job = state.job({"default", id});
+    if (!job && known.may_be_gone()) continue;
     if (!job) return "acknowledged job " + id.text + " is gone";
+    if (job->create_index < known.purged) return "acknowledged purge of " + id.text + " is lost";
     if (job->job_modify_index > known.index) continue;  // changed later, by a write whose answer was lost
     if (job->stop != known.stopped)
       return std::string("acknowledged ") + (known.stopped ? "stop" : "registration") + " of " + id.text +

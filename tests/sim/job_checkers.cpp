@@ -22,17 +22,28 @@ std::string check_names(const core::model::Job& job, const core::model::StateVie
     for (const auto& [name, group] : deployment->groups)
       if (group.promoted) promoted.insert(group.placed_canaries.begin(), group.placed_canaries.end());
   auto allocs = state.allocs_of(core::model::key(job));
-  std::stable_sort(allocs.begin(), allocs.end(),
-                   [](const auto& x, const auto& y) { return x->job_version < y->job_version; });
-  std::map<std::pair<std::string, core::NodeId>, std::uint64_t> bearers;  // the newest version with each name
+  std::stable_sort(allocs.begin(), allocs.end(), [](const auto& x, const auto& y) {
+    return core::sched::version_order(*x) < core::sched::version_order(*y);
+  });
+  std::map<std::pair<std::string, core::NodeId>, core::sched::VersionOrder>
+      bearers;  // the newest of each name
   for (const auto& alloc : allocs) {
     if (alloc->terminal() || alloc->is_canary()) continue;
-    const auto [before, first] = bearers.try_emplace(
-        {alloc->name, job.everywhere() ? alloc->node_id : core::NodeId{}}, alloc->job_version);
-    if (!first && (before->second == alloc->job_version || !promoted.contains(alloc->id)))
+    const auto version = core::sched::version_order(*alloc);
+    const auto [before, first] =
+        bearers.try_emplace({alloc->name, job.everywhere() ? alloc->node_id : core::NodeId{}}, version);
+    if (!first && (before->second == version || !promoted.contains(alloc->id)))
       return "two live allocations are called " + alloc->name;
-    before->second = alloc->job_version;
+    before->second = version;
   }
+  return "";
+}
+
+// An allocation has the resources that its own version of the job asks for.
+std::string check_resources(const core::model::Job& job, const core::model::StateView& state) {
+  for (const auto& alloc : state.allocs_of(core::model::key(job)))
+    if (core::model::amount(*alloc).cpu != alloc->job->groups[0].tasks[0].resources->cpu)
+      return alloc->name + " has the resources of another job";
   return "";
 }
 
@@ -44,7 +55,8 @@ bool took_on_version(const core::model::Allocation& alloc, const core::model::Al
 
 // A job has at most one active deployment, and that has no more canaries than configured. Until the canaries
 // are promoted, no other allocations of the new version are placed. Exceptions are allocations that existed
-// before and are updated in place, replacements of lost ones, and those of system jobs on further nodes.
+// before and are updated in place, replacements of lost ones, and those of system jobs on further nodes or
+// after a purged job.
 std::string check_deployments(const core::model::Job& job, const core::model::StateView& state) {
   std::size_t active = 0;
   for (const auto& deployment : state.deployments_of(core::model::key(job))) {
@@ -58,6 +70,7 @@ std::string check_deployments(const core::model::Job& job, const core::model::St
       const auto before = state.alloc(*alloc->previous_allocation);
       const bool was_there =
           alloc->create_index < deployment->create_index || took_on_version(*alloc, before) ||
+          (before && job.everywhere() && before->job->create_index < alloc->job->create_index) ||
           (before ? *before->desired_description != core::model::desired::kUpdating : job.everywhere());
       if (alloc->is_canary() && ++canaries[alloc->task_group] > group->second.desired_canaries)
         return job.id.text + " has too many canaries";
@@ -250,7 +263,8 @@ std::string explained(std::string breach, const core::model::Job& job, const cor
 }  // namespace
 
 std::string check_job(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto check : {check_names, check_deployments, check_pace, check_success, check_overlap})
+  for (const auto check :
+       {check_names, check_resources, check_deployments, check_pace, check_success, check_overlap})
     if (auto breach = check(job, state); !breach.empty()) return explained(std::move(breach), job, state);
   return "";
 }

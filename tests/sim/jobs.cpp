@@ -103,4 +103,6 @@ bool is_never_stopped(Kind kind) {
   return kind == Kind::periodic || kind == Kind::periodic_alone || kind == Kind::follower;
 }
 
+bool may_be_purged(Kind kind) { return !is_never_stopped(kind) && kind != Kind::parameterized; }
+
 }  // namespace sim

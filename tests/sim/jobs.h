@@ -35,5 +35,7 @@ core::model::Job resident_job(std::size_t number);
 bool is_broken(const core::model::Job& job);
 // Periodic jobs and followers: checks rely on their running from the first registration on.
 bool is_never_stopped(Kind kind);
+// Not jobs that start others: checks count their children.
+bool may_be_purged(Kind kind);
 
 }  // namespace sim

@@ -132,11 +132,26 @@ void Workload::steer_deployments() {
 void Workload::register_job(Kind kind) {
   auto job = draw_job(kind, rng_);
   const auto id = job.id;
-  submit(registration_of(std::move(job)), [this, id](const Answer& answer) {
-    auto& known = known_jobs_[id];
-    if (answer.index > known.index) known = {.index = answer.index, .stopped = false};
-    if (users_ && rng_.chance(200)) fail_one_of(id);
+  submit(registration_of(std::move(job)), [this, id, kind](const Answer& answer) {
+    known_jobs_[id].note(answer.index, false);
+    if (users_ && rng_.chance(200))
+      fail_one_of(id);
+    else if (users_ && may_be_purged(kind) && rng_.chance(50))
+      renew_job(kind);
   });
+}
+
+// Right after a registration, purge and new job race with the plan for the old one. Versions begin at 0
+// again.
+void Workload::renew_job(Kind kind) {
+  auto& known = known_jobs_[job_id(kind)];
+  ++known.purges_unanswered;
+  submit(core::server::DeregisterJob{.job = {"default", job_id(kind)}, .purge = true},
+         [&known](const Answer& answer) {
+           --known.purges_unanswered;
+           known.purged = std::max(known.purged, answer.index);
+         });
+  register_job(kind);
 }
 
 // Right after a registration, the report races with the plan that updates the allocation.
@@ -160,9 +175,8 @@ void Workload::stop_job(Kind kind) {
   const auto id = job_id(kind);
   submit(core::server::DeregisterJob{.job = {"default", id}, .purge = false},
          [this, id](const Answer& answer) {
-           const auto it = known_jobs_.find(id);
-           if (it != known_jobs_.end() && answer.index > it->second.index)
-             it->second = {.index = answer.index, .stopped = true};
+           if (const auto it = known_jobs_.find(id); it != known_jobs_.end())
+             it->second.note(answer.index, true);
          });
 }
 

@@ -4,6 +4,7 @@
 // while and register again. Records the acknowledged writes, which must stay visible.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <set>
@@ -27,6 +28,17 @@ class Workload {
   struct Known {
     core::Index index;
     bool stopped = false;
+    core::Index purged = {};            // by the last acknowledged purge
+    std::size_t purges_unanswered = 0;  // each may have been carried out at any time
+    core::Index registered = {};        // by the last acknowledged registration
+
+    void note(core::Index at, bool stop) {
+      if (!stop) registered = std::max(registered, at);
+      if (at <= index) return;
+      index = at;
+      stopped = stop;
+    }
+    bool may_be_gone() const { return purged > registered || purges_unanswered > 0; }
   };
   const std::map<core::JobId, Known>& jobs() const { return known_jobs_; }
   const std::set<core::NodeId>& nodes() const { return known_nodes_; }
@@ -43,6 +55,7 @@ class Workload {
   void register_job(Kind kind);
   void fail_one_of(const core::JobId& job);
   void stop_job(Kind kind);
+  void renew_job(Kind kind);
   void drain(std::size_t node);
   void client(std::size_t node);
   void beat(std::size_t node);

@@ -376,6 +376,22 @@ TEST_CASE("a paused deployment replaces nothing but what is lost", "[sched][depl
   CHECK(r.deployment(*job)->groups.at("api").placed_allocs >= 2);
 }
 
+TEST_CASE("what is lost of a purged job waits for the promotion of the next job of that name",
+          "[sched][deployment]") {
+  Release r;
+  r.begin(web(3));
+  r.state().apply({{Index{r.state().index().value + 1}, JobRemoved{{"default", JobId{"web"}}}}});
+  const auto job = r.add(web(3, 200).with(updated(1, 1)));
+  REQUIRE(job->version == 0);
+  r.run(*job);
+  const auto live = r.live(*job);
+  const auto old = *std::find_if(live.begin(), live.end(), [](const auto& a) { return !a->is_canary(); });
+  r.set_node(old->node_id, NodeStatus::down);
+  const auto plan = r.decide(*job, trigger::kNodeUpdate).plan;
+  CHECK(!plan.stops.empty());
+  CHECK(std::all_of(plan.placements.begin(), plan.placements.end(), [](const auto& p) { return p.canary; }));
+}
+
 TEST_CASE("a stopped job's deployment is over", "[sched][deployment]") {
   Release r;
   const auto job = r.add(web(1));

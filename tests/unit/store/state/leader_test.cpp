@@ -21,7 +21,8 @@ namespace {
 // Applies what is committed, and schedules, only when the test says so.
 class Leader {
  public:
-  Leader() {
+  explicit Leader(std::uint32_t evals_per_batch = 1)
+      : server_(config(evals_per_batch), {}, machine_.view(), Rng(1), Logger{}) {
     feed(server::RaftInput{raft::BootstrapAsked{{.peers = {{.id = kSelf, .address = "", .voter = true}}}}});
     for (int i = 0; i < 100 && !server_.leads(); ++i) {
       pass(100ms);
@@ -72,11 +73,11 @@ class Leader {
  private:
   static inline const ServerId kSelf{"server"};
 
-  static server::Config config() {
+  static server::Config config(std::uint32_t evals_per_batch) {
     server::Config out;
     out.raft.self = kSelf;
     out.workers = 2;
-    out.evals_per_batch = 1;
+    out.evals_per_batch = evals_per_batch;
     out.scheduler.preemption.batch = true;
     return out;
   }
@@ -98,7 +99,7 @@ class Leader {
   test::TempDir directory_;
   store::state::StateMachine machine_ = open(directory_.path() + "/state.db");
   Instant now_{1h};
-  server::Server server_{config(), {}, machine_.view(), Rng(1), Logger{}};
+  server::Server server_;
   server::Ticket last_ticket_ = 0;
   std::vector<raft::Entry> committed_;
   std::vector<server::ScheduleBatch> batches_;
@@ -235,4 +236,77 @@ TEST_CASE("an evaluation is completed when the check leaves nothing of its plan"
   leader.apply();
   CHECK(leader.view().deployment(deployment)->status == model::DeploymentStatus::running);
   CHECK(leader.view().eval(eval)->status == model::EvalStatus::complete);
+}
+
+TEST_CASE("neither a new job nor one that is scheduled again waits for garbage collection",
+          "[server][attempts]") {
+  Leader leader(64);
+  for (std::uint64_t number = 1; number <= 2; ++number) leader.ask(server::RegisterNode{node(number)});
+  leader.apply();
+  leader.add(JobBuilder("early").task("t", 100, 100));
+  leader.apply();  // handed out at once; what follows waits for the next batch together
+  leader.schedule("early");
+  leader.ask(server::CollectGarbage{});
+  leader.add(JobBuilder("web").task("t", 100, 100));
+  leader.apply();
+  leader.pass(2ms);
+  REQUIRE(leader.batches().size() == 2);
+  REQUIRE(leader.batches().front().tasks.size() == 1);
+  CHECK(leader.batches().front().tasks.front().eval->type == model::core_job::kType);
+
+  lose_a_node(leader, "web");
+  leader.schedule("web");
+  leader.apply();
+  CHECK(leader.view().allocs_of({"default", JobId{"web"}}).size() == 1);
+}
+
+TEST_CASE("a plan for a purged job places nothing for the next job of that name", "[server][plan]") {
+  Leader leader;
+  const model::JobKey web{"default", JobId{"web"}};
+  leader.ask(server::RegisterNode{node()});
+  leader.add(JobBuilder("web").task("t", 100, 100));
+  leader.apply();
+  leader.pass(2ms);
+  auto late = leader.work_on("web");
+  server::DeregisterJob purge;
+  purge.job = web;
+  purge.purge = true;
+  leader.ask(purge);
+  leader.add(JobBuilder("web").task("t", 900, 100));
+  SECTION("the leader has applied both") { leader.apply(); }
+  SECTION("both are still in the log") {}
+  leader.hand_in(std::move(late));
+  leader.apply();
+  CHECK(leader.view().allocs_of(web).empty());
+
+  leader.pass(2ms);
+  leader.schedule("web");
+  leader.apply();
+  const auto allocs = leader.view().allocs_of(web);
+  REQUIRE(allocs.size() == 1);
+  CHECK(model::amount(*allocs[0]).cpu == 900);
+}
+
+TEST_CASE("a job that is purged and registered again at once has one blocked evaluation",
+          "[server][blocked]") {
+  Leader leader;
+  const model::JobKey web{"default", JobId{"web"}};
+  const auto schedule_all = [&] {
+    for (leader.apply(), leader.pass(2ms); !leader.batches().empty(); leader.apply(), leader.pass(2ms)) {
+      leader.schedule("web");
+      leader.pass(2ms);
+    }
+  };
+  leader.add(JobBuilder("web").task("t", 100, 100));  // there is no node
+  schedule_all();
+  server::DeregisterJob purge;
+  purge.job = web;
+  purge.purge = true;
+  leader.ask(purge);
+  leader.add(JobBuilder("web").task("t", 200, 100));
+  schedule_all();
+  leader.pass(1s);
+  leader.apply();
+  const auto evals = leader.view().evals_of(web);
+  CHECK(std::count_if(evals.begin(), evals.end(), [](const auto& eval) { return !eval->terminal(); }) == 1);
 }
