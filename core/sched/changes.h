@@ -21,7 +21,7 @@ using VersionOrder = std::pair<Index, std::uint64_t>;
 VersionOrder version_order(const model::Allocation& alloc);
 
 // The version in which the allocation is replaced while that of `job` is held back: its own, or null if that
-// is of a purged job, which is never started again.
+// is of a purged job, which is never placed again.
 model::JobPtr version_to_keep(const model::Allocation& alloc, const model::Job& job);
 
 }  // namespace core::sched

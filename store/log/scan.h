@@ -40,7 +40,7 @@ Index proven_durable(ByteView bytes, const Digest& salt);
 
 // `must_reach`: the last entry before the next newer segment; everything after it is void. Empty for the
 // newest segment. `on_entry` is called for each verified entry; it may use the payload only during the call.
-// The file is read into `bytes`: new memory for each segment would take a third of a scan's time.
+// The file is read into `bytes`: new memory for each segment would cost a page fault every 4 KiB.
 Result<Scan> scan_segment(Env& env, std::unique_ptr<File> file, const SegmentHeader& header,
                           std::optional<Index> must_reach, Bytes& bytes,
                           const std::function<Status(const Entry&)>& on_entry);
