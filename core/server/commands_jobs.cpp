@@ -28,9 +28,7 @@ Status check_eval_priority(std::int64_t priority) {
 Status settle_place(model::Job& job, const model::StateView& view) {
   std::optional<model::Namespace> ns;
   model::NamespacePools pools;
-  const auto record = view.record({model::RecordKind::name_space, job.ns});
-  // The default namespace has no rules to decode until an operator writes it.
-  if (record && (job.ns != model::kDefaultNamespace || record->modify_index != Index{})) {
+  if (const auto record = view.record({model::RecordKind::name_space, job.ns})) {
     ns = model::from_record<model::Namespace>(*record);
     if (auto stored = model::pools_of(*ns); stored.ok()) pools = std::move(*stored);
   }
