@@ -36,12 +36,25 @@ bool takes_free_name(const model::Placement& placement) {
 }
 
 bool is_new_canary(const model::Placement& placement, const model::StateView& view) {
-  return placement.canary && placement.previous_allocation.empty() && !view.alloc(placement.id);
+  return placement.canary && !view.alloc(placement.id);
 }
 
 std::int64_t canaries_wanted(const model::Job& job, const std::string& name) {
   const auto* group = job.group(name);
   return group == nullptr ? 0 : (group->update ? *group->update : job.update).canary;
+}
+
+// How many canaries the group may have; none if this one does not count. A system job asks for a percentage,
+// of which its deployment has made a number. Canaries of its earlier deployments run on like any old version.
+std::optional<std::int64_t> canary_limit(const model::Job& job, const model::PlanGroup& group,
+                                         const model::Allocation& canary, const model::StateView& view) {
+  if (canary.task_group != group.name) return std::nullopt;
+  if (!job.everywhere()) return canaries_wanted(job, group.name);
+  const auto deployment = view.deployment(*group.deployment);
+  if (!deployment || *canary.deployment_id != deployment->id) return std::nullopt;
+  const auto deployed = deployment->groups.find(group.name);
+  if (deployed == deployment->groups.end()) return std::nullopt;
+  return deployed->second.desired_canaries;
 }
 
 bool has_canaries(const model::Job& job) {
@@ -164,8 +177,7 @@ bool PlanCheck::replaces_living(const Part& part, const Parts& parts, const Bear
   });
 }
 
-// The plan's groups that would have more canaries than they ask for, for the same reason. Those of system
-// jobs are bound to their nodes.
+// The plan's groups that would have more canaries than they ask for, for the same reason.
 std::set<std::uint32_t> PlanCheck::with_surplus_canaries(const model::Plan& plan, const Parts& parts,
                                                          const model::StateView& view) const {
   std::map<std::uint32_t, std::int64_t> canaries;  // by group
@@ -173,11 +185,11 @@ std::set<std::uint32_t> PlanCheck::with_surplus_canaries(const model::Plan& plan
     if (is_new_canary(placement, view)) ++canaries[placement.group];
   std::set<std::uint32_t> out;
   const auto job = canaries.empty() ? nullptr : view.job(plan.job);
-  if (!job || job->everywhere()) return out;
+  if (!job) return out;
   for (const auto& alloc : view.allocs_of(plan.job)) {
     if (!alloc->is_canary() || !runs_on(*alloc, parts, view)) continue;
     for (auto& [group, count] : canaries)
-      if (plan.groups[group].name == alloc->task_group && ++count > canaries_wanted(*job, alloc->task_group))
+      if (const auto most = canary_limit(*job, plan.groups[group], *alloc, view); most && ++count > *most)
         out.insert(group);
   }
   return out;

@@ -210,6 +210,39 @@ TEST_CASE("no canary is added for one whose preemption was refused", "[leader][p
   CHECK(adding({first}));
 }
 
+TEST_CASE("a system job gets no more canaries than its deployment wants", "[leader][plan]") {
+  const auto wanted = GENERATE(1, 2);
+  const auto job = JobBuilder("logs")
+                       .with([](Job& j) {
+                         j.type = "system";
+                         j.update.canary = 50;
+                       })
+                       .share();
+  const auto node = NodeBuilder(1).share(), other = NodeBuilder(2).share();
+  Deployment deployment;
+  deployment.id = {test::uuid(7)};
+  deployment.ns = job->ns;
+  deployment.job_id = job->id;
+  deployment.groups[job->groups[0].name].desired_canaries = wanted;
+  auto canary = *of(job, node, 1);
+  canary.health.canary = true;
+  auto ended = *of(job, other, 2);
+  ended.desired_status = DesiredStatus::evict;
+  const auto adding_beside_canary_of = [&](const DeploymentId& its) {
+    canary.deployment_id = its;
+    MemoryState state;
+    state.put(node).put(other).put(job).put(std::make_shared<const Deployment>(deployment));
+    state.put(std::make_shared<const Allocation>(canary)).put(std::make_shared<const Allocation>(ended));
+    auto made = plan(job, {of(job, other, 3)});
+    made.groups[0].deployment = deployment.id;
+    made.placements[0].canary = true;
+    made.placements[0].previous_allocation = ended.id;
+    return PlanCheck().check(std::move(made), state).whole;
+  };
+  CHECK(adding_beside_canary_of(deployment.id) == (wanted == 2));
+  CHECK(adding_beside_canary_of({test::uuid(6)}));
+}
+
 TEST_CASE("all at once means all or nothing", "[leader][plan]") {
   const auto job = JobBuilder("half").task("t", 2000, 100).with([](Job& j) { j.all_at_once = true; }).share();
   const auto node = NodeBuilder(1).share(), gone = NodeBuilder(2).share();
