@@ -19,17 +19,17 @@ void complete_events(model::TaskStates& states) {
   }
 }
 
-// An allocation's health is set once; afterwards it can only change from healthy to
-// unhealthy, when the allocation fails. Ended deployments do not change.
+// An allocation's health is set once; afterwards it can only change from healthy to unhealthy, when the
+// allocation fails during its deployment. A verdict that comes after the deployment's end is kept all the
+// same: drains wait for it.
 void note_health(model::Allocation& alloc, const model::AllocHealth& told, const Draft& draft) {
   auto healthy = alloc.health.healthy ? alloc.health.healthy : told.healthy;
-  const bool deployed = !alloc.deployment_id->empty();
-  if (alloc.client_status == model::ClientStatus::failed && (deployed || healthy)) healthy = false;
-  if (healthy == alloc.health.healthy) return;
-  if (deployed) {
-    const auto deployment = draft.deployment(*alloc.deployment_id);
-    if (!deployment || !deployment->active()) return;
+  if (alloc.client_status == model::ClientStatus::failed) {
+    const auto deployment = alloc.deployment_id->empty() ? nullptr : draft.deployment(*alloc.deployment_id);
+    if (alloc.deployment_id->empty() ? healthy.has_value() : deployment && deployment->active())
+      healthy = false;
   }
+  if (healthy == alloc.health.healthy) return;
   alloc.health.healthy = healthy;
   alloc.health.at = {draft.time()};
 }

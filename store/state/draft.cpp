@@ -240,7 +240,7 @@ void Draft::count_deployed(model::Allocation& next, const model::AllocPtr& befor
   auto counted = counted_.find(id);
   if (counted == counted_.end()) {
     const auto stored = deployment(id);
-    if (!stored) return;
+    if (!stored || (!joins && !stored->active())) return;  // verdicts count only while it is active
     counted = counted_.emplace(id, *stored).first;
   }
   const auto group = counted->second.groups.find(next.task_group);

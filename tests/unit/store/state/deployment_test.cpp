@@ -83,9 +83,14 @@ TEST_CASE("what a client says of an allocation's health counts once, and not whe
   d.report(1, false);
   d.report(1, true);
   CHECK(d.scene.alloc(1)->is_unhealthy());
-  d.end(DeploymentStatus::successful);
+  d.end(DeploymentStatus::cancelled);
+  const auto ended = d.deployment();
   d.report(2, true);
-  CHECK_FALSE(d.scene.alloc(2)->health.healthy);
+  CHECK(d.scene.alloc(2)->is_healthy());  // a drain waits for this
+  d.report(2, true, ClientStatus::failed);
+  CHECK(d.scene.alloc(2)->is_healthy());
+  CHECK(d.group().healthy_allocs == 0);
+  CHECK(d.deployment()->modify_index == ended->modify_index);
 }
 
 TEST_CASE("a successful deployment makes its job's version one to go back to", "[state][deployment]") {
