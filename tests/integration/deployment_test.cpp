@@ -91,6 +91,16 @@ TEST_CASE("a canary runs beside the others until it is promoted", "[deployment]"
   CHECK(again.err.find("can't promote terminal deployment") != std::string::npos);
 }
 
+TEST_CASE("a healthy canary is promoted by itself if the job says so", "[deployment]") {
+  Dev dev;
+  const std::string update = "canary = 1\n      auto_promote = true";
+  REQUIRE(dev.agent.cli({"job", "run", "-"}, web_job("exec sleep 600", update)).code == 0);
+  REQUIRE(dev.agent.cli({"job", "run", "-"}, web_job("exec sleep 601", update)).code == 0);
+  CHECK(dev.latest("{{.Status}} {{range .TaskGroups}}{{.DesiredCanaries}} {{.Promoted}}{{end}}") ==
+        "successful 1 true\n");
+  CHECK(await([&] { return dev.versions() == "1 1\n"; }));
+}
+
 TEST_CASE("a canary that fails after it was healthy is replaced", "[deployment]") {
   Dev dev;
   const auto rescheduling = [](const std::string& command) {
@@ -125,6 +135,9 @@ TEST_CASE("a deployment stands still while it is paused", "[deployment]") {
   id.pop_back();
   CHECK(dev.agent.cli({"deployment", "pause", id.substr(0, 8)}).out == "Deployment \"" + id + "\" paused\n");
   CHECK(dev.latest("{{.Status}}") == "paused\n");
+  const auto unblocked = dev.agent.cli({"deployment", "unblock", id});
+  CHECK(unblocked.code == 1);
+  CHECK(unblocked.err.find("can't unblock paused deployment") != std::string::npos);
   CHECK(dev.agent.cli({"deployment", "resume", "-detach", id}).code == 0);
   CHECK(dev.agent.cli({"deployment", "fail", "-detach", id}).out == "Deployment \"" + id + "\" failed\n");
   CHECK(dev.latest("{{.StatusDescription}}") == "Deployment marked as failed\n");
