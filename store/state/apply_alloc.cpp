@@ -19,16 +19,18 @@ void complete_events(model::TaskStates& states) {
   }
 }
 
-// An allocation's health is set once; afterwards it can only change from healthy to unhealthy, when the
-// allocation fails during its deployment. A verdict that comes after the deployment's end is kept all the
-// same: drains wait for it.
+bool is_in_active_deployment(const model::Allocation& alloc, const Draft& draft) {
+  const auto deployment = draft.deployment(*alloc.deployment_id);
+  return deployment && deployment->active();
+}
+
+// The client's first verdict is kept, also after the deployment has ended: drains wait for it. A failure
+// makes an allocation unhealthy while its deployment is active or, if it has none, once it has a verdict.
 void note_health(model::Allocation& alloc, const model::AllocHealth& told, const Draft& draft) {
   auto healthy = alloc.health.healthy ? alloc.health.healthy : told.healthy;
-  if (alloc.client_status == model::ClientStatus::failed) {
-    const auto deployment = alloc.deployment_id->empty() ? nullptr : draft.deployment(*alloc.deployment_id);
-    if (alloc.deployment_id->empty() ? healthy.has_value() : deployment && deployment->active())
-      healthy = false;
-  }
+  if (alloc.client_status == model::ClientStatus::failed &&
+      (alloc.deployment_id->empty() ? healthy.has_value() : is_in_active_deployment(alloc, draft)))
+    healthy = false;
   if (healthy == alloc.health.healthy) return;
   alloc.health.healthy = healthy;
   alloc.health.at = {draft.time()};
