@@ -26,6 +26,9 @@ if [ "$(id -u)" != 0 ]; then
 fi
 echo "installing:$needed$wanted"
 export DEBIAN_FRONTEND=noninteractive
-apt-get update -qq || [ -z "$needed" ]
+# Tests run side by side, and another may be using apt. An update cannot wait for its lock; the installation can, and
+# says so if the lists are too old.
+apt-get update -qq || true
+install="$install -o DPkg::Lock::Timeout=300"
 [ -z "$needed" ] || $install $needed >/dev/null
 [ -z "$wanted" ] || $install $wanted >/dev/null || echo "servers are slower without:$wanted"
