@@ -3,6 +3,7 @@
 // use, and commands from users. Called on the loop; never blocks on a disk.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -48,8 +49,11 @@ class LocalNode {
   // See RunningTask::open_inside(). Errc::denied if the operator has disabled remote commands.
   virtual core::Result<std::unique_ptr<CommandSession>> open_inside(const RemoteCommand& command,
                                                                     SessionOutlets outlets) = 0;
-  // Accepts RestartAsked, SignalAsked and CollectAsked.
-  virtual void ask(core::client::Input wish) = 0;
+  // Accepts RestartAsked and SignalAsked. Answers when the wish is stored and the tasks have their signal.
+  virtual void ask(core::client::Input wish, std::function<void()> done) = 0;
+  // Removes one allocation whose tasks are dead, or all such (no id). Answers when their directories and
+  // records are gone.
+  virtual void collect(const core::AllocId& only, std::function<void()> done) = 0;
 };
 
 }  // namespace agent::client

@@ -2,12 +2,10 @@
 #include "agent/client/node_driver.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "agent/client/drivers/signals.h"
 #include "agent/client/fingerprint.h"
-#include "agent/client/record_store.h"
 #include "agent/client/task_result.h"
 #include "agent/client/volumes.h"
 #include "core/client/host_env.h"
@@ -49,8 +47,8 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
       link_(link),
       client_(options_.client, std::move(restored), core::Rng(options_.seed), log_, now()),
       timer_(loop, [this] { tell(cc::Woke{}); }),
-      save_soon_(loop, [this] { save(); }),
       disk_(loop, {.name = "client-disk", .queue_max = kDiskJobsMax}),
+      saves_(loop, disk_, db_, log_, options_.on_failed),
       removals_(loop, {.name = "client-remove", .queue_max = kDiskJobsMax, .threads = 2}),
       networks_(loop, options_.networks, log_),
       cores_(options_.cores) {
@@ -128,52 +126,22 @@ void NodeDriver::tell(cc::Input input) {
     timer_.arm(*deadline);
   else
     timer_.disarm();
+  end_collections();
   if (when_empty_ && client_.allocs().empty()) std::exchange(when_empty_, {})();
 }
 
 void NodeDriver::carry_out(cc::Output& out) {
   for (const auto& request : out.send) link_.send(request);
-  for (auto& record : out.save.records) waiting_.records.push_back(std::move(record));
-  for (auto& action : out.save.then) waiting_.then.push_back(std::move(action));
-  if (!saving_) save_soon_.schedule();
+  saves_.add(std::move(out.save.records));
+  if (out.save.then.empty()) return;
+  saves_.after([this, actions = std::move(out.save.then)]() mutable {
+    for (auto& action : actions) std::visit([this](auto& a) { on(a); }, action);
+  });
 }
 
-// Only one save runs at a time. Changes made meanwhile, or in the same turn of the loop, are written together
-// by the next one, so that a burst costs a few syncs instead of one per change.
-void NodeDriver::save() {
-  if (saving_) return;
-  auto batch = std::make_shared<cc::Save>(std::exchange(waiting_, {}));  // a worker's job must be copyable
-  if (batch->records.empty()) return act(batch->then);
-  saving_ = true;
-  const auto submitted =
-      disk_.submit([db = db_, batch]() -> core::Status { return put_records(*db, batch->records); },
-                   lifetime_.guard([this, batch](const core::Status& saved) {
-                     saving_ = false;
-                     if (!saved.ok() && saved.error().code == core::Errc::busy)
-                       return save_again(*batch, saved.error());
-                     if (!saved.ok()) return options_.on_failed(core::within("client state", saved.error()));
-                     saves_in_vain_ = 0;
-                     act(batch->then);
-                     save();
-                   }));
-  if (!submitted.ok()) options_.on_failed(core::within("client state", submitted.error()));
-}
-
-// Another program has the database locked, maybe for long. Each try waits for the database's busy timeout.
-// Logs the 1st, 2nd, 4th ... failed try.
-void NodeDriver::save_again(cc::Save& batch, const core::Error& error) {
-  ++saves_in_vain_;
-  if ((saves_in_vain_ & (saves_in_vain_ - 1)) == 0)
-    LOG(log_, warn, "another program has the client's state locked: changes of tasks wait for the lock",
-        {"error", error});
-  std::move(waiting_.records.begin(), waiting_.records.end(), std::back_inserter(batch.records));
-  std::move(waiting_.then.begin(), waiting_.then.end(), std::back_inserter(batch.then));
-  waiting_ = std::move(batch);
-  save();
-}
-
-void NodeDriver::act(std::vector<cc::Action>& actions) {
-  for (auto& action : actions) std::visit([this](auto& a) { on(a); }, action);
+void NodeDriver::ask(cc::Input wish, std::function<void()> done) {
+  tell(std::move(wish));
+  saves_.after(std::move(done));
 }
 
 // Keeps other tasks off cores that are reserved for one task, including tasks that run already.

@@ -23,6 +23,7 @@
 #include "agent/client/local_node.h"
 #include "agent/client/migration.h"
 #include "agent/client/networks/network_keeper.h"
+#include "agent/client/save_queue.h"
 #include "agent/client/server_link.h"
 #include "agent/client/task_start.h"
 #include "core/client/client.h"
@@ -100,7 +101,8 @@ class NodeDriver final : public LocalNode {
   core::Result<std::unique_ptr<CommandSession>> open_inside(const RemoteCommand& command,
                                                             SessionOutlets outlets) override;
   const std::string& alloc_root() const override { return options_.alloc_root; }
-  void ask(core::client::Input wish) override { tell(std::move(wish)); }
+  void ask(core::client::Input wish, std::function<void()> done) override;
+  void collect(const core::AllocId& only, std::function<void()> done) override;
 
   const std::map<core::AllocId, core::client::AllocRunner>& runners() const { return client_.allocs(); }
   // For work that may wait for a disk and is not urgent.
@@ -111,10 +113,13 @@ class NodeDriver final : public LocalNode {
   core::Duration heartbeat_ttl() const { return ttl_; }
 
  private:
+  // A user's garbage collection that is not answered yet.
+  struct Collection {
+    std::vector<core::AllocId> left;
+    std::function<void()> done;
+  };
+
   void carry_out(core::client::Output& out);
-  void save();
-  void save_again(core::client::Save& batch, const core::Error& error);
-  void act(std::vector<core::client::Action>& actions);
   void on(core::client::PrepareAlloc& action);
   void on(core::client::ReleaseAlloc& action);
   void on(core::client::RemoveAlloc& action);
@@ -132,6 +137,8 @@ class NodeDriver final : public LocalNode {
   Driver* driver_of(const core::model::AllocPtr& alloc, const std::string& task);
   void told_by_task(core::client::Input input);
   void tell_exit(core::client::TaskExited exited);
+  bool being_removed(const core::AllocId& id) const;
+  void end_collections();
   void share_cores(const std::vector<core::AllocId>& looked_at);
   core::client::Now now() const { return {loop_.now(), loop_.wall()}; }
 
@@ -143,19 +150,16 @@ class NodeDriver final : public LocalNode {
   ServerLink& link_;
   core::client::Client client_;
   std::deque<core::client::Input> inputs_;
-  core::client::Save
-      waiting_;  // for the next transaction: from this turn of the loop, or added while a save is under way
-  bool saving_ = false;
-  unsigned saves_in_vain_ = 0;  // consecutive failed saves
   bool stepping_ = false;
   core::Duration ttl_{};
+  std::vector<Collection> collections_;
   std::function<void()> when_empty_;
   std::vector<std::function<void(const std::vector<core::AllocId>&)>> followers_;
   std::function<core::model::CheckResults(const core::AllocId&)> checks_;
   std::map<std::string, std::unique_ptr<Driver>, std::less<>> drivers_;
   net::uv::Timer timer_;
-  net::uv::Deferred save_soon_;
-  net::uv::Worker disk_;      // saves state and creates directories
+  net::uv::Worker disk_;  // saves state and creates directories
+  SaveQueue saves_;
   net::uv::Worker removals_;  // separate, because removals may take long
   NetworkKeeper networks_;
   std::map<core::AllocId, MountedVolumes> volumes_;  // only for groups with such volumes

@@ -108,4 +108,27 @@ void NodeDriver::on(cc::RemoveAlloc& action) {
   if (!submitted.ok()) tell(cc::AllocRemoved{.alloc = action.alloc, .status = submitted});
 }
 
+// One whose tasks are still being stopped does not count, because that may take as long as the job likes.
+bool NodeDriver::being_removed(const core::AllocId& id) const {
+  const auto* runner = client_.alloc(id);
+  return runner != nullptr && runner->removing() && runner->done();
+}
+
+void NodeDriver::collect(const core::AllocId& only, std::function<void()> done) {
+  tell(cc::CollectAsked{.alloc = only});
+  Collection collection{.left = {}, .done = std::move(done)};
+  for (const auto& [id, runner] : client_.allocs())
+    if (only.empty() || only == id) collection.left.push_back(id);
+  collections_.push_back(std::move(collection));
+  end_collections();
+}
+
+void NodeDriver::end_collections() {
+  for (auto& collection : collections_) {
+    std::erase_if(collection.left, [this](const core::AllocId& id) { return !being_removed(id); });
+    if (collection.left.empty()) saves_.after(std::move(collection.done));
+  }
+  std::erase_if(collections_, [](const Collection& collection) { return collection.left.empty(); });
+}
+
 }  // namespace agent::client

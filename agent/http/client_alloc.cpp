@@ -289,8 +289,8 @@ void restart(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   }
   if (wish.all && !wish.task.empty()) return call.fail(400, "TaskName and AllTasks exclude each other");
   if (const auto runs = check_runs(own, alloc->id, wish.task); !runs.ok()) return call.fail(runs.error());
-  own.node.ask(core::client::RestartAsked{.alloc = alloc->id, .task = std::move(wish.task), .all = wish.all});
-  call.ok(std::string(kNoIndex));
+  own.node.ask(core::client::RestartAsked{.alloc = alloc->id, .task = std::move(wish.task), .all = wish.all},
+               [call] { call.ok(std::string(kNoIndex)); });
 }
 
 void signal(const Call& call, OwnNode& own, const AllocPtr& alloc) {
@@ -301,18 +301,16 @@ void signal(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   if (!client::signal_number(*name)) return call.fail(500, "Signal " + *name + " is not supported");
   if (const auto runs = check_runs(own, alloc->id, *task); !runs.ok()) return call.fail(runs.error());
   own.node.ask(
-      core::client::SignalAsked{.alloc = alloc->id, .task = std::move(*task), .signal = std::move(*name)});
-  call.ok(std::string(kNoIndex));
+      core::client::SignalAsked{.alloc = alloc->id, .task = std::move(*task), .signal = std::move(*name)},
+      [call] { call.ok(std::string(kNoIndex)); });
 }
 
 void collect(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   const auto states = own.node.task_states(alloc->id);
-  const bool over = alloc->server_terminal() ||
-                    std::all_of(states.begin(), states.end(),
+  const bool over = std::all_of(states.begin(), states.end(),
                                 [](const auto& item) { return item.second.state == TaskStatus::dead; });
   if (!over) return call.fail(500, "No such allocation on client, or allocation not eligible for GC");
-  own.node.ask(core::client::CollectAsked{.alloc = alloc->id});
-  call.ok_empty({});
+  own.node.collect(alloc->id, [call] { call.ok_empty({}); });
 }
 
 }  // namespace

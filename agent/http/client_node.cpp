@@ -105,10 +105,7 @@ void client_stats(const Call& asked) {
 }
 
 void client_gc(const Call& call) {
-  with_node(call, [](const Call& c, OwnNode& own) {
-    own.node.ask(core::client::CollectAsked{});
-    c.ok_empty({});
-  });
+  with_node(call, [](const Call& c, OwnNode& own) { own.node.collect({}, [c] { c.ok_empty({}); }); });
 }
 
 }  // namespace agent::http

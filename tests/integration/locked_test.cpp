@@ -2,6 +2,8 @@
 // A user has opened one of the agent's databases in a shell, with a transaction that is not finished.
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
+#include <future>
 
 #include <catch2/catch.hpp>
 
@@ -37,6 +39,26 @@ class LockedDatabase {
 
 Agent::Options dev(const Directory& data) {
   return {.arguments = {"-dev"}, .config = "", .data_dir = data.path(), .ports = {}};
+}
+
+// Sends a request while the client's database is locked, and kills the agent as soon as it has answered.
+// Returns what the client has stored then.
+std::string stored_at_answer(Agent& agent, const Directory& data, const std::string& target) {
+  std::future<Ran> answer;
+  {
+    LockedDatabase locked(data.path() + "/client/state.db");
+    answer = std::async(std::launch::async, [&] {
+      return agent.cli({"operator", "api", "-X", "PUT", target});
+    });
+    CHECK(agent.says("another program has the client's state locked"));
+    CHECK(answer.wait_for(std::chrono::seconds(0)) == std::future_status::timeout);
+  }
+  CHECK(answer.get().code == 0);
+  agent.signal(SIGKILL);
+  agent.wait();
+  const auto stored = run(nomad({"operator", "client-state", data.path()}));
+  REQUIRE(stored.code == 0);
+  return stored.out;
 }
 
 }  // namespace
@@ -75,6 +97,36 @@ TEST_CASE("while a shell has the client's database locked its tasks wait, and th
     CHECK(client_status(agent, "meanwhile") == "pending");
   }
   CHECK(await([&] { return client_status(agent, "meanwhile") == "complete"; }));
+}
+
+TEST_CASE("a client answers a garbage collection when the allocation is gone from its disk",
+          "[integration][locked]") {
+  Directory data;
+  Agent agent(dev(data));
+  agent.start();
+  REQUIRE(await([&] { return ready(agent); }));
+  REQUIRE(agent.put("/v1/jobs", api_job("over", "exit 0")).status == 200);
+  REQUIRE(await([&] { return client_status(agent, "over") == "complete"; }));
+  const auto alloc = newest_alloc(agent, "over");
+  const auto target = GENERATE(true, false) ? "/v1/client/gc" : "/v1/client/allocation/" + alloc + "/gc";
+  CHECK_THAT(stored_at_answer(agent, data, target), !Catch::Contains(alloc));
+  CHECK(!std::filesystem::exists(data.path() + "/alloc/" + alloc));
+}
+
+TEST_CASE("a client answers a restart when it is stored", "[integration][locked]") {
+  Directory data;
+  Agent agent(dev(data));
+  agent.start();
+  REQUIRE(await([&] { return ready(agent); }));
+  REQUIRE(agent.put("/v1/jobs", api_job("again", "sleep 600")).status == 200);
+  REQUIRE(await([&] { return client_status(agent, "again") == "running"; }));
+  const auto alloc = newest_alloc(agent, "again");
+  CHECK_THAT(stored_at_answer(agent, data, "/v1/client/allocation/" + alloc + "/restart"),
+             Catch::Contains("User requested restart"));
+  agent.start();
+  CHECK(await([&] {
+    return agent.get("/v1/allocation/" + alloc).body.find(R"("Restarts":1)") != std::string::npos;
+  }));
 }
 
 TEST_CASE("a start waits for whoever has a database locked", "[integration][locked]") {

@@ -76,6 +76,8 @@ TEST_CASE("people may restart and signal tasks that run", "[http]") {
 TEST_CASE("only what is over is collected", "[http]") {
   HttpRig rig;
   CHECK(rig.put("/v1/client/allocation/a1/gc").status == 500);
+  rig.node.order_stop();
+  CHECK(rig.put("/v1/client/allocation/a1/gc").status == 500);
   CHECK(rig.node.wishes.empty());
   rig.node.states["web"].state = core::model::TaskStatus::dead;
   CHECK(rig.put("/v1/client/allocation/a1/gc").status == 200);

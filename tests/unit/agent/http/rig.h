@@ -106,6 +106,11 @@ class FakeNode final : public agent::client::LocalNode {
     alloc.job = std::make_shared<const core::model::Job>(std::move(job));
     alloc_ = std::make_shared<const core::model::Allocation>(std::move(alloc));
   }
+  void order_stop() {
+    auto alloc = *alloc_;
+    alloc.desired_status = core::model::DesiredStatus::stop;
+    alloc_ = std::make_shared<const core::model::Allocation>(std::move(alloc));
+  }
   const core::model::Node& node() const override { return node_; }
   const agent::client::NodeMeta& meta() const override { return meta_; }
   void change_meta(agent::client::MetaChanges changes, net::uv::Done<agent::client::NodeMeta> done) override {
@@ -133,7 +138,13 @@ class FakeNode final : public agent::client::LocalNode {
       const agent::client::RemoteCommand&, agent::client::SessionOutlets)>
       open_command;
   const std::string& alloc_root() const override { return dir.path(); }
-  void ask(core::client::Input wish) override { wishes.push_back(std::move(wish)); }
+  void ask(core::client::Input wish, std::function<void()> done) override {
+    wishes.push_back(std::move(wish));
+    done();
+  }
+  void collect(const core::AllocId& only, std::function<void()> done) override {
+    ask(core::client::CollectAsked{only}, std::move(done));
+  }
 
   TempDir dir;
   core::model::TaskStates states;
