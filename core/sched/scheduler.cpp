@@ -137,6 +137,7 @@ class Pass {
     for (const auto& group : work.groups)
       for (const auto& place : group.place)
         if (!place.job) this->place(group, place);
+    for (const auto& group : work.groups) fail_if_nowhere(group);
   }
 
   // Takes from work.replace what was tried. A system job's allocation that has no room on its node does not
@@ -183,13 +184,35 @@ class Pass {
       add_placement(work, place, std::move(*choice));
       return true;
     }
-    if (place.stop_previous) selector_->restore(*place.previous);
     auto& metrics = std::get<Selector::Failure>(found).metrics;
+    if (place.host && metrics.nodes_filtered > 0) {
+      pass_over(work, place, metrics);
+      return false;
+    }
+    if (place.stop_previous) selector_->restore(*place.previous);
     const auto [at, first] = failed.try_emplace(work.group->name, std::move(metrics));
     if (!first && place.host) add_counts(at->second, metrics);
     if (!first) ++at->second.coalesced_failures;
     ++out_.eval.queued_allocations[work.group->name];
     return false;
+  }
+
+  // A node that a rule like distinct_property excludes does not suit a system job, which is no failure.
+  void pass_over(const GroupWork& work, const Place& place, const model::AllocMetric& metrics) {
+    if (place.stop_previous) add(Stop{place.previous, model::desired::kNotNeeded});
+    add_counts(passed_over_[work.index], metrics);
+  }
+
+  // Reports the nodes that were passed over if the group is left without any.
+  void fail_if_nowhere(const GroupWork& work) {
+    const auto& name = work.group->name;
+    const auto passed = passed_over_.find(work.index);
+    const auto& placed = out_.plan.groups;
+    if (passed == passed_over_.end() || work.known || !work.replace.empty() ||
+        std::any_of(placed.begin(), placed.end(), [&](const auto& group) { return group.name == name; }))
+      return;
+    if (out_.eval.failed_groups.try_emplace(name, passed->second).second)
+      ++out_.eval.queued_allocations[name];
   }
 
   // Replaces a lost allocation in its older version. The newest version's placements cannot use that room,
@@ -212,8 +235,9 @@ class Pass {
       if (place.stop_previous) add(Stop{place.previous, place.stop_previous});
       return add_placement(group, place, std::move(*choice), asked);
     }
-    const auto [at, first] = out_.eval.failed_groups.try_emplace(
-        group.group->name, std::move(std::get<Selector::Failure>(found).metrics));
+    auto& metrics = std::get<Selector::Failure>(found).metrics;
+    if (place.host && metrics.nodes_filtered > 0) return pass_over(group, place, metrics);
+    const auto [at, first] = out_.eval.failed_groups.try_emplace(group.group->name, std::move(metrics));
     if (!first) ++at->second.coalesced_failures;
     ++out_.eval.queued_allocations[group.group->name];
   }
@@ -380,7 +404,8 @@ class Pass {
   std::vector<model::AllocPtr> allocs_;
   std::optional<Deploying> deploying_;
   std::optional<Selector> selector_;
-  std::map<Index, std::unique_ptr<Selector>> older_;  // of older versions
+  std::map<Index, std::unique_ptr<Selector>> older_;       // of older versions
+  std::map<std::size_t, model::AllocMetric> passed_over_;  // by group
   AllocId last_placed_;
   Decision out_;
 };

@@ -220,3 +220,76 @@ TEST_CASE("what a drain interrupted of a sysbatch job is run when the node is ba
   world.run(*job, trigger::kNodeUpdate);
   CHECK(nodes(world, *job) == numbered({1}));
 }
+
+TEST_CASE("what a system job had on a node that was purged is lost", "[sched][system]") {
+  SmallCluster world;
+  world.add_nodes(2);
+  const auto job = world.add(system_job());
+  world.run(*job);
+  world.state().apply({{Index{90}, NodeRemoved{{test::uuid(1)}}}});
+  const auto decision = world.run(*job, trigger::kNodeUpdate);
+  REQUIRE(decision.plan.stops.size() == 1);
+  CHECK(decision.plan.stops[0].client_status == ClientStatus::lost);
+  CHECK(nodes(world, *job) == numbered({2}));
+}
+
+TEST_CASE("a system job leaves the nodes that its new version's constraints exclude", "[sched][system]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1).meta("rack", "r1"));
+  world.add(NodeBuilder(2).meta("rack", "r2"));
+  world.run(*world.add(system_job()));
+  const auto job = world.add(system_job().constraint("${meta.rack}", "=", "r2"));
+  const auto decision = world.run(*job);
+  REQUIRE(decision.plan.stops.size() == 1);
+  CHECK(decision.plan.stops[0].description == desired::kNotNeeded);
+  CHECK(decision.eval.failed_groups.empty());
+  CHECK(nodes(world, *job) == numbered({2}));
+}
+
+TEST_CASE("a system job with distinct_property runs on one node of each value", "[sched][system]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1).meta("rack", "r1"));
+  world.add(NodeBuilder(2).meta("rack", "r1"));
+  world.add(NodeBuilder(3).meta("rack", "r2"));
+  world.add(NodeBuilder(4));
+  const bool update = GENERATE(false, true);
+  if (update) {
+    world.run(*world.add(system_job()));
+    world.settle();
+  }
+  const auto job = world.add(system_job().constraint("${meta.rack}", "distinct_property", ""));
+  for (const auto* trigger :
+       {trigger::kJobRegister, trigger::kDeploymentWatcher, trigger::kDeploymentWatcher}) {
+    const auto decision = world.run(*job, trigger);
+    CHECK(decision.eval.failed_groups.empty());
+    CHECK(decision.eval.queued_allocations.at("ship") == 0);
+    CHECK(decision.follow_ups.empty());
+    world.settle();
+    world.heal();
+  }
+  const NodeId first{test::uuid(update ? 2 : 1)};
+  CHECK(nodes(world, *job) == std::vector<NodeId>{first, {test::uuid(3)}});
+  CHECK(world.deployment(*job)->status == DeploymentStatus::successful);
+
+  world.set_node(first, NodeStatus::down);
+  world.run(*job, trigger::kNodeUpdate);
+  CHECK(nodes(world, *job) == numbered({update ? 1U : 2U, 3}));
+}
+
+TEST_CASE("a system job says so if no node has its distinct_property", "[sched][system]") {
+  SmallCluster world;
+  world.add_nodes(2);
+  const auto decision =
+      world.run(*world.add(system_job().constraint("${meta.rack}", "distinct_property", "")));
+  CHECK(decision.eval.failed_groups.at("ship").constraint_filtered ==
+        std::map<std::string, std::int64_t>{{"missing property \"${meta.rack}\"", 2}});
+  CHECK(decision.eval.queued_allocations.at("ship") == 1);
+  CHECK(decision.follow_ups.size() == 1);
+}
+
+TEST_CASE("a system job names the class of a node that has no room", "[sched][system]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1).node_class("tiny").resources(400, 4000));
+  CHECK(world.run(*world.add(system_job())).eval.failed_groups.at("ship").class_exhausted ==
+        std::map<std::string, std::int64_t>{{"tiny", 1}});
+}
