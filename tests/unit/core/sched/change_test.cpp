@@ -205,3 +205,17 @@ TEST_CASE("an update block with max_parallel = 0 replaces everything at once", "
   CHECK(decision.plan.placements.size() == 5);
   CHECK(decision.follow_ups.empty());
 }
+
+TEST_CASE("a new distinct_hosts parts the allocations that share a node", "[sched][update]") {
+  SmallCluster world;
+  world.add_nodes(1);
+  const auto before = world.add(web(3).update(0, 30s));
+  world.run(*before);
+  world.add_nodes(2, 2);
+  const auto job = world.add(web(3).update(0, 30s).constraint("", "distinct_hosts", "true"));
+  CHECK(world.run(*job).eval.failed_groups.empty());
+  std::set<NodeId> used;
+  for (const auto& alloc : world.live(*job)) used.insert(alloc->node_id);
+  CHECK(used.size() == 3);
+  CHECK(names(world.live(*job)) == Names{"api[0]", "api[1]", "api[2]"});
+}

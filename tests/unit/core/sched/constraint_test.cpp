@@ -142,3 +142,19 @@ TEST_CASE("a pattern's stars match any run of characters", "[sched][text]") {
   CHECK(sched::glob_match("*a*b", "xxaxxbxb"));
   CHECK_FALSE(sched::glob_match("*a*b", "xxaxxbx"));
 }
+
+TEST_CASE("a constraint can name the node's pool", "[sched][constraint]") {
+  const auto node = NodeBuilder(1).with([](model::Node& n) { n.node_pool = "gpu"; }).build();
+  CHECK(Predicate("${node.pool}", "=", "gpu").holds(node));
+  CHECK_FALSE(Predicate("${node.pool}", "=", "default").holds(node));
+}
+
+TEST_CASE("the versions that a constraint allows may come from the node", "[sched][constraint]") {
+  const auto allows = [](const std::string& wanted) {
+    return Predicate("5.10.0", "version", "${meta.wanted}")
+        .holds(NodeBuilder(1).meta("wanted", wanted).build());
+  };
+  CHECK(allows(">= 5.4, < 6"));
+  CHECK_FALSE(allows(">= 6"));
+  CHECK_FALSE(allows("any"));
+}

@@ -211,3 +211,28 @@ TEST_CASE("what runs in a pool that its job has left is replaced", "[sched][feas
   REQUIRE(world.live(*job).size() == 1);
   CHECK(world.live(*job)[0]->node_id.text == test::uuid(2));
 }
+
+TEST_CASE("a group's network mode must be one that its node names", "[sched][feasible]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1));
+  world.add(NodeBuilder(2).attribute("network.modes", "bridge,cni/lab2"));
+  const auto job =
+      world.add(one().port("http").with([](Job& j) { j.groups[0].networks[0].mode = "cni/lab"; }));
+  CHECK(world.decide(*job).eval.failed_groups.at("api").constraint_filtered ==
+        Counts{{"missing network", 2}});
+
+  world.add(NodeBuilder(3).attribute("network.modes", "bridge,cni/lab"));
+  world.run(*job);
+  CHECK(world.live(*job).at(0)->node_id.text == test::uuid(3));
+}
+
+TEST_CASE("a task with a vault block runs only where Vault was found", "[sched][feasible]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1));
+  const auto job = world.add(one().with([](Job& j) { j.groups[0].tasks[0].vault = {R"({"Role":"web"})"}; }));
+  CHECK(world.decide(*job).eval.failed_groups.at("api").constraint_filtered == Counts{{"missing Vault", 1}});
+
+  world.add(NodeBuilder(2).attribute("vault.version", "1.15.0"));
+  world.run(*job);
+  CHECK(world.live(*job).at(0)->node_id.text == test::uuid(2));
+}

@@ -176,3 +176,23 @@ TEST_CASE("of the devices of one node the preferred ones are given", "[sched][de
   REQUIRE(offer.ok());
   CHECK(offer->at("server").devices.at(0).name == "B");
 }
+
+TEST_CASE("a job preempts the allocation that holds its cores or devices, and no other", "[sched][preempt]") {
+  SmallCluster world;
+  world.options.preemption.batch = true;
+  const bool cores = GENERATE(true, false);
+  world.add(cores ? node(1) : with_gpus(1, "T4", 1, "15109 MiB"));
+  auto wants = cores ? wants_cores(3, 1) : wants_gpus(R"([{"Name":"gpu"}])");
+  world.run(*world.add(JobBuilder("bystander").priority(10).task("server")));
+  const auto holder = world.add(wants.priority(30));
+  world.run(*holder);
+  const auto before = world.live(*holder).at(0);
+  wants.with([](Job& job) { job.id = {"urgent"}; });
+
+  CHECK(world.decide(*world.add(wants.priority(39))).plan.placements.empty());
+  const auto urgent = world.add(wants.priority(40));
+  const auto decision = world.run(*urgent);
+  REQUIRE(decision.plan.placements.size() == 1);
+  CHECK(decision.plan.placements[0].preempted == std::vector<AllocId>{before->id});
+  CHECK(to_json(held(world.live(*urgent).at(0))) == to_json(held(before)));
+}

@@ -106,3 +106,20 @@ TEST_CASE("the range of dynamic ports can be set", "[sched][network]") {
   CHECK(decision.eval.failed_groups.at("api").dimension_exhausted ==
         std::map<std::string, std::int64_t>{{"network: dynamic port selection failed", 1}});
 }
+
+TEST_CASE("a node whose port is taken is passed over also when a spread prefers it", "[sched][network]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1).meta("rack", "a"));
+  world.run(*world.add(JobBuilder("one").group("g", 1).task("server").static_port("http", 80)));
+  world.add(NodeBuilder(2).meta("rack", "b"));
+  const auto job =
+      world.add(JobBuilder("two").group("g", 2).task("server").static_port("http", 80).with([](Job& j) {
+        j.spreads.push_back({.attribute = "${meta.rack}", .weight = 100, .targets = {{"a", 100}}});
+      }));
+  const auto metrics = world.run(*job).eval.failed_groups.at("g");
+  REQUIRE(world.live(*job).size() == 1);
+  CHECK(world.live(*job)[0]->node_id.text == test::uuid(2));
+  CHECK(metrics.nodes_exhausted == 2);
+  CHECK(metrics.dimension_exhausted ==
+        std::map<std::string, std::int64_t>{{"network: reserved port collision http=80", 2}});
+}

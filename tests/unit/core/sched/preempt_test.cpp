@@ -193,3 +193,18 @@ TEST_CASE("tasks may use their memory_max only if the cluster allows it", "[sche
   world.options.memory_max = false;
   CHECK(most() == 0);
 }
+
+TEST_CASE("a failed allocation's replacement rather preempts on another node", "[sched][preempt]") {
+  Full world(GENERATE(1U, 2U, 3U));
+  world.add_nodes(1, 2);
+  const auto job = world.add(urgent(1000).update(0, 30s));
+  world.run(*job);
+  const auto failed = world.live(*job).at(0);
+  world.set_client(failed->id, ClientStatus::failed);
+  world.runs("low", 20, 4000, 2);
+  world.pass(1h);
+  const auto decision = world.run(*job, trigger::kAllocFailure);
+  REQUIRE(decision.plan.placements.size() == 1);
+  CHECK(decision.plan.placements[0].preempted.size() == 1);
+  CHECK(decision.plan.placements[0].node_id != failed->node_id);
+}

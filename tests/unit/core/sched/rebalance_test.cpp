@@ -143,3 +143,14 @@ TEST_CASE("load is evened out only where it is to be spread", "[sched][rebalance
   REQUIRE(moves.size() == 1);
   CHECK(moves[0].ends_with(" a -> b"));
 }
+
+TEST_CASE("room is made for the most important of the blocked jobs", "[sched][rebalance]") {
+  Scene s;
+  for (const auto& [n, name] : {std::pair(1U, "a"), std::pair(2U, "b")}) s.node(n, name);
+  s.runs_on("a", job("left", 400));
+  s.runs_on("b", job("right", 400));
+  const bool wants_a = GENERATE(true, false);
+  s.run(*s.add(job("for-a", 900).priority(wants_a ? 55 : 50).constraint("${node.unique.name}", "=", "a")));
+  s.run(*s.add(job("for-b", 900).priority(wants_a ? 50 : 55).constraint("${node.unique.name}", "=", "b")));
+  CHECK(s.moves() == Texts{wants_a ? "left.g[0] a -> b" : "right.g[0] b -> a"});
+}

@@ -252,3 +252,40 @@ TEST_CASE("what stops by itself when its node is cut off is replaced when it has
   REQUIRE(live.size() == 1);
   CHECK(live[0]->node_id != first->node_id);
 }
+
+TEST_CASE("a limited policy remembers the attempts within its interval only", "[sched][reschedule]") {
+  auto policy = unlimited("constant", 5s, Duration{});
+  policy.unlimited = false;
+  policy.attempts = 3;
+  policy.interval = 10min;
+  auto alloc = test::AllocBuilder(service(policy).share(), NodeBuilder(1).share()).build();
+  const WallTime now{10'000'000'000'000};
+  alloc.reschedule_tracker.emplace();
+  for (const Duration ago : {11min, 5min})
+    alloc.reschedule_tracker->events.push_back(
+        {.time = now + -ago, .previous_alloc = {}, .previous_node = {}, .delay = 5s});
+  const auto events = sched::next_tracker(alloc, now).events;
+  REQUIRE(events.size() == 2);
+  CHECK(now - events[0].time == 5min);
+  CHECK(events[1].previous_alloc == alloc.id);
+}
+
+TEST_CASE("a failed allocation is stopped, not replaced, when the count has no place for it",
+          "[sched][reschedule]") {
+  SmallCluster world;
+  world.add_nodes(1);
+  const auto policy = unlimited("constant", 5s, Duration{});
+  const auto before = world.add(service(policy, 2).update(0, 30s));
+  world.run(*before);
+  world.settle();
+  const auto failed = world.live(*before).at(0)->id;
+  world.set_client(failed, ClientStatus::failed);
+  world.pass(10s);
+  const auto job = world.add(service(policy, 1).update(0, 30s));
+  const auto decision = world.run(*job);
+  REQUIRE(decision.plan.stops.size() == 1);
+  CHECK(decision.plan.stops[0].id == failed);
+  CHECK(decision.plan.stops[0].description == desired::kNotNeeded);
+  CHECK(world.allocs(*job).size() == 2);
+  CHECK(world.live(*job).size() == 1);
+}

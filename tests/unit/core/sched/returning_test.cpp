@@ -199,3 +199,12 @@ TEST_CASE("a system job's instance waits on its node", "[sched][disconnect][syst
   world.run(decision.follow_ups.at(0));
   CHECK(world.state().alloc(first->id)->client_status == ClientStatus::lost);
 }
+
+TEST_CASE("an allocation keeps its place while its node is back and has not reported it yet",
+          "[sched][disconnect]") {
+  Gone gone({.lost_after = 1h, .stop_on_client_after = {}, .replace = false, .reconcile = ""});
+  gone.world.set_node(gone.node(), NodeStatus::ready);
+  CHECK(gone.world.run(*gone.job, trigger::kNodeUpdate).plan.empty());
+  CHECK(gone.first().client_status == ClientStatus::unknown);
+  CHECK_FALSE(gone.other());
+}

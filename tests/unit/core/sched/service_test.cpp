@@ -201,6 +201,13 @@ TEST_CASE("an evaluation with an unknown trigger fails", "[sched][service]") {
   CHECK(decision.plan.empty());
 }
 
+TEST_CASE("an evaluation of a job with an unknown type fails", "[sched][service]") {
+  SmallCluster world;
+  const auto decision = world.decide(*world.add(JobBuilder("web").type("later")));
+  CHECK(decision.eval.status == EvalStatus::failed);
+  CHECK(decision.eval.status_description == "scheduler cannot handle job type 'later'");
+}
+
 TEST_CASE("an evaluation that ran out of attempts fails and leaves a blocked one", "[sched][service]") {
   Rng rng(1);
   auto eval = test::EvalBuilder(1).build();
