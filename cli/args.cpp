@@ -61,11 +61,10 @@ Flags& Flags::list(std::string_view name, std::vector<std::string>& target) {
   });
 }
 
-Flags& Flags::number(std::string_view name, std::int64_t& target) {
+Flags& Flags::numbers(std::string_view name, std::vector<std::string>& target) {
   return custom(name, true, [&target, name = std::string(name)](const std::string& value) -> Status {
-    const auto number = core::parse_integer<std::int64_t>(value);
-    if (!number) return bad(name, value, "parse error");
-    target = *number;
+    if (!core::parse_integer<std::int64_t>(value)) return bad(name, value, "parse error");
+    target.push_back(value);
     return core::ok_status();
   });
 }

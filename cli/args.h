@@ -20,8 +20,8 @@ class Flags {
   Flags& boolean(std::string_view name, bool& target);
   Flags& boolean(std::string_view name, std::function<void(bool)> set);
   Flags& text(std::string_view name, std::string& target);
-  Flags& list(std::string_view name, std::vector<std::string>& target);  // may be repeated
-  Flags& number(std::string_view name, std::int64_t& target);
+  Flags& list(std::string_view name, std::vector<std::string>& target);     // may be repeated
+  Flags& numbers(std::string_view name, std::vector<std::string>& target);  // a list of whole numbers
   // Calls `set` with the value; with "" for a boolean without one.
   Flags& custom(std::string_view name, bool takes_value, std::function<core::Status(const std::string&)> set);
 

@@ -2,7 +2,6 @@
 #include "cli/call.h"
 
 #include <algorithm>
-#include <limits>
 
 #include "cli/args.h"
 #include "cli/help.h"
@@ -17,8 +16,6 @@ using core::Errc;
 using core::Error;
 
 namespace {
-
-constexpr auto kNotGiven = std::numeric_limits<std::int64_t>::min();
 
 struct Evaluated {
   core::EvalId eval;
@@ -49,7 +46,7 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
   Flags flags;
   for (const auto& flag : flags_) {
     if (flag.number)
-      flags.number(flag.name, numbers_[flag.name] = kNotGiven);
+      flags.numbers(flag.name, values_[flag.name]);
     else if (flag.value.empty())
       flags.boolean(flag.name, [this, name = flag.name](bool on) { switches_[name] = on; });
     else
@@ -123,10 +120,7 @@ bool Call::has(std::string_view flag) const {
   return on != switches_.end() && on->second;
 }
 
-bool Call::given(std::string_view flag) const {
-  ASSERT(declared(flag));
-  return switches_.contains(flag);
-}
+bool Call::given(std::string_view flag) const { return has(flag) || switches_.contains(flag); }
 
 std::string Call::text(std::string_view flag) const { return all(flag).empty() ? "" : all(flag).back(); }
 
@@ -136,9 +130,7 @@ const std::vector<std::string>& Call::all(std::string_view flag) const {
 }
 
 std::int64_t Call::number(std::string_view flag, std::int64_t otherwise) const {
-  ASSERT(numbers_.contains(flag));
-  const auto given = numbers_.at(flag);
-  return given == kNotGiven ? otherwise : given;
+  return core::parse_integer<std::int64_t>(text(flag)).value_or(otherwise);
 }
 
 core::Result<std::map<std::string, std::string>> Call::pairs(std::string_view flag) const {

@@ -35,7 +35,7 @@ class Call {
 
   // REQUIRES for each: the declaration has a flag of that name.
   bool has(std::string_view flag) const;          // a switch that is on, or an option that was given
-  bool given(std::string_view flag) const;        // a switch that was set, also to false
+  bool given(std::string_view flag) const;        // the same, and a switch that was set to false
   std::string text(std::string_view flag) const;  // "" when it was not given
   const std::vector<std::string>& all(std::string_view flag) const;
   std::int64_t number(std::string_view flag, std::int64_t otherwise) const;
@@ -126,7 +126,6 @@ class Call {
   std::vector<Flag> flags_;  // the command's own, and those of all commands
   std::map<std::string_view, bool> switches_;
   std::map<std::string_view, std::vector<std::string>> values_;
-  std::map<std::string_view, std::int64_t> numbers_;
 };
 
 }  // namespace cli

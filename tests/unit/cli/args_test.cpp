@@ -11,7 +11,7 @@ struct Given {
   bool dev = false;
   std::string data_dir;
   std::vector<std::string> meta;
-  std::int64_t expect = 0;
+  std::vector<std::string> expect;
   core::Result<std::vector<std::string>> words = std::vector<std::string>{};
 };
 
@@ -21,7 +21,7 @@ Given parse(const std::vector<std::string>& arguments) {
   flags.boolean("dev", given.dev)
       .text("data-dir", given.data_dir)
       .list("meta", given.meta)
-      .number("expect", given.expect);
+      .numbers("expect", given.expect);
   given.words = flags.parse(arguments);
   return given;
 }

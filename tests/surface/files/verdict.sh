@@ -1,0 +1,1 @@
+exit $NOMAD_META_code
