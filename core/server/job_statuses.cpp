@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 #include <tuple>
+#include <utility>
 
 #include "core/base/integer.h"
 #include "core/filter/filter.h"
@@ -26,11 +27,17 @@ std::string token_of(const Listed& item) {
 // Whether the item belongs to the page that begins at `token`, or to a later one. Positions are compared,
 // because the item that the token was made from may have changed and moved since.
 bool is_on_page(const Listed& item, std::string_view token, bool reverse) {
-  const auto dot = std::min(token.find('.'), token.size());
-  const auto index = parse_integer<std::uint64_t>(token.substr(0, dot)).value_or(0);
+  const auto take_part = [&token] {
+    const auto part = token.substr(0, token.find('.'));
+    token.remove_prefix(std::min(part.size() + 1, token.size()));
+    return part;
+  };
+  const auto index = parse_integer<std::uint64_t>(take_part()).value_or(0);
   if (item.changed.value != index) return (item.changed.value < index) != reverse;
-  const auto name = "." + item.job->ns + "." + item.job->id.text;
-  return reverse ? name <= token.substr(dot) : name >= token.substr(dot);
+  using Name = std::pair<std::string_view, std::string_view>;
+  const auto ns = take_part();
+  const Name name(item.job->ns, item.job->id.text), first(ns, token);
+  return reverse ? name <= first : name >= first;
 }
 
 bool comes_first(const Listed& a, const Listed& b) {
@@ -138,7 +145,6 @@ class Statuses {
     }
     Status status = Unit{};
     view_.each_job([&](const model::JobPtr& job) {
-      if (!job->parent_id.empty()) children_[{job->ns, JobId{job->parent_id}}].push_back(job->status);
       const bool listed = (query_.ns == "*" || job->ns == query_.ns) &&
                           (wish_.children || job->parent_id.empty()) &&
                           job->id.text.starts_with(query_.prefix);
@@ -148,9 +154,7 @@ class Statuses {
   }
 
   std::vector<Listed> take() {
-    for (auto& item : found_)
-      if (const auto own = children_.find(key(*item.job)); own != children_.end())
-        item.children = own->second;
+    add_children();
     std::sort(found_.begin(), found_.end(), comes_first);
     if (query_.reverse) std::reverse(found_.begin(), found_.end());
     return std::move(found_);
@@ -174,11 +178,22 @@ class Statuses {
     return Unit{};
   }
 
+  void add_children() {
+    std::map<model::JobKey, Listed*> parents;
+    for (auto& item : found_)
+      if (item.job->starts_others()) parents.emplace(key(*item.job), &item);
+    if (parents.empty()) return;
+    view_.each_job([&](const model::JobPtr& job) {
+      if (job->parent_id.empty()) return;
+      if (const auto parent = parents.find({job->ns, JobId{job->parent_id}}); parent != parents.end())
+        parent->second->children.push_back(job->status);
+    });
+  }
+
   const model::StateView& view_;
   const Query& query_;
   const StatusesWish& wish_;
   std::vector<Listed> found_;
-  std::map<model::JobKey, std::vector<model::JobStatus>> children_;
 };
 
 }  // namespace

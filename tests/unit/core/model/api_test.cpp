@@ -242,3 +242,16 @@ TEST_CASE("what the details of an event say stands in members of its own, for ol
   REQUIRE(back.ok());
   CHECK(back->at("web").events.size() == 3);
 }
+
+TEST_CASE("a node shows its devices, with attributes by their type", "[model][api]") {
+  auto node = NodeBuilder(1).build();
+  auto& group = node.devices.emplace_back();
+  group.attributes = {{"memory", "15109 MiB"}, {"ecc", "true"}, {"driver", "535.54"}};
+  group.devices.push_back(
+      {.id = "GPU-0", .healthy = true, .health_description = {}, .pci_bus_id = "00:1e.0"});
+  const auto shown = at(node_to_api(node), {"NodeResources", "Devices", "0"});
+  CHECK(at(shown, {"Instances", "0", "Locality"}) == R"({"PciBusID":"00:1e.0"})");
+  CHECK(at(shown, {"Attributes", "memory"}) == R"({"Int":15109,"Unit":"MiB"})");
+  CHECK(at(shown, {"Attributes", "ecc"}) == R"({"Bool":true})");
+  CHECK(at(shown, {"Attributes", "driver"}) == R"({"String":"535.54"})");
+}

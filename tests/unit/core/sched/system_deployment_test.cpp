@@ -347,3 +347,16 @@ TEST_CASE("whatever happens, a system job is once on each node, and not more of 
   CHECK(f.running(*job) == "0o 0s 6n");
   CHECK(f.deployment(*job)->status == DeploymentStatus::successful);
 }
+
+TEST_CASE("a new node gets the canary when no node of the older version is left",
+          "[sched][system][deployment]") {
+  Nodes f(1);
+  f.begin();
+  const auto job = f.version(200, 1, 100);
+  f.run(*job);
+  f.set_node(f.newest(*job)->node_id, NodeStatus::down);
+  f.add_nodes(1, 2);
+  f.run(*job, trigger::kNodeUpdate);
+  REQUIRE(f.running(*job) == "0o 1s 0n");
+  CHECK(f.newest(*job)->is_canary());
+}
