@@ -1,1 +1,2 @@
+# SPDX-License-Identifier: MPL-2.0
 exit $NOMAD_META_code
