@@ -49,10 +49,10 @@ class LocalNode {
   // See RunningTask::open_inside(). Errc::denied if the operator has disabled remote commands.
   virtual core::Result<std::unique_ptr<CommandSession>> open_inside(const RemoteCommand& command,
                                                                     SessionOutlets outlets) = 0;
-  // Accepts RestartAsked and SignalAsked. Answers when the wish is stored and the tasks have their signal.
+  // Accepts RestartAsked and SignalAsked. Answers when the tasks' new phase and events are stored.
   virtual void ask(core::client::Input wish, std::function<void()> done) = 0;
-  // Removes one allocation whose tasks are dead, or all such (no id). Answers when their directories and
-  // records are gone.
+  // Removes one allocation whose tasks are dead, or all such (no id). Answers when their records are
+  // gone; a directory that cannot be removed is only logged.
   virtual void collect(const core::AllocId& only, std::function<void()> done) = 0;
 };
 
