@@ -300,6 +300,23 @@ TEST_CASE("a newer version takes the canaries of the one before away", "[sched][
   CHECK(versions == std::vector<std::uint64_t>{0, 0, 2});
 }
 
+TEST_CASE("a canary that has failed is replaced by a canary once the leader allows it",
+          "[sched][deployment][canary]") {
+  Release r;
+  r.begin(web(2).with(updated(1, 1)));
+  const auto job = r.add(web(2, 200).with(updated(1, 1)));
+  const auto failed = r.run(*job).plan.placements.at(0).id;
+  r.set_client(failed, ClientStatus::failed);
+  r.pass(1min);
+  CHECK(r.decide(*job, trigger::kAllocFailure).plan.placements.empty());
+  r.watch_deployments();
+  const auto placed = r.run(*job, kWatcher).plan.placements;
+  REQUIRE(placed.size() == 1);
+  CHECK(placed[0].canary);
+  CHECK(placed[0].previous_allocation == failed);
+  CHECK(r.running(*job) == "2o 1s 0n");
+}
+
 TEST_CASE("canaries of a deployment that failed go", "[sched][deployment][canary]") {
   Release r;
   r.begin(web(2).with(updated(1, 1)));
