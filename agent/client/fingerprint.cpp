@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "agent/client/fingerprint_chosen.h"
+#include "core/base/version.h"
+#include "core/model/cluster_level.h"
 
 namespace agent::client {
 
@@ -16,6 +18,8 @@ Fingerprint fingerprint_chosen(const FingerprintOptions& options, const config::
   for (const auto& [name, look] : kSubjects)
     if (choice.has(name)) look(options, out);
   if (!options.version.empty()) out.attributes["nomad.version"] = options.version;
+  out.attributes[core::model::kReleaseAttribute] = core::kOwnVersion;
+  out.attributes[core::model::kLevelAttribute] = to_string(core::kOwnLevel);
   if (!options.revision.empty()) out.attributes["nomad.revision"] = options.revision;
   if (!options.advertise_address.empty())
     out.attributes["nomad.advertise.address"] = options.advertise_address;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/bytes.h"
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/one_of.h"
 #include "core/model/alloc.h"
@@ -208,11 +209,13 @@ struct ClusterCreated {
   std::string cluster_id;
   std::string region;
   std::optional<SchedulerConfig> scheduler = {};
+  std::optional<FeatureLevel> level = {};  // since kLevel3
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ClusterID", &ClusterCreated::cluster_id);
     visit("Region", &ClusterCreated::region);
     visit("SchedulerConfig", &ClusterCreated::scheduler);
+    visit("FeatureLevel", &ClusterCreated::level);
   }
 };
 

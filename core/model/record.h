@@ -30,15 +30,16 @@ enum class RecordKind : std::uint8_t {
   scheduler_config,  // one record: scheduler_config.h
   acl_auth_method,   // auth_method.h
   acl_binding_rule,
-  scaling_events,    // of one job: job_records.h
-  host_volume,       // made by command, named "NAMESPACE/ID": made_volume.h
-  host_volume_claim  // likewise
+  scaling_events,     // of one job: job_records.h
+  host_volume,        // made by command, named "NAMESPACE/ID": made_volume.h
+  host_volume_claim,  // likewise
+  cluster             // facts about the cluster that only servers write, from kLevel3 on: cluster_level.h
 };
-constexpr std::array<std::string_view, 16> words(RecordKind) {
-  return {"namespace",        "node_pool",      "acl_policy",       "acl_role",
-          "acl_token",        "acl_secret",     "acl_bootstrap",    "csi_volume",
-          "csi_listing",      "autopilot",      "scheduler_config", "acl_auth_method",
-          "acl_binding_rule", "scaling_events", "host_volume",      "host_volume_claim"};
+constexpr std::array<std::string_view, 17> words(RecordKind) {
+  return {"namespace",         "node_pool",       "acl_policy",       "acl_role",       "acl_token",
+          "acl_secret",        "acl_bootstrap",   "csi_volume",       "csi_listing",    "autopilot",
+          "scheduler_config",  "acl_auth_method", "acl_binding_rule", "scaling_events", "host_volume",
+          "host_volume_claim", "cluster"};
 }
 
 struct RecordKey {

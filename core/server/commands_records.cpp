@@ -20,6 +20,7 @@ namespace {
 using model::RecordKind;
 
 const Error kWrittenWithJobs{Errc::denied, "the history of scaling changes only with its job"};
+const Error kWrittenByServers{Errc::denied, "only servers change the facts about the cluster"};
 
 // The record as it is to be stored: checked, and with its digest.
 template <class T>
@@ -68,6 +69,8 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
       return Error{Errc::denied, "volumes are changed in another way"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
+    case RecordKind::cluster:
+      return kWrittenByServers;
   }
   UNREACHABLE();
 }
@@ -123,6 +126,8 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
       return Error{Errc::denied, "the scheduler configuration can be changed, not deleted"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
+    case RecordKind::cluster:
+      return kWrittenByServers;
   }
   UNREACHABLE();
 }

@@ -253,9 +253,10 @@ void take_up_duties(State& s) {
   LOG(s.log, info, "cluster leadership acquired", {"term", *s.elected});
   begin_duties(s);
   if (!s.cluster_created)
-    propose(s,
-            model::ClusterCreated{
-                .cluster_id = make_uuid(s.rng), .region = s.config.region, .scheduler = s.config.scheduler});
+    propose(s, model::ClusterCreated{.cluster_id = make_uuid(s.rng),
+                                     .region = s.config.region,
+                                     .scheduler = s.config.scheduler,
+                                     .level = kOwnLevel});
 }
 
 void renew_duties(State& s) {

@@ -47,6 +47,7 @@ Status apply(model::ClusterCreated event, Draft& draft, Applied&) {
     return Error{Errc::conflict, "the cluster was created before"};
   draft.set_cluster(std::move(event.cluster_id), std::move(event.region));
   if (event.scheduler) draft.put(model::to_record(*event.scheduler));
+  if (event.level) draft.put(model::level_record(*event.level));
   return core::ok_status();
 }
 

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "core/model/change.h"
+#include "core/model/cluster_level.h"
 #include "core/model/view.h"
 #include "store/state/books.h"
 
@@ -89,6 +90,9 @@ class Draft {
 
   Index index() const { return index_; }
   WallTime time() const { return time_; }
+  // The level in force. A release that applies an event differently than the one before does so only from
+  // its own level on.
+  core::FeatureLevel level() const { return model::stored_level(record(model::kLevelRecord)); }
   // The entry has a request id: its proposer may send the same request again.
   bool named() const { return named_; }
   Books& books() const { return books_; }

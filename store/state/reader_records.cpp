@@ -45,6 +45,7 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
     case RecordKind::host_volume:  // core/server/host_volume_answers.cpp
     case RecordKind::host_volume_claim:
     case RecordKind::autopilot:
+    case RecordKind::cluster:
     case RecordKind::scheduler_config:
     case RecordKind::scaling_events:  // core/server/job_scale.cpp
       return false;

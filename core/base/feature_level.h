@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: MPL-2.0
+// Feature levels: what an agent of some release can apply or run. A release that adds an event, a member of
+// one, another outcome of applying one, or a job field, adds a level. docs/upgrading.md has the rules.
+#pragma once
+
+#include "core/base/ordinal.h"
+
+namespace core {
+
+using FeatureLevel = Ordinal<struct FeatureLevelTag>;
+
+// The numbers are announced to other agents and stored in the state.
+inline constexpr FeatureLevel kLevel1{1};  // release 0.1
+inline constexpr FeatureLevel kLevel2{2};  // release 0.2
+inline constexpr FeatureLevel kLevel3{3};  // release 0.3, the first that announces its level
+inline constexpr FeatureLevel kOwnLevel = kLevel3;
+
+}  // namespace core
