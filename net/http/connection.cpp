@@ -72,7 +72,7 @@ void Connection::process(core::ByteView bytes) {
          unsent_bytes() < kUnsentBytesHigh) {
     const auto used = parser_.feed(bytes);
     if (!used.ok()) {
-      refuse();
+      refuse(used.error());
       bytes = {};
       break;
     }
@@ -85,8 +85,10 @@ void Connection::process(core::ByteView bytes) {
   set_deadline();
 }
 
-void Connection::refuse() {
-  auto response = Response::text(parser_.refusal_status(), reason_phrase(parser_.refusal_status()));
+void Connection::refuse(const core::Error& why) {
+  const int status = parser_.refusal_status();
+  auto response = Response::text(
+      status, why.code == core::Errc::too_large ? std::string_view(why.detail) : reason_phrase(status));
   core::Bytes head;
   append_head(head, {.response = response, .date = owner_.date(), .keep_alive = false});
   append_text(head);

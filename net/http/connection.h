@@ -76,7 +76,7 @@ class Connection final : public Carrier {
   void on_bytes(core::ByteView bytes);
   void on_end(core::Status status);
   void process(core::ByteView bytes);
-  void refuse();
+  void refuse(const core::Error& why);
   void dispatch();
   void on_sent();
   void end_exchange(Exchange& exchange);

@@ -50,16 +50,21 @@ struct RequestParser::Native {
   bool complete = false;
   bool expects_continue = false;
   int refusal = 0;
-  std::string_view why;
+  std::string why;
 
   int refuse(int status, std::string_view reason) {
     refusal = status;
     why = reason;
     return -1;
   }
+  int refuse_over(int status, std::string_view what, std::size_t bytes_max) {
+    return refuse(status, std::string(what) + " the limit of " + std::to_string(bytes_max) + " bytes");
+  }
+  int refuse_body() { return refuse_over(413, "the request body exceeds", body_bytes_max); }
   int count_header(std::size_t bytes) {
     header_bytes += bytes;
-    return header_bytes > limits->header_bytes_max ? refuse(431, "request headers are too large") : 0;
+    if (header_bytes <= limits->header_bytes_max) return 0;
+    return refuse_over(431, "the request line and headers exceed", limits->header_bytes_max);
   }
   int on_target(std::string_view piece) {
     request.target.append(piece);
@@ -99,7 +104,7 @@ struct RequestParser::Native {
     framing = *body;
     body_bytes_max = limits->body_bytes_for ? limits->body_bytes_for(request.method, request.path)
                                             : limits->body_bytes_max;
-    if (framing.length > body_bytes_max) return refuse(413, "request body is too large");
+    if (framing.length > body_bytes_max) return refuse_body();
     expects_continue = request.headers.has_token("Expect", "100-continue");
     in_body = true;
     complete = !framing.chunked && framing.length == 0;
@@ -119,8 +124,7 @@ struct RequestParser::Native {
     return used;
   }
   bool append(std::string_view piece) {
-    if (piece.size() > body_bytes_max - request.body.size())
-      return refuse(413, "request body is too large"), false;
+    if (piece.size() > body_bytes_max - request.body.size()) return refuse_body(), false;
     request.body.append(piece);
     return true;
   }
@@ -135,7 +139,7 @@ struct RequestParser::Native {
     const auto used = chunks.feed(bytes, [this](std::string_view piece) { return append(piece); });
     if (chunks.bad()) refuse(400, "malformed chunk");
     if (refusal == 0 && chunks.overhead() > limits->header_bytes_max)
-      refuse(431, "chunk extensions and trailers are too large");
+      refuse_over(431, "the chunk extensions and trailers exceed", limits->header_bytes_max);
     complete = chunks.complete();
     return used;
   }
@@ -207,7 +211,7 @@ core::Result<std::size_t> RequestParser::feed(core::ByteView bytes) {
   begun_ = native.begun;
   if (native.refusal != 0) {
     refusal_status_ = native.refusal;
-    return core::Error{code_of(native.refusal), std::string(native.why)};
+    return core::Error{code_of(native.refusal), native.why};
   }
   complete_ = native.complete;
   return used;

@@ -113,6 +113,17 @@ TEST_CASE("refused requests get their status and the connection is closed", "[ht
   CHECK(f.talk(get("/ok") + "rubbish\r\n\r\n").find("HTTP/1.1 400 ") != Bytes::npos);
 }
 
+TEST_CASE("a request over a limit is told the limit", "[http][server]") {
+  ServerOptions options;
+  options.limits = {.header_bytes_max = 100, .body_bytes_max = 10};
+  Fixture f(kEcho, options);
+  const Bytes put = "PUT / HTTP/1.1\r\nHost: a\r\n";
+  CHECK(f.talk(put + "Content-Length: 11\r\n\r\n").ends_with("body exceeds the limit of 10 bytes"));
+  CHECK(f.talk(put + "Transfer-Encoding: chunked\r\n\r\nb\r\n01234567890\r\n")
+            .ends_with("body exceeds the limit of 10 bytes"));
+  CHECK(f.talk(get("/" + Bytes(200, 'x'))).ends_with("headers exceed the limit of 100 bytes"));
+}
+
 TEST_CASE("a client waiting for 100 Continue is told to go on", "[http][server]") {
   Fixture f(kEcho);
   const auto answer = f.talk(
