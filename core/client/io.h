@@ -22,6 +22,7 @@
 #include "core/client/records.h"
 #include "core/model/alloc.h"
 #include "core/model/event.h"
+#include "core/model/predecessors.h"
 
 namespace core::client {
 
@@ -53,6 +54,7 @@ struct NodeChanged {};
 struct Assigned {
   Index index;
   std::map<AllocId, Index> allocs;
+  std::map<AllocId, model::Predecessor> waits = {};  // allocations that must not start yet
 };
 struct WatchEnded {
   Error error;

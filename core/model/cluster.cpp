@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/model/cluster_sets.h"
+#include "core/model/stopping.h"
 
 namespace core::model {
 namespace {
@@ -24,6 +25,8 @@ class ClusterView final : public StateView {
   AllocsByJob::View allocs_by_job_;
   AllocsByNode::View allocs_by_node_;
   AllocsByEval::View allocs_by_eval_;
+  AllocsByNode::View stopping_by_node_;
+  AllocsByName::View stopping_by_name_;
   Deployments::View deployments_;
   DeploymentsByJob::View deployments_by_job_;
   Services::View services_;
@@ -63,6 +66,15 @@ class ClusterView final : public StateView {
   }
   std::vector<AllocPtr> allocs_of(const EvalId& eval) const override {
     return owned<ByEval>(allocs_by_eval_, eval.text);
+  }
+  std::vector<AllocPtr> stopping_on(const NodeId& node) const override {
+    if (stopping_by_node_.size() == 0) return {};
+    return owned<ByNode>(stopping_by_node_, node.text);
+  }
+  std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const override {
+    auto out = while_true(stopping_by_name_, {name, {}}, [&](const Allocation& a) { return a.name == name; });
+    std::erase_if(out, [&](const AllocPtr& a) { return a->job_key() != job; });
+    return out;
   }
   std::vector<EvalPtr> evals_of(const JobKey& job) const override {
     return of_job<Evaluation>(evals_by_job_, job);
@@ -174,6 +186,8 @@ struct Cluster::Tables {
   AllocsByJob allocs_by_job;
   AllocsByNode allocs_by_node;
   AllocsByEval allocs_by_eval;
+  AllocsByNode stopping_by_node;
+  AllocsByName stopping_by_name;
   Deployments deployments;
   DeploymentsByJob deployments_by_job;
   Services services;
@@ -218,6 +232,8 @@ struct Cluster::Tables {
     allocs_by_job.put(c.alloc);
     allocs_by_node.put(c.alloc);
     allocs_by_eval.put(c.alloc);
+    if (before) forget_stopping(*before);
+    note_stopping(c.alloc);
     if (before && before->node_id == c.alloc->node_id)
       return add_use(before->node_id, use_of(*c.alloc), use_of(*before));
     if (before) add_use(before->node_id, {}, use_of(*before));
@@ -229,6 +245,7 @@ struct Cluster::Tables {
     allocs_by_job.erase(ByJob<Allocation>::key(*before));
     allocs_by_node.erase(ByNode::key(*before));
     allocs_by_eval.erase(ByEval::key(*before));
+    forget_stopping(*before);
     allocs.erase(c.alloc.text);
     add_use(before->node_id, {}, use_of(*before));
   }
@@ -237,7 +254,10 @@ struct Cluster::Tables {
   void fill(const std::vector<AllocPtr>& all, const Together& together) {
     together({[&] { fill_set(allocs, all); }, [&] { fill_set(allocs_by_job, all); },
               [&] { fill_set(allocs_by_node, all); }, [&] { fill_set(allocs_by_eval, all); },
-              [&] { fill_uses(all); }});
+              [&] { fill_uses(all); },
+              [&] {
+                for (const auto& alloc : all) note_stopping(alloc);
+              }});
   }
   void fill_uses(const std::vector<AllocPtr>& all) {
     for (const auto& alloc : all) add_use(alloc->node_id, use_of(*alloc), {});
@@ -285,6 +305,18 @@ struct Cluster::Tables {
     if (before.job_id != after.job_id) allocs_by_job.erase(ByJob<Allocation>::key(before));
     if (before.node_id != after.node_id) allocs_by_node.erase(ByNode::key(before));
     if (before.eval_id != after.eval_id) allocs_by_eval.erase(ByEval::key(before));
+  }
+
+  void note_stopping(const AllocPtr& alloc) {
+    if (!is_stopping(*alloc)) return;
+    stopping_by_node.put(alloc);
+    stopping_by_name.put(alloc);
+  }
+
+  void forget_stopping(const Allocation& alloc) {
+    if (!is_stopping(alloc)) return;
+    stopping_by_node.erase(ByNode::key(alloc));
+    stopping_by_name.erase(ByName::key(alloc));
   }
 
   static Amount use_of(const Allocation& alloc) { return alloc.terminal() ? Amount{} : amount(alloc); }
@@ -364,6 +396,8 @@ std::shared_ptr<const StateView> Cluster::snapshot() {
   view->allocs_by_job_ = t.allocs_by_job.snapshot();
   view->allocs_by_node_ = t.allocs_by_node.snapshot();
   view->allocs_by_eval_ = t.allocs_by_eval.snapshot();
+  view->stopping_by_node_ = t.stopping_by_node.snapshot();
+  view->stopping_by_name_ = t.stopping_by_name.snapshot();
   view->deployments_ = t.deployments.snapshot();
   view->deployments_by_job_ = t.deployments_by_job.snapshot();
   view->services_ = t.services.snapshot();

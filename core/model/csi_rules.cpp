@@ -9,7 +9,6 @@ namespace core::model {
 namespace {
 
 bool on_one_node(std::string_view access_mode) { return access_mode.starts_with("single-node"); }
-bool many_write(std::string_view access_mode) { return access_mode == "multi-node-multi-writer"; }
 
 // Whether the claim counts against others: failed ones do not.
 bool holds(const CsiClaim& claim) { return claim.state != CsiClaimState::failed; }
@@ -79,6 +78,8 @@ Status validate(const CsiVolume& volume, bool create) {
   return ok_status();
 }
 
+bool has_many_writers(std::string_view access_mode) { return access_mode == "multi-node-multi-writer"; }
+
 bool only_reads(std::string_view access_mode) { return access_mode.ends_with("reader-only"); }
 
 std::string csi_refusal(const CsiVolume& volume, const CsiClaim& wish,
@@ -95,7 +96,7 @@ std::string csi_refusal(const CsiVolume& volume, const CsiClaim& wish,
     if (!holds(claim) || ignored(alloc)) continue;
     const bool elsewhere = !wish.node.empty() && claim.node != wish.node;
     const bool fits = claim.mode == wish.mode && !(elsewhere && on_one_node(mode)) &&
-                      !(wish.write && claim.write && !many_write(mode));
+                      !(wish.write && claim.write && !has_many_writers(mode));
     if (!fits)
       return "CSI volume " + volume.id +
              (wish.write ? " has exhausted its available writer claims"

@@ -26,6 +26,7 @@ void each_csi_volume(const StateView& view,
 Status validate(const CsiVolume& volume, bool create);
 
 bool only_reads(std::string_view access_mode);
+bool has_many_writers(std::string_view access_mode);
 // Why the volume cannot be claimed; empty if it can. Claims of allocations for which `ignored` is true do not
 // count, because these allocations are about to stop.
 std::string csi_refusal(const CsiVolume& volume, const CsiClaim& wish,

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/model/stopping.h"
+
 namespace core::model {
 namespace {
 
@@ -90,7 +92,9 @@ void Overlay::lay(const Plan& plan) const {
     for (const auto& id : placement.preempted)
       if (const auto victim = alloc(id); victim && !victim->terminal())
         put(std::make_shared<const Allocation>(preempted(*victim, placement.id)));
-    put(std::make_shared<const Allocation>(placed.of(placement, job)));
+    auto made = placed.of(placement, job);
+    if (const auto stored = base_.alloc(placement.id)) made.client_status = stored->client_status;
+    put(std::make_shared<const Allocation>(std::move(made)));
   }
 }
 
@@ -111,6 +115,13 @@ std::vector<AllocPtr> Overlay::allocs_of(const JobKey& job) const {
 std::vector<AllocPtr> Overlay::allocs_of(const EvalId& eval) const {
   unfold();
   return merged(base_.allocs_of(eval), allocs_, by_eval_, eval);
+}
+
+// Plans that are still folded stop nothing.
+std::vector<AllocPtr> Overlay::stopping_on(const NodeId& node) const {
+  auto out = merged(base_.stopping_on(node), allocs_, by_node_, node);
+  std::erase_if(out, [](const AllocPtr& one) { return !is_stopping(*one); });
+  return out;
 }
 
 Amount Overlay::used_on(const NodeId& node) const {

@@ -45,6 +45,10 @@ class StateView {
   virtual std::vector<AllocPtr> allocs_on(const NodeId& node) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const JobKey& job) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const EvalId& eval) const = 0;
+  // The allocations that were told to stop and whose end is not reported yet (stopping.h), on a node and of
+  // a job with this name. The cluster has indexes for both.
+  virtual std::vector<AllocPtr> stopping_on(const NodeId& node) const;
+  virtual std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const;
   virtual std::vector<EvalPtr> evals_of(const JobKey& job) const = 0;
   virtual DeploymentPtr deployment(const DeploymentId& id) const = 0;
   virtual std::vector<DeploymentPtr> deployments_of(const JobKey& job) const = 0;

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace core::server {
 namespace {
 
@@ -26,13 +28,33 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
   std::uint64_t of_old = 0, of_new = 0;
   for (const auto& alloc : allocs) (is_new(*alloc) ? of_new : of_old) += digest_of(*alloc);
   const bool only_added = told_ && told_->digest == of_old;
-  if (only_added && of_new == 0 && told_->host_volumes == host_volumes) return std::nullopt;
+  std::map<AllocId, model::Predecessor> waits;
+  for (const auto& alloc : allocs)
+    if (auto predecessor = model::awaited_predecessor(*alloc, view))
+      waits.emplace(alloc->id, std::move(*predecessor));
+  if (only_added && of_new == 0 && waits == waits_ && told_->host_volumes == host_volumes)
+    return std::nullopt;
   Assignment out{
       .index = view.index(), .allocs = {}, .host_volumes = host_volumes, .added = only_added && additions_};
   for (const auto& alloc : allocs)
     if (!out.added || is_new(*alloc))
       out.allocs.emplace_hint(out.allocs.end(), alloc->id, alloc->alloc_modify_index);
+  out.waits = waits;
+  waits_ = std::move(waits);
   told_ = {view.index(), of_old + of_new, host_volumes};
+  return out;
+}
+
+std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const model::StateView& view) {
+  // A full request would come back unchanged, and the client would never ask for the order to stop that is
+  // awaited.
+  const bool hold_back = !asked.waits && asked.allocs.size() < limits::kAllocFetchMax;
+  std::vector<model::AllocPtr> out;
+  for (const auto& id : asked.allocs) {
+    auto alloc = view.alloc(id);
+    if (!alloc || alloc->node_id != asked.node) continue;
+    if (!hold_back || !model::awaited_predecessor(*alloc, view)) out.push_back(std::move(alloc));
+  }
   return out;
 }
 

@@ -21,6 +21,11 @@ class AssignmentStream {
   // No value if the assignment is as it was last time. `host_volumes`: see Assignment.
   std::optional<Assignment> next(const model::StateView& view, const std::string& host_volumes);
 
+  // Whether the last item held allocations back. Their predecessors end on other nodes, or without a change
+  // of any assignment, so next() is to be called every kWaitsPoll as long as this is true.
+  bool waiting() const { return !waits_.empty(); }
+  static constexpr Duration kWaitsPoll = std::chrono::milliseconds(200);
+
  private:
   struct Told {
     Index index;
@@ -30,7 +35,12 @@ class AssignmentStream {
   NodeId node_;
   bool additions_;
   std::optional<Told> told_;
+  std::map<AllocId, model::Predecessor> waits_;  // of the last item
 };
+
+// The allocations that answer the request. A client of an earlier release starts whatever it gets, so it does
+// not get those that must wait; it asks again with the next item of its stream.
+std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const model::StateView& view);
 
 // The client's side: makes `item` whole. `whole`: the allocations of the last item; they are updated.
 void complete(Assignment& item, std::map<AllocId, Index>& whole);

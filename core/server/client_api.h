@@ -9,6 +9,7 @@
 
 #include "core/base/fields.h"
 #include "core/model/alloc.h"
+#include "core/model/predecessors.h"
 
 namespace core::server {
 
@@ -30,12 +31,14 @@ struct Assignment {
   std::map<AllocId, Index> allocs;  // with their AllocModifyIndex
   std::string host_volumes;         // FetchedHostVolumes::stamp
   bool added = false;               // `allocs` are the new ones; those of the stream's last item hold too
+  std::map<AllocId, model::Predecessor> waits = {};  // all allocations that must not start yet
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Assignment::index);
     visit("Allocs", &Assignment::allocs);
     visit("HostVolumes", &Assignment::host_volumes);
     visit("Added", &Assignment::added);
+    visit("Waits", &Assignment::waits);
   }
 };
 
@@ -44,11 +47,13 @@ struct FetchAllocs {
   NodeId node;
   std::string secret_id;
   std::vector<AllocId> allocs;
+  bool waits = false;  // the client obeys Assignment::waits
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &FetchAllocs::node);
     visit("SecretID", &FetchAllocs::secret_id);
     visit("Allocs", &FetchAllocs::allocs);
+    visit("Waits", &FetchAllocs::waits);
   }
 };
 // Each job is sent once, however many of the allocations belong to it: `allocs[i]` belongs to

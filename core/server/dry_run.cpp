@@ -41,6 +41,9 @@ class Registered final : public model::StateView {
     return base_.allocs_of(job);
   }
   std::vector<model::AllocPtr> allocs_of(const EvalId& eval) const override { return base_.allocs_of(eval); }
+  std::vector<model::AllocPtr> stopping_on(const NodeId& node) const override {
+    return base_.stopping_on(node);
+  }
   std::vector<model::EvalPtr> evals_of(const model::JobKey& job) const override {
     return base_.evals_of(job);
   }
