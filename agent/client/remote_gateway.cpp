@@ -19,15 +19,31 @@ namespace cs = core::server;
 
 // Longer than the longest blocking query.
 constexpr core::Duration kTimeout = std::chrono::minutes(6);
+// Leaves a quarter of the connection to the node's other requests, such as reports and identities.
+constexpr std::size_t kBlockingQueriesMax = core::limits::kRpcInFlightMax / 4 * 3;
+
+core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, bool chooses) {
+  TRY(auto reply, net::rpc::decoded<cs::QueryReply>(body));
+  if (chooses && !reply.chooses)
+    return core::Error{core::Errc::unsupported,
+                       "the server that answered is of an earlier release, which cannot choose from a list"};
+  cs::QueryAnswer answer;
+  if (reply.found) answer.json = std::make_shared<const std::string>(std::move(reply.json));
+  answer.index = reply.index;
+  answer.known_leader = reply.known_leader;
+  answer.last_contact = reply.last_contact;
+  answer.next_token = std::move(reply.next_token);
+  return answer;
+}
 
 }  // namespace
 
-void RemoteGateway::call(std::uint16_t method, core::Bytes body, bool repeatable,
-                         net::uv::Done<core::Bytes> done) {
+net::rpc::CallId RemoteGateway::call(std::uint16_t method, core::Bytes body, bool repeatable,
+                                     net::uv::Done<core::Bytes> done) {
   auto servers = servers_();
-  if (servers.empty()) return done(core::Error{core::Errc::unavailable, "no servers"});
-  pool_.request(std::move(servers), method, std::move(body), {.timeout = kTimeout, .repeatable = repeatable},
-                std::move(done));
+  if (servers.empty()) return done(core::Error{core::Errc::unavailable, "no servers"}), 0;
+  return pool_.request(std::move(servers), method, std::move(body),
+                       {.timeout = kTimeout, .repeatable = repeatable}, std::move(done));
 }
 
 void RemoteGateway::command(cs::Command command, net::uv::Done<cs::Answer> done) {
@@ -44,24 +60,29 @@ void RemoteGateway::command_from(const core::model::Origin& origin, cs::Command 
 }
 
 void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) {
+  const std::size_t blocks = query.min_index > 0 ? 1 : 0;
+  if (blocking_ + blocks > kBlockingQueriesMax)
+    return done(core::Error{core::Errc::busy, "this agent has reached its limit of " +
+                                                  std::to_string(kBlockingQueriesMax) + " blocking queries"});
+  blocking_ += blocks;
   query.node = node_;
   query.secret_id = secret_;
-  call(cs::kMethodOf<cs::Query>, core::to_compact_json(query), true,
-       [done = std::move(done), chooses = cs::chooses(query)](core::Result<core::Bytes> body) {
-         auto reply = net::rpc::decoded<cs::QueryReply>(body);
-         if (!reply.ok()) return done(reply.error());
-         if (chooses && !reply->chooses)
-           return done(core::Error{
-               core::Errc::unsupported,
-               "the server that answered is of an earlier release, which cannot choose from a list"});
-         cs::QueryAnswer answer;
-         if (reply->found) answer.json = std::make_shared<const std::string>(std::move(reply->json));
-         answer.index = reply->index;
-         answer.known_leader = reply->known_leader;
-         answer.last_contact = reply->last_contact;
-         answer.next_token = std::move(reply->next_token);
-         done(std::move(answer));
-       });
+  const auto cancellation = std::exchange(query.cancellation, nullptr);
+  const auto id = call(cs::kMethodOf<cs::Query>, core::to_compact_json(query), true,
+                       lifetime_.guard([this, blocks, cancellation, done,
+                                        chooses = cs::chooses(query)](const core::Result<core::Bytes>& body) {
+                         blocking_ -= blocks;
+                         if (cancellation) cancellation->on_cancel({});
+                         done(answer_in(body, chooses));
+                       }));
+  if (id == 0 || !cancellation) return;
+  query.min_index = 0;
+  cancellation->on_cancel(lifetime_.guard(
+      [this, id, blocks, at_once = std::move(query), done = std::move(done)](cs::Cancellation::Mode mode) {
+        pool_.cancel(id);
+        blocking_ -= blocks;
+        if (mode == cs::Cancellation::Mode::answer_now) this->query(at_once, done);
+      }));
 }
 
 void RemoteGateway::leader(bool stale, net::uv::Done<std::string> done) {

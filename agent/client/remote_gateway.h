@@ -9,6 +9,7 @@
 #include "agent/gateway.h"
 #include "net/rpc/client_pool.h"
 #include "net/uv/address.h"
+#include "net/uv/lifetime.h"
 
 namespace agent::client {
 
@@ -23,6 +24,7 @@ class RemoteGateway final : public Gateway {
   void command(core::server::Command command, net::uv::Done<core::server::Answer> done) override;
   void command_from(const core::model::Origin& origin, core::server::Command command,
                     net::uv::Done<core::server::Answer> done) override;
+  // Heeds Query::cancellation. Errc::busy: too many blocking queries are waiting.
   void query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override;
   void leader(bool stale, net::uv::Done<std::string> done) override;
   // Saving and restoring are possible only on a server: Errc::unsupported.
@@ -35,12 +37,16 @@ class RemoteGateway final : public Gateway {
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) override;
 
  private:
-  void call(std::uint16_t method, core::Bytes body, bool repeatable, net::uv::Done<core::Bytes> done);
+  // Returns 0 if it has called `done` already.
+  net::rpc::CallId call(std::uint16_t method, core::Bytes body, bool repeatable,
+                        net::uv::Done<core::Bytes> done);
 
   net::rpc::ClientPool& pool_;
   Servers servers_;
   core::NodeId node_;
   std::string secret_;
+  std::size_t blocking_ = 0;  // queries in flight that wait for a change
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::client

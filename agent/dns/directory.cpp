@@ -25,6 +25,7 @@ constexpr core::Duration kPatienceWithCopy = 500ms;
 
 struct Directory::Service {
   Service(net::uv::Loop& loop, std::function<void()> on_time) : timer(loop, std::move(on_time)) {}
+  ~Service() { cancellation->cancel(core::server::Cancellation::Mode::drop); }
 
   bool watched() const { return known && !known->empty(); }
   void answer_waiting() {
@@ -35,6 +36,7 @@ struct Directory::Service {
   Instances known;  // null until the first answer
   core::Index index;
   core::Instant used;
+  std::shared_ptr<core::server::Cancellation> cancellation = std::make_shared<core::server::Cancellation>();
   std::vector<net::uv::Done<Instances>> waiting;  // for the first answer
   net::uv::Timer timer;  // repeats a failed query of a watched service; forgets one that is not watched
   net::uv::Lifetime lifetime;
@@ -79,6 +81,7 @@ bool Directory::make_room() {
 void Directory::ask(const Name& name, Service& service) {
   auto query = query_of(name);
   query.min_index = service.index.value;
+  query.cancellation = service.cancellation;
   if (service.index.value != 0) query.wait = kWait;
   gateway_.query(
       std::move(query),

@@ -5,6 +5,7 @@
 #include <array>
 #include <memory>
 
+#include "agent/http/blocking.h"
 #include "agent/http/other_node.h"
 #include "agent/http/streams.h"
 #include "core/base/integer.h"
@@ -155,6 +156,7 @@ std::string seen_by(const Asker& asker, Right right, const std::vector<std::stri
 core::Result<core::server::Query> Call::query(core::server::Ask ask, std::string id) const {
   TRY(auto query, query_from(request_, ask, std::move(id)));
   narrow(query);
+  end_with_client(responder_, query);
   return query;
 }
 
@@ -267,7 +269,9 @@ bool Call::passed_to_authority() const {
 
 void Call::relay(const std::string& region, Request passed) const {
   passed.headers.set(kAskerAddress, asker_address(request_));
-  api_->pass_on(region, passed, responder_, relay_hooks());
+  auto hooks = relay_hooks();
+  hooks.when_gone = without_waiting(passed);
+  api_->pass_on(region, passed, responder_, std::move(hooks));
 }
 
 // A client leaves the choice to a server.
@@ -391,6 +395,7 @@ void Call::read(core::server::Ask ask, std::string id, std::string_view missing,
 
 void Call::read(core::server::Query query, std::string_view missing, Wrap wrap) const {
   if (old_client()) query.shape = core::model::Shape::v0_1_2;
+  end_with_client(responder_, query);
   const auto ask = query.ask;
   gateway().query(std::move(query),
                   [call = *this, ask, text = std::string(missing), wrap](const auto& found) {

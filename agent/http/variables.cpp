@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Variables, and the root keys that encrypt them.
+#include "agent/http/blocking.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/acl/policy.h"
@@ -196,6 +197,7 @@ void variables(const Call& call) {
   if (call.asker().free()) return call.read(Ask::variables, "", "");
   auto query = query_from(call.request(), Ask::variables, "");
   if (!query.ok()) return call.fail(query.error());
+  end_with_client(call.responder(), *query);
   call.gateway().query(std::move(*query), [call](const core::Result<QueryAnswer>& answer) {
     if (!answer.ok()) return call.fail(answer.error());
     auto listed = core::acl::listable_variables(call.asker().identity->rights, *answer->json);

@@ -63,12 +63,18 @@ void RpcListener::turned_away(const std::string& sentence, const net::uv::Addres
 }
 
 void RpcListener::on_request(Inbound inbound) {
-  service_.call(inbound.method, inbound.body, [reply = inbound.reply](core::Result<core::Bytes> answer) {
-    if (answer.ok())
-      reply.ok(*answer);
-    else
-      reply.fail(answer.error());
-  });
+  std::shared_ptr<cs::Cancellation> cancellation;
+  if (inbound.method == cs::kMethodOf<cs::Query>) {
+    cancellation = std::make_shared<cs::Cancellation>();
+    inbound.reply.on_cancelled([cancellation] { cancellation->cancel(cs::Cancellation::Mode::drop); });
+  }
+  service_.call(inbound.method, inbound.body, cancellation,
+                [reply = inbound.reply](core::Result<core::Bytes> answer) {
+                  if (answer.ok())
+                    reply.ok(*answer);
+                  else
+                    reply.fail(answer.error());
+                });
 }
 
 void RpcListener::on_watch(Inbound inbound) {

@@ -31,11 +31,12 @@ core::Result<T> decode_body(core::ByteView body) {
 
 }  // namespace
 
-void RpcService::call(std::uint16_t method, core::ByteView body, Done done) {
+void RpcService::call(std::uint16_t method, core::ByteView body,
+                      std::shared_ptr<cs::Cancellation> cancellation, Done done) {
   driver_.meters().rpc_requests.add();
   if (guarded_ && cs::caller_of(method) == cs::Caller::none)
     return done(Error{Errc::denied, "Permission denied"});
-  if (method == cs::kMethodOf<cs::Query>) return query(body, std::move(done));
+  if (method == cs::kMethodOf<cs::Query>) return query(body, std::move(cancellation), std::move(done));
   if (method == cs::kMethodOf<cs::FetchAllocs>) return fetch(body, std::move(done));
   if (method == cs::kMethodOf<cs::AskStatus>) return status(body, std::move(done));
   if (method == cs::kMethodOf<cs::SignIdentities>) return sign(body, std::move(done));
@@ -78,7 +79,7 @@ core::Result<std::string> RpcService::shown_of(const cs::Query& asked, const std
   return guarded_ ? cs::answer_for_node(asked, *whole) : *whole;
 }
 
-void RpcService::query(core::ByteView body, Done done) {
+void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> cancellation, Done done) {
   auto asked = decode_body<cs::Query>(body);
   if (!asked.ok()) return done(asked.error());
   if (asked->ask == cs::Ask::identity)
@@ -95,6 +96,7 @@ void RpcService::query(core::ByteView body, Done done) {
     return done(Error{Errc::denied, "Permission denied"});
   if (const auto may = guarded_ ? cs::check_query(*driver_.view(), *asked) : core::ok_status(); !may.ok())
     return done(may.error());
+  asked->cancellation = std::move(cancellation);
   queries_.ask(*asked, [this, asked = *asked, done = std::move(done)](core::Result<cs::QueryAnswer> answer) {
     if (!answer.ok()) return done(answer.error());
     auto json = shown_of(asked, answer->json.get());

@@ -53,8 +53,9 @@ class RpcService {
   // Counts a new connection.
   void connected() { driver_.meters().rpc_connections.add(); }
   // `method` is a number of core/server/methods.h. Errc::unsupported if it is unknown, invalid if the body
-  // does not decode.
-  void call(std::uint16_t method, core::ByteView body, Done done);
+  // does not decode. `cancellation` ends a blocking query early.
+  void call(std::uint16_t method, core::ByteView body,
+            std::shared_ptr<core::server::Cancellation> cancellation, Done done);
 
   // The body of the notice that tells clients the addresses of the region's servers.
   core::Bytes servers() const { return core::to_compact_json(driver_.cluster()); }
@@ -86,7 +87,7 @@ class RpcService {
 
  private:
   void fetch(core::ByteView body, Done done);
-  void query(core::ByteView body, Done done);
+  void query(core::ByteView body, std::shared_ptr<core::server::Cancellation> cancellation, Done done);
   // What a client gets of the answer to its query; `whole` is null if the object does not exist.
   core::Result<std::string> shown_of(const core::server::Query& asked, const std::string* whole);
   void status(core::ByteView body, Done done);

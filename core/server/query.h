@@ -12,6 +12,7 @@
 #include "core/base/fields.h"
 #include "core/model/shape.h"
 #include "core/model/workload.h"
+#include "core/server/cancellation.h"
 #include "core/server/types.h"
 
 namespace core::server {
@@ -160,6 +161,8 @@ struct Query {
   model::Shape shape = model::Shape::current;  // the release whose clients decode the answer
   // Not on the wire. Of allocations: the state from which the page before was read, see QueryAnswer::state.
   std::shared_ptr<const model::StateView> state = {};
+  // Not on the wire. Shared with the caller; null: the query cannot be ended early.
+  std::shared_ptr<Cancellation> cancellation = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Ask", &Query::ask);

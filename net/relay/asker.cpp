@@ -28,6 +28,15 @@ class Asked : public std::enable_shared_from_this<Asked> {
   void begin(rpc::Method method, std::vector<uv::Address> agents, const http::Request& request) {
     const bool reads = request.method == http::Method::get || request.method == http::Method::head;
     const auto self = shared_from_this();
+    if (const auto instead = std::exchange(hooks_.when_gone, std::nullopt)) {
+      if (responder_.gone()) return begin(method, std::move(agents), *instead);
+      responder_.on_gone([weak = weak_from_this(), method, agents, instead] {
+        const auto asked = weak.lock();
+        if (!asked || asked->head_) return;
+        asked->pool_.cancel(asked->call_);
+        asked->begin(method, agents, *instead);
+      });
+    }
     call_ = pool_.open(
         std::move(agents), method, encode(request), {.timeout = core::Duration(0), .repeatable = reads},
         [self](core::ByteView item) { self->on_item(item); },

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "net/http/responder.h"
@@ -23,6 +24,9 @@ struct Hooks {
   // The agent has accepted the request for a WebSocket, which continues on this stream: the callback responds
   // with `head`. Unset: such requests are forwarded like others, and refused there.
   std::function<void(http::Response head, uv::Stream)> on_switched = {};
+  // For a request that may wait long: if the client closes before the response begins, the request is
+  // cancelled and this one is sent instead, since the client may have closed only its sending side.
+  std::optional<http::Request> when_gone = {};
 };
 
 // `agents` in order of preference. `pool` must outlive the connection behind `responder`.

@@ -16,6 +16,8 @@ TemplateSources::Need owned(const core::client::TaskId& task, TemplateSources::N
 }
 
 constexpr core::Duration kFirstRetry = std::chrono::milliseconds(250), kLastRetry = std::chrono::minutes(1);
+// How often an item is read while the node has no room for another blocking query.
+constexpr core::Duration kPollInterval = std::chrono::seconds(15);
 
 }  // namespace
 
@@ -102,6 +104,10 @@ void TemplateSources::ask(Watch& watch) {
 }
 
 void TemplateSources::heard(Watch& watch, core::Result<SourceAnswer> answer) {
+  if (!answer.ok() && answer.error().code == core::Errc::busy && watch.index > 0) {
+    watch.index = 0;
+    return watch.again.arm(loop_.now() + kPollInterval);
+  }
   const bool denied = is_variable(watch.need) && !answer.ok() && answer.error().code == core::Errc::denied;
   const bool was_denied = std::exchange(watch.denied, denied);
   if (!answer.ok()) {

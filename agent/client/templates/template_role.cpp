@@ -283,6 +283,7 @@ std::function<void()> TemplateRole::ask(const core::tmpl::Need& need, std::uint6
     }
     query->node = node_->node().id;
     query->secret_id = node_->node().secret_id;
+    const auto cancellation = query->cancellation = std::make_shared<core::server::Cancellation>();
     cluster_.query(std::move(*query), [need, done](const core::Result<core::server::QueryAnswer>& answer) {
       if (!answer.ok()) return done(answer.error());
       auto value = cluster_answer(need, answer->json.get());
@@ -291,7 +292,7 @@ std::function<void()> TemplateRole::ask(const core::tmpl::Need& need, std::uint6
       else
         done(value.error());
     });
-    return {};
+    return [cancellation] { cancellation->cancel(core::server::Cancellation::Mode::drop); };
   }
   const auto target = consul_target(need, index, news_within_);
   const auto refuse = [&](core::Error error) {

@@ -128,7 +128,22 @@ Queries::Ticket Queries::admit(Query query, Done done, bool reads) {
 void Queries::ask(Query query, Done done) {
   driver_.meters().rpc_queries.add();
   const auto ticket = admit(std::move(query), std::move(done), true);
-  act(ticket, reading_.ask(ticket, open_.at(ticket).query, driver_.leadership(), loop_.now()));
+  const auto& asked = open_.at(ticket).query;
+  if (asked.cancellation)
+    asked.cancellation->on_cancel(lifetime_.guard([this, ticket](auto mode) { cancel(ticket, mode); }));
+  act(ticket, reading_.ask(ticket, asked, driver_.leadership(), loop_.now()));
+}
+
+void Queries::cancel(Ticket ticket, core::server::Cancellation::Mode mode) {
+  auto& asked = open_.at(ticket);
+  asked.cancelled = true;
+  if (mode == core::server::Cancellation::Mode::drop) asked.done = nullptr;
+  if (asked.blocked) stop_waiting(ticket);
+}
+
+void Queries::stop_waiting(Ticket ticket) {
+  reading_.failed(ticket);
+  start(ticket, Reading::Finish{});
 }
 
 void Queries::confirm(Done done) {
@@ -171,6 +186,7 @@ void Queries::watch(Ticket ticket, core::Instant until) {
 // Many queries may wake at once.
 void Queries::wake(Ticket ticket) {
   open_.at(ticket).watch = 0;
+  open_.at(ticket).blocked = false;
   auto next = reading_.woken(ticket, loop_.now());
   if (std::holds_alternative<Reading::Wait>(next)) return;
   in_turns_.run(InTurns::blocking, [this, ticket, next = std::move(next)] { act(ticket, next); });
@@ -338,8 +354,12 @@ void Queries::end_read(Ticket ticket, core::Result<QueryAnswer> answer) {
     return finish(ticket, answer.error());
   }
   const auto index = answer->index;
-  open_.at(ticket).answer = std::move(*answer);
-  act(ticket, reading_.read(ticket, index, loop_.now()));
+  auto& asked = open_.at(ticket);
+  asked.answer = std::move(*answer);
+  if (asked.cancelled) return stop_waiting(ticket);
+  auto next = reading_.read(ticket, index, loop_.now());
+  asked.blocked = std::holds_alternative<Reading::Wait>(next);
+  act(ticket, std::move(next));
 }
 
 void Queries::start(Ticket ticket, Reading::Finish) {
@@ -357,6 +377,8 @@ void Queries::finish(Ticket ticket, core::Result<QueryAnswer> answer) {
   const auto asked = std::move(open_.extract(ticket).mapped());
   if (asked.watch != 0) driver_.unwatch(asked.watch);
   if (asked.reads) driver_.meters().of(asked.query.ask).add(loop_.now() - asked.at);
+  if (asked.query.cancellation) asked.query.cancellation->on_cancel({});
+  if (!asked.done) return;
   // Decrypted only now, so that a blocking query decrypts nothing before it returns.
   if (answer.ok() && answer->json && asked.query.ask == Ask::variable)
     return secrets_.open_variable(std::move(*answer), asked.done);

@@ -36,6 +36,7 @@ class Queries {
                                                      Secrets& secrets, core::Rng rng, unsigned readers);
   ~Queries();
 
+  // Heeds Query::cancellation.
   void ask(core::server::Query query, Done done);
   // Counts the jobs in this server's database, on a reader thread; see store/state/reader.h. Errc::busy.
   void count_jobs(core::Index known, std::size_t jobs_max,
@@ -53,12 +54,16 @@ class Queries {
     bool reads = true;                 // false: confirm()
     Ticket watch = 0;                  // the driver's, while one is set
     core::server::QueryAnswer answer;  // of the last read
+    bool blocked = false;              // it was read, and only its watch refers to it
+    bool cancelled = false;            // it ends after the read that is under way
   };
   struct ReaderThread;
   struct ListRead;  // for all callers with the same query
 
   Queries(net::uv::Loop& loop, ServerDriver& driver, Secrets& secrets, core::Rng rng);
   Ticket admit(core::server::Query query, Done done, bool reads);
+  void cancel(Ticket ticket, core::server::Cancellation::Mode mode);
+  void stop_waiting(Ticket ticket);
   void act(Ticket ticket, Reading::Move move);
   void start(Ticket ticket, Reading::Confirm);
   void start(Ticket ticket, const Reading::Read& read);
