@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/long_list.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "agent/http/blocking.h"
 #include "agent/http/streams.h"
+#include "core/base/limits.h"
 #include "net/http/zip.h"
 
 namespace agent::http {
@@ -13,6 +16,10 @@ namespace {
 using core::server::QueryAnswer;
 
 constexpr std::uint64_t kRowsInPiece = 400;
+// Whole allocations contain their job, which may have megabytes. So their first page is short, and the size
+// of each page follows from the bytes of the one before.
+constexpr std::uint64_t kWholeRowsInFirstPiece = 16;
+constexpr std::uint64_t kPieceBytes = core::limits::kMiB;
 
 // Kept by the query or the compression under way, and by Streams while it waits for the client.
 class LongList : public std::enable_shared_from_this<LongList> {
@@ -43,6 +50,7 @@ class LongList : public std::enable_shared_from_this<LongList> {
     call_.responder().on_drained(go_on);
     call_.responder().on_gone(go_on);
     query_.min_index = 0;
+    query_.cancellation = nullptr;
     query_.stale = page->state != nullptr || query_.stale;
     query_.state = page->state;
     send(*page, '[');
@@ -50,6 +58,8 @@ class LongList : public std::enable_shared_from_this<LongList> {
 
   void send(const QueryAnswer& page, char opening) {
     query_.next_token = page.next_token;
+    query_.per_page = std::clamp<std::uint64_t>(query_.per_page * kPieceBytes / page.json->size(), 1,
+                                                std::min(2 * query_.per_page, kRowsInPiece));
     const bool last = page.next_token.empty();
     core::Bytes piece = *page.json;
     piece.front() = piece == "[]" ? ' ' : opening;
@@ -89,7 +99,8 @@ void read_long_list(const Call& call, core::server::Query query) {
   if (!whole || pretty(call.request()) || call.old_client() || call.request().query.has("at") ||
       call.api().streams.crowded())
     return call.read(std::move(query), "");
-  query.per_page = kRowsInPiece;
+  query.per_page = query.ask == core::server::Ask::node_allocs ? kWholeRowsInFirstPiece : kRowsInPiece;
+  end_with_client(call.responder(), query);
   std::make_shared<LongList>(call, std::move(query))->read();
 }
 

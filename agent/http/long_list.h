@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Sends a list that may be very long piece by piece, as fast as the client reads, so that a request takes
-// little memory. The pieces are pages of the list; a server reads all of them from the same state.
+// little memory. The pieces are pages of the list; a server reads those of all allocations from the
+// same state. The pages of a node's allocations may be newer than the answer's index, never older.
 #pragma once
 
 #include "agent/http/api.h"

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "agent/http/long_list.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
@@ -78,7 +79,7 @@ void node_allocations(const Call& call) {
   if (!query.ok()) return call.fail(query.error());
   query->ns = "*";
   call.known_as(call.asker().identity, Right::read_job).narrow(*query);
-  call.read(std::move(*query), "");
+  read_long_list(call, std::move(*query));
 }
 
 void drain_node(const Call& call) {

@@ -220,11 +220,17 @@ Result<Answer> list_node_allocs(Connection& db, const core::NodeId& id, const Li
   AllocReader allocs;
   EmbeddedJobs jobs(db);
   Page page(options.per_page);
-  TRY(auto rows, db.query(full_columns() + " WHERE a.node_id = ?1" + page_of(range, 2), id.text, range.from,
-                          range.below));
+  // Only the ids are sorted: each page would otherwise copy the documents of all later pages.
+  TRY(auto ids, db.query("SELECT a.id FROM alloc a WHERE a.node_id = ?1" + page_of(range, 2), id.text,
+                         range.from, range.below));
+  const auto by_id = full_columns() + " WHERE a.id = ?1";
   for (;;) {
-    TRY(const bool more, rows.step());
+    TRY(const bool more, ids.step());
     if (!more) break;
+    const std::string alloc(ids.text(0));
+    TRY(auto rows, db.query(by_id, alloc));
+    TRY(const bool found, rows.step());
+    if (!found) continue;
     TRY(const auto read, read_with_job(rows, allocs, jobs));
     TRY(const bool wanted, chosen.has(read.alloc));
     if (!wanted) continue;
