@@ -37,13 +37,13 @@ core::Result<HomeCluster> HomeCluster::open(store::Env& env, const std::string& 
   return home;
 }
 
-std::string HomeCluster::id() const {
-  const auto own = own_server_ ? own_server_() : std::string();
-  return own.empty() ? id_ : own;
-}
+std::string HomeCluster::id() const { return id_.empty() && own_server_ ? own_server_() : id_; }
 
 void HomeCluster::joined(const std::string& cluster) {
-  if (cluster.empty() || cluster == id_ || (!id().empty() && cluster != id())) return;
+  if (!cluster.empty() && id_.empty() && (id().empty() || cluster == id())) move_to(cluster);
+}
+
+void HomeCluster::move_to(const std::string& cluster) {
   id_ = cluster;
   LOG(log_, info, "this client belongs to a cluster", {"cluster", id_});
   const auto written = store::replace_file(*env_, path_, id_ + "\n");
@@ -53,12 +53,16 @@ void HomeCluster::joined(const std::string& cluster) {
 
 core::Status HomeCluster::judge(const net::uv::Address& server, const std::string& cluster,
                                 core::Instant now) {
-  if (cluster.empty() || id().empty() || cluster == id()) return core::ok_status();
+  if (id().empty() || cluster == id()) return core::ok_status();
+  if (cluster.empty())
+    return core::Error{core::Errc::unavailable,
+                       "the server at " + net::uv::to_string(server) +
+                           " belongs to no cluster yet, and this client to cluster " + id()};
   // An operator may have removed the file to let the client join another cluster.
-  if (const auto kept = env_->exists(path_); kept.ok() && !*kept && id() == id_) {
+  if (const auto kept = env_->exists(path_); kept.ok() && !*kept) {
     id_.clear();
     joined(cluster);
-    return core::ok_status();
+    if (cluster == id()) return core::ok_status();
   }
   const core::Error refusal{core::Errc::denied,
                             "this client belongs to cluster " + id() + ", and the server at " +

@@ -4,7 +4,8 @@
 // so that it does not run jobs of the wrong cluster.
 //
 // The id is stored in a file in the client's directory; to move the client to another cluster, an operator
-// removes the file. If the agent is also a server, the client belongs to the cluster of that server.
+// removes the file. If the agent is also a server, a client without that file belongs to the cluster of that
+// server. One with the file does not: the server may have lost its data and be waiting for a restore.
 #pragma once
 
 #include <functional>
@@ -30,8 +31,10 @@ class HomeCluster {
   // A server of this cluster has registered the node or answered a heartbeat. The client joins that cluster
   // if it belongs to none yet.
   void joined(const std::string& cluster);
-  // Whether the client may use a server of that cluster. `cluster` is empty for earlier releases, which do
-  // not tell it; those are accepted.
+  // The state of the client's cluster was restored into this one.
+  void move_to(const std::string& cluster);
+  // Whether the client may use a server of that cluster. `cluster` is empty if the server has none yet. It
+  // may be about to begin a new one, so only a client that has none either uses it.
   core::Status judge(const net::uv::Address& server, const std::string& cluster, core::Instant now);
 
  private:

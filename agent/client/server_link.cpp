@@ -9,6 +9,7 @@
 #include "core/base/limits.h"
 #include "core/base/version.h"
 #include "core/server/assignment_stream.h"
+#include "core/server/cluster_identity.h"
 #include "core/server/methods.h"
 #include "core/server/retries.h"
 #include "core/server/tunnel_api.h"
@@ -22,8 +23,6 @@ namespace cs = core::server;
 
 constexpr core::Duration kRequestTimeout = std::chrono::seconds(30);
 constexpr core::Duration kTunnelTimeout = std::chrono::seconds(10);
-// After a server failed and came back, its clients return to it: they look for it about this often.
-constexpr core::Duration kMove = std::chrono::minutes(2);
 
 bool contains(const std::vector<net::uv::Address>& all, const net::uv::Address& one) {
   return std::find(all.begin(), all.end(), one) != all.end();
@@ -44,6 +43,7 @@ net::rpc::PoolOptions pool_options(const std::string& region,
   // Often there is only one server, so reconnect soon after it returns. core::client spreads the requests of
   // many clients.
   options.backoff_max = std::chrono::seconds(3);
+  options.reserved = {cs::kMethodOf<cs::UpdateNodeStatus>, cs::kMethodOf<cs::RegisterNode>};
   options.hello = {.role = net::rpc::Role::client,
                    .cluster = region,
                    .name = "client",
@@ -67,25 +67,54 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
       pool_(loop,
             pool_options(region, std::move(credentials), dispatcher_,
                          [this](net::rpc::Connection& server, const auto& done) { vet(server, done); }),
-            rng) {
-  dispatcher_.on_notice(
-      cs::kServersNotice, net::rpc::kServers,
-      [this](core::ByteView notice, const net::rpc::Peer& peer) { learn(notice, peer.address); });
+            rng),
+      rounds_(loop, pool_, rng_.fork(), logger) {
+  dispatcher_.on_notice(cs::kServersNotice, net::rpc::kServers,
+                        [this](core::ByteView notice, const net::rpc::Peer& peer) {
+                          const auto cluster = core::from_json<cs::ClusterStatus>(notice);
+                          if (cluster.ok() && pool_.connected(peer.address)) learn(*cluster, peer.address);
+                        });
   names_.on_known([this] {
     for (const auto& send_now : std::exchange(unsent_, {})) send_now();
   });
+  pool_.on_failed([this](const net::uv::Address& server, const core::Error& error) {
+    if (!rounds_.asking() && server == rounds_.in_use() && error.code != core::Errc::busy &&
+        cc::blames_server(error.code))
+      loop_.defer(lifetime_.guard([this] { search(); }));
+  });
 }
 
-// Asks a new server for its cluster. A lost connection is returned as an error. Any other failure or an
-// unreadable answer means that the server's release does not know about clusters; it is accepted.
+// Asks a new server for its cluster. A lost connection is returned as an error. After any other failure or an
+// unreadable answer, the server counts as one without a cluster.
 void ServerLink::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+  // The connection calls back only while it exists.
   server.request(cs::kMethodOf<cs::AskStatus>, core::to_compact_json(cs::AskStatus{true}), kRequestTimeout,
-                 [this, done, address = server.peer().address](const core::Result<core::Bytes>& body) {
+                 [this, done, &server](const core::Result<core::Bytes>& body) {
                    if (!body.ok() && cs::unanswered(body.error().code)) return done(body.error());
                    const auto said = net::rpc::decoded<cs::ClusterStatus>(body);
-                   const auto fit = home_.judge(address, said.ok() ? said->cluster_id : "", loop_.now());
+                   auto cluster = said.ok() ? *said : cs::ClusterStatus{};
+                   if (cluster.cluster_id == cs::kNoClusterYet) cluster.cluster_id.clear();
+                   const auto fit = home_.judge(server.peer().address, cluster.cluster_id, loop_.now());
                    look_home();
-                   done(fit);
+                   if (fit.ok()) learn(cluster, server.peer().address);
+                   if (fit.ok() || cluster.cluster_id.empty() || !rounds_.lost()) return done(fit);
+                   ask_for_node(server, cluster, fit.error(), done);
+                 });
+}
+
+// A replacement cluster keeps its own id if new nodes joined it before the snapshot was restored. It is ours
+// all the same if it knows this node with its secret, while no server with the old id answers.
+void ServerLink::ask_for_node(net::rpc::Connection& server, const cs::ClusterStatus& cluster,
+                              const core::Error& refusal, const net::uv::Done<core::Unit>& done) {
+  const cs::FetchAllocs nothing{.node = node_.id, .secret_id = node_.secret_id, .allocs = {}};
+  server.request(cs::kMethodOf<cs::FetchAllocs>, core::to_compact_json(nothing), kRequestTimeout,
+                 [=, this, address = server.peer().address](const core::Result<core::Bytes>& known) {
+                   if (!known.ok() || !rounds_.lost()) return done(refusal);
+                   home_.move_to(cluster.cluster_id);
+                   look_home();
+                   learn(cluster, address);
+                   done(core::Unit{});
+                   tell_(cc::NodeChanged{});  // a registration tells core::client of the other cluster
                  });
 }
 
@@ -118,62 +147,66 @@ void ServerLink::replace(std::vector<net::uv::Address> before) {
   (void)learned_.set({});
   (void)found_.set({});
   replaced_ = std::move(before);
-  moving_ = true;
-  if (watch_ != 0) on(cc::Watch{});
+  rounds_.reordered();
+  search();
 }
 
-// Handles a server's notice about the cluster's servers. An empty list comes from a server that was removed
-// from the cluster and is ignored, as are notices from servers that we refuse.
-void ServerLink::learn(core::ByteView notice, const net::uv::Address& from) {
-  if (!contains(known(), from)) return;
-  auto cluster = core::from_json<cs::ClusterStatus>(notice);
-  if (!cluster.ok() || cluster->peers.empty() || cluster->peers == told_) return;
-  told_ = cluster->peers;
-  auto order = std::move(cluster->peers);
+// Takes the list of servers from one that we have accepted. An empty list comes from a server that was
+// removed from the cluster and is ignored, as are those of servers that an operator has replaced.
+void ServerLink::learn(const cs::ClusterStatus& cluster, const net::uv::Address& from) {
+  if (!contains(preferred(), from) || cluster.peers.empty() || cluster.peers == told_) return;
+  told_ = cluster.peers;
+  auto order = told_;
   rng_.shuffle(order);
-  if (learned_.set(order).ok()) moving_ = true;
+  if (learned_.set(order).ok()) rounds_.reordered();
 }
 
-// Called when a heartbeat was answered. If the client was moving to the first server, the watch moves there
-// too, and connections to other servers are closed once they have no pending requests.
-void ServerLink::settle() {
-  const auto known = this->known();
-  if (std::any_of(known.begin(), known.end(),
-                  [this](const auto& server) { return pool_.connected(server); }) &&
-      !replaced_.empty())
-    left_ = std::exchange(replaced_, {});
-  std::erase_if(left_, [&](const net::uv::Address& server) {
-    if (!contains(known, server)) pool_.drop_idle(server);
-    return contains(known, server) || !pool_.connected(server);
-  });
-  if (told_.empty()) return;
-  if (moving_) {
-    if (watch_ != 0) on(cc::Watch{});
-    moving_ = false;
-    move_at_ = loop_.now() + kMove + rng_.jitter(kMove);
-    return;
-  }
-  for (std::size_t at = 1; at < known.size(); ++at) pool_.drop_idle(known[at]);
-  const auto wanted = learned_.addresses();
-  moving_ = loop_.now() >= move_at_ && !wanted.empty() && known.front() != wanted.front();
+// Looks for a server with a leader between two heartbeats. A consistent read proves one.
+void ServerLink::search() {
+  if (rounds_.asking()) return;
+  rounds_.begin({.servers = candidates(),
+                 .method = cs::kMethodOf<cs::AskStatus>,
+                 .body = core::to_compact_json(cs::AskStatus{false}),
+                 .ttl = ttl_},
+                [this](const ServerRounds::Outcome& outcome) {
+                  if (outcome.server) settle(*outcome.server);
+                });
 }
 
-std::vector<net::uv::Address> ServerLink::known() const {
+// This server has reached a leader. The watch and the open requests move to it: on a server that is cut off
+// they would wait for changes that never arrive there.
+void ServerLink::settle(const net::uv::Address& server) {
+  if (contains(preferred(), server)) replaced_.clear();
+  if (!replaced_.empty()) rounds_.reordered();
+  pool_.move_calls_to(server);
+  if (const auto at = pool_.running_at(watch_); at && *at != server) on(cc::Watch{});
+  pool_.drop_idle_except(server);
+}
+
+std::vector<net::uv::Address> ServerLink::preferred() const {
   auto servers = learned_.addresses();
   add(names_.addresses(), servers);
   add(found_.addresses(), servers);
-  // Connected servers come first, so that one that does not answer delays nothing.
-  if (!moving_)
-    std::stable_partition(servers.begin(), servers.end(),
-                          [this](const net::uv::Address& server) { return pool_.connected(server); });
   return servers;
 }
 
-std::vector<net::uv::Address> ServerLink::servers() const {
-  auto servers = known();
+std::vector<net::uv::Address> ServerLink::candidates() const {
+  auto servers = preferred();
   add(replaced_, servers);
   return servers;
 }
+
+// Connected servers come first, so that one that does not answer delays nothing.
+std::vector<net::uv::Address> ServerLink::in_use_first(std::vector<net::uv::Address> servers) const {
+  std::stable_partition(servers.begin(), servers.end(),
+                        [used = rounds_.in_use()](const net::uv::Address& server) { return server == used; });
+  std::stable_partition(servers.begin(), servers.end(),
+                        [this](const net::uv::Address& server) { return pool_.connected(server); });
+  return servers;
+}
+
+std::vector<net::uv::Address> ServerLink::known() const { return in_use_first(preferred()); }
+std::vector<net::uv::Address> ServerLink::servers() const { return in_use_first(candidates()); }
 
 template <class Request>
 void ServerLink::call(const Request& request, net::uv::Done<core::Bytes> done) {
@@ -226,24 +259,40 @@ void ServerLink::send(const cc::Request& request) {
   std::visit([this](const auto& r) { on(r); }, request);
 }
 
+// Sends a registration or a heartbeat. The answer's TTL is the time until the next one.
+template <class Request>
+void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> done) {
+  if (names_.looking())
+    return unsent_.push_back([this, request, done = std::move(done)] { report_life(request, done); });
+  rounds_.begin({.servers = candidates(),
+                 .method = cs::kMethodOf<Request>,
+                 .body = core::to_compact_json(request),
+                 .ttl = ttl_},
+                [this, done = std::move(done)](const ServerRounds::Outcome& outcome) {
+                  if (outcome.server) settle(*outcome.server);
+                  auto answer = net::rpc::decoded<cs::Answer>(outcome.body);
+                  if (answer.ok()) {
+                    joined(answer->cluster_id);
+                    ttl_ = answer->heartbeat_ttl;
+                    answer->heartbeat_ttl = outcome.verdict.next_beat(ttl_);
+                  }
+                  done(std::move(answer));
+                });
+}
+
 void ServerLink::on(const cc::Register&) {
-  call(cs::RegisterNode{node_}, [this](core::Result<core::Bytes> body) {
-    auto answer = net::rpc::decoded<cs::Answer>(body);
+  report_life(cs::RegisterNode{node_}, [this](core::Result<cs::Answer> answer) {
     if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
-    joined(answer->cluster_id);
     tell_(cc::Registered{.ttl = answer->heartbeat_ttl, .cluster_id = std::move(answer->cluster_id)});
   });
 }
 
 void ServerLink::on(const cc::Heartbeat&) {
-  call(
+  report_life(
       cs::UpdateNodeStatus{
           .node = node_.id, .secret_id = node_.secret_id, .status = core::model::NodeStatus::ready},
-      [this](core::Result<core::Bytes> body) {
-        auto answer = net::rpc::decoded<cs::Answer>(body);
+      [this](const core::Result<cs::Answer>& answer) {
         if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
-        joined(answer->cluster_id);
-        settle();
         tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl});
       });
 }
@@ -259,7 +308,9 @@ void ServerLink::on(const cc::Watch&) {
         if (!assignment.ok()) return;
         cs::complete(*assignment, *whole);
         if (volumes_changed_) volumes_changed_(assignment->host_volumes);
-        tell_(cc::Assigned{.index = assignment->index, .allocs = std::move(assignment->allocs)});
+        tell_(cc::Assigned{.index = assignment->index,
+                           .allocs = std::move(assignment->allocs),
+                           .waits = std::move(assignment->waits)});
       },
       [this](core::Result<core::Unit> ended) {
         watch_ = 0;
@@ -270,16 +321,18 @@ void ServerLink::on(const cc::Watch&) {
 }
 
 void ServerLink::on(const cc::Fetch& request) {
-  call(cs::FetchAllocs{.node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs},
-       [this](core::Result<core::Bytes> body) {
-         auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
-         if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
-         auto allocs = cs::unpack(std::move(*fetched));
-         if (allocs.ok())
-           tell_(cc::Fetched{std::move(*allocs)});
-         else
-           tell_(cc::FetchFailed{allocs.error()});
-       });
+  call(
+      cs::FetchAllocs{
+          .node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs, .waits = true},
+      [this](core::Result<core::Bytes> body) {
+        auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
+        if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
+        auto allocs = cs::unpack(std::move(*fetched));
+        if (allocs.ok())
+          tell_(cc::Fetched{std::move(*allocs)});
+        else
+          tell_(cc::FetchFailed{allocs.error()});
+      });
 }
 
 void ServerLink::on(const cc::Report& report) {

@@ -3,8 +3,9 @@
 // as inputs. When a watch ends, that is reported too; core::client decides whether to start a new one.
 //
 // Servers tell the client the addresses of all servers. The client tries them in a random order of its own,
-// so that clients spread over the servers, and uses the first that can be reached. Configured servers come
-// after those, for the case that all others are lost; servers found by discovery come last.
+// so that clients spread over the servers. Configured servers come after those, for the case that all others
+// are lost; servers found by discovery come last. core/client/server_choice.h decides which one is used, and
+// the watch and all open requests follow its choice.
 //
 // The client asks each new server for its cluster first, and refuses servers of another cluster
 // (home_cluster.h).
@@ -18,6 +19,7 @@
 
 #include "agent/client/home_cluster.h"
 #include "agent/client/server_names.h"
+#include "agent/client/server_rounds.h"
 #include "core/base/log.h"
 #include "core/client/io.h"
 #include "core/model/node.h"
@@ -78,7 +80,7 @@ class ServerLink {
   // Sets the servers found by discovery, which may be wrong. Replaces the previous result if all entries are
   // addresses or names.
   core::Status found(const std::vector<std::string>& servers) { return found_.set(servers); }
-  // The addresses to try, in this order; connected servers come first.
+  // The addresses to try, in this order; the server in use and other connected ones come first.
   std::vector<net::uv::Address> servers() const;
   // The same without servers that an operator has replaced.
   std::vector<net::uv::Address> known() const;
@@ -88,6 +90,10 @@ class ServerLink {
   void ask(std::uint16_t method, core::Bytes body, core::Duration timeout, net::uv::Done<core::Bytes> done);
   template <class Request>
   void call(const Request& request, net::uv::Done<core::Bytes> done);
+  template <class Request>
+  void report_life(const Request& request, net::uv::Done<core::server::Answer> done);
+  void search();
+  void settle(const net::uv::Address& server);
   void on(const core::client::Register& request);
   void on(const core::client::Heartbeat& request);
   void on(const core::client::Watch& request);
@@ -95,12 +101,16 @@ class ServerLink {
   void on(const core::client::Report& report);
 
   void vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done);
+  void ask_for_node(net::rpc::Connection& server, const core::server::ClusterStatus& cluster,
+                    const core::Error& refusal, const net::uv::Done<core::Unit>& done);
   void joined(const std::string& cluster);
   void look_home();
   void replace(std::vector<net::uv::Address> before);
 
-  void learn(core::ByteView notice, const net::uv::Address& from);
-  void settle();
+  void learn(const core::server::ClusterStatus& cluster, const net::uv::Address& from);
+  std::vector<net::uv::Address> preferred() const;
+  std::vector<net::uv::Address> in_use_first(std::vector<net::uv::Address> servers) const;
+  std::vector<net::uv::Address> candidates() const;
 
   net::uv::Loop& loop_;
   core::Rng rng_;
@@ -110,15 +120,14 @@ class ServerLink {
   ServerNames learned_;  // told by servers, in our random order
   ServerNames found_;
   std::vector<std::string> told_;
-  std::vector<net::uv::Address> replaced_;  // used until one of the servers that replace them has answered
-  std::vector<net::uv::Address> left_;      // their connections are closed when no request is pending
-  bool moving_ = false;                     // while moving to the first server that can be reached
-  core::Instant move_at_{};
+  std::vector<net::uv::Address> replaced_;     // used until one of the servers that replace them has answered
+  core::Duration ttl_{};                       // of the last heartbeat
   std::vector<std::function<void()>> unsent_;  // requests to send once an address is known
   HomeCluster home_;
   std::string vetted_for_;  // the cluster for which the current connections were checked
   net::rpc::Dispatcher dispatcher_;
   net::rpc::ClientPool pool_;
+  ServerRounds rounds_;
   net::rpc::CallId watch_ = 0;
   std::function<void(const std::string&)> volumes_changed_;
   net::uv::Lifetime lifetime_;

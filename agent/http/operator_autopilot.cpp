@@ -14,13 +14,17 @@ namespace {
 
 using core::server::AutopilotReport;
 
+// Every server has the settings, but only the leader watches the servers' health.
+enum class Answerer { any_if_stale, leader };
+
 // A leader that was just elected cannot report yet: leader() waits for it.
-void ask_autopilot(const Call& call, std::function<void(const AutopilotReport&)> then) {
+void ask_autopilot(const Call& call, Answerer who, std::function<void(const AutopilotReport&)> then) {
   if (!call.api().self.autopilot) return call.fail(501, "Invalid method");
-  const auto stale = bool_parameter(call.request(), "stale", call.request().query.has("stale"));
-  if (!stale.ok()) return call.fail(400, stale.error().detail);
+  const auto allowed = bool_parameter(call.request(), "stale", call.request().query.has("stale"));
+  if (!allowed.ok()) return call.fail(400, allowed.error().detail);
+  const bool stale = *allowed && who == Answerer::any_if_stale;
   call.gateway().leader(
-      *stale, [call, stale = *stale, then = std::move(then)](const core::Result<std::string>& leader) {
+      stale, [call, stale, then = std::move(then)](const core::Result<std::string>& leader) {
         if (!leader.ok()) return call.fail(leader.error());
         call.api().self.autopilot(stale, [call, then](core::Result<AutopilotReport> report) {
           report.ok() ? then(*report) : call.fail(report.error());
@@ -69,7 +73,8 @@ void settings_of_the_past(const Call& call) {
 
 void autopilot_configuration(const Call& call) {
   if (call.request().query.has("at")) return settings_of_the_past(call);
-  ask_autopilot(call, [call](const AutopilotReport& report) { answer_with_settings(call, report); });
+  ask_autopilot(call, Answerer::any_if_stale,
+                [call](const AutopilotReport& report) { answer_with_settings(call, report); });
 }
 
 void set_autopilot_configuration(const Call& call) {
@@ -89,7 +94,7 @@ void set_autopilot_configuration(const Call& call) {
 }
 
 void autopilot_health(const Call& call) {
-  ask_autopilot(call, [call](const AutopilotReport& report) {
+  ask_autopilot(call, Answerer::leader, [call](const AutopilotReport& report) {
     auto response = Response::json(core::to_json(report.health));
     if (!report.health.healthy) response.status = 429;  // as in Nomad, for monitors that read no further
     call.send(std::move(response));

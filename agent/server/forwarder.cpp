@@ -26,9 +26,8 @@ bool has_secrets(const Command& command) {
 
 }  // namespace
 
-Forwarder::Forwarder(net::uv::Loop& loop, ServerDriver& driver, net::rpc::ClientPool& pool, RaftWire& wire,
-                     core::Rng rng)
-    : loop_(loop), driver_(driver), pool_(pool), wire_(wire), forwarding_(rng), retry_(loop, [this] {
+Forwarder::Forwarder(net::uv::Loop& loop, ServerDriver& driver, Pools pools, RaftWire& wire, core::Rng rng)
+    : loop_(loop), driver_(driver), pools_(pools), wire_(wire), forwarding_(rng), retry_(loop, [this] {
         act_on_due();
       }) {}
 Forwarder::~Forwarder() = default;
@@ -56,9 +55,13 @@ void Forwarder::submit_complete(Command&& command, ServerDriver::AnswerDone done
   act(ticket, forwarding_.submit(ticket, asked.command, seen, loop_.now()));
 }
 
+net::rpc::ClientPool& Forwarder::pool_for(const Command& command) const {
+  return command.is<core::server::UpdateNodeStatus>() ? pools_.heartbeats : pools_.commands;
+}
+
 void Forwarder::act(Ticket ticket, Forwarding::Move move) {
   auto& asked = open_.at(ticket);
-  if (const auto call = std::exchange(asked.call, 0); call != 0) pool_.cancel(call);
+  if (const auto call = std::exchange(asked.call, 0); call != 0) pool_for(asked.command).cancel(call);
   if (const auto* here = std::get_if<Forwarding::CarryOut>(&move)) {
     driver_.submit(
         Command(asked.command), here->id,
@@ -81,12 +84,13 @@ void Forwarder::send(Ticket ticket, Asked& asked, const Forwarding::Send& how) {
                             .body = core::model::with_origin(std::move(body), asked.origin),
                             .request_high = how.id.high,
                             .request_low = how.id.low};
-  asked.call = pool_.request({*address}, core::server::kMethodOf<Forwarded>, core::to_compact_json(forwarded),
-                             {.timeout = how.timeout},
-                             lifetime_.guard([this, ticket](const core::Result<core::Bytes>& reply) {
-                               open_.at(ticket).call = 0;
-                               settle(ticket, net::rpc::decoded<Answer>(reply));
-                             }));
+  asked.call = pool_for(asked.command)
+                   .request({*address}, core::server::kMethodOf<Forwarded>, core::to_compact_json(forwarded),
+                            {.timeout = how.timeout},
+                            lifetime_.guard([this, ticket](const core::Result<core::Bytes>& reply) {
+                              open_.at(ticket).call = 0;
+                              settle(ticket, net::rpc::decoded<Answer>(reply));
+                            }));
 }
 
 void Forwarder::settle(Ticket ticket, core::Result<Answer> answer) {

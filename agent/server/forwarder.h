@@ -18,9 +18,14 @@ namespace agent::server {
 
 class Forwarder {
  public:
-  // `driver`, `pool` and `wire` outlive it. `rng`: see core::server::Forwarding.
-  Forwarder(net::uv::Loop& loop, ServerDriver& driver, net::rpc::ClientPool& pool, RaftWire& wire,
-            core::Rng rng);
+  struct Pools {
+    net::rpc::ClientPool& commands;
+    // For heartbeats alone: on a connection of their own they neither wait behind other commands nor share
+    // their limits.
+    net::rpc::ClientPool& heartbeats;
+  };
+  // `driver`, the pools and `wire` outlive it. `rng`: see core::server::Forwarding.
+  Forwarder(net::uv::Loop& loop, ServerDriver& driver, Pools pools, RaftWire& wire, core::Rng rng);
   ~Forwarder();
 
   // Carries out what other servers forward to this one.
@@ -54,10 +59,11 @@ class Forwarder {
   void settle(Ticket ticket, core::Result<core::server::Answer> answer);
   void finish(Ticket ticket, core::Result<core::server::Answer> answer);
   void act_on_due();
+  net::rpc::ClientPool& pool_for(const core::server::Command& command) const;
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;
-  net::rpc::ClientPool& pool_;
+  Pools pools_;
   RaftWire& wire_;
   Forwarding forwarding_;
   std::unordered_map<Ticket, Asked> open_;  // commands that are not answered yet

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/version.h"
+#include "core/server/methods.h"
 #include "net/uv/interfaces.h"
 
 namespace agent::server {
@@ -57,6 +58,8 @@ net::rpc::ServerOptions listener_options(const config::Config& config, Credentia
   options.connections_per_address_max =
       static_cast<std::size_t>(config.limits.rpc_max_conns_per_client.value_or(100));
   options.handshake_timeout = config::limit_of(config.limits.rpc_handshake_timeout);
+  options.reserved = {core::server::kMethodOf<core::server::UpdateNodeStatus>,
+                      core::server::kMethodOf<core::server::RegisterNode>};
   return options;
 }
 

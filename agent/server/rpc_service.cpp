@@ -7,6 +7,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/payload.h"
+#include "core/server/cluster_identity.h"
 #include "core/server/command_wire.h"
 #include "core/server/data_source.h"
 #include "core/server/methods.h"
@@ -115,7 +116,11 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
 void RpcService::status(core::ByteView body, Done done) {
   const auto asked = decode_body<cs::AskStatus>(body);
   if (!asked.ok()) return done(asked.error());
-  if (asked->stale) return done(core::to_compact_json(driver_.cluster()));
+  if (asked->stale) {
+    auto cluster = driver_.cluster();
+    if (cluster.cluster_id.empty()) cluster.cluster_id = cs::kNoClusterYet;
+    return done(core::to_compact_json(cluster));
+  }
   driver_.barrier([this, done = std::move(done)](core::Result<cs::Answer> current) {
     if (!current.ok()) return done(current.error());
     done(core::to_compact_json(driver_.cluster()));

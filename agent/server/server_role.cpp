@@ -115,6 +115,7 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
   to_peers.vet = [this](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
     formation_->vet(server, done);
   };
+  heartbeat_peers_ = std::make_unique<net::rpc::ClientPool>(loop_, to_peers, rng.fork());
   peers_ = std::make_unique<net::rpc::ClientPool>(loop_, std::move(to_peers), rng.fork());
   wire_ = std::make_unique<RaftWire>(
       loop_, *peers_, recovered.id, advertised,
@@ -152,7 +153,8 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
 core::Status ServerRole::start_services(const config::Config& config, const HistoryOptions& history,
                                         core::metrics::Registry& metrics, core::Rng& rng,
                                         const core::Logger& logger) {
-  forwarder_ = std::make_unique<Forwarder>(loop_, *driver_, *peers_, *wire_, rng.fork());
+  forwarder_ = std::make_unique<Forwarder>(loop_, *driver_, Forwarder::Pools{*peers_, *heartbeat_peers_},
+                                           *wire_, rng.fork());
   formation_ = std::make_unique<Formation>(
       loop_, *driver_, *peers_, *wire_,
       Formation::Options{.self = id_,

@@ -141,8 +141,9 @@ class ServerRole {
   std::optional<net::secure::Keyring> keys_;               // moved to gossip when that starts
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: the cluster has no key
   core::WallTime started_;
-  bool follows_keyring_ = true;                  // RPC has no keys of its own: it uses gossip's
-  std::unique_ptr<net::rpc::ClientPool> peers_;  // connections to other servers
+  bool follows_keyring_ = true;                            // RPC has no keys of its own: it uses gossip's
+  std::unique_ptr<net::rpc::ClientPool> peers_;            // connections to other servers
+  std::unique_ptr<net::rpc::ClientPool> heartbeat_peers_;  // see Forwarder::Pools
   std::unique_ptr<RaftWire> wire_;
   std::unique_ptr<ServerDriver> driver_;
   std::unique_ptr<Forwarder> forwarder_;

@@ -29,30 +29,34 @@ void Contact::send_heartbeat(std::vector<Request>& send) {
 }
 
 void Contact::on_registered(Duration ttl, Now now, std::vector<Request>& send) {
-  registered_ = true;
+  registered_ = known_ = true;
+  register_at_ = Instant::min();
   ttl_ = ttl;
   heard_at_ = now.at;
   send_heartbeat(send);  // the first heartbeat makes the node ready
 }
 
-// Retry often before the first registration: usually the whole cluster is being started.
+// Retry often before the first registration: usually the whole cluster is being started. A registration takes
+// the place of a heartbeat, so a node that the servers know goes on with heartbeats until the next attempt.
 void Contact::on_register_failed(Now now) {
   waiting_ = Waiting::nothing;
   stale_ = true;
   const auto base = registered_ ? kRegisterRetry : kRegisterSoon;
-  deadline_ = now.at + base + rng_.jitter(base);
+  register_at_ = now.at + base + rng_.jitter(base);
+  deadline_ = known_ ? now.at : register_at_;
 }
 
 void Contact::on_heartbeat(Duration ttl, Now now) {
   waiting_ = Waiting::nothing;
   ttl_ = ttl;
   heard_at_ = now.at;
-  deadline_ = stale_ ? now.at : now.at + ttl;
+  deadline_ = stale_ ? std::clamp(register_at_, now.at, now.at + ttl) : now.at + ttl;
 }
 
 void Contact::on_heartbeat_failed(const Error& error, Now now, std::vector<Request>& send) {
   waiting_ = Waiting::nothing;
-  if (error.code == Errc::not_found) return send_register(send);
+  known_ = error.code != Errc::not_found;
+  if (!known_) return send_register(send);
   deadline_ = now.at + (error.code == Errc::no_leader ? kRegisterSoon + rng_.jitter(kRegisterSoon)
                                                       : after_failure(now));
 }
@@ -80,7 +84,7 @@ void Contact::on_node_changed(Now now) {
 void Contact::wake(Now now, std::vector<Request>& send) {
   if (!deadline_ || *deadline_ > now.at) return;
   ASSERT(waiting_ == Waiting::nothing);
-  if (stale_) return send_register(send);
+  if (stale_ && (!known_ || register_at_ <= now.at)) return send_register(send);
   send_heartbeat(send);
 }
 

@@ -40,7 +40,9 @@ class Contact {
   Rng rng_;
   Waiting waiting_ = Waiting::nothing;
   bool registered_ = false;
-  bool stale_ = true;  // the servers do not have the node as it is now
+  bool stale_ = true;                     // the servers do not have the node as it is now
+  bool known_ = false;                    // registered, and no server has denied it since
+  Instant register_at_ = Instant::min();  // after a failed registration, the time of the next
   Duration ttl_{};
   std::optional<Instant> heard_at_;
   std::optional<Instant> deadline_ = Instant::min();

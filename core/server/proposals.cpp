@@ -14,6 +14,9 @@ namespace {
 // API answers and RPC messages nest an event's members inside objects of their own, and must still be within
 // the parser's limit.
 constexpr std::size_t kEventDepthMax = limits::kJsonDepthMax - 8;
+// Places beyond kProposalsInFlightMax that only changes of nodes' statuses get: the heartbeat of a node that
+// is not ready is such a write, and other writes must not keep the node down.
+constexpr std::size_t kNodeStatusReserve = 4096;
 
 Reply answered(const Proposals::Pending& pending, const AppliedEntry& entry) {
   if (entry.repeats) return {pending.ticket, settled_answer(*entry.repeats)};
@@ -45,7 +48,8 @@ Result<Answer> settled_answer(const model::SettledRequest& request) {
 }
 
 Status Proposals::add(model::Event event, WallTime now, Pending pending) {
-  if (in_flight() >= limits::kProposalsInFlightMax)
+  const auto reserve = event.is<model::NodeStatusChanged>() ? kNodeStatusReserve : 0;
+  if (in_flight() >= limits::kProposalsInFlightMax + reserve)
     return Error{Errc::busy, "too many writes are waiting to be committed"};
   const auto type = model::type_of(event);
   if (const auto* registered = event.get_if<model::JobRegistered>())

@@ -30,9 +30,12 @@ CallId Connection::State::add_call(Method method, core::ByteView body, core::Dur
     return fail_later(std::move(call),
                       {core::Errc::too_large, "request of " + std::to_string(body.size()) + " bytes"}),
            id;
-  if (calls.size() >= core::limits::kRpcInFlightMax)
+  // The asking side keeps the reserve, so it also works with peers that know of none.
+  const bool reserved = is_reserved(method);
+  const auto withheld = reserved || options.reserved.empty() ? 0 : kReservedInFlight;
+  if (calls.size() + withheld >= core::limits::kRpcInFlightMax)
     return fail_later(std::move(call), {core::Errc::busy, "too many requests in flight"}), id;
-  if (link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
+  if (!reserved && link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
     return fail_later(std::move(call), {core::Errc::busy, "peer does not keep up"}), id;
   if (timeout > core::Duration(0)) {
     call.deadline = loop.now() + timeout;

@@ -61,7 +61,7 @@ struct ClientPool::State {
   PoolOptions options;
   core::Rng rng;
   std::function<void(const uv::Address&, const Peer&)> on_up;
-  std::function<void(const uv::Address&, const core::Error&)> on_down;
+  std::function<void(const uv::Address&, const core::Error&)> on_down, on_failed;
   CallId last_id = 0;
   PeerId last_peer = 0;
   std::map<CallId, std::unique_ptr<PoolCall>> calls;
@@ -121,7 +121,7 @@ void ClientPool::State::greet(const uv::Address& address, uv::Stream stream) {
   server.admitted = false;
   server.connection = std::make_unique<Connection>(
       loop, std::move(stream),
-      Connection::Options{Side::dialed, ++last_peer, &options.hello, options.credentials},
+      Connection::Options{Side::dialed, ++last_peer, &options.hello, options.credentials, options.reserved},
       std::move(handlers));
 }
 
@@ -253,6 +253,7 @@ void ClientPool::State::on_outcome(CallId id, core::Result<core::Bytes> result) 
   const auto found = calls.find(id);
   if (found == calls.end()) return;
   auto& call = *found->second;
+  if (!result.ok() && on_failed) on_failed(*call.running_at, result.error());
   // Try again only if the connection itself broke, not if the server answered with the same error code.
   const auto server = servers.find(*call.running_at);
   const bool broke = server == servers.end() || server->second.connection == nullptr ||
@@ -320,6 +321,24 @@ void ClientPool::cancel(CallId call) {
   if (connection != nullptr) connection->cancel(running);
 }
 
+std::optional<uv::Address> ClientPool::running_at(CallId call) const {
+  const auto found = state_->calls.find(call);
+  return found == state_->calls.end() ? std::nullopt : found->second->running_at;
+}
+
+void ClientPool::move_calls_to(const uv::Address& address) {
+  for (const auto& [id, call] : state_->calls) {
+    if (call->running_at) {
+      if (call->running_at == address || !call->options.repeatable || call->items_came || call->opened)
+        continue;
+      if (auto* connection = state_->connection_of(id)) connection->cancel(call->running);
+      call->running_at.reset();
+    }
+    call->servers.insert(call->servers.begin() + static_cast<std::ptrdiff_t>(call->next), address);
+    state_->loop.defer(state_->lifetime.guard([state = state_.get(), id = id] { state->advance(id); }));
+  }
+}
+
 void ClientPool::pause(CallId call) {
   if (auto* connection = state_->connection_of(call)) connection->pause(state_->calls.at(call)->running);
 }
@@ -342,12 +361,10 @@ void ClientPool::drop(const uv::Address& address, const core::Error& why) {
   if (found->second.dial) state_->down(address, why);
 }
 
-void ClientPool::drop_idle(const uv::Address& address) {
-  const auto found = state_->servers.find(address);
-  if (found == state_->servers.end() || !state_->ready(found->second) ||
-      found->second.connection->calls_in_flight() > 0)
-    return;
-  found->second.connection.reset();
+void ClientPool::drop_idle_except(const uv::Address& kept) {
+  for (auto& [address, server] : state_->servers)
+    if (address != kept && state_->ready(server) && server.connection->calls_in_flight() == 0)
+      server.connection.reset();
 }
 
 bool ClientPool::connected(const uv::Address& address) const {
@@ -368,6 +385,9 @@ void ClientPool::on_up(std::function<void(const uv::Address&, const Peer&)> fn) 
 }
 void ClientPool::on_down(std::function<void(const uv::Address&, const core::Error&)> fn) {
   state_->on_down = std::move(fn);
+}
+void ClientPool::on_failed(std::function<void(const uv::Address&, const core::Error&)> fn) {
+  state_->on_failed = std::move(fn);
 }
 
 }  // namespace net::rpc

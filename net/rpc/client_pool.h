@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/base/rng.h"
@@ -31,6 +32,7 @@ struct PoolOptions {
   core::Duration dial_timeout = std::chrono::seconds(5);  // for connecting, introduction and vetting together
   core::Duration backoff_min = std::chrono::milliseconds(100);
   core::Duration backoff_max = std::chrono::seconds(15);
+  std::vector<Method> reserved = {};  // see Connection::Options
 };
 
 struct CallOptions {
@@ -59,6 +61,11 @@ class ClientPool {
   CallId tunnel(std::vector<uv::Address> servers, Method method, core::Bytes body, CallOptions options,
                 uv::Done<uv::Stream> done);
   void cancel(CallId call);
+  // The server that has the call at the moment; nullopt while it waits for a connection.
+  std::optional<uv::Address> running_at(CallId call) const;
+  // Sends the calls of other servers to this one instead, as far as that is safe: those that still wait for a
+  // connection, and repeatable ones of which nothing is answered yet.
+  void move_calls_to(const uv::Address& server);
   // Stop and resume granting credit to a stream's sender (see Connection::pause).
   void pause(CallId call);
   void resume(CallId call);
@@ -69,8 +76,8 @@ class ClientPool {
   // Closes the connection as if the server had gone, for callers that learn of a failure before the
   // connection does.
   void drop(const uv::Address& server, const core::Error& why);
-  // Closes the connection unless calls are running on it.
-  void drop_idle(const uv::Address& server);
+  // Closes the connections to all other servers, unless calls are running on them.
+  void drop_idle_except(const uv::Address& server);
   // Whether there is an open, vetted connection.
   bool connected(const uv::Address& server) const;
   // Runs `vet` again for all connected servers. Call it when the conditions that `vet` checks have changed.
@@ -78,6 +85,8 @@ class ClientPool {
   // Called when a server becomes connected; on_down when a connection is lost or cannot be made.
   void on_up(std::function<void(const uv::Address&, const Peer&)> fn);
   void on_down(std::function<void(const uv::Address&, const core::Error&)> fn);
+  // Called for each call that fails at a server, before the call's own callback. `fn` must not use the pool.
+  void on_failed(std::function<void(const uv::Address&, const core::Error&)> fn);
 
  private:
   std::unique_ptr<State> state_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "net/rpc/connection.h"
 
+#include <algorithm>
+
 #include "core/base/limits.h"
 #include "net/rpc/connection_state.h"
 
@@ -30,6 +32,10 @@ void Connection::State::start(uv::Stream stream) {
                });
   const auto hello = encode(*options.ours);
   send({.kind = Kind::hello, .body = hello});
+}
+
+bool Connection::State::is_reserved(Method method) const {
+  return std::find(options.reserved.begin(), options.reserved.end(), method) != options.reserved.end();
 }
 
 core::Status Connection::State::on_frame(core::ByteView frame) {

@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 
 #include "core/base/time.h"
 #include "net/rpc/link.h"
@@ -18,6 +19,10 @@
 namespace net::rpc {
 
 using CallId = std::uint64_t;
+
+// Of a connection's requests in flight, so many are kept for reserved methods. A client has one heartbeat at
+// a time on a connection; the rest is a margin.
+inline constexpr std::size_t kReservedInFlight = 16;
 
 class Connection {
  public:
@@ -33,6 +38,9 @@ class Connection {
     PeerId id = 0;
     const Hello* ours = nullptr;                                  // outlives the connection
     std::shared_ptr<const secure::Credentials> credentials = {};  // null: not encrypted
+    // Methods with small bodies that other traffic must not crowd out. They have kReservedInFlight for
+    // themselves, and are taken however many bytes are queued. Outlives the connection.
+    std::span<const Method> reserved = {};
   };
   using OnItem = std::function<void(core::ByteView item)>;
 

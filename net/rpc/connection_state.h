@@ -71,6 +71,7 @@ struct Connection::State : std::enable_shared_from_this<Connection::State> {
   void on_broken(core::Error error);
   void shut();
   void send(const Envelope& envelope) { link->send(envelope); }
+  bool is_reserved(Method method) const;
 
   // calls.cpp: our requests.
   CallId add_call(Method method, core::ByteView body, core::Duration timeout, Call call);

@@ -24,7 +24,7 @@ void Connection::State::on_request(const Envelope& envelope) {
   if (exchanges.size() >= core::limits::kRpcInFlightMax)
     return refuse(core::Errc::busy, "too many requests in flight");
   // If the peer does not read its responses, new requests are refused.
-  if (link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
+  if (!is_reserved(envelope.method) && link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
     return refuse(core::Errc::busy, "answers are not read");
   const bool way_back = envelope.method == kWayBack;
   if (!way_back && !handlers.on_request) return refuse(core::Errc::unsupported, "no requests are taken here");

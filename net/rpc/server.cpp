@@ -47,7 +47,8 @@ struct Server::State {
     strangers.emplace_back(loop.now() + options.handshake_timeout, id);
     if (!stranger_timer.armed()) stranger_timer.arm(strangers.front().first);
     connections[id] = std::make_unique<Connection>(
-        loop, std::move(stream), Connection::Options{Side::accepted, id, &options.hello, options.credentials},
+        loop, std::move(stream),
+        Connection::Options{Side::accepted, id, &options.hello, options.credentials, options.reserved},
         handlers(id));
   }
   Connection::Handlers handlers(PeerId id) {

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "net/rpc/connection.h"
 #include "net/rpc/dispatcher.h"
@@ -17,6 +18,7 @@ struct ServerOptions {
   std::shared_ptr<const secure::Credentials> credentials = {};  // null: not encrypted
   std::size_t connections_per_address_max = 100;                // 0: no limit
   core::Duration handshake_timeout = std::chrono::seconds(5);   // until a peer has introduced itself
+  std::vector<Method> reserved = {};                            // see Connection::Options
 };
 
 class Server {

@@ -32,14 +32,15 @@ TEST_CASE("a client belongs to the first cluster that takes it in, also after a 
   CHECK(home.id().empty());
   CHECK(home.judge(kServer, "c1", {}).ok());
   CHECK(home.judge(kServer, "c2", {}).ok());
-  home.joined("");  // an earlier release
+  CHECK(home.judge(kServer, "", {}).ok());
+  home.joined("");  // a server without a cluster
   CHECK(home.id().empty());
   home.joined("c1");
   const bool restarted = GENERATE(false, true);
   if (restarted) home = h.open();
   CHECK(home.id() == "c1");
   CHECK(home.judge(kServer, "c1", {}).ok());
-  CHECK(home.judge(kServer, "", {}).ok());
+  CHECK_FALSE(home.judge(kServer, "", {}).ok());
   const auto refused = home.judge(kServer, "c2", {});
   REQUIRE_FALSE(refused.ok());
   CHECK(refused.error().detail ==
@@ -62,15 +63,24 @@ TEST_CASE("a client moves to another cluster when its id is removed", "[client][
   CHECK(h.open().id() == "c2");
 }
 
-TEST_CASE("a client belongs where the server on its agent does", "[client][home]") {
+TEST_CASE("a new client belongs where the server on its agent does", "[client][home]") {
   Home h;
-  h.open().joined("c1");
-  std::string server;
-  auto home = h.open([&] { return server; });
-  CHECK(home.id() == "c1");
-  server = "c2";
+  auto home = h.open([] { return "c2"; });
   CHECK(home.judge(kServer, "c2", {}).ok());
   CHECK_FALSE(home.judge(kServer, "c1", {}).ok());
+  home.joined("c1");
+  CHECK(h.open().id().empty());
   home.joined("c2");
+  CHECK(h.open().id() == "c2");
+}
+
+TEST_CASE("a client does not follow the server on its agent into an empty cluster", "[client][home]") {
+  Home h;
+  h.open().joined("c1");
+  auto home = h.open([] { return "c2"; });
+  CHECK_FALSE(home.judge(kServer, "c2", {}).ok());
+  CHECK(home.judge(kServer, "c1", {}).ok());
+  std::filesystem::remove(h.directory / "cluster-id");
+  CHECK(home.judge(kServer, "c2", {}).ok());
   CHECK(h.open().id() == "c2");
 }

@@ -116,16 +116,17 @@ TEST_CASE("a connection that is not needed any more is closed once nothing is as
   RpcLoopback rpc;
   rpc.on_kept = [&] {
     rpc.t.loop.defer([&] {
-      rpc.pool->drop_idle(rpc.address);
+      rpc.pool->drop_idle_except({});
       CHECK(rpc.pool->connected(rpc.address));
       rpc.kept.front().ok("kept");
     });
   };
   CHECK(*rpc.call(RpcLoopback::kKeep, "x") == "kept");
-  rpc.pool->drop_idle(rpc.address);
+  rpc.pool->drop_idle_except({});
   CHECK_FALSE(rpc.pool->connected(rpc.address));
   CHECK(rpc.call(RpcLoopback::kEcho, "again").ok());
-  rpc.pool->drop_idle({"127.0.0.1", 9});
+  rpc.pool->drop_idle_except(rpc.address);
+  CHECK(rpc.pool->connected(rpc.address));
 }
 
 TEST_CASE("a server is vetted before anything is asked of it, and passed over if it does not suit",

@@ -117,7 +117,7 @@ TEST_CASE("what was sent before an end was closed arrives, and writing to that e
   rpc.near.stream->write("anybody there?");
   rpc.until([&] { return rpc.near.ends.size() == 2; });
   CHECK(rpc.near.ends == std::vector<std::string>{"finished", "broken"});
-  rpc.pool->drop_idle(rpc.address);
+  rpc.pool->drop_idle_except({});
   CHECK_FALSE(rpc.pool->connected(rpc.address));  // no call is left
 }
 
@@ -139,7 +139,7 @@ TEST_CASE("a tunnel does not seem complete if bytes were dropped or its connecti
 TEST_CASE("an open tunnel keeps its connection, and may be destroyed by its own callback", "[rpc][tunnel]") {
   Tunnels rpc;
   REQUIRE(rpc.open().ok());
-  rpc.pool->drop_idle(rpc.address);
+  rpc.pool->drop_idle_except({});
   CHECK(rpc.pool->connected(rpc.address));
   rpc.near.stream->read([&](ByteView) { rpc.near.stream.reset(); },
                         [](const core::Status&) { FAIL("the stream is destroyed"); });

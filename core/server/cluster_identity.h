@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a server tells clients of its cluster before it has one.
+#pragma once
+
+#include <string_view>
+
+namespace core::server {
+
+// In ClusterStatus::cluster_id. Clients of feature level 2 accept every server whose id is empty, and would
+// then join the empty cluster that it begins. This id they refuse like that of any other cluster.
+inline constexpr std::string_view kNoClusterYet = "(none yet)";
+
+}  // namespace core::server
