@@ -7,6 +7,7 @@
 #include "cli/usage.h"
 #include "cli/web_page.h"
 #include "core/model/alloc.h"
+#include "core/model/cluster_level.h"
 #include "core/model/node.h"
 
 namespace cli {
@@ -18,13 +19,14 @@ using core::model::Node;
 // The list says only whether a node is draining, not how.
 struct Listed : Node {
   bool drains = false;
-  std::string address, version;
+  std::string address, version, release;
   template <class Visit>
   static void fields(Visit&& visit) {
     Node::fields(visit);
     visit("Drain", &Listed::drains);
     visit("Address", &Listed::address);
     visit("Version", &Listed::version);
+    visit("Release", &Listed::release);
   }
 };
 
@@ -42,7 +44,9 @@ core::Result<std::string> running_on(const Call& call, const core::NodeId& node)
 core::Result<int> list_nodes(const Call& call) {
   constexpr auto kFailing = "Error querying node status";
   auto parameters = call.choice();
-  if (call.has("os")) parameters.emplace_back("os", "true");
+  const bool where = !call.old && call.has("verbose");
+  // Only that form of the list has the release.
+  if (call.has("os") || (where && !call.as_data())) parameters.emplace_back("os", "true");
   TRY(const auto reply, call.page(kFailing, "/v1/nodes", std::move(parameters)));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(auto nodes, call.shown<std::vector<Listed>>(kFailing, reply.body.root()));
@@ -53,7 +57,6 @@ core::Result<int> list_nodes(const Call& call) {
     return 0;
   }
   if (nodes.empty()) return call.old ? 0 : (call.out("No nodes registered"), 0);
-  const bool where = !call.old && call.has("verbose");
   Row header{"ID"};
   if (!call.old) header.emplace_back("Node Pool");
   header.insert(header.end(), {"DC", "Name", "Class"});
@@ -63,6 +66,7 @@ core::Result<int> list_nodes(const Call& call) {
   if (!call.old) header.push_back("Eligibility");
   header.push_back("Status");
   if (call.has("allocs")) header.push_back("Running Allocs");
+  if (where) header.push_back("Release");
   std::vector<Row> rows{header};
   for (const auto& node : nodes) {
     Row row{call.id(node.id.text)};
@@ -77,6 +81,7 @@ core::Result<int> list_nodes(const Call& call) {
       TRY(auto running, running_on(call, node.id));
       row.push_back(std::move(running));
     }
+    if (where) row.push_back(node.release);
     rows.push_back(std::move(row));
   }
   call.out(call.table(rows, {"Class", "DC", "Node Pool"}));
@@ -116,7 +121,8 @@ void show_modern(const Call& call, const Node& node) {
                             {"Drain", drain_text(node)},
                             {"Eligibility", std::string(core::to_word(node.eligibility))},
                             {"Status", std::string(core::to_word(node.status))},
-                            {"Driver Status", drivers}}));
+                            {"Driver Status", drivers},
+                            {"Release", core::model::node_release(node)}}));
   if (call.has("short")) return;
   std::vector<Row> events{{"Time", "Subsystem", "Message"}};
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event)

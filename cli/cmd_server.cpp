@@ -6,6 +6,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/web_page.h"
+#include "core/model/cluster_level.h"
 #include "core/model/job.h"
 
 namespace cli {
@@ -87,13 +88,14 @@ core::Result<int> show_members(const Call& call, const std::vector<Member>& memb
     return 0;
   }
   const auto leading = leaders(call.api, members);
-  std::vector<Row> rows{
-      {"Name", "Address", "Port", "Status", "Leader", "Protocol", "Build", "Datacenter", "Region"}};
+  std::vector<Row> rows{{"Name", "Address", "Port", "Status", "Leader", "Protocol", "Build", "Datacenter",
+                         "Region", "Release"}};
   for (const auto& m : members) {
     const auto leader = leading.rpc.find(m.tag("region"));
     const bool leads = leader != leading.rpc.end() && leader->second == m.addr + ":" + m.tag("port");
     rows.push_back({m.name, m.addr, std::to_string(m.port), m.status, leads ? "true" : "false",
-                    std::to_string(m.protocol), m.tag("build"), m.tag("dc"), m.tag("region")});
+                    std::to_string(m.protocol), m.tag("build"), m.tag("dc"), m.tag("region"),
+                    core::model::announced_release(m.tag("release"), m.tag("build"))});
   }
   call.out(call.table(rows, {"Protocol", "Region", "Build", "Port"}, ""));
   if (leading.errors.empty()) return 0;

@@ -37,6 +37,7 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
       configuration_(server_.status().configuration),
       events_(options_.events_kept),
       raft_times_(options_.meters),
+      snapshot_bytes_(recovered.snapshots->list().empty() ? 0 : recovered.snapshots->list().front().bytes),
       log_writer_(
           loop, std::move(recovered.log),
           {.on_saved =
@@ -50,6 +51,11 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
            .on_damaged =
                [this](const core::Error& error) {
                  if (hooks_.on_log_damaged) hooks_.on_log_damaged(error);
+               },
+           .on_measured =
+               [this](const store::log::RaftLog::Space& space) {
+                 feed(core::server::DiskMeasured{
+                     .log = space.used, .snapshot = snapshot_bytes_, .free = space.free});
                }},
           logger),
       state_(
@@ -94,6 +100,8 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
   if (hooks_.on_configuration) hooks_.on_configuration(configuration_);
   if (!options_.bootstrap.peers.empty())
     feed(core::server::RaftInput{core::raft::BootstrapAsked{options_.bootstrap}});
+  // Replays cannot reproduce the rows that the earlier release wrote; from a snapshot of them on they can.
+  if (recovered.migrated) take_snapshot();
   arm();
 }
 
@@ -170,20 +178,22 @@ void ServerDriver::take_snapshot() {
   when_stored([this](core::Status stored) {
     if (!stored.ok()) return snapshot_taken(std::move(stored).error());
     snapshots_.make(
-        [this](core::Result<core::raft::SnapshotMeta> snapshot) { snapshot_taken(std::move(snapshot)); });
+        [this](core::Result<store::snapshot::Snapshot> snapshot) { snapshot_taken(std::move(snapshot)); });
   });
 }
 
-void ServerDriver::snapshot_taken(core::Result<core::raft::SnapshotMeta> snapshot) {
+void ServerDriver::snapshot_taken(core::Result<store::snapshot::Snapshot> snapshot) {
   snapshot_under_way_ = false;
   if (!snapshot.ok()) {
     LOG(log_, error, "snapshot failed", {"error", snapshot.error()});
     if (snapshot.error().code == core::Errc::corrupt) return state_damaged(snapshot.error());
     return snapshot_retry_.arm(loop_.now() + kSnapshotRetry);
   }
-  LOG(log_, info, "snapshot complete", {"index", snapshot->last.index}, {"term", snapshot->last.term});
+  snapshot_bytes_ = snapshot->bytes;
+  const auto& last = snapshot->meta.last;
+  LOG(log_, info, "snapshot complete", {"index", last.index}, {"term", last.term});
   feed(core::server::RaftInput{
-      core::raft::SnapshotTaken{.snapshot = *snapshot, .trailing = options_.trailing_entries}});
+      core::raft::SnapshotTaken{.snapshot = snapshot->meta, .trailing = options_.trailing_entries}});
 }
 
 core::server::ClusterStatus ServerDriver::cluster() const {

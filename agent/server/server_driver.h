@@ -119,6 +119,7 @@ class ServerDriver {
   void schedulers_missing(std::set<std::string> types) {
     feed(core::server::SchedulersMissing{std::move(types)});
   }
+  void server_announced(core::server::ServerAnnounced server) { feed(std::move(server)); }
   // Workers that may schedule while this server leads, and whether one does now.
   std::uint32_t scheduler_workers() const { return options_.server.workers; }
   void set_scheduler_workers(std::uint32_t workers) {
@@ -162,7 +163,7 @@ class ServerDriver {
   void answer(core::server::Reply& reply);
   void flush_requests();
   void finish(const core::raft::Outcome& operation);
-  void snapshot_taken(core::Result<core::raft::SnapshotMeta> snapshot);
+  void snapshot_taken(core::Result<store::snapshot::Snapshot> snapshot);
   // The log and the state wait for disk space independently. `whose`: log_full_ or state_full_.
   void on_full(std::optional<core::Error>& whose, std::optional<core::Error> reason);
   void on_locked(std::optional<core::Error> reason);
@@ -203,6 +204,7 @@ class ServerDriver {
   core::server::EventRing events_;
   RaftTimes raft_times_;
   std::optional<core::Error> log_full_, state_full_;
+  std::uint64_t snapshot_bytes_;  // of the newest
 
   LogWriter log_writer_;
   StateHost state_;

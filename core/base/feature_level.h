@@ -15,4 +15,7 @@ inline constexpr FeatureLevel kLevel2{2};  // release 0.2
 inline constexpr FeatureLevel kLevel3{3};  // release 0.3, the first that announces its level
 inline constexpr FeatureLevel kOwnLevel = kLevel3;
 
+// The release that introduced the level, for messages.
+inline std::string release_of(FeatureLevel level) { return "0." + to_string(level); }
+
 }  // namespace core

@@ -51,8 +51,8 @@ struct DesiredTransition {
     visit("Migrate", &DesiredTransition::migrate);
     visit("Reschedule", &DesiredTransition::reschedule);
     visit("ForceReschedule", &DesiredTransition::force_reschedule);
-    visit("NoShutdownDelay", &DesiredTransition::no_shutdown_delay);
-    visit("Elsewhere", &DesiredTransition::elsewhere);
+    visit("NoShutdownDelay", &DesiredTransition::no_shutdown_delay, kLevel2);
+    visit("Elsewhere", &DesiredTransition::elsewhere, kLevel2);
   }
 };
 

@@ -45,4 +45,13 @@ FeatureLevel announced_level(std::string_view level, std::string_view version) {
   return version == "0.1.2" ? kLevel1 : kLevel2;
 }
 
+std::string announced_release(std::string_view release, std::string_view version) {
+  return release.empty() ? release_of(announced_level("", version)) : std::string(release);
+}
+
+std::string node_release(const Node& node) {
+  return announced_release(node.attributes.find(kReleaseAttribute).value_or(""),
+                           node.attributes.find("nomad.version").value_or(""));
+}
+
 }  // namespace core::model

@@ -27,4 +27,8 @@ FeatureLevel node_level(const Node& node);
 // The level of an agent that announces `level`, which is empty before kLevel3, and Nomad's `version`.
 FeatureLevel announced_level(std::string_view level, std::string_view version);
 
+// The release to show for an agent that announces `release`, which is empty before kLevel3, and `version`.
+std::string announced_release(std::string_view release, std::string_view version);
+std::string node_release(const Node& node);
+
 }  // namespace core::model

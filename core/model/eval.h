@@ -124,7 +124,7 @@ struct Evaluation {
     visit("JobModifyIndex", &Evaluation::job_modify_index);
     visit("NodeID", &Evaluation::node_id);
     visit("NodeModifyIndex", &Evaluation::node_modify_index);
-    visit("DeploymentID", &Evaluation::deployment_id);
+    visit("DeploymentID", &Evaluation::deployment_id, kLevel2);
     visit("Status", &Evaluation::status);
     visit("StatusDescription", &Evaluation::status_description);
     visit("Wait", &Evaluation::wait);
@@ -133,7 +133,7 @@ struct Evaluation {
     visit("PreviousEval", &Evaluation::previous_eval);
     visit("BlockedEval", &Evaluation::blocked_eval);
     visit("FailedTGAllocs", &Evaluation::failed_groups);
-    visit("WaitsFor", &Evaluation::waits_for);
+    visit("WaitsFor", &Evaluation::waits_for, kLevel2);
     visit("ClassEligibility", &Evaluation::class_eligibility);
     visit("EscapedComputedClass", &Evaluation::escaped_computed_class);
     visit("QueuedAllocations", &Evaluation::queued_allocations);

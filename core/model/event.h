@@ -4,7 +4,8 @@
 // events from the Raft log, which the state machine turns into Changes. Payloads are compact JSON of the
 // field lists, so that the log can be printed for people.
 //
-// Numbers of event types are part of the log format: never reuse one.
+// Numbers of event types are part of the log format: never reuse one. Each event declares the feature level
+// from which servers can apply it, and so does each member that was added later (needed_level.h).
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,7 @@ namespace core::model {
 
 struct NodeRegistered {
   static constexpr std::uint16_t kType = 3;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "NodeRegistered";
   Node node;
   std::vector<Evaluation> evals;
@@ -61,6 +63,7 @@ struct NodeStatusChange {
 };
 struct NodeStatusChanged {
   static constexpr std::uint16_t kType = 4;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "NodeStatusChanged";
   std::vector<NodeStatusChange> nodes;
   std::vector<Evaluation> evals;
@@ -73,6 +76,7 @@ struct NodeStatusChanged {
 
 struct NodeDrainChanged {
   static constexpr std::uint16_t kType = 5;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "NodeDrainChanged";
   NodeId node;
   std::optional<DrainStrategy> drain;  // unset: stop draining
@@ -87,12 +91,13 @@ struct NodeDrainChanged {
     visit("MarkEligible", &NodeDrainChanged::mark_eligible);
     visit("Event", &NodeDrainChanged::event);
     visit("Evals", &NodeDrainChanged::evals);
-    visit("Meta", &NodeDrainChanged::meta);
+    visit("Meta", &NodeDrainChanged::meta, kLevel2);
   }
 };
 
 struct NodeEligibilityChanged {
   static constexpr std::uint16_t kType = 6;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "NodeEligibilityChanged";
   NodeId node;
   Eligibility eligibility = Eligibility::eligible;
@@ -107,6 +112,7 @@ struct NodeEligibilityChanged {
 
 struct NodesDeregistered {
   static constexpr std::uint16_t kType = 7;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "NodesDeregistered";
   std::vector<NodeId> nodes;
   std::vector<Evaluation> evals;
@@ -121,6 +127,7 @@ struct NodesDeregistered {
 
 struct EvalsUpdated {
   static constexpr std::uint16_t kType = 8;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "EvalsUpdated";
   std::vector<Evaluation> evals;
   template <class Visit>
@@ -132,6 +139,7 @@ struct EvalsUpdated {
 // Objects that garbage collection found old enough to delete. Missing ids are skipped.
 struct Reaped {
   static constexpr std::uint16_t kType = 9;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "Reaped";
   std::string collected_by;  // "eval-gc", "job-gc", ...
   std::vector<EvalId> evals;
@@ -145,14 +153,15 @@ struct Reaped {
     visit("Evals", &Reaped::evals);
     visit("Allocs", &Reaped::allocs);
     visit("Jobs", &Reaped::jobs);
-    visit("Deployments", &Reaped::deployments);
-    visit("Unfinished", &Reaped::unfinished);
+    visit("Deployments", &Reaped::deployments, kLevel2);
+    visit("Unfinished", &Reaped::unfinished, kLevel2);
   }
 };
 
 // Verified plans and the evaluations that they complete, applied together.
 struct PlansApplied {
   static constexpr std::uint16_t kType = 10;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "PlansApplied";
   std::vector<Plan> plans;
   std::vector<Evaluation> evals;
@@ -180,6 +189,7 @@ struct AllocClientUpdate {
 };
 struct AllocsUpdatedByClient {
   static constexpr std::uint16_t kType = 11;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "AllocsUpdatedByClient";
   std::vector<AllocClientUpdate> allocs;
   std::vector<Evaluation> evals;
@@ -192,6 +202,7 @@ struct AllocsUpdatedByClient {
 
 struct AllocTransitionsSet {
   static constexpr std::uint16_t kType = 12;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "AllocTransitionsSet";
   std::map<AllocId, DesiredTransition> allocs;
   std::vector<Evaluation> evals;
@@ -205,6 +216,7 @@ struct AllocTransitionsSet {
 // Written once, by the first leader.
 struct ClusterCreated {
   static constexpr std::uint16_t kType = 13;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "ClusterCreated";
   std::string cluster_id;
   std::string region;
@@ -215,7 +227,7 @@ struct ClusterCreated {
     visit("ClusterID", &ClusterCreated::cluster_id);
     visit("Region", &ClusterCreated::region);
     visit("SchedulerConfig", &ClusterCreated::scheduler);
-    visit("FeatureLevel", &ClusterCreated::level);
+    visit("FeatureLevel", &ClusterCreated::level, kLevel3);
   }
 };
 
@@ -223,6 +235,7 @@ struct ClusterCreated {
 // another restore, discards the pieces before it.
 struct SnapshotPieceSent {
   static constexpr std::uint16_t kType = 14;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "SnapshotPieceSent";
   std::string restore;  // identifies this restore
   std::uint64_t offset = 0;
@@ -238,6 +251,7 @@ struct SnapshotPieceSent {
 // All pieces were sent: the database that they form replaces the state.
 struct SnapshotRestored {
   static constexpr std::uint16_t kType = 15;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "SnapshotRestored";
   std::string restore;
   std::uint64_t size = 0;
@@ -254,6 +268,7 @@ struct SnapshotRestored {
 // back to the newest stable version, which is chosen when the event is applied.
 struct DeploymentStatusSet {
   static constexpr std::uint16_t kType = 40;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "DeploymentStatusSet";
   DeploymentId deployment;
   DeploymentStatus status = DeploymentStatus::running;
@@ -273,6 +288,7 @@ struct DeploymentStatusSet {
 // The canaries of these groups are promoted: their other allocations may be replaced too.
 struct DeploymentPromoted {
   static constexpr std::uint16_t kType = 41;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "DeploymentPromoted";
   DeploymentId deployment;
   std::vector<std::string> groups;  // none: all
@@ -288,6 +304,7 @@ struct DeploymentPromoted {
 // A user sets the health of a deployment's allocations, which overrides what clients report.
 struct AllocHealthSet {
   static constexpr std::uint16_t kType = 42;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "AllocHealthSet";
   DeploymentId deployment;
   std::vector<AllocId> healthy, unhealthy;
@@ -304,6 +321,7 @@ struct AllocHealthSet {
 // Service instances that are added to the cluster's own catalogue, changed, or removed from it.
 struct ServicesChanged {
   static constexpr std::uint16_t kType = 30;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "ServicesChanged";
   std::vector<ServiceRegistration> services;
   std::vector<std::string> removed;  // ids
@@ -317,6 +335,7 @@ struct ServicesChanged {
 // Records that operators set or delete. Nothing is applied if a condition in `only_if` does not hold.
 struct RecordsChanged {
   static constexpr std::uint16_t kType = 60;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "RecordsChanged";
   struct Condition {
     RecordKey record;
@@ -341,6 +360,7 @@ struct RecordsChanged {
 // Changes to CSI volumes and their claims.
 struct CsiVolumesChanged {
   static constexpr std::uint16_t kType = 80;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "CSIVolumesChanged";
   struct Key {
     std::string ns = "default", id;

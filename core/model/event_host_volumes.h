@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/eval.h"
 #include "core/model/made_volume.h"
@@ -14,6 +15,7 @@ namespace core::model {
 
 struct HostVolumesChanged {
   static constexpr std::uint16_t kType = 90;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "HostVolumesChanged";
   std::optional<MadeVolume> volume;  // new contents
   Index replaces;                    // modify index of the record with the old contents; 0: it is new

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/alloc.h"
 #include "core/model/children.h"
@@ -19,6 +20,7 @@ namespace core::model {
 
 struct JobRegistered {
   static constexpr std::uint16_t kType = 1;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "JobRegistered";
   Job job;
   std::vector<Evaluation> evals;  // none or one
@@ -36,15 +38,16 @@ struct JobRegistered {
     visit("EnforceIndex", &JobRegistered::enforce_index);
     visit("JobModifyIndex", &JobRegistered::job_modify_index);
     visit("PreserveCounts", &JobRegistered::preserve_counts);
-    visit("PreserveResources", &JobRegistered::preserve_resources);
+    visit("PreserveResources", &JobRegistered::preserve_resources, kLevel2);
     visit("Submission", &JobRegistered::submission);
-    visit("Scaling", &JobRegistered::scaling);
+    visit("Scaling", &JobRegistered::scaling, kLevel2);
     visit("VersionsKept", &JobRegistered::versions_kept);
   }
 };
 
 struct JobDeregistered {
   static constexpr std::uint16_t kType = 2;
+  static constexpr FeatureLevel kSince = kLevel1;
   static constexpr const char* kName = "JobDeregistered";
   JobKey job;
   bool purge = false;
@@ -55,7 +58,7 @@ struct JobDeregistered {
     visit("Job", &JobDeregistered::job);
     visit("Purge", &JobDeregistered::purge);
     visit("Evals", &JobDeregistered::evals);
-    visit("Allocs", &JobDeregistered::allocs);
+    visit("Allocs", &JobDeregistered::allocs, kLevel2);
   }
 };
 
@@ -64,6 +67,7 @@ struct JobDeregistered {
 // skipped.
 struct PeriodicLaunched {
   static constexpr std::uint16_t kType = 16;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "PeriodicLaunched";
   JobKey parent;
   WallTime launch;      // as scheduled
@@ -80,6 +84,7 @@ struct PeriodicLaunched {
 
 struct JobDispatched {
   static constexpr std::uint16_t kType = 17;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "JobDispatched";
   JobKey parent;
   Dispatch dispatch;
@@ -95,6 +100,7 @@ struct JobDispatched {
 // A user marks a version as stable, or not: a failed deployment reverts to the newest stable version.
 struct JobStabilitySet {
   static constexpr std::uint16_t kType = 18;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "JobStabilitySet";
   JobKey job;
   std::uint64_t version = 0;
@@ -110,6 +116,7 @@ struct JobStabilitySet {
 // A user gives a version of a job a name, or takes the name away.
 struct JobVersionTagged {
   static constexpr std::uint16_t kType = 19;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "JobVersionTagged";
   JobKey job;
   std::string name, description;
@@ -128,6 +135,7 @@ struct JobVersionTagged {
 // A program that scales a job's groups says something about one, but changes nothing.
 struct JobScalingNoted {
   static constexpr std::uint16_t kType = 20;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "JobScalingNoted";
   JobKey job;
   GroupScaling scaling;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/model/variable.h"
 
@@ -15,6 +16,7 @@ namespace core::model {
 // exist.
 struct VariableSet {
   static constexpr std::uint16_t kType = 50;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "VariableSet";
   VariableKey variable;
   SealedItems items;
@@ -30,6 +32,7 @@ struct VariableSet {
 };
 struct VariableDeleted {
   static constexpr std::uint16_t kType = 51;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "VariableDeleted";
   VariableKey variable;
   std::optional<Index> check_index;
@@ -46,6 +49,7 @@ struct VariableDeleted {
 // acquire it again.
 struct VariableLocked {
   static constexpr std::uint16_t kType = 54;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "VariableLocked";
   VariableKey variable;
   VariableLock lock;
@@ -63,6 +67,7 @@ struct VariableLocked {
 // is over. The leader's event is refused if the variable has changed since: its holder may have spoken.
 struct VariableUnlocked {
   static constexpr std::uint16_t kType = 55;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "VariableUnlocked";
   VariableKey variable;
   std::string lock_id;  // of the holder; empty: the leader ends the lock
@@ -78,6 +83,7 @@ struct VariableUnlocked {
 // A new root key, which encrypts variables from its publish_time on.
 struct RootKeyAdded {
   static constexpr std::uint16_t kType = 52;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "RootKeyAdded";
   RootKey key;
   bool only_first = false;  // refuse if there is a root key already
@@ -91,6 +97,7 @@ struct RootKeyAdded {
 };
 struct RootKeyRemoved {
   static constexpr std::uint16_t kType = 53;
+  static constexpr FeatureLevel kSince = kLevel2;
   static constexpr const char* kName = "RootKeyRemoved";
   std::string id;
   bool force = false;  // delete it even if variables are encrypted with it

@@ -41,9 +41,9 @@ struct UpdateStrategy {
     visit("MinHealthyTime", &UpdateStrategy::min_healthy_time);
     visit("HealthyDeadline", &UpdateStrategy::healthy_deadline);
     visit("ProgressDeadline", &UpdateStrategy::progress_deadline);
-    visit("AutoRevert", &UpdateStrategy::auto_revert);
+    visit("AutoRevert", &UpdateStrategy::auto_revert, kLevel2);
     visit("AutoPromote", &UpdateStrategy::auto_promote);
-    visit("Canary", &UpdateStrategy::canary);
+    visit("Canary", &UpdateStrategy::canary, kLevel2);
   }
   friend bool operator==(const UpdateStrategy& a, const UpdateStrategy& b) { return same_fields(a, b); }
 };
@@ -169,17 +169,17 @@ struct TaskGroup {
     visit("ReschedulePolicy", &TaskGroup::reschedule_policy);
     visit("EphemeralDisk", &TaskGroup::ephemeral_disk, kReplacesTask);
     visit("Networks", &TaskGroup::networks);
-    visit("Services", &TaskGroup::services);
+    visit("Services", &TaskGroup::services, kLevel2);
     visit("Consul", &TaskGroup::consul);
-    visit("Volumes", &TaskGroup::volumes, kReplacesTask);
+    visit("Volumes", &TaskGroup::volumes, kReplacesTask, kLevel2);
     visit("Scaling", &TaskGroup::scaling);
     visit("ShutdownDelay", &TaskGroup::shutdown_delay);
-    visit("Disconnect", &TaskGroup::disconnect);
-    visit("StopAfterClientDisconnect", &TaskGroup::stop_after_client_disconnect);
-    visit("MaxClientDisconnect", &TaskGroup::max_client_disconnect);
-    visit("PreventRescheduleOnLost", &TaskGroup::prevent_reschedule_on_lost);
-    visit("MaxRunDuration", &TaskGroup::max_run_duration);
-    visit("After", &TaskGroup::after);
+    visit("Disconnect", &TaskGroup::disconnect, kLevel2);
+    visit("StopAfterClientDisconnect", &TaskGroup::stop_after_client_disconnect, kLevel2);
+    visit("MaxClientDisconnect", &TaskGroup::max_client_disconnect, kLevel2);
+    visit("PreventRescheduleOnLost", &TaskGroup::prevent_reschedule_on_lost, kLevel2);
+    visit("MaxRunDuration", &TaskGroup::max_run_duration, kLevel2);
+    visit("After", &TaskGroup::after, kLevel2);
   }
   friend bool operator==(const TaskGroup& a, const TaskGroup& b) { return same_fields(a, b); }
 };
@@ -300,21 +300,21 @@ struct Job {
     visit("Priority", &Job::priority);
     visit("AllAtOnce", &Job::all_at_once);
     visit("Datacenters", &Job::datacenters);
-    visit("NodePool", &Job::node_pool);
+    visit("NodePool", &Job::node_pool, kLevel2);
     visit("Constraints", &Job::constraints);
     visit("Affinities", &Job::affinities, kReplacesTask);
     visit("Spreads", &Job::spreads, kReplacesTask);
     visit("TaskGroups", &Job::groups);
     visit("Update", &Job::update);
-    visit("After", &Job::after);
+    visit("After", &Job::after, kLevel2);
     visit("Multiregion", &Job::multiregion);
-    visit("Periodic", &Job::periodic);
-    visit("ParameterizedJob", &Job::parameterized);
+    visit("Periodic", &Job::periodic, kLevel2);
+    visit("ParameterizedJob", &Job::parameterized, kLevel2);
     visit("Dispatched", &Job::dispatched);
-    visit("Payload", &Job::payload);
-    visit("DispatchIdempotencyToken", &Job::dispatch_token);
+    visit("Payload", &Job::payload, kLevel2);
+    visit("DispatchIdempotencyToken", &Job::dispatch_token, kLevel2);
     visit("Meta", &Job::meta);
-    visit("UI", &Job::ui);
+    visit("UI", &Job::ui, kLevel2);
     visit("ConsulToken", &Job::consul_token);
     visit("VaultToken", &Job::vault_token);
     visit("NomadTokenID", &Job::nomad_token_id);

@@ -7,6 +7,7 @@
 #include "core/base/integer.h"
 #include "core/base/json_members.h"
 #include "core/model/advertised.h"
+#include "core/model/cluster_level.h"
 #include "core/model/host_networks.h"
 #include "core/model/last_drain.h"
 
@@ -244,6 +245,8 @@ std::string node_stub_to_api(const Node& node, bool with_resources, bool with_os
     write_identity(members, node, true);
     members.add("Address", host_of(node.http_addr));
     members.add("Version", std::string(node.attributes.find("nomad.version").value_or("")));
+    // The plain stub is stored, and must be the same on servers of all releases.
+    if (with_resources || with_os) members.add("Release", node_release(node));
     if (with_resources) {
       write_node_resources(members.under("NodeResources"), node, false);
       write_reserved_resources(members.under("ReservedResources"), node);

@@ -28,8 +28,8 @@ struct PlanGroup {
     visit("Name", &PlanGroup::name);
     visit("Tasks", &PlanGroup::tasks);
     visit("Shared", &PlanGroup::shared);
-    visit("DeploymentID", &PlanGroup::deployment);
-    visit("JobVersion", &PlanGroup::job_version);
+    visit("DeploymentID", &PlanGroup::deployment, kLevel2);
+    visit("JobVersion", &PlanGroup::job_version, kLevel2);
   }
 };
 
@@ -55,12 +55,12 @@ struct Placement {
     visit("NodeID", &Placement::node_id);
     visit("NodeName", &Placement::node_name);
     visit("Networks", &Placement::networks);
-    visit("Held", &Placement::held);
+    visit("Held", &Placement::held, kLevel2);
     visit("Metrics", &Placement::metrics);
     visit("Previous", &Placement::previous_allocation);
     visit("Reschedule", &Placement::reschedule_tracker);
-    visit("Canary", &Placement::canary);
-    visit("Preempted", &Placement::preempted);
+    visit("Canary", &Placement::canary, kLevel2);
+    visit("Preempted", &Placement::preempted, kLevel2);
   }
 };
 
@@ -80,7 +80,7 @@ struct PlanStop {
     visit("Description", &PlanStop::description);
     visit("ClientStatus", &PlanStop::client_status);
     visit("FollowupEvalID", &PlanStop::followup_eval);
-    visit("Rejoined", &PlanStop::rejoined);
+    visit("Rejoined", &PlanStop::rejoined, kLevel2);
   }
   // The allocation keeps running; only its status or description changes.
   bool only_notes() const {
@@ -126,8 +126,8 @@ struct Plan {
     visit("Groups", &Plan::groups);
     visit("Stops", &Plan::stops);
     visit("Placements", &Plan::placements);
-    visit("Deployment", &Plan::deployment);
-    visit("DeploymentChanges", &Plan::deployment_changes);
+    visit("Deployment", &Plan::deployment, kLevel2);
+    visit("DeploymentChanges", &Plan::deployment_changes, kLevel2);
   }
   // False if the job was purged and registered again since: its versions then have the same numbers.
   bool is_for(const Job& registered) const {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 
@@ -55,9 +56,9 @@ struct NetworkResource {
     visit("CIDR", &NetworkResource::cidr);
     visit("IP", &NetworkResource::ip);
     visit("MBits", &NetworkResource::mbits, kReplacesTask);
-    visit("Hostname", &NetworkResource::hostname, kReplacesTask);
+    visit("Hostname", &NetworkResource::hostname, kReplacesTask, kLevel2);
     visit("DNS", &NetworkResource::dns, kReplacesTask);
-    visit("CNI", &NetworkResource::cni, kReplacesTask);
+    visit("CNI", &NetworkResource::cni, kReplacesTask, kLevel2);
     visit("ReservedPorts", &NetworkResource::reserved_ports);
     visit("DynamicPorts", &NetworkResource::dynamic_ports);
   }
@@ -92,13 +93,13 @@ struct Resources {
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("CPU", &Resources::cpu, kReplacesTask);
-    visit("Cores", &Resources::cores, kReplacesTask);
+    visit("Cores", &Resources::cores, kReplacesTask, kLevel2);
     visit("MemoryMB", &Resources::memory_mb, kReplacesTask);
     visit("MemoryMaxMB", &Resources::memory_max_mb, kReplacesTask);
     visit("DiskMB", &Resources::disk_mb, kReplacesTask);
     visit("IOPS", &Resources::iops, kReplacesTask);
     visit("Networks", &Resources::networks);
-    visit("Devices", &Resources::devices, kReplacesTask);
+    visit("Devices", &Resources::devices, kReplacesTask, kLevel2);
   }
   friend bool operator==(const Resources& a, const Resources& b) { return same_fields(a, b); }
 };

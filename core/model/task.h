@@ -81,7 +81,7 @@ struct RestartPolicy {
     visit("Interval", &RestartPolicy::interval);
     visit("Delay", &RestartPolicy::delay);
     visit("Mode", &RestartPolicy::mode);
-    visit("RenderTemplates", &RestartPolicy::render_templates);
+    visit("RenderTemplates", &RestartPolicy::render_templates, kLevel2);
   }
   friend bool operator==(const RestartPolicy& a, const RestartPolicy& b) { return same_fields(a, b); }
 };
@@ -117,10 +117,10 @@ struct ServiceCheck {
     visit("TaskName", &ServiceCheck::task_name);
     visit("SuccessBeforePassing", &ServiceCheck::success_before_passing);
     visit("FailuresBeforeCritical", &ServiceCheck::failures_before_critical);
-    visit("FailuresBeforeWarning", &ServiceCheck::failures_before_warning);
+    visit("FailuresBeforeWarning", &ServiceCheck::failures_before_warning, kLevel2);
     visit("OnUpdate", &ServiceCheck::on_update);
-    visit("TLSServerName", &ServiceCheck::tls_server_name);
-    visit("Notes", &ServiceCheck::notes);
+    visit("TLSServerName", &ServiceCheck::tls_server_name, kLevel2);
+    visit("Notes", &ServiceCheck::notes, kLevel2);
     visit("Header", &ServiceCheck::header);
     visit("CheckRestart", &ServiceCheck::check_restart);
   }
@@ -154,15 +154,15 @@ struct Service {
     visit("TaskName", &Service::task_name);
     visit("PortLabel", &Service::port_label);
     visit("AddressMode", &Service::address_mode);
-    visit("Address", &Service::address);
+    visit("Address", &Service::address, kLevel2);
     visit("Provider", &Service::provider);
     visit("Tags", &Service::tags);
     visit("CanaryTags", &Service::canary_tags);
     visit("Checks", &Service::checks);
     visit("Meta", &Service::meta);
     visit("CanaryMeta", &Service::canary_meta);
-    visit("TaggedAddresses", &Service::tagged_addresses);
-    visit("Weights", &Service::weights);
+    visit("TaggedAddresses", &Service::tagged_addresses, kLevel2);
+    visit("Weights", &Service::weights, kLevel2);
     visit("EnableTagOverride", &Service::enable_tag_override);
     visit("OnUpdate", &Service::on_update);
     visit("Connect", &Service::connect);
@@ -178,7 +178,7 @@ struct LogConfig {
   static void fields(Visit&& visit) {
     visit("MaxFiles", &LogConfig::max_files);
     visit("MaxFileSizeMB", &LogConfig::max_file_size_mb);
-    visit("Disabled", &LogConfig::disabled);
+    visit("Disabled", &LogConfig::disabled, kLevel2);
   }
   friend bool operator==(const LogConfig& a, const LogConfig& b) { return same_fields(a, b); }
 };
@@ -295,25 +295,25 @@ struct Task {
     visit("Affinities", &Task::affinities, kReplacesTask);
     visit("Resources", &Task::resources);
     visit("Meta", &Task::meta);
-    visit("Services", &Task::services);
-    visit("Vault", &Task::vault, kReplacesTask);
-    visit("Templates", &Task::templates, kReplacesTask);
-    visit("Artifacts", &Task::artifacts, kReplacesTask);
+    visit("Services", &Task::services, kLevel2);
+    visit("Vault", &Task::vault, kReplacesTask, kLevel2);
+    visit("Templates", &Task::templates, kReplacesTask, kLevel2);
+    visit("Artifacts", &Task::artifacts, kReplacesTask, kLevel2);
     visit("RestartPolicy", &Task::restart_policy);
-    visit("DispatchPayload", &Task::dispatch_payload);
-    visit("Lifecycle", &Task::lifecycle);
+    visit("DispatchPayload", &Task::dispatch_payload, kLevel2);
+    visit("Lifecycle", &Task::lifecycle, kLevel2);
     visit("KillTimeout", &Task::kill_timeout);
     visit("KillSignal", &Task::kill_signal);
     visit("LogConfig", &Task::log_config);
     visit("Leader", &Task::leader);
     visit("ShutdownDelay", &Task::shutdown_delay);
-    visit("VolumeMounts", &Task::volume_mounts, kReplacesTask);
+    visit("VolumeMounts", &Task::volume_mounts, kReplacesTask, kLevel2);
     visit("ScalingPolicies", &Task::scaling_policies);
     visit("Kind", &Task::kind, kReplacesTask);
-    visit("CSIPluginConfig", &Task::csi_plugin_config, kReplacesTask);
-    visit("Identity", &Task::identity, kReplacesTask);
-    visit("Identities", &Task::identities, kReplacesTask);
-    visit("Actions", &Task::actions);
+    visit("CSIPluginConfig", &Task::csi_plugin_config, kReplacesTask, kLevel2);
+    visit("Identity", &Task::identity, kReplacesTask, kLevel2);
+    visit("Identities", &Task::identities, kReplacesTask, kLevel2);
+    visit("Actions", &Task::actions, kLevel2);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }
 };

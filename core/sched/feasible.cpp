@@ -64,6 +64,7 @@ Feasibility::Feasibility(const Fleet& fleet, const model::Job& job, const model:
     : fleet_(fleet),
       host_volumes_(fleet.view(), job, group, instance),
       csi_(fleet.view(), job, group, instance),
+      level_(fleet.view(), job, group),
       by_class_(fleet.roster()->classes().size()) {
   compile(job.constraints);
   job_rules_ = shared_.size();
@@ -91,7 +92,7 @@ void Feasibility::compile(const std::vector<model::Constraint>& constraints) {
   }
 }
 
-const std::string* Feasibility::refused_by_class(const model::Node& node) const {
+const std::string* Feasibility::refused_by_class(const model::Node& node) {
   for (std::size_t i = 0; i < job_rules_; ++i)
     if (!shared_[i].holds(node)) return &shared_[i].reason();
   for (const auto& driver : drivers_)
@@ -106,7 +107,7 @@ const std::string* Feasibility::refused_by_class(const model::Node& node) const 
   if (!network_mode_.empty() && !has_network_mode(node, network_mode_)) return &kMissingNetwork;
   for (const auto& [name, missing] : host_networks_)
     if (!model::has_host_network(node, name)) return &missing;
-  return nullptr;
+  return level_.refusal(node);
 }
 
 const std::string* Feasibility::look_at(HostIndex host) {

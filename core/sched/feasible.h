@@ -16,6 +16,7 @@
 #include "core/sched/devices.h"
 #include "core/sched/fleet.h"
 #include "core/sched/host_volume_needs.h"
+#include "core/sched/level_needs.h"
 
 namespace core::sched {
 
@@ -55,12 +56,13 @@ class Feasibility {
   };
   void compile(const std::vector<model::Constraint>& constraints);
   const std::string* look_at(HostIndex host);
-  const std::string* refused_by_class(const model::Node& node) const;
+  const std::string* refused_by_class(const model::Node& node);
 
   const Fleet& fleet_;
   std::vector<std::string> drivers_;
   HostVolumeNeeds host_volumes_;
   CsiNeeds csi_;
+  LevelNeeds level_;
   std::vector<DeviceWish> devices_;
   std::vector<Predicate> shared_, unique_;
   std::size_t job_rules_ = 0;  // how many of shared_, from the first, are the job's: they come before drivers

@@ -74,7 +74,8 @@ Greeting Forming::greeting(const Known& known) const {
           .expect = options_.expect,
           .founded = !known.configuration.peers.empty(),
           .knows_you = false,
-          .cluster_id = known.cluster_id};
+          .cluster_id = known.cluster_id,
+          .level = kOwnLevel};
 }
 
 Greeting Forming::answer_to(const Greeting& asker, const Known& known) const {

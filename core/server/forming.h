@@ -77,7 +77,9 @@ class Forming {
   static Status judge(const Greeting& greeting, const std::string& where, const Known& known);
   // A server that passed judge() answered our greeting.
   Move met(const Greeting& greeting, const Known& known, Instant now);
-  JoinCluster join_request() const { return {.id = options_.self, .address = options_.address}; }
+  JoinCluster join_request() const {
+    return {.id = options_.self, .address = options_.address, .level = kOwnLevel};
+  }
   void joined(bool taken_in);
   void corrected() { correcting_ = false; }
 

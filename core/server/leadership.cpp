@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/model/absence.h"
+#include "core/model/cluster_level.h"
 #include "core/server/state.h"
 
 namespace core::server {
@@ -12,6 +13,8 @@ namespace {
 constexpr Duration kRetryMaxPlans = 60s;
 // A node that could not be marked down is tried again after this.
 constexpr Duration kRetryExpired = 5s;
+// Likewise a feature level that did not come into force.
+constexpr Duration kRetryRaise = 5s;
 // How long until a failed evaluation is tried again, spread so that many failures do not return at once.
 constexpr Duration kFollowUpWait = 1min, kFollowUpSpread = 5min;
 
@@ -209,6 +212,14 @@ void release_csi_claims(State& s) {
   if (!event.released.empty()) propose(s, std::move(event));
 }
 
+void raise_level(State& s) {
+  const auto level = s.levels.raise();
+  if (!level || s.now < s.duties->raise_level_at) return;
+  s.duties->raise_level_at = s.now + kRetryRaise;
+  LOG(s.log, info, "all servers have a higher feature level: it comes into force", {"level", *level});
+  propose(s, model::RecordsChanged{.only_if = {}, .records = {model::level_record(*level)}, .removed = {}});
+}
+
 void plan_rebalance(State& s) {
   const auto interval = s.config.rebalance.interval;
   if (interval > Duration::zero()) s.duties->rebalance_at = s.now + interval;
@@ -252,11 +263,12 @@ void begin_duties(State& s) {
 void take_up_duties(State& s) {
   LOG(s.log, info, "cluster leadership acquired", {"term", *s.elected});
   begin_duties(s);
-  if (!s.cluster_created)
-    propose(s, model::ClusterCreated{.cluster_id = make_uuid(s.rng),
-                                     .region = s.config.region,
-                                     .scheduler = s.config.scheduler,
-                                     .level = kOwnLevel});
+  if (s.cluster_created) return;
+  if (s.levels.raise()) s.duties->raise_level_at = s.now + kRetryRaise;
+  propose(s, model::ClusterCreated{.cluster_id = make_uuid(s.rng),
+                                   .region = s.config.region,
+                                   .scheduler = s.config.scheduler,
+                                   .level = s.levels.raise()});
 }
 
 void renew_duties(State& s) {
@@ -299,6 +311,7 @@ void welcome_back(State& s, const std::set<NodeId>& nodes) {
 void advance_duties(State& s) {
   if (!s.duties) return;
   auto& duties = *s.duties;
+  raise_level(s);
   duties.broker.advance(s.now, s.wall);
   if (const auto late = duties.heartbeats.take_expired(s.now, kRetryExpired); !late.empty())
     mark_down(s, late);
@@ -327,6 +340,7 @@ std::optional<Instant> next_duty(const State& s) {
   const auto& duties = *s.duties;
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
+  if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));
   next = earlier(

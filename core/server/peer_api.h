@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/raft/types.h"
 #include "core/server/autopilot_settings.h"
@@ -22,6 +23,7 @@ struct Greeting {
   bool founded = false;      // it belongs to a cluster, or holds entries of one
   bool knows_you = false;    // in an answer: its configuration has the asking server at that address
   std::string cluster_id;    // empty: not in a cluster yet, or of an earlier release
+  FeatureLevel level = {};   // 0: not announced
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Greeting::id);
@@ -30,6 +32,7 @@ struct Greeting {
     visit("Founded", &Greeting::founded);
     visit("KnowsYou", &Greeting::knows_you);
     visit("ClusterID", &Greeting::cluster_id);
+    visit("FeatureLevel", &Greeting::level);
   }
 };
 
@@ -38,12 +41,14 @@ struct JoinCluster {
   static constexpr const char* kName = "Server.Join";
   ServerId id;
   std::string address;
-  bool passed_on = false;  // forwarded by a follower: not to be forwarded again
+  bool passed_on = false;   // forwarded by a follower: not to be forwarded again
+  FeatureLevel level = {};  // 0: not announced
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &JoinCluster::id);
     visit("Address", &JoinCluster::address);
     visit("PassedOn", &JoinCluster::passed_on);
+    visit("FeatureLevel", &JoinCluster::level);
   }
 };
 

@@ -127,6 +127,7 @@ void on_applied(State& s, Applied input, Output& out) {
   for (const auto& entry : input.entries) {
     ASSERT(before < entry.id.index && entry.id.index <= s.applied);
     before = entry.id.index;
+    if (entry.payload) s.compaction.on_applied(entry.payload->size());
     const auto answered = out.replies.size();
     s.proposals.on_applied(entry, out.replies);
     if (entry.repeats && out.replies.size() > answered) name_child(out.replies.back().result, *s.view);
@@ -158,10 +159,7 @@ void on_applied(State& s, Applied input, Output& out) {
   }
   // The pieces of the restored snapshot are still in the log. A new snapshot allows the log to drop them.
   const bool restored = input.replaced && !input.entries.empty();
-  if (restored || s.applied.value - s.last_snapshot.value >= s.config.snapshot_every) {
-    s.last_snapshot = s.applied;
-    out.take_snapshot = true;
-  }
+  out.take_snapshot = s.compaction.take_due(s.applied, restored);
 }
 
 }  // namespace core::server

@@ -106,6 +106,10 @@ struct Take {
       out.replies.push_back({request.ticket, *s.disk_full});
       return;
     }
+    if (auto allowed = s.levels.check(write.event); !allowed.ok()) {
+      out.replies.push_back({request.ticket, std::move(allowed).error()});
+      return;
+    }
     auto added = s.proposals.add(std::move(write.event), s.wall,
                                  {.ticket = request.ticket,
                                   .answer = std::move(write.answer),
@@ -162,10 +166,12 @@ void on_disk_full(State& s, const DiskFull& input, Output& out) {
 void propose(State& s, model::Event event, std::optional<Proposals::LeaseRef> lease) {
   const char* const name = model::name_of(event);
   const bool urgent = !event.is<model::EvalsUpdated>();
-  // If there are too many proposals already, the duty proposes the event again later.
-  auto added = s.restoring
-                   ? Status(Error{Errc::busy, "a snapshot is being restored"})
-                   : s.proposals.add(std::move(event), s.wall, {.ticket = 0, .answer = {}, .lease = lease});
+  // If there are too many proposals already, or a server cannot apply this one yet, the duty proposes the
+  // event again later.
+  auto added =
+      s.restoring ? Status(Error{Errc::busy, "a snapshot is being restored"}) : s.levels.check(event);
+  if (added.ok())
+    added = s.proposals.add(std::move(event), s.wall, {.ticket = 0, .answer = {}, .lease = lease});
   if (urgent)
     s.proposals_urgent = true;
   else
@@ -220,7 +226,10 @@ struct OnOutcome {
   }
   void operator()(const raft::TransferDone& o) const { out.operations.push_back(o); }
   void operator()(const raft::PeerChangeDone& o) const { out.operations.push_back(o); }
-  void operator()(const raft::ConfigurationChanged& o) const { out.configuration = o.configuration; }
+  void operator()(const raft::ConfigurationChanged& o) const {
+    s.levels.use(o.configuration);
+    out.configuration = o.configuration;
+  }
   void operator()(const raft::Diverged& o) const {
     LOG(s.log, error, "this server's history is not the cluster's", {"index", o.index});
     out.diverged = true;

@@ -36,6 +36,7 @@ class Saving {
   struct Durable {
     std::vector<raft::Envelope> then_send;  // had to wait for this, in order
     raft::Saved saved;                      // the number of the last save
+    std::size_t bytes = 0;                  // of the entries
   };
 
   void add(raft::Save save) { queued_.push_back(std::move(save)); }
@@ -62,6 +63,7 @@ class Saving {
   std::optional<Instant> retry_at_;   // the batch, on a full disk
   std::optional<Index> drop_before_;  // until the segments before it are removed
   int saves_since_tidied_ = 0;
+  std::size_t bytes_since_tidied_ = 0;
   bool tidy_ = false, tidying_ = false;
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/server.h"
 
+#include "core/model/cluster_level.h"
 #include "core/server/state.h"
 
 namespace core::server {
@@ -13,6 +14,7 @@ std::uint32_t begin_of_ids(Rng rng) { return static_cast<std::uint32_t>(rng.next
 
 void read_settings(State& s) {
   s.scheduler = model::scheduler_config(*s.view, s.config.scheduler);
+  s.levels.set_in_force(model::cluster_level(*s.view));
   s.records_seen = s.view->records_index();
 }
 
@@ -23,6 +25,8 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
   const bool created = config.cluster_created;
   auto raft_rng = rng.fork();
   raft::Raft raft(config.raft, std::move(recovered), raft_rng, logger.named("raft"));
+  const Compaction compaction(config.snapshot_every, snapshot);
+  ServerLevels levels(config.raft.self, raft.status().configuration);
   state_.reset(new State{.config = std::move(config),
                          .scheduler = {},
                          .records_seen = {},
@@ -39,7 +43,8 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
                          .duties = std::nullopt,
                          .elected = std::nullopt,
                          .cluster_created = created,
-                         .last_snapshot = snapshot,
+                         .compaction = compaction,
+                         .levels = std::move(levels),
                          .disk_full = std::nullopt,
                          .restoring = false,
                          .now = {},
@@ -61,13 +66,22 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(BarrierAsked& in) const { on_barrier(s, in, out); }
     void operator()(WatchAsked& in) const { s.reads.watch(in.ticket, std::move(in.key), in.deadline); }
     void operator()(WatchDropped& in) const { s.reads.drop(in.ticket); }
-    void operator()(RaftInput& in) const { step_raft(s, in.input, out); }
+    void operator()(RaftInput& in) const {
+      if (auto* taken = std::get_if<raft::SnapshotTaken>(&in.input))
+        taken->trailing = s.compaction.trailing(taken->trailing);
+      step_raft(s, in.input, out);
+    }
     void operator()(Applied& in) const { on_applied(s, std::move(in), out); }
     void operator()(Scheduled& in) const { on_scheduled(s, std::move(in)); }
     void operator()(Woke&) const {}
     void operator()(DiskFull& in) const { on_disk_full(s, in, out); }
     void operator()(SchedulersMissing& in) const { on_schedulers_missing(s, std::move(in)); }
     void operator()(WorkersChanged& in) const { s.config.workers = in.workers; }
+    void operator()(ServerAnnounced& in) const { s.levels.add(std::move(in)); }
+    void operator()(DiskMeasured& in) const {
+      s.compaction.on_measured(in);
+      out.take_snapshot = s.compaction.take_due(s.applied, false);
+    }
   };
   std::visit(Dispatch{s, out}, input);
   if (const auto deadline = s.raft.next_deadline(); deadline && *deadline <= now)

@@ -48,7 +48,7 @@ struct Config {
   std::size_t versions_kept = limits::kJobVersionsKept;
   std::size_t submission_bytes_max = model::kSubmissionBytesMax;
   model::TokenLifetimes token_lifetimes = {};
-  // A snapshot is due after this many entries since the last.
+  // A snapshot is due after this many entries since the last, or by their size (compaction.h).
   std::uint64_t snapshot_every = 65536;
   // Whether the recovered state holds the cluster's first event (ClusterCreated).
   bool cluster_created = false;

@@ -24,6 +24,7 @@
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
 #include "core/server/server.h"
+#include "core/server/server_levels.h"
 
 namespace core::server {
 
@@ -54,6 +55,7 @@ struct Duties {
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
   std::optional<Instant> rebalance_at = {};
+  Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
 };
 
 struct State {
@@ -77,7 +79,8 @@ struct State {
   std::optional<Term> elected;
   bool cluster_created = false;
   std::set<std::string> schedulers_missing = {};  // types of jobs
-  Index last_snapshot;
+  Compaction compaction;
+  ServerLevels levels;
   std::optional<Error> disk_full;  // the answer to writes while the disk is full
   // A restore is in the log and not applied yet. Nothing else is proposed until then: it would be decided by
   // the old state and applied to the restored one.
@@ -86,7 +89,7 @@ struct State {
   WallTime wall;
 };
 
-// server.cpp: reads the scheduler's settings from the state.
+// server.cpp: reads the scheduler's settings and the feature level from the state.
 void read_settings(State& s);
 
 // requests.cpp

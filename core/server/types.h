@@ -20,6 +20,7 @@
 #include "core/model/request.h"
 #include "core/model/view.h"
 #include "core/raft/io.h"
+#include "core/server/compaction.h"
 #include "core/server/csi_api.h"
 #include "core/server/host_volume_api.h"
 #include "core/server/job_commands.h"
@@ -424,8 +425,14 @@ struct SchedulersMissing {
 struct WorkersChanged {
   std::uint32_t workers = 1;
 };
+// Another server has said which feature level it has.
+struct ServerAnnounced {
+  ServerId id;
+  std::string name;  // empty if it is not known
+  FeatureLevel level;
+};
 using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
-                           Woke, DiskFull, SchedulersMissing, WorkersChanged>;
+                           Woke, DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured>;
 
 // ---- out ----
 

@@ -210,6 +210,13 @@ Index RaftLog::tail_of(std::uint64_t bytes) const {
   return index;
 }
 
+Result<RaftLog::Space> RaftLog::space() const {
+  Space out{.used = 0, .free = 0};
+  for (const auto& segment : segments_) out.used += segment.capacity();
+  TRY(out.free, env_.free_bytes(directory_));
+  return out;
+}
+
 Result<bool> RaftLog::drop_before(Index index) {
   if (failed_) return *failed_;
   const auto droppable = [&] { return segments_.size() > 1 && segments_[1].first() <= index; };

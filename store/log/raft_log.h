@@ -53,6 +53,11 @@ class RaftLog {
   // Approximately the index at which the newest `bytes` of the log begin.
   Index tail_of(std::uint64_t bytes) const;
 
+  struct Space {
+    std::uint64_t used, free;  // bytes of the segments, and those that their disk still has
+  };
+  Result<Space> space() const;
+
   // Removes the oldest segment if all its entries are before `index`; never the newest segment. Returns true
   // if more segments can be removed. It removes only one per call, so that a save does not wait long:
   // removing a hundred takes a third of a second on a disk.

@@ -6,8 +6,10 @@
 #include "agent/config_ports.h"
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
+#include "core/model/cluster_level.h"
 #include "core/server/methods.h"
 #include "core/server/retries.h"
+#include "core/server/server_levels.h"
 
 namespace agent::server {
 namespace {
@@ -63,8 +65,7 @@ void Formation::serve(net::rpc::Dispatcher& dispatcher) {
                         lifetime_.guard([this](net::rpc::Inbound inbound) {
                           const auto asker = core::from_json<Greeting>(inbound.body);
                           if (!asker.ok()) return inbound.reply.fail(asker.error());
-                          if (judge(*asker, inbound.peer.address).ok())
-                            wire_.heard(asker->id, asker->address);
+                          if (judge(*asker, inbound.peer.address).ok()) note(*asker, inbound.peer.hello);
                           inbound.reply.ok(core::to_compact_json(forming_.answer_to(*asker, known())));
                         }));
   dispatcher.on_request(core::server::kMethodOf<JoinCluster>, net::rpc::kServers,
@@ -134,17 +135,26 @@ void Formation::met(const Greeting& greeting, const net::uv::Address& address) {
 // Only errors of the connection count as failure. If the server answers with anything but a greeting, it runs
 // an earlier release or is repairing its data: accept it.
 void Formation::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
-  server.request(
-      core::server::kMethodOf<Greeting>, core::to_compact_json(forming_.greeting(known())), kGreetTimeout,
-      lifetime_.guard([this, done, address = server.peer().address](const core::Result<core::Bytes>& body) {
-        if (!body.ok() && core::server::unanswered(body.error().code)) return done(body.error());
-        const auto greeting =
-            body.ok() ? core::from_json<Greeting>(*body) : core::Result<Greeting>(body.error());
-        if (!greeting.ok()) return done(core::Unit{});
-        const auto fit = judge(*greeting, address);
-        if (fit.ok()) wire_.heard(greeting->id, greeting->address);
-        done(fit);
-      }));
+  server.request(core::server::kMethodOf<Greeting>, core::to_compact_json(forming_.greeting(known())),
+                 kGreetTimeout,
+                 lifetime_.guard([this, done, peer = server.peer()](const core::Result<core::Bytes>& body) {
+                   if (!body.ok() && core::server::unanswered(body.error().code)) return done(body.error());
+                   const auto greeting =
+                       body.ok() ? core::from_json<Greeting>(*body) : core::Result<Greeting>(body.error());
+                   if (!greeting.ok()) return done(core::Unit{});
+                   const auto fit = judge(*greeting, peer.address);
+                   if (fit.ok()) note(*greeting, peer.hello);
+                   done(fit);
+                 }));
+}
+
+void Formation::note(const Greeting& greeting, const net::rpc::Hello& hello) {
+  wire_.heard(greeting.id, greeting.address);
+  const bool announced = greeting.level != core::FeatureLevel{};
+  driver_.server_announced(
+      {.id = greeting.id,
+       .name = hello.name,
+       .level = announced ? greeting.level : core::model::announced_level("", hello.version)});
 }
 
 core::Status Formation::judge(const Greeting& greeting, const net::uv::Address& address) {
@@ -173,6 +183,9 @@ void Formation::ask_to_join(const net::uv::Address& member) {
 
 void Formation::take_in(const JoinCluster& who, const net::rpc::Reply& reply) {
   if (!driver_.leads()) return pass_on(who, reply);
+  const auto in_force = core::model::cluster_level(*driver_.view());
+  if (const auto admitted = core::server::check_admission(in_force, who.address, who.level); !admitted.ok())
+    return reply.fail(admitted.error());
   auto change = Forming::taking_in(who, known());
   if (!change) return reply.ok("{}");
   const bool is_new = std::holds_alternative<core::raft::AddPeer>(*change);

@@ -53,6 +53,8 @@ class Formation {
   void act_on_due();
   void greet(const std::string& peer);
   void greet(const net::uv::Address& address);
+  // A server of this cluster has said where it is, and which feature level it has.
+  void note(const core::server::Greeting& greeting, const net::rpc::Hello& hello);
   core::Status judge(const core::server::Greeting& greeting, const net::uv::Address& address);
   void met(const core::server::Greeting& greeting, const net::uv::Address& address);
   void correct(core::raft::UpdateAddress correction);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/cluster/server_tags.h"
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/integer.h"
+#include "core/base/version.h"
 #include "net/uv/address.h"
 
 namespace agent::server {
@@ -42,6 +44,8 @@ core::gossip::Tags to_tags(const ServerTags& server) {
                           {"region", server.region},
                           {"dc", server.datacenter},
                           {"build", server.build},
+                          {"release", std::string(core::kOwnVersion)},
+                          {"feature_level", to_string(core::kOwnLevel)},
                           {"id", server.id.text},
                           {"rpc_addr", server.rpc_host},
                           {"port", std::to_string(server.rpc_port)},

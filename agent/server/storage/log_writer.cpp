@@ -13,6 +13,7 @@ namespace {
 // a millisecond.
 constexpr core::Duration kScrubEvery = std::chrono::seconds(5);
 constexpr std::size_t kScrubBytes = 256 * core::limits::kKiB;
+constexpr std::size_t kMeasureEveryBytes = core::limits::kMiB;
 
 }  // namespace
 
@@ -26,6 +27,7 @@ LogWriter::LogWriter(net::uv::Loop& loop, std::unique_ptr<store::log::RaftLog> l
       scrub_(loop, [this] { scrub(); }),
       worker_(loop, {.name = "log"}) {
   scrub_.arm(loop_.now() + kScrubEvery);
+  measure();
 }
 
 void LogWriter::save(core::raft::Save save) {
@@ -66,6 +68,8 @@ void LogWriter::finish(const core::Result<bool>& saved) {
     return;
   }
   auto durable = saving_.saved(*saved);
+  unmeasured_bytes_ += durable.bytes;
+  if (unmeasured_bytes_ >= kMeasureEveryBytes) measure();
   next();
   if (was_full) callbacks_.on_full(std::nullopt);
   callbacks_.on_saved(std::move(durable.then_send), durable.saved);
@@ -81,6 +85,7 @@ void LogWriter::start(Saving::Tidy step) {
                        if (!tidied.ok()) return saving_.not_tidied();
                        unprepared_ = false;
                        saving_.tidied(step, tidied->dropped_all, tidied->more);
+                       if (step.drop_before && tidied->dropped_all) measure();
                        next();
                      }));
   if (submitted.ok()) return;
@@ -88,8 +93,18 @@ void LogWriter::start(Saving::Tidy step) {
   LOG(log_, debug, "log upkeep put off", {"error", submitted.error()});
 }
 
+void LogWriter::measure() {
+  unmeasured_bytes_ = 0;
+  if (!callbacks_.on_measured) return;
+  run([disk = disk_] { return disk->space(); },
+      lifetime_.guard([this](const core::Result<store::log::RaftLog::Space>& space) {
+        if (space.ok()) callbacks_.on_measured(*space);
+      }));
+}
+
 void LogWriter::scrub() {
   scrub_.arm(loop_.now() + kScrubEvery);
+  measure();
   run([disk = disk_] { return disk->scrub(kScrubBytes); },
       lifetime_.guard([this](const core::Result<store::log::RaftLog::Scrubbed>& scrubbed) {
         if (!scrubbed.ok() && scrubbed.error().code == core::Errc::corrupt)

@@ -31,6 +31,8 @@ class LogWriter {
     std::function<void(std::optional<core::Error>)>
         on_full;  // writes wait for space; nullopt: there is space again
     std::function<void(const core::Error&)> on_damaged;  // entries cannot be read back; called repeatedly
+    // Called every few seconds, and sooner when the log grows or shrinks.
+    std::function<void(const store::log::RaftLog::Space&)> on_measured = {};
   };
 
   LogWriter(net::uv::Loop& loop, std::unique_ptr<store::log::RaftLog> log, Callbacks callbacks,
@@ -52,6 +54,7 @@ class LogWriter {
   void start(Saving::Tidy step);
   void finish(const core::Result<bool>& saved);
   void scrub();
+  void measure();
 
   net::uv::Loop& loop_;
   Callbacks callbacks_;
@@ -59,6 +62,7 @@ class LogWriter {
   std::shared_ptr<store::log::RaftLog> disk_;  // shared with jobs under way on the worker
   Saving saving_;
   bool unprepared_ = false;  // the next segment could not be prepared, and this was logged
+  std::size_t unmeasured_bytes_ = 0;
   net::uv::Timer retry_;
   net::uv::Timer scrub_;
   net::uv::Worker worker_;

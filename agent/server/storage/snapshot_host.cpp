@@ -10,15 +10,15 @@
 namespace agent::server {
 namespace {
 
-core::Result<core::raft::SnapshotMeta> make_snapshot(store::snapshot::Snapshots& snapshots,
-                                                     const std::string& state_path) {
+core::Result<store::snapshot::Snapshot> make_snapshot(store::snapshot::Snapshots& snapshots,
+                                                      const std::string& state_path) {
   TRY(const auto made, snapshots.create([&](const std::string& path,
                                             const auto& between) -> core::Result<core::raft::SnapshotMeta> {
     TRY(auto reader, store::state::open_reader(state_path));
     return store::state::write_image(reader, path, between);
   }));
   TRY(snapshots.keep(store::snapshot::kSnapshotsKept));
-  return made.meta;
+  return made;
 }
 
 }  // namespace
@@ -29,12 +29,12 @@ SnapshotHost::SnapshotHost(net::uv::Loop& loop, std::unique_ptr<store::snapshot:
       state_path_(std::move(state_path)),
       worker_(loop, {.name = "snapshot"}) {}
 
-void SnapshotHost::make(net::uv::Done<core::raft::SnapshotMeta> done) {
+void SnapshotHost::make(net::uv::Done<store::snapshot::Snapshot> done) {
   if (making_) return done(core::Error{core::Errc::busy, "a snapshot is being made"});
   making_ = true;
   const auto submitted =
       worker_.submit([snapshots = snapshots_, path = state_path_] { return make_snapshot(*snapshots, path); },
-                     lifetime_.guard([this, done](core::Result<core::raft::SnapshotMeta> made) {
+                     lifetime_.guard([this, done](core::Result<store::snapshot::Snapshot> made) {
                        making_ = false;
                        done(std::move(made));
                      }));

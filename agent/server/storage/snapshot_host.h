@@ -21,7 +21,7 @@ class SnapshotHost {
                std::string state_path);
 
   // Makes a snapshot of the state database. Errc::busy while another one is being made.
-  void make(net::uv::Done<core::raft::SnapshotMeta> done);
+  void make(net::uv::Done<store::snapshot::Snapshot> done);
   // For Raft. An error in the answer means that this snapshot no longer exists.
   void read(const core::raft::ReadSnapshot& ask, net::uv::Done<core::raft::SnapshotPiece> done);
   // A piece as an install message; see FetchSnapshot.

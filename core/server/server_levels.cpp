@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/server_levels.h"
+
+#include <algorithm>
+
+#include "core/model/needed_level.h"
+#include "core/sched/deploying.h"
+
+namespace core::server {
+namespace {
+
+// The leader could only hold back the plans for such a job, so its author is told at once.
+bool begins_deployment(const model::Event& event) {
+  const auto* registered = event.get_if<model::JobRegistered>();
+  return registered != nullptr &&
+         std::any_of(registered->job.groups.begin(), registered->job.groups.end(),
+                     [&](const auto& group) { return sched::update_of(registered->job, group).has_value(); });
+}
+
+}  // namespace
+
+ServerLevels::ServerLevels(const ServerId& self, raft::Configuration configuration)
+    : configuration_(std::move(configuration)) {
+  add({.id = self, .name = {}, .level = kOwnLevel});
+}
+
+void ServerLevels::use(raft::Configuration configuration) {
+  configuration_ = std::move(configuration);
+  find_lowest();
+}
+
+void ServerLevels::add(ServerAnnounced announced) {
+  const auto id = announced.id;
+  announced_.insert_or_assign(id, std::move(announced));
+  find_lowest();
+}
+
+FeatureLevel ServerLevels::level_of(const ServerId& server) const {
+  const auto found = announced_.find(server);
+  return found == announced_.end() ? kLevel2 : found->second.level;
+}
+
+void ServerLevels::find_lowest() {
+  lowest_ = kOwnLevel;
+  for (const auto& peer : configuration_.peers) lowest_ = std::min(lowest_, level_of(peer.id));
+}
+
+std::optional<FeatureLevel> ServerLevels::raise() const {
+  return lowest_ > in_force_ ? std::optional(lowest_) : std::nullopt;
+}
+
+std::string ServerLevels::describe(const raft::Peer& server) const {
+  const auto found = announced_.find(server.id);
+  if (found == announced_.end()) return "server " + server.address + " has not announced its release";
+  const auto& name = found->second.name;
+  return "server " + (name.empty() ? server.address : name + " (" + server.address + ")") + " runs release " +
+         release_of(found->second.level);
+}
+
+Status ServerLevels::check(const model::Event& event) const {
+  if (common() >= kOwnLevel) return Unit{};
+  auto needed = model::needed_level(event);
+  if (needed.level < kLevel2 && begins_deployment(event)) needed = {kLevel2, "a deployment"};
+  if (needed.level <= common()) return Unit{};
+  const auto behind = std::find_if(configuration_.peers.begin(), configuration_.peers.end(),
+                                   [&](const raft::Peer& peer) { return level_of(peer.id) < needed.level; });
+  ASSERT(behind != configuration_.peers.end());
+  return Error{Errc::rejected, needed.feature + " needs release " + release_of(needed.level) +
+                                   " on all servers, and " + describe(*behind) +
+                                   ": upgrade or remove it first"};
+}
+
+Status check_admission(FeatureLevel in_force, const std::string& server, FeatureLevel level) {
+  if (in_force < kLevel3 || level >= in_force) return Unit{};
+  return Error{Errc::rejected, "server " + server + " cannot join: the cluster uses features of release " +
+                                   release_of(in_force) + ", and the server runs an earlier one"};
+}
+
+}  // namespace core::server

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: MPL-2.0
+// The feature levels of the servers in the Raft configuration, and the gate that every event passes: the
+// leader writes nothing that one of them cannot apply.
+//
+// A server announces its level when a connection to it is made, so before it is sent an entry. One that has
+// not been reached counts as kLevel2, which is what an agent without an announcement has at most.
+#pragma once
+
+#include <map>
+
+#include "core/server/types.h"
+
+namespace core::server {
+
+class ServerLevels {
+ public:
+  ServerLevels(const ServerId& self, raft::Configuration configuration);
+
+  void use(raft::Configuration configuration);
+  void add(ServerAnnounced announced);
+  // The level in force in the state: no server below it is admitted, so none has to be asked.
+  void set_in_force(FeatureLevel level) { in_force_ = level; }
+
+  // The highest level that all servers have.
+  FeatureLevel common() const { return in_force_ >= kLevel3 ? std::max(in_force_, lowest_) : lowest_; }
+  // The level that is to come into force, if all servers have a higher one than the state.
+  std::optional<FeatureLevel> raise() const;
+  // Errc::rejected, with the name of a server that cannot apply the event.
+  Status check(const model::Event& event) const;
+
+ private:
+  FeatureLevel level_of(const ServerId& server) const;
+  void find_lowest();
+  std::string describe(const raft::Peer& server) const;
+
+  raft::Configuration configuration_;
+  std::map<ServerId, ServerAnnounced> announced_;
+  FeatureLevel in_force_ = kLevel2, lowest_ = kOwnLevel;
+};
+
+// Errc::rejected if a server of this level must not join a cluster in which `in_force` holds.
+Status check_admission(FeatureLevel in_force, const std::string& server, FeatureLevel level);
+
+}  // namespace core::server
