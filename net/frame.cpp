@@ -30,6 +30,8 @@ void append_frame_header(core::Bytes& out, std::size_t length) {
 core::Status FrameReader::check_preamble(core::ByteView preamble) const {
   core::Reader in(preamble);
   TRY(const auto magic, in.raw(kFrameMagic.size()));
+  if (magic.starts_with("\x16\x03"))
+    return core::Error{core::Errc::corrupt, "peer speaks TLS, and tls.rpc is not set here"};
   if (magic != kFrameMagic) return core::Error{core::Errc::corrupt, "peer does not speak our protocol"};
   TRY(const auto version, in.u16());
   if (version != kFrameVersion)

@@ -82,8 +82,9 @@ struct ClientPool::State {
   bool dialing(const Dialed& server) const {
     return server.dial || (server.connection != nullptr && !ready(server));
   }
-  void dial(const uv::Address& address, Dialed& server);
-  void greet(const uv::Address& address, uv::Stream stream);
+  void dial(const uv::Address& address, Dialed& server, bool without_tls = false);
+  void greet(const uv::Address& address, uv::Stream stream, bool without_tls);
+  void on_closed(const uv::Address& address, core::Error error);
   void vet(const uv::Address& address);
   void up(const uv::Address& address);
   void down(const uv::Address& address, const core::Error& error);
@@ -92,26 +93,24 @@ struct ClientPool::State {
 
 // ---- servers -------------------------------------------------------------------------------------
 
-void ClientPool::State::dial(const uv::Address& address, Dialed& server) {
+void ClientPool::State::dial(const uv::Address& address, Dialed& server, bool without_tls) {
   server.limit.emplace(loop, [this, address] {
     down(address, {core::Errc::timeout, "connect to " + to_string(address) + ": timed out"});
   });
   server.limit->arm(loop.now() + options.dial_timeout);
-  server.dial.emplace(loop, address, options.dial_timeout, [this, address](core::Result<uv::Stream> stream) {
-    if (!stream.ok()) return down(address, stream.error());
-    greet(address, std::move(stream).value());
-  });
+  server.dial.emplace(loop, address, options.dial_timeout,
+                      [this, address, without_tls](core::Result<uv::Stream> stream) {
+                        if (!stream.ok()) return down(address, stream.error());
+                        greet(address, std::move(stream).value(), without_tls);
+                      });
 }
 
-void ClientPool::State::greet(const uv::Address& address, uv::Stream stream) {
+void ClientPool::State::greet(const uv::Address& address, uv::Stream stream, bool without_tls) {
   auto& server = servers[address];
   server.dial.reset();
-  Connection::Handlers handlers{.on_open = [this, address](const Peer&) { vet(address); },
-                                .on_closed =
-                                    [this, address](core::Error error) {
-                                      error.detail = to_string(address) + ": " + error.detail;
-                                      down(address, error);
-                                    }};
+  Connection::Handlers handlers{
+      .on_open = [this, address](const Peer&) { vet(address); },
+      .on_closed = [this, address](core::Error error) { on_closed(address, std::move(error)); }};
   if (options.dispatcher != nullptr) {
     handlers.on_request = [to = options.dispatcher](Inbound inbound) { to->request(std::move(inbound)); };
     handlers.on_notice = [to = options.dispatcher](Method method, core::ByteView body, const Peer& peer) {
@@ -121,8 +120,20 @@ void ClientPool::State::greet(const uv::Address& address, uv::Stream stream) {
   server.admitted = false;
   server.connection = std::make_unique<Connection>(
       loop, std::move(stream),
-      Connection::Options{Side::dialed, ++last_peer, &options.hello, options.credentials, options.reserved},
+      Connection::Options{Side::dialed, ++last_peer, &options.hello, options.credentials, options.reserved,
+                          options.tls, without_tls},
       std::move(handlers));
+}
+
+void ClientPool::State::on_closed(const uv::Address& address, core::Error error) {
+  auto& server = servers[address];
+  if (server.connection->peer_lacks_tls() &&
+      options.tls->admits_without(Role::server, options.credentials != nullptr)) {
+    const auto gone = std::move(server.connection);
+    return dial(address, server, true);
+  }
+  error.detail = to_string(address) + ": " + error.detail;
+  down(address, error);
 }
 
 void ClientPool::State::vet(const uv::Address& address) {

@@ -33,6 +33,8 @@ struct PoolOptions {
   core::Duration backoff_min = std::chrono::milliseconds(100);
   core::Duration backoff_max = std::chrono::seconds(15);
   std::vector<Method> reserved = {};  // see Connection::Options
+  // Null: TLS is off. A server that does not speak TLS is dialed again without it, if it is admitted so.
+  std::shared_ptr<const Tls> tls = {};
 };
 
 struct CallOptions {

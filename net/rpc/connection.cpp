@@ -23,7 +23,10 @@ bool may_be(Role role, secure::Rank rank) {
 void Connection::State::start(uv::Stream stream) {
   peer.id = options.id;
   peer.address = stream.peer();
-  link.emplace(loop, std::move(stream), options.side, options.credentials, weak_from_this(),
+  const auto tls = options.tls != nullptr && !options.without_tls ? options.tls->settings : TlsSettings{};
+  authority = tls.authority;
+  link.emplace(loop, std::move(stream), options.side,
+               Link::Security{options.credentials, tls, options.arithmetic}, weak_from_this(),
                Link::Callbacks{
                    .on_frame = [this](core::ByteView frame) { return on_frame(frame); },
                    .on_broken = [this](core::Error error) { on_broken(std::move(error)); },
@@ -39,6 +42,7 @@ bool Connection::State::is_reserved(Method method) const {
 }
 
 core::Status Connection::State::on_frame(core::ByteView frame) {
+  if (open) TRY(check_tls());
   core::Reader in(frame);
   while (in.remaining() > 0) {
     TRY(const auto envelope, take_envelope(in));
@@ -95,9 +99,26 @@ core::Status Connection::State::on_hello(const Envelope& envelope) {
   if (!may_be(peer.hello.role, link->peer_rank()))
     return refuse("a " + std::string(to_string(peer.hello.role)) +
                   " must hold the cluster's key, not the clients'");
+  if (const auto fit = check_tls(); !fit.ok()) return refuse(fit.error().detail);
   open = true;
   if (handlers.on_open) handlers.on_open(peer);
   return core::ok_status();
+}
+
+// Only servers are dialed. Whatever else the peer calls itself, it would be sent what is meant for one.
+core::Status Connection::State::check_tls() const {
+  if (options.tls == nullptr || !options.tls->settings.on()) return core::ok_status();
+  const auto& settings = options.tls->settings;
+  if (options.side == Side::dialed && peer.hello.role != Role::server)
+    return core::Error{core::Errc::denied, "peer is not a server"};
+  if (!link->peer_names()) {
+    if (options.tls->admits_without(peer.hello.role, options.credentials != nullptr))
+      return core::ok_status();
+    return core::Error{core::Errc::denied, std::string(kTlsRequired)};
+  }
+  if (authority != settings.authority)
+    return core::Error{core::Errc::unavailable, "the trusted authorities have changed"};
+  return check_certificate(*link->peer_names(), peer.hello.role, peer.hello.cluster, settings.verify_names);
 }
 
 void Connection::State::on_broken(core::Error error) {
@@ -169,6 +190,8 @@ void Connection::close(core::Error error) {
 bool Connection::is_open() const { return state_->open && !state_->closed; }
 bool Connection::introduced() const { return state_->open; }
 bool Connection::is_closed() const { return state_->closed; }
+bool Connection::peer_lacks_tls() const { return state_->link->peer_lacks_tls(); }
+core::Status Connection::check_tls() const { return state_->check_tls(); }
 const Peer& Connection::peer() const { return state_->peer; }
 std::size_t Connection::queued_bytes() const { return state_->link->queued_bytes(); }
 std::size_t Connection::calls_in_flight() const { return state_->calls.size(); }

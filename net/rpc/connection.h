@@ -41,6 +41,9 @@ class Connection {
     // Methods with small bodies that other traffic must not crowd out. They have kReservedInFlight for
     // themselves, and are taken however many bytes are queued. Outlives the connection.
     std::span<const Method> reserved = {};
+    std::shared_ptr<const Tls> tls = {};  // null: TLS is off
+    bool without_tls = false;             // for dialing a peer that has turned out not to speak it
+    uv::Worker* arithmetic = nullptr;     // of the TLS handshake; null: the loop does it
   };
   using OnItem = std::function<void(core::ByteView item)>;
 
@@ -73,6 +76,10 @@ class Connection {
   bool is_open() const;     // the peer has introduced itself, and is still connected
   bool introduced() const;  // the peer has introduced itself, even if it is gone now
   bool is_closed() const;
+  // It closed because the peer that was dialed does not speak TLS.
+  bool peer_lacks_tls() const;
+  // Whether the TLS settings, which may have changed, still admit the peer. REQUIRES: introduced().
+  core::Status check_tls() const;
   const Peer& peer() const;
   std::size_t queued_bytes() const;
   std::size_t calls_in_flight() const;

@@ -49,6 +49,7 @@ struct Connection::State : std::enable_shared_from_this<Connection::State> {
   Options options;
   Handlers handlers;
   Peer peer;
+  std::string authority;  // TlsSettings::authority when the connection began
   bool open = false;
   bool closed = false;
   CallId last_id = 0;
@@ -68,6 +69,7 @@ struct Connection::State : std::enable_shared_from_this<Connection::State> {
   core::Status on_frame(core::ByteView frame);
   core::Status on_envelope(const Envelope& envelope);
   core::Status on_hello(const Envelope& envelope);
+  core::Status check_tls() const;
   void on_broken(core::Error error);
   void shut();
   void send(const Envelope& envelope) { link->send(envelope); }

@@ -23,18 +23,55 @@ FrameFlags flags_for(const std::shared_ptr<const secure::Credentials>& credentia
 
 }  // namespace
 
-Link::Link(uv::Loop& loop, uv::Stream stream, Side side,
-           std::shared_ptr<const secure::Credentials> credentials, std::weak_ptr<void> owner,
+Link::Link(uv::Loop& loop, uv::Stream stream, Side side, Security security, std::weak_ptr<void> owner,
            Callbacks callbacks)
     : owner_(std::move(owner)),
       callbacks_(std::move(callbacks)),
-      reader_(flags_for(credentials)),
+      reader_(FrameFlags::plain),
       side_(side),
-      credentials_(std::move(credentials)),
-      flush_later_(loop, [this] { flush(); }),
-      stream_(std::move(stream)) {
-  stream_->keepalive(kKeepalive);
-  stream_->give_up_after(kUnacknowledged);
+      credentials_(std::move(security.credentials)),
+      flush_later_(loop, [this] { flush(); }) {
+  stream.keepalive(kKeepalive);
+  stream.give_up_after(kUnacknowledged);
+  if (!security.tls.on()) {
+    begin(std::move(stream));
+    return;
+  }
+  opening_ = std::make_unique<Opening>(
+      loop, std::move(stream), side, security.tls, security.arithmetic,
+      [this, required = security.tls.required()](core::Result<Opening::Opened> opened) {
+        on_opened(std::move(opened), required);
+      });
+}
+
+void Link::on_opened(core::Result<Opening::Opened> opened, bool tls_required) {
+  const auto hold = owner_.lock();
+  opening_.reset();
+  if (!opened.ok()) {
+    peer_lacks_tls_ = opened.error().code == core::Errc::unsupported;
+    return break_off(opened.error());
+  }
+  peer_names_ = std::move(opened->names);
+  core::Bytes plain;
+  append_preamble(plain, FrameFlags::plain);
+  // Whether a peer with the cluster key is admitted depends on its role, which it tells later.
+  const bool proves_nothing = credentials_ == nullptr || opened->arrived.starts_with(plain);
+  const bool refused = !peer_names_ && tls_required && proves_nothing;
+  if (peer_names_ || refused) credentials_ = nullptr;
+  begin(std::move(opened->stream));
+  if (refused) {
+    batch_.clear();  // the peer is not even told who we are
+    send({.kind = Kind::error, .code = core::Errc::denied, .body = kTlsRequired});
+    flush();
+    return break_off({core::Errc::denied, std::string(kTlsRequired)});
+  }
+  flush();
+  if (!opened->arrived.empty()) on_bytes(opened->arrived);
+}
+
+void Link::begin(uv::Stream stream) {
+  reader_ = FrameReader(flags_for(credentials_));
+  stream_ = std::move(stream);
   stream_->on_drained([this] { on_sent(); });
   stream_->read([this](core::ByteView bytes) { on_bytes(bytes); },
                 [this](core::Status status) { on_end(std::move(status)); });
@@ -43,9 +80,9 @@ Link::Link(uv::Loop& loop, uv::Stream stream, Side side,
   stream_->write(std::move(preamble));
   if (credentials_ == nullptr) return;
   handshake_.emplace(
-      side == Side::dialed ? secure::Handshake::Side::initiator : secure::Handshake::Side::responder,
+      side_ == Side::dialed ? secure::Handshake::Side::initiator : secure::Handshake::Side::responder,
       credentials_->keys(), kContext);
-  if (side == Side::dialed) write_raw_frame(handshake_->start());
+  if (side_ == Side::dialed) write_raw_frame(handshake_->start());
 }
 
 // ---- in ------------------------------------------------------------------------------------------
@@ -104,7 +141,7 @@ void Link::cut() {
 }
 
 void Link::flush() {
-  if (closed_ || handshake_) return;
+  if (closed_ || opening_ || handshake_) return;
   if (!batch_.empty()) cut();
   if (frames_.empty()) return;
   std::vector<uv::Buffer> pieces;
@@ -159,6 +196,7 @@ void Link::on_end(core::Status status) {
 
 void Link::close() {
   closed_ = true;
+  opening_.reset();
   stream_.reset();
 }
 

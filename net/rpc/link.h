@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Sends and receives envelopes over one stream: preamble, handshake if there is a cluster key, then frames.
-// Private to net/rpc.
+// Sends and receives envelopes over one stream: TLS if both sides have it (opening.h), preamble, without TLS
+// a handshake if there is a cluster key, then frames. Private to net/rpc.
 //
 // Happy path: send() collects envelopes in a batch; at the end of the turn the batch becomes a frame
 // (encrypted, if there is a key) and all frames leave in one write. Until the handshake is done batches wait.
@@ -15,14 +15,13 @@
 
 #include "net/frame.h"
 #include "net/rpc/envelope.h"
+#include "net/rpc/opening.h"
 #include "net/secure/credentials.h"
 #include "net/secure/handshake.h"
 #include "net/uv/loop.h"
 #include "net/uv/stream.h"
 
 namespace net::rpc {
-
-enum class Side { dialed, accepted };
 
 class Link {
  public:
@@ -33,10 +32,16 @@ class Link {
     std::function<void()> on_flushed;  // everything sent so far is being written
   };
 
-  // `credentials` null: not encrypted. `owner` is the object that holds the link: it is kept alive while a
-  // callback runs, because the callback may release it.
-  Link(uv::Loop& loop, uv::Stream stream, Side side, std::shared_ptr<const secure::Credentials> credentials,
-       std::weak_ptr<void> owner, Callbacks callbacks);
+  struct Security {
+    std::shared_ptr<const secure::Credentials> credentials;  // null: no cluster key
+    TlsSettings tls;
+    uv::Worker* arithmetic;  // of TLS handshakes; null: the loop does it
+  };
+
+  // `owner` is the object that holds the link: it is kept alive while a callback runs, because the callback
+  // may release it.
+  Link(uv::Loop& loop, uv::Stream stream, Side side, Security security, std::weak_ptr<void> owner,
+       Callbacks callbacks);
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
 
@@ -49,10 +54,16 @@ class Link {
   // Whether the peer has proved to be a server or a client of the cluster; without encryption every peer may
   // be a server. Known only when the first frame arrives.
   secure::Rank peer_rank() const { return peer_rank_; }
+  // The names in the peer's certificate; none without TLS. Known from the same time on.
+  const std::optional<std::vector<std::string>>& peer_names() const { return peer_names_; }
+  // The link broke because the peer that was dialed does not speak TLS.
+  bool peer_lacks_tls() const { return peer_lacks_tls_; }
   // Closes the stream; no callback is called afterwards.
   void close();
 
  private:
+  void on_opened(core::Result<Opening::Opened> opened, bool tls_required);
+  void begin(uv::Stream stream);
   void on_sent();
   void on_bytes(core::ByteView bytes);
   core::Status on_frame(core::ByteView frame);
@@ -70,12 +81,15 @@ class Link {
   std::optional<secure::Handshake> handshake_;  // while it goes on
   std::optional<secure::Channel> channel_;      // once the handshake is done
   secure::Rank peer_rank_ = secure::Rank::server;
+  std::optional<std::vector<std::string>> peer_names_;
+  bool peer_lacks_tls_ = false;
   core::Bytes batch_;                // space for a frame header, then envelopes
   std::vector<core::Bytes> frames_;  // complete batches, not written yet
   std::size_t frames_bytes_ = 0;
   bool reading_ = false;
   bool closed_ = false;
   uv::Deferred flush_later_;
+  std::unique_ptr<Opening> opening_;  // has the stream while it goes on
   std::optional<uv::Stream> stream_;
 };
 

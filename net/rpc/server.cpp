@@ -8,8 +8,15 @@
 
 #include "net/uv/tcp.h"
 #include "net/uv/timer.h"
+#include "net/uv/worker.h"
 
 namespace net::rpc {
+namespace {
+
+// So many TLS handshakes may wait for their arithmetic; the connections of others are closed.
+constexpr std::size_t kTlsHandshakesMax = 4096;
+
+}  // namespace
 
 struct Server::State {
   uv::Loop& loop;
@@ -19,6 +26,8 @@ struct Server::State {
   std::function<void(const Peer&, const core::Error&)> on_gone;
   std::function<void(const uv::Address&, const core::Error&)> on_refused;
 
+  // Of TLS handshakes: after a restart all clients connect at once, and Raft must go on meanwhile.
+  std::optional<uv::Worker> arithmetic;
   PeerId last_id = 0;
   std::unordered_map<PeerId, std::unique_ptr<Connection>> connections;
   std::unordered_map<std::string, std::size_t> per_address;
@@ -46,9 +55,12 @@ struct Server::State {
     const auto id = ++last_id;
     strangers.emplace_back(loop.now() + options.handshake_timeout, id);
     if (!stranger_timer.armed()) stranger_timer.arm(strangers.front().first);
+    if (!arithmetic && options.tls != nullptr && options.tls->settings.on())
+      arithmetic.emplace(loop, uv::Worker::Options{.name = "rpc-tls", .queue_max = kTlsHandshakesMax});
     connections[id] = std::make_unique<Connection>(
         loop, std::move(stream),
-        Connection::Options{Side::accepted, id, &options.hello, options.credentials, options.reserved},
+        Connection::Options{Side::accepted, id, &options.hello, options.credentials, options.reserved,
+                            options.tls, false, arithmetic ? &*arithmetic : nullptr},
         handlers(id));
   }
   Connection::Handlers handlers(PeerId id) {
@@ -116,6 +128,15 @@ Connection* Server::find(PeerId peer) {
 void Server::each(const std::function<void(Connection&)>& visit) const {
   for (const auto& [id, connection] : state_->connections)
     if (connection->is_open()) visit(*connection);
+}
+
+void Server::close_unfit() {
+  std::vector<std::pair<PeerId, core::Error>> unfit;
+  each([&](Connection& connection) {
+    if (auto fit = connection.check_tls(); !fit.ok()) unfit.emplace_back(connection.peer().id, fit.error());
+  });
+  for (const auto& [id, why] : unfit)
+    if (auto* connection = find(id)) connection->close(why);
 }
 
 void Server::on_peer(std::function<void(const Peer&)> fn) { state_->on_peer = std::move(fn); }

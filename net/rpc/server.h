@@ -19,6 +19,7 @@ struct ServerOptions {
   std::size_t connections_per_address_max = 100;                // 0: no limit
   core::Duration handshake_timeout = std::chrono::seconds(5);   // until a peer has introduced itself
   std::vector<Method> reserved = {};                            // see Connection::Options
+  std::shared_ptr<const Tls> tls = {};                          // null: TLS is off
 };
 
 class Server {
@@ -38,10 +39,12 @@ class Server {
   Connection* find(PeerId peer);
   // Visits all peers that have introduced themselves. `visit` must not close any.
   void each(const std::function<void(Connection&)>& visit) const;
+  // Closes the connections that the TLS settings no longer admit. Call it when they have changed.
+  void close_unfit();
   // Called when a peer has introduced itself; on_gone when such a peer disconnects.
   void on_peer(std::function<void(const Peer&)> fn);
   void on_gone(std::function<void(const Peer&, const core::Error&)> fn);
-  // Called when a connection is refused: another protocol, a wrong key, or another cluster.
+  // Called when a connection is refused: another protocol, a wrong key or certificate, or another cluster.
   void on_refused(std::function<void(const uv::Address&, const core::Error&)> fn);
   std::size_t connections() const;
 

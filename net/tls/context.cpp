@@ -139,6 +139,10 @@ std::unique_ptr<Context::Native> make_native(const SSL_METHOD* method) {
 Context::Context(std::unique_ptr<Native> native) : native_(std::move(native)) {}
 Context::~Context() = default;
 
+std::vector<std::string> Context::own_names() const {
+  return names_of(SSL_CTX_get0_certificate(native_->context.get()));
+}
+
 core::Result<ContextPtr> Context::of_server(const ServerOptions& options) {
   auto native = make_native(TLS_server_method());
   native->server = true;
@@ -160,6 +164,8 @@ core::Result<ContextPtr> Context::of_client(const ClientOptions& options) {
   auto native = make_native(TLS_client_method());
   native->client = options;
   auto* context = native->context.get();
+  if (!options.min_version.empty()) TRY(set_min_version(context, options.min_version));
+  TRY(set_ciphers(context, options.cipher_suites));
   if (options.cert_file.empty() != options.key_file.empty())
     return core::invalid("a client certificate needs both its file and that of its key");
   if (!options.cert_file.empty()) TRY(use_certificate(context, options.cert_file, options.key_file));

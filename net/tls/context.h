@@ -28,6 +28,7 @@ struct ClientOptions {
   bool any_name = false;     // it is enough that a trusted authority has signed it
   bool skip_verify = false;  // take any certificate
   std::string ca_pem = {};   // authorities as text; then ca_file and ca_path do not count
+  std::string min_version = {}, cipher_suites = {};  // as in ServerOptions; empty: OpenSSL's
 };
 
 class Context;
@@ -41,6 +42,9 @@ class Context {
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
   ~Context();
+
+  // The DNS names and the common name of this side's own certificate.
+  std::vector<std::string> own_names() const;
 
   struct Native;
   const Native& native() const { return *native_; }

@@ -21,6 +21,8 @@ Handshake::Handshake(uv::Loop& loop, uv::Stream wire, std::unique_ptr<Session> s
       options_(std::move(options)),
       done_(std::move(done)),
       session_(std::move(session)),
+      arrived_(std::exchange(options_.arrived, {})),
+      any_(!arrived_.empty()),
       until_(loop.now() + options_.timeout),
       limit_(loop,
              [this] {
@@ -69,6 +71,7 @@ void Handshake::on_step(Step step) {
   if (!step.complete.ok()) return fail(step.complete.error(), std::move(step.output));
   if (!step.output.empty()) wire_->write(std::move(step.output));
   if (!*step.complete) return wire_->resume();
+  if (options_.on_complete) options_.on_complete(*session_);
   auto wire = std::move(*wire_);
   wire_.reset();
   end(encrypted(loop_, std::move(wire), std::move(session_)));

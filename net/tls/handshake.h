@@ -2,6 +2,7 @@
 // Turns a connection into an encrypted one.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -24,6 +25,10 @@ class Handshake {
     uv::Worker* worker = nullptr;
     // Sent to a peer that does not speak TLS.
     core::Bytes answer_to_plain = {};
+    // What the caller has read from the connection already.
+    core::Bytes arrived = {};
+    // Called before `done` if the handshake succeeds.
+    std::function<void(const Session&)> on_complete = {};
   };
   // `done` is called once, at the latest after the timeout, and may destroy this object. After a failure it
   // is called when the peer has had the time to read why.

@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <openssl/err.h>
 
+#include <algorithm>
 #include <array>
 
 namespace net::tls {
@@ -38,6 +39,18 @@ Subjects subjects_of(const X509& certificate) {
       out.addresses.emplace_back(shown.data());
   }
   return out;
+}
+
+std::vector<std::string> names_of(const X509* certificate) {
+  if (certificate == nullptr) return {};
+  auto names = subjects_of(*certificate).names;
+  std::array<char, 256> text{};
+  const int size =
+      X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, text.data(), text.size());
+  if (size <= 0) return names;
+  const std::string common(text.data(), static_cast<std::size_t>(size));
+  if (std::find(names.begin(), names.end(), common) == names.end()) names.push_back(common);
+  return names;
 }
 
 }  // namespace net::tls

@@ -44,5 +44,7 @@ struct Subjects {
   std::vector<std::string> names, addresses;
 };
 Subjects subjects_of(const X509& certificate);
+// Its DNS names, then its common name if that is another. Empty for null.
+std::vector<std::string> names_of(const X509* certificate);
 
 }  // namespace net::tls

@@ -178,6 +178,10 @@ core::Result<Session::Received> Session::receive(core::ByteView arrived) {
   }
 }
 
+std::vector<std::string> Session::peer_names() const {
+  return names_of(SSL_get0_peer_certificate(state_->ssl.get()));
+}
+
 void Session::send(core::ByteView bytes) {
   if (bytes.empty()) return;
   ERR_clear_error();

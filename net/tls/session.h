@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/base/bytes.h"
 #include "core/base/result.h"
@@ -34,6 +35,8 @@ class Session {
   };
   // REQUIRES for the following: the handshake is complete. The first call may also return what came with it.
   core::Result<Received> receive(core::ByteView arrived);
+  // The DNS names and the common name of the peer's certificate; empty if it has shown none.
+  std::vector<std::string> peer_names() const;
   void send(core::ByteView bytes);
   // Says that nothing more is sent.
   void finish();

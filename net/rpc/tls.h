@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+// Mutual TLS on RPC connections: an agent's settings, and the roles that a certificate allows.
+//
+// Both sides show a certificate of the cluster's authority. The names in it say what its holder may be:
+// server.REGION.nomad a server of that region or its client, client.REGION.nomad only a client. On such a
+// connection the certificate is the whole proof; cluster keys (net/secure) play no part.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/result.h"
+#include "net/rpc/envelope.h"
+#include "net/tls/context.h"
+
+namespace net::rpc {
+
+// Why a peer without TLS is refused.
+inline constexpr std::string_view kTlsRequired =
+    "RPC without TLS is refused: tls.rpc is set, and tls.rpc_upgrade_mode is not";
+
+struct TlsSettings {
+  tls::ContextPtr accepting = {}, dialing = {};  // both null: TLS is off
+  bool verify_names = false;   // a certificate must have the name of its holder's role and region
+  bool upgrading = false;      // peers without TLS are served as if TLS were off
+  std::string authority = {};  // identifies the trusted authorities
+
+  bool on() const { return dialing != nullptr; }
+  bool required() const { return on() && !upgrading; }
+};
+
+// Shared by all connections of an agent, and may be changed while they run. New certificates apply to new
+// connections. A connection that the new settings would not admit, or whose authority has changed, is closed
+// when its peer sends something, or by Server::close_unfit().
+struct Tls {
+  TlsSettings settings;
+  // Whether, although TLS is required, the cluster key still admits a peer of this role that does not speak
+  // TLS. Not set: it does not.
+  std::function<bool(Role)> key_suffices = {};
+
+  // `keyed`: this agent has a cluster key, so connections without TLS are authenticated by it.
+  bool admits_without(Role role, bool keyed) const {
+    return !settings.required() || (keyed && key_suffices && key_suffices(role));
+  }
+};
+
+// Whether the holder of a certificate with these names may have this role in this region; Errc::denied if
+// not. Without `verify_names` any name will do, but a certificate that is marked as a client's or a user's
+// never makes a server.
+core::Status check_certificate(const std::vector<std::string>& names, Role role, const std::string& region,
+                               bool verify_names);
+
+}  // namespace net::rpc
