@@ -3,6 +3,7 @@
 
 #include <dlfcn.h>
 #include <malloc.h>
+#include <pthread.h>
 
 #include <cstdlib>
 #include <new>
@@ -53,6 +54,11 @@ bool use_server_heap() {
       !look_up(library, "mi_collect", found.collect))
     return false;
   heap = found;
+  // Unlike glibc, mimalloc does not prepare for a fork while other threads use it: a child leaves it alone.
+  ::pthread_atfork(nullptr, nullptr, [] {
+    heap.allocate = nullptr;
+    heap.release = [](void*) {};
+  });
   return true;
 }
 #endif

@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <condition_variable>
 #include <deque>
 #include <mutex>
@@ -30,18 +31,19 @@ struct Worker::State {
   std::vector<std::unique_ptr<Job>> finished;  // guarded by mutex
   bool stopping = false;                       // guarded by mutex
 
-  std::size_t queue_max = 0;
+  Options options;
   std::size_t pending = 0;  // used only by the loop's thread
   std::vector<std::thread> threads;
   Owned<WakeUp> wake_up;
 
-  State(Loop& loop, const Options& options);
+  State(Loop& loop, const Options& given);
   ~State();
+  void add_thread();
   void work();
   void deliver();
 };
 
-Worker::State::State(Loop& loop, const Options& options) : queue_max(options.queue_max), wake_up(new WakeUp) {
+Worker::State::State(Loop& loop, const Options& given) : options(given), wake_up(new WakeUp) {
   ASSERT(options.threads > 0);
   ASSERT(uv_async_init(&loop.state().loop, &wake_up->handle, [](uv_async_t* h) {
            auto& self = *static_cast<WakeUp*>(h->data);
@@ -50,10 +52,12 @@ Worker::State::State(Loop& loop, const Options& options) : queue_max(options.que
   wake_up->handle.data = wake_up.get();
   wake_up->worker = this;
   uv_unref(reinterpret_cast<uv_handle_t*>(&wake_up->handle));  // an idle worker does not keep the loop alive
-  for (unsigned i = 0; i < options.threads; ++i) {
-    threads.emplace_back([this] { work(); });
-    pthread_setname_np(threads.back().native_handle(), options.name.substr(0, 15).c_str());
-  }
+  add_thread();
+}
+
+void Worker::State::add_thread() {
+  threads.emplace_back([this] { work(); });
+  pthread_setname_np(threads.back().native_handle(), options.name.substr(0, 15).c_str());
 }
 
 Worker::State::~State() {
@@ -104,13 +108,16 @@ Worker::Worker(Worker&&) noexcept = default;
 Worker::~Worker() = default;
 
 core::Status Worker::submit_job(std::unique_ptr<Job> job) {
-  if (state_->pending >= state_->queue_max) return core::Error{core::Errc::busy, "worker queue is full"};
+  if (state_->pending >= state_->options.queue_max)
+    return core::Error{core::Errc::busy, "worker queue is full"};
   if (state_->pending++ == 0) uv_ref(reinterpret_cast<uv_handle_t*>(&state_->wake_up->handle));
   {
     const std::lock_guard lock(state_->mutex);
     state_->queue.push_back(std::move(job));
   }
   state_->ready.notify_one();
+  if (state_->threads.size() < std::min<std::size_t>(state_->pending, state_->options.threads))
+    state_->add_thread();
   return core::ok_status();
 }
 

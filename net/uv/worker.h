@@ -25,7 +25,7 @@ class Worker {
   struct Options {
     std::string name = {};         // the thread name, shown by ps -T; cut to 15 bytes
     std::size_t queue_max = 1024;  // jobs submitted and not yet answered
-    unsigned threads = 1;
+    unsigned threads = 1;          // at most: all but the first start when that many jobs are pending
   };
   // One piece of work: run() on a thread, then answer() on the loop.
   class Job {

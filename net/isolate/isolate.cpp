@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: MPL-2.0
+// The parent's side: starts the child, answers its requests, and finds out why it ended without a result.
+#include "net/isolate/isolate.h"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+#include "net/isolate/channel.h"
+#include "net/uv/pipe.h"
+
+namespace net::isolate {
+namespace {
+
+using core::Errc;
+using core::Error;
+
+class Supervisor {
+ public:
+  explicit Supervisor(const Limits& limits) : limits_(limits) {}
+
+  core::Status prepare() {
+    TRY(interruption());
+    int ends[2];
+    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return cannot_start(errno);
+    channel_ = uv::Descriptor(ends[0]), their_channel_ = uv::Descriptor(ends[1]);
+    if (::pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) return cannot_start(errno);
+    stderr_ = uv::Descriptor(ends[0]), their_stderr_ = uv::Descriptor(ends[1]);
+    return core::ok_status();
+  }
+
+  // Signals stay blocked in the child until it has removed the agent's handlers.
+  core::Status fork(const Closure& work) {
+    sigset_t all, before;
+    ::sigfillset(&all);
+    ::pthread_sigmask(SIG_SETMASK, &all, &before);
+    pid_ = ::fork();
+    if (pid_ == 0) {
+      ::dup2(their_channel_.number(), STDIN_FILENO);
+      for (const int fd : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(their_stderr_.number(), fd);
+      run_child(child_limits(), work);
+    }
+    const int error = errno;
+    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    return started(pid_ < 0 ? error : 0);
+  }
+
+  // Unlike fork, posix_spawn does not copy the page tables.
+  core::Status spawn(const std::string& program) {
+    posix_spawn_file_actions_t actions;
+    ::posix_spawn_file_actions_init(&actions);
+    ::posix_spawn_file_actions_adddup2(&actions, their_channel_.number(), STDIN_FILENO);
+    for (const int fd : {STDOUT_FILENO, STDERR_FILENO})
+      ::posix_spawn_file_actions_adddup2(&actions, their_stderr_.number(), fd);
+    char name[] = "nomad", command[] = "compute";
+    char* const words[] = {name, command, nullptr};
+    const int error = ::posix_spawn(&pid_, program.c_str(), &actions, nullptr, words, environ);
+    ::posix_spawn_file_actions_destroy(&actions);
+    return started(error);
+  }
+
+  // If the child is gone, result() finds out why.
+  void send_call(std::string_view function, const Arguments& arguments) const {
+    const auto child = channel();
+    for (const auto& argument : arguments)
+      if (!child.send({.kind = Message::Kind::argument, .body = argument})) return;
+    const auto limits = child_limits();
+    std::string start(reinterpret_cast<const char*>(&limits), sizeof limits);
+    child.send({.kind = Message::Kind::start, .body = start.append(function)});
+  }
+
+  Output result(const Service& service) {
+    const auto child = channel();
+    auto message = child.receive();
+    while (message && message->kind == Message::Kind::request)
+      message = interruption().ok() && child.send(Message::of(service(message->body))) ? child.receive()
+                                                                                       : std::nullopt;
+    const int status = reap();
+    if (message) return std::move(*message).output();
+    return failure(status);
+  }
+
+ private:
+  ChildLimits child_limits() const { return {limits_.processor_time.count(), limits_.memory_bytes}; }
+  Channel channel() const {
+    return Channel(channel_.number(), [this] { return !interruption().ok(); });
+  }
+
+  Error cannot_start(int error) const {
+    return {Errc::io, "cannot start a process for " + limits_.what + ": " + std::strerror(error)};
+  }
+  core::Status started(int error) {
+    their_channel_ = uv::Descriptor(-1), their_stderr_ = uv::Descriptor(-1);
+    return error == 0 ? core::ok_status() : core::Status(cannot_start(error));
+  }
+
+  core::Status interruption() const {
+    if (limits_.abandoned && limits_.abandoned())
+      return Error{Errc::unavailable, limits_.what + " was abandoned"};
+    if (std::chrono::steady_clock::now() - limits_.begun <= limits_.elapsed_time) return core::ok_status();
+    return Error{Errc::timeout,
+                 limits_.what + " did not end within " + core::format_duration(limits_.elapsed_time)};
+  }
+
+  // The signal does not change the status of a child that is exiting already.
+  int reap() const {
+    ::kill(pid_, SIGKILL);
+    int status = 0;
+    while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status;
+  }
+
+  Error exceeded(const std::string& limit) const {
+    return core::invalid(limits_.what + " exceeded its limit of " + limit);
+  }
+
+  // A failed allocation ends the child with a line on stderr, from our operator new or the library's.
+  Error failure(int status) const {
+    const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+    if (const auto running = interruption(); !running.ok()) return running.error();
+    if (signal == SIGPROF)
+      return exceeded(core::format_duration(limits_.processor_time) + " of processor time");
+    if (signal == SIGXFSZ) return exceeded("2 GiB for a temporary file");
+    char buffer[512];
+    const auto size = ::read(stderr_.number(), buffer, sizeof buffer);
+    const std::string_view said(buffer, size > 0 ? static_cast<std::size_t>(size) : 0);
+    for (const auto words : {"out of memory", "bad_alloc", "failed to allocate"})
+      if (said.find(words) != said.npos)
+        return exceeded(std::to_string(limits_.memory_bytes >> 20) + " MiB of memory");
+    const auto how = signal != 0 ? "signal " + std::to_string(signal)
+                                 : "exit status " + std::to_string(WEXITSTATUS(status));
+    return {Errc::io, "the process for " + limits_.what + " ended with " + how +
+                          (said.empty() ? "" : ": " + std::string(said.substr(0, said.find('\n'))))};
+  }
+
+  const Limits& limits_;
+  uv::Descriptor channel_{-1}, their_channel_{-1}, stderr_{-1}, their_stderr_{-1};
+  pid_t pid_ = -1;
+};
+
+}  // namespace
+
+Output run_forked(const Limits& limits, const Closure& work, const Service& service) {
+  Supervisor supervisor(limits);
+  TRY(supervisor.prepare());
+  TRY(supervisor.fork(work));
+  return supervisor.result(service);
+}
+
+Output run_spawned(const Limits& limits, const std::string& program, std::string_view function,
+                   const Arguments& arguments) {
+  Supervisor supervisor(limits);
+  TRY(supervisor.prepare());
+  TRY(supervisor.spawn(program));
+  supervisor.send_call(function, arguments);
+  return supervisor.result({});
+}
+
+}  // namespace net::isolate
