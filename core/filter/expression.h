@@ -27,7 +27,8 @@ struct Match {
   bool negated = false;
   std::vector<std::string> path;  // names that lead from the object to the member
   std::string value;
-  std::shared_ptr<const sched::Regex> pattern;  // only for `matches`
+  // Only for `matches`. The parser compiles the first few; the others are compiled when they are first used.
+  mutable std::shared_ptr<const sched::Regex> pattern;
 };
 
 struct Expression {

@@ -2,12 +2,17 @@
 #include "core/filter/filter.h"
 
 #include <algorithm>
+#include <cstring>
 
+#include "core/filter/budget.h"
 #include "core/filter/expression.h"
 #include "core/filter/text.h"
 
 namespace core::filter {
 namespace {
+
+// The work of finding a member or comparing an element, and what each object adds to the budget.
+constexpr std::uint64_t kStepWork = 50, kObjectAllowance = 400 * kStepWork;
 
 // Errors are worded as go-bexpr's, which name Go's kinds of types.
 std::string go_kind(Kind kind) {
@@ -83,8 +88,13 @@ Result<bool> equal(const Match& match, Kind kind, const Datum* datum) {
   UNREACHABLE();
 }
 
-Result<bool> contains(const Match& match, const Datum& datum) {
-  if (datum.kind() == Kind::text) return datum.as<std::string>().find(match.value) != std::string::npos;
+// Unlike std::string::find, memmem takes linear time.
+Result<bool> contains(const Match& match, const Datum& datum, Budget& budget) {
+  if (datum.kind() == Kind::text) {
+    const auto& text = datum.as<std::string>();
+    TRY(budget.charge(text.size()));
+    return ::memmem(text.data(), text.size(), match.value.data(), match.value.size()) != nullptr;
+  }
   if (datum.kind() != Kind::map && datum.kind() != Kind::list)
     return not_for_type("in/contains", match, datum);
   const auto& whole = datum.as<Composite>();
@@ -92,6 +102,7 @@ Result<bool> contains(const Match& match, const Datum& datum) {
   // Checks the value even if the list is empty, so that a filter is an error for all objects or for none.
   TRY(bool found, equal(match, whole.elements, nullptr));
   for (std::size_t i = 0; i < whole.size && !found; ++i) {
+    TRY(budget.charge(kStepWork + match.value.size()));
     const auto element = whole.element(whole.at, i);
     TRY(found, equal(match, element.kind(), &element));
   }
@@ -104,20 +115,28 @@ Result<bool> is_empty(const Match& match, const Datum& datum) {
   return datum.as<Composite>().size == 0;
 }
 
-Result<bool> evaluate_match(const Match& match, const Datum& object) {
+Result<bool> search(const Match& match, const std::string& text, Budget& budget) {
+  TRY(budget.compile(match));
+  TRY(budget.charge(match.pattern->size() * text.size()));
+  return match.pattern->search(text);
+}
+
+Result<bool> evaluate_match(const Match& match, const Datum& object, Budget& budget) {
+  TRY(budget.charge(kStepWork * match.path.size() + match.value.size()));
   TRY(const auto datum, find(match, object));
+  if (datum.kind() == Kind::text) TRY(budget.charge(datum.as<std::string>().size() / 8));  // it was copied
   const auto holds = [&]() -> Result<bool> {
     switch (match.op) {
       case Operator::equal:
         return equal(match, datum.kind(), &datum);
       case Operator::in:
-        return contains(match, datum);
+        return contains(match, datum, budget);
       case Operator::empty:
         return is_empty(match, datum);
       case Operator::matches:
         if (datum.kind() != Kind::text)
           return invalid("Value of type " + go_kind(datum.kind()) + " is not convertible to []byte");
-        return match.pattern->search(datum.as<std::string>());
+        return search(match, datum.as<std::string>(), budget);
     }
     UNREACHABLE();
   }();
@@ -125,13 +144,13 @@ Result<bool> evaluate_match(const Match& match, const Datum& object) {
   return *holds != match.negated;
 }
 
-Result<bool> evaluate_all(const Expression& expression, const Datum& object) {
-  if (expression.kind == Expression::Kind::match) return evaluate_match(expression.match, object);
+Result<bool> evaluate_all(const Expression& expression, const Datum& object, Budget& budget) {
+  if (expression.kind == Expression::Kind::match) return evaluate_match(expression.match, object, budget);
   // Stops at the first part that decides the result. So `Meta is not empty and Meta.a == "b"` never evaluates
   // the second part if the first is false.
   const bool decides = expression.kind != Expression::Kind::all;
   for (const auto& part : expression.parts) {
-    TRY(const bool holds, evaluate_all(part, object));
+    TRY(const bool holds, evaluate_all(part, object, budget));
     if (holds == decides) return expression.kind != Expression::Kind::none && decides;
   }
   return !decides || expression.kind == Expression::Kind::none;
@@ -139,11 +158,14 @@ Result<bool> evaluate_all(const Expression& expression, const Datum& object) {
 
 }  // namespace
 
-Result<Filter> Filter::parse(std::string_view text) {
+Result<Filter> Filter::parse(std::string_view text, std::uint64_t work) {
   TRY(auto expression, filter::parse(text));
-  return Filter(std::make_shared<const Expression>(std::move(expression)));
+  return Filter(std::make_shared<const Expression>(std::move(expression)), std::make_shared<Budget>(work));
 }
 
-Result<bool> Filter::evaluate(const Datum& object) const { return evaluate_all(*expression_, object); }
+Result<bool> Filter::evaluate(const Datum& object) const {
+  budget_->add(kObjectAllowance);
+  return evaluate_all(*expression_, object, *budget_);
+}
 
 }  // namespace core::filter

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/base/json_text.h"
+#include "core/filter/budget.h"
 #include "core/filter/expression.h"
 #include "core/filter/text.h"
 
@@ -12,6 +13,8 @@ namespace core::filter {
 namespace {
 
 constexpr std::size_t kDepthMax = 100;  // of parentheses and of "not"
+// Filters are parsed on the event loop, to refuse malformed ones early.
+constexpr std::uint64_t kParsingWork = 16'000'000;
 
 struct CharacterClass {
   std::string_view name;
@@ -81,6 +84,7 @@ class Parser {
     return std::nullopt;
   }
   std::nullopt_t refuse(std::size_t at, std::string_view rule, std::string_view why) {
+    if (error_) return std::nullopt;  // place() reads the whole text
     return refuse(place(at) + "rule " + quoted(rule) + ": " + std::string(why));
   }
   std::nullopt_t back_to(std::size_t at) { return at_ = at, std::nullopt; }
@@ -167,12 +171,8 @@ class Parser {
     auto found = left && !left->path.empty() ? after_selector(left->path) : std::nullopt;
     if (left && !found) found = after_value(left->value);
     if (!found) return back_to(before);
-    if (found->op == Operator::matches) {
-      found->pattern = std::make_shared<const sched::Regex>(found->value);
-      if (!found->pattern->valid())
-        refuse("Failed to compile regular expression " + quoted(found->value) +
-               ": error parsing regexp: " + found->pattern->fault());
-    }
+    if (found->op == Operator::matches && !error_ && patterns_.can_compile(*found))
+      if (const auto compiled = patterns_.compile(*found); !compiled.ok()) refuse(compiled.error().detail);
     return Expression{.kind = Expression::Kind::match, .parts = {}, .match = std::move(*found)};
   }
   std::optional<Match> after_selector(const std::vector<std::string>& path) {
@@ -271,6 +271,7 @@ class Parser {
   std::string_view text_;
   std::size_t at_ = 0, depth_ = 0;
   std::size_t farthest_ = 0;
+  Budget patterns_{kParsingWork};
   std::vector<Token> missed_;   // at farthest_
   std::optional<Error> error_;  // the first that a rule names; the result is refused then
 };

@@ -30,6 +30,10 @@ Regex& Regex::operator=(Regex&&) noexcept = default;
 
 bool Regex::valid() const { return compiled_->re.ok(); }
 
+std::size_t Regex::size() const {
+  return valid() ? static_cast<std::size_t>(compiled_->re.ProgramSize()) : 0;
+}
+
 std::string Regex::fault() const {
   const auto& re = compiled_->re;
   auto what = re.error().substr(0, re.error().find(": "));

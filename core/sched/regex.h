@@ -20,6 +20,8 @@ class Regex {
   bool valid() const;
   // Why it is not, as Go says it: "missing closing ): `(`".
   std::string fault() const;
+  // The instructions of its program. A search takes at most this many steps for each byte of the text.
+  std::size_t size() const;
   // Matches somewhere in `text`; never for a pattern that is not valid.
   bool search(std::string_view text) const;
 
