@@ -132,7 +132,9 @@ ExprPtr Parser::postfix() {
   const auto begin = peek().range.begin;
   auto e = primary();
   while (e != nullptr) {
-    if (auto* reference = open_reference(*e)) reference->text = slice({begin, last_end_});
+    // The reference's text grows by its last step: copying all of it each time would take quadratic time.
+    if (auto* reference = open_reference(*e))
+      reference->text.append(slice({begin, last_end_}).substr(reference->text.size()));
     if (peek().kind == TokenKind::dot)
       e = attribute_access(std::move(e));
     else if (peek().kind == TokenKind::open_bracket)

@@ -120,7 +120,8 @@ std::map<std::string, Range> BodyReader::names_in(std::string_view name) const {
 }
 
 void BodyReader::error(std::string_view name, std::string summary, std::string detail) {
-  error(range_of(name), std::move(summary), std::move(detail));
+  // Finding the place takes a look at every entry, and further errors are only counted.
+  error(evaluator_.full() ? range_ : range_of(name), std::move(summary), std::move(detail));
 }
 
 void BodyReader::unsuitable(const Entry& entry, const Error& error) {
