@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "agent/client/templates/env_file.h"
+#include "agent/client/templates/isolated_template.h"
 #include "agent/client/templates/place.h"
 #include "core/base/integer.h"
 
@@ -49,11 +50,11 @@ class Files {
       TRY(const auto source, place_of(wanted.source, job_.dirs));
       TRY(text, read_from(source));
     }
-    TRY(const auto parsed,
-        core::tmpl::Template::parse(text, {.delimiters = {wanted.left_delimiter, wanted.right_delimiter},
-                                           .error_on_missing_key = wanted.error_on_missing_key,
-                                           .denied = job_.denied}));
-    TRY(const auto rendered, parsed.render(known_, outside_));
+    TRY(const auto rendered, render_isolated(text,
+                                             {.delimiters = {wanted.left_delimiter, wanted.right_delimiter},
+                                              .error_on_missing_key = wanted.error_on_missing_key,
+                                              .denied = job_.denied},
+                                             known_, outside_, job_.abandoned));
     out_.needs.insert(rendered.needs.begin(), rendered.needs.end());
     out_.missing.insert(rendered.missing.begin(), rendered.missing.end());
     if (!rendered.missing.empty()) return core::ok_status();

@@ -2,6 +2,7 @@
 // Renders all templates of a task once and writes the files. Blocking; call on a worker.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@ struct TemplateJob {
   std::vector<bool> done;  // templates with `once` that were rendered already; empty: none
   // Start of a task that an earlier agent started. Files that are newer may still have to restart it.
   std::optional<core::WallTime> running_since = {};
+  std::function<bool()> abandoned = {};  // polled on the worker: nobody waits for the result any more
 };
 
 struct RenderedFiles {

@@ -69,10 +69,11 @@ void TaskTemplates::render() {
   again_ = rendering_;
   if (rendering_) return;
   const auto submitted = lent_.worker.submit(
-      [job = job_, known = lent_.sources.known_to(id_),
+      [job = job_, alive = std::weak_ptr(alive_), known = lent_.sources.known_to(id_),
        now = lent_.loop.wall()]() -> core::Result<RenderedFiles> {
         auto mine = *job;
         mine.outside.now = now;
+        mine.abandoned = [alive] { return alive.expired(); };
         return render_files(mine, known);
       },
       lifetime_.guard([this](core::Result<RenderedFiles> result) { rendered(std::move(result)); }));

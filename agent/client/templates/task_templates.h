@@ -65,6 +65,7 @@ class TaskTemplates {
   Quiet quiet_;
   Reactions reactions_;
   net::uv::Done<Environment> waiting_;
+  std::shared_ptr<const char> alive_ = std::make_shared<char>();  // a rendering under way ends with it
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;
 };

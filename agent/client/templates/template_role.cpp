@@ -19,6 +19,8 @@ namespace cc = core::client;
 constexpr const char* kEvent = "Template";
 // Usual values of block_query_wait and vault_default_lease_duration.
 constexpr core::Duration kNewsWithin = std::chrono::minutes(5), kReadAgain = std::chrono::minutes(5);
+// Templates of different tasks are rendered side by side, so that a slow one holds up no other.
+constexpr unsigned kRenderThreads = 8;
 // A server may answer a blocking query later than it was asked to: so long it is given.
 constexpr core::Duration kAnswerSlack = std::chrono::seconds(40);
 
@@ -133,7 +135,8 @@ TaskTemplates& TemplateRole::templates_of(const core::model::AllocPtr& alloc, co
   auto& templates = tasks_[id];
   if (templates) return *templates;
   if (!worker_)
-    worker_ = std::make_unique<net::uv::Worker>(loop_, net::uv::Worker::Options{.name = "templates"});
+    worker_ = std::make_unique<net::uv::Worker>(
+        loop_, net::uv::Worker::Options{.name = "templates", .threads = kRenderThreads});
   const auto env = node_->env(alloc, task.name);
   TemplateJob job{.templates = {},
                   .dirs = node_->directory(alloc->id).dirs_of(task.name),
