@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/scheduler_pool.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/model/eval.h"
@@ -13,6 +14,33 @@ namespace {
 constexpr std::size_t kOnLoopEvals = 4;
 constexpr std::size_t kOnLoopNodes = 16;
 constexpr std::size_t kOnLoopAllocs = 16;
+constexpr std::size_t kOnLoopParts = 16, kOnLoopRuleBytes = 256;
+
+// Patterns are compiled for each evaluation, which can take milliseconds each.
+template <class Owner>
+bool has_simple_rules(const Owner& owner) {
+  const auto simple = [](const auto& rules) {
+    return rules.size() <= kOnLoopParts && std::none_of(rules.begin(), rules.end(), [](const auto& rule) {
+             return rule.operand == "regexp" || rule.ltarget.size() + rule.rtarget.size() > kOnLoopRuleBytes;
+           });
+  };
+  return simple(owner.constraints) && simple(owner.affinities);
+}
+
+// Whether the job costs little to schedule apart from the number of its instances.
+bool is_simple(const core::model::Job& job) {
+  if (job.groups.size() > kOnLoopParts || job.spreads.size() > kOnLoopParts || !has_simple_rules(job))
+    return false;
+  return std::all_of(job.groups.begin(), job.groups.end(), [](const core::model::TaskGroup& group) {
+    std::size_t parts = group.tasks.size() + group.spreads.size() + group.volumes.size();
+    for (const auto& network : group.networks)
+      parts += 1 + network.reserved_ports.size() + network.dynamic_ports.size();
+    return parts <= kOnLoopParts && has_simple_rules(group) &&
+           std::all_of(group.tasks.begin(), group.tasks.end(), [](const core::model::Task& task) {
+             return has_simple_rules(task) && (!task.resources || !task.resources->devices.filled());
+           });
+  });
+}
 
 bool is_small(const core::server::ScheduleBatch& batch) {
   if (batch.tasks.size() > kOnLoopEvals || batch.in_flight.size() > kOnLoopAllocs ||
@@ -22,8 +50,10 @@ bool is_small(const core::server::ScheduleBatch& batch) {
   for (const auto& task : batch.tasks) {
     if (task.eval->type == core::model::core_job::kType) return false;
     allocs += batch.view->allocs_of(task.eval->job_key()).size();
-    if (const auto job = batch.view->job(task.eval->job_key()))
-      for (const auto& group : job->groups) allocs += static_cast<std::size_t>(group.count.value_or(1));
+    const auto job = batch.view->job(task.eval->job_key());
+    if (!job) continue;
+    if (!is_simple(*job)) return false;
+    for (const auto& group : job->groups) allocs += static_cast<std::size_t>(group.count.value_or(1));
   }
   return allocs <= kOnLoopAllocs;
 }
