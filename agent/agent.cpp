@@ -145,6 +145,7 @@ net::http::Handler Agent::logged(net::http::Handler handler) {
 
 core::Status Agent::start_http() {
   streams_ = std::make_unique<http::Streams>(loop_);
+  streams_->program = net::isolate::kThisProgram;
   streams_->other_agents = certificates_.other_agents;
   if (client_) {
     own_node_ = std::make_unique<http::OwnNode>(loop_, client_->node(), streams_->worker);

@@ -32,6 +32,8 @@ core::Result<std::vector<std::string>> check_configuration(const std::vector<std
 int run_executor(int argc, char** argv);
 // The process that fetches a task's artifacts (`nomad artifacts`). Must be called first, too.
 int run_artifacts();
+// The process that parses a job file or runs an SQL statement for an agent (`nomad compute`). The same.
+int run_compute();
 
 struct Salvaged {
   std::vector<std::string> damage;  // what was wrong, each with file and offset; empty: nothing was changed

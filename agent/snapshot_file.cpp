@@ -68,8 +68,7 @@ core::Result<SnapshotState> load_snapshot(const std::string& path) {
 core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed) {
   const auto inside = path + "/server/state.db";
   const auto there = store::PosixEnv().exists(inside);
-  return server::answer_sql_within(there.ok() && *there ? inside : path, sql,
-                                   std::chrono::steady_clock::now(), allowed);
+  return server::answer_sql_within(there.ok() && *there ? inside : path, std::string(sql), allowed);
 }
 
 }  // namespace agent

@@ -16,7 +16,6 @@
 namespace store {
 namespace {
 
-constexpr int kInstructionsUnasked = 1000;
 constexpr int kBusyWaitMs = 1000;
 constexpr int kColumnsMax = 200, kPatternBytesMax = 1000;
 
@@ -98,9 +97,6 @@ class Selection {
     sqlite3_limit(db_.get(), SQLITE_LIMIT_LENGTH, static_cast<int>(options_.bytes_max));
     sqlite3_limit(db_.get(), SQLITE_LIMIT_COLUMN, kColumnsMax);
     sqlite3_limit(db_.get(), SQLITE_LIMIT_LIKE_PATTERN_LENGTH, kPatternBytesMax);
-    sqlite3_progress_handler(
-        db_.get(), kInstructionsUnasked,
-        [](void* self) noexcept { return static_cast<Selection*>(self)->options_.late() ? 1 : 0; }, this);
   }
 
   void guard(bool on) {
@@ -121,8 +117,8 @@ class Selection {
     if (refused_) return more_than_reads();
     const std::string why = sqlite3_errmsg(db_.get());
     switch (sqlite3_errcode(db_.get())) {
-      case SQLITE_INTERRUPT:
-        return {core::Errc::timeout, why};
+      case SQLITE_NOMEM:
+        return {core::Errc::too_large, why};
       case SQLITE_ERROR:
       case SQLITE_TOOBIG:
       case SQLITE_MISMATCH:

@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: MPL-2.0
+// /v1/jobs/parse: converts a job file to the API's JSON, in a child process.
+#include "agent/http/computations.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
+#include "agent/http/streams.h"
+#include "core/base/limits.h"
 #include "core/jobspec/decode.h"
 
 namespace agent::http {
 namespace {
+
+// The evaluator's own limit of work is reached in about a second; these also hold inside a function.
+constexpr core::Duration kParseTime = std::chrono::seconds(5), kParseElapsed = std::chrono::minutes(1);
+constexpr std::size_t kParseBytes = 512 * core::limits::kMiB;
 
 struct ParseBody {
   std::string text, variables;  // the latter as in a file of -var-file
@@ -18,22 +26,36 @@ struct ParseBody {
   }
 };
 
-}  // namespace
-
-void parse_job(const Call& call) {
-  if (!call.writes()) return call.invalid_method();
-  auto given = body_as<ParseBody>(call);
-  if (!given.ok()) return call.fail(given.error());
-  auto& body = *given;
-  if (body.text.empty()) return call.fail(400, "Job spec is empty");
+// The arguments are a ParseBody and the agent's region.
+net::isolate::Output parse_to_json(const net::isolate::Arguments& arguments) {
+  TRY(auto body, core::from_json<ParseBody>(arguments.at(0), {.bytes = arguments.at(0).size()}));
   core::jobspec::Options options;
   options.hcl1 = body.hcl1;
   if (!body.variables.empty())
     options.inputs.files.push_back({.name = "variables.hcl", .text = std::move(body.variables)});
   auto job = core::jobspec::parse_job(body.text, "input.hcl", options);
-  if (!job.ok()) return call.fail(400, job.error().detail);
-  if (body.canonicalize) core::model::canonicalize(*job, call.api().self.region);
-  call.ok(core::model::job_to_api(*job));
+  if (!job.ok()) return core::invalid(job.error().detail);
+  if (body.canonicalize) core::model::canonicalize(*job, arguments.at(1));
+  return core::model::job_to_api(*job);
+}
+
+}  // namespace
+
+const net::isolate::Function kParseJob{"parse-job", parse_to_json};
+
+void parse_job(const Call& call) {
+  if (!call.writes()) return call.invalid_method();
+  const auto body = body_as<ParseBody>(call);
+  if (!body.ok()) return call.fail(body.error());
+  if (body->text.empty()) return call.fail(400, "Job spec is empty");
+  auto& streams = call.api().streams;
+  streams.parsers.spawn(
+      {.what = "parsing the job file",
+       .processor_time = kParseTime,
+       .elapsed_time = kParseElapsed,
+       .memory_bytes = kParseBytes},
+      streams.program, kParseJob, {core::to_compact_json(*body), call.api().self.region},
+      [call](net::isolate::Output json) { json.ok() ? call.ok(std::move(*json)) : call.fail(json.error()); });
 }
 
 }  // namespace agent::http

@@ -62,7 +62,29 @@ core::Error unknown_member(const std::string& where, std::string_view name, cons
                        (near.empty() ? "" : "; did you mean " + std::string(near) + "?"));
 }
 
+// In a body of the largest size each would have 64 bytes.
+constexpr std::size_t kListedObjectsMax = 65536;
+
+// In a list of objects, null stands for one with default values.
+std::size_t listed_objects(Value v) {
+  std::size_t count = 0;
+  if (v.kind() == Kind::object)
+    for (std::size_t i = 0; i < v.size(); ++i) count += listed_objects(v.member(i));
+  if (v.kind() == Kind::array)
+    for (std::size_t i = 0; i < v.size(); ++i) {
+      const auto element = v.element(i);
+      count += listed_objects(element) + (element.kind() == Kind::object || element.is_null() ? 1 : 0);
+    }
+  return count;
+}
+
 }  // namespace
+
+core::Status check_object_count(Value body) {
+  if (listed_objects(body) <= kListedObjectsMax) return core::ok_status();
+  return core::Error{core::Errc::too_large, "the lists in the request body exceed the limit of " +
+                                                std::to_string(kListedObjectsMax) + " objects"};
+}
 
 core::Status check_names(const Call& call, Value object, const Names& known, const std::string& where) {
   if (object.kind() != Kind::object) return core::ok_status();

@@ -21,7 +21,12 @@ using Names = std::vector<std::string_view>;
 core::Status check_names(const Call& call, core::json::Value object, const Names& known,
                          const std::string& where = "");
 
-// The same for a T and all objects in it. `idle`: other members of the body that are accepted and ignored.
+// Errc::too_large if the lists in the body have so many objects that decoding them would take far more memory
+// than the body itself.
+core::Status check_object_count(core::json::Value body);
+
+// The same as check_names() for a T and all objects in it. `idle`: other members of the body that are
+// accepted and ignored.
 template <class T>
 core::Status check_members(const Call& call, core::json::Value v, const Names& idle = {},
                            const std::string& where = "") {
@@ -51,6 +56,7 @@ core::Status check_members(const Call& call, core::json::Value v, const Names& i
 template <class T>
 core::Result<T> body_as(const Call& call, const Names& idle = {}) {
   TRY(const auto document, call.body());
+  TRY(check_object_count(document.root()));
   T out;
   TRY(core::decode(document.root(), out));
   TRY(check_members<T>(call, document.root(), idle));

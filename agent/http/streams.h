@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: MPL-2.0
 // Resources for answers that take long: one thread that reads from disks for all of them, one that
-// compresses, and connections that began as HTTP requests and now speak another protocol.
+// compresses, processes for what callers send, and connections that began as HTTP requests and now speak
+// another protocol.
 #pragma once
 
 #include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "core/base/id.h"
 #include "core/base/time.h"
+#include "net/isolate/pool.h"
 #include "net/tls/context.h"
 #include "net/uv/loop.h"
 #include "net/uv/stream.h"
@@ -20,9 +23,16 @@ namespace agent::http {
 
 struct Streams {
   explicit Streams(net::uv::Loop& on)
-      : loop(on), worker(on, {.name = "files"}), compressor(on, {.name = "gzip"}) {}
+      : loop(on),
+        worker(on, {.name = "files"}),
+        compressor(on, {.name = "gzip"}),
+        parsers(on, {.name = "parse", .holds = "job files"}),
+        checkers(on, {.name = "check", .holds = "large requests", .waiting_max = 252}) {}
   net::uv::Loop& loop;
   net::uv::Worker worker, compressor;
+  // See computations.h. Job files, which anybody may send without ACLs, do not hold up registrations.
+  net::isolate::Pool parsers, checkers;
+  std::string program;                // that these pools start; empty: they fork
   net::tls::ContextPtr other_agents;  // for requests to those that speak https; null: none are known
   // Connects to the HTTP API of a node over that node's connection to a server. Unset: there is no such way.
   std::function<void(const core::NodeId&, net::uv::Done<net::uv::Stream>)> tunnel;

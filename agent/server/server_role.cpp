@@ -25,7 +25,6 @@ using core::Error;
 
 // Memory for log entries that followers may still need.
 constexpr std::size_t kTailBytes = 16 * core::limits::kMiB;
-constexpr unsigned kReaders = 1;
 // A hand-over takes some round trips and a few syncs; one that takes longer will not succeed.
 constexpr core::Duration kStopPatience = std::chrono::seconds(2);
 
@@ -166,7 +165,7 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
       WrappingKeys::open({.loop = loop_, .env = env_, .driver = *driver_, .pool = *peers_, .wire = *wire_},
                          config.server.data_dir, logger.named("keyring")));
   secrets_ = std::make_unique<Secrets>(loop_, *driver_, *forwarder_, *wrapping_, logger.named("keyring"));
-  TRY(queries_, Queries::open(loop_, *driver_, *secrets_, rng.fork(), kReaders));
+  TRY(queries_, Queries::open(loop_, *driver_, *secrets_, rng.fork()));
   sql_ = std::make_unique<SqlQueries>(loop_, *driver_, *queries_);
   history_ = make_historian(loop_, env_, *driver_, *queries_, history, logger.named("history"));
   identities_ = std::make_unique<Identities>(loop_, *driver_, *queries_, *secrets_);

@@ -28,14 +28,12 @@ UPDATE temp.record SET doc = json_remove(doc, '$.MountOptions.MountFlags') WHERE
 
 }  // namespace
 
-core::Result<std::string> answer_sql(const std::string& path, std::string_view sql,
-                                     std::function<bool()> late) {
+core::Result<std::string> answer_sql(const std::string& path, std::string_view sql) {
   return select_as_json(path, sql,
                         {.application_id = kApplicationId,
                          .secrets = kSecretTables,
                          .rows_max = kSqlRowsMax,
-                         .bytes_max = kSqlBytesMax,
-                         .late = std::move(late)});
+                         .bytes_max = kSqlBytesMax});
 }
 
 }  // namespace store::state

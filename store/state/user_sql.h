@@ -2,7 +2,6 @@
 // An operator's own SQL on the state database or a snapshot: docs/state-queries.md.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 
@@ -11,7 +10,6 @@
 namespace store::state {
 
 // As select_as_json() in store/sqlite_select.h, without the secrets of the state.
-core::Result<std::string> answer_sql(const std::string& path, std::string_view sql,
-                                     std::function<bool()> late);
+core::Result<std::string> answer_sql(const std::string& path, std::string_view sql);
 
 }  // namespace store::state

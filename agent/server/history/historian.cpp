@@ -139,8 +139,7 @@ class Historian final : public History {
                                                      const Late& late) -> Result<std::string> {
                        TRY(auto* const replica, past.state_at(at, late));
                        TRY(replica->database());
-                       return answer_sql_within(replica->path(), sql, std::chrono::steady_clock::now(),
-                                                allowed);
+                       return answer_sql_within(replica->path(), sql, allowed);
                      });
   }
 

@@ -6,7 +6,6 @@
 #include "agent/server/queries/answer_from.h"
 #include "core/base/fields.h"
 #include "core/base/json_text.h"
-#include "core/server/dry_run.h"
 #include "core/server/service_answers.h"
 #include "core/server/view_answers.h"
 
@@ -55,6 +54,10 @@ std::optional<QueryAnswer> progress_in(const core::model::StateView& view, const
   return std::nullopt;
 }
 
+// Different reads that wait for a thread in one lane. Blocking queries that have woken are not refused: they
+// hold their memory already, and one change may wake more than these.
+constexpr std::size_t kReadsQueuedMax = 4096, kCostlyReadsQueuedMax = 1024;
+
 InTurns::Lane lane_of(const Query& query) {
   return query.min_index == 0 ? InTurns::plain : InTurns::blocking;
 }
@@ -69,18 +72,11 @@ core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store:
   return query.ask == Ask::service ? core::server::service_instances(view, query) : from_rows(db, query);
 }
 
-struct Queries::ReaderThread {
-  ReaderThread(net::uv::Loop& loop, store::Connection connection)
-      : db(std::make_shared<store::Connection>(std::move(connection))), worker(loop, {.name = "reader"}) {}
-  std::shared_ptr<store::Connection> db;  // shared with jobs under way on the worker
-  bool reading = false;                   // it is reading a list
-  net::uv::Worker worker;
-};
-
 struct Queries::ListRead {
   Query query;
   std::string question;
   std::vector<Ticket> askers;
+  std::optional<core::Result<QueryAnswer>> answer = {};  // set by the thread
 };
 
 // The driver calls on_leader during a step: queries go on when the timer fires.
@@ -90,6 +86,7 @@ Queries::Queries(net::uv::Loop& loop, ServerDriver& driver, Secrets& secrets, co
       secrets_(secrets),
       rng_(rng),
       reading_(rng_.fork()),
+      dry_runs_(loop),
       in_turns_(loop),
       kept_(loop),
       timer_(loop, [this] { act_on_due(); }) {
@@ -105,14 +102,11 @@ Queries::~Queries() {
 }
 
 core::Result<std::unique_ptr<Queries>> Queries::open(net::uv::Loop& loop, ServerDriver& driver,
-                                                     Secrets& secrets, core::Rng rng, unsigned readers) {
+                                                     Secrets& secrets, core::Rng rng) {
   std::unique_ptr<Queries> queries(new Queries(loop, driver, secrets, rng));
   TRY(auto own, store::state::open_reader(driver.state_path()));
   queries->own_ = std::make_unique<store::Connection>(std::move(own));
-  for (unsigned i = 0; i < readers; ++i) {
-    TRY(auto connection, store::state::open_reader(driver.state_path()));
-    queries->threads_.push_back(std::make_unique<ReaderThread>(loop, std::move(connection)));
-  }
+  TRY(queries->readers_, Readers::open(loop, driver.state_path()));
   return queries;
 }
 
@@ -202,10 +196,11 @@ void Queries::read(Ticket ticket) {
   if (auto found = progress_in(*driver_.view(), query)) return end_read(ticket, std::move(*found));
   if (query.ask == Ask::service)
     return in_turns_.run(lane_of(query), [this, ticket] { read_service(ticket); });
-  if (query.ask == Ask::job_plan) return plan(ticket, query);
+  if (query.ask == Ask::job_plan || query.ask == Ask::simulation || query.ask == Ask::rebalancing)
+    return dry_run(ticket, query);
   if (query.ask == Ask::record && query.kind == core::model::RecordKind::scheduler_config)
     return end_read(ticket, settings());
-  if (const auto answers = core::server::view_answer(query.ask)) return look_through(ticket, query, answers);
+  if (core::server::view_answer(query.ask) != nullptr) return read_list(ticket, query);
   if (query.ask == Ask::root_keys || query.ask == Ask::public_keys)
     return secrets_.keys(query, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
       end_read(ticket, std::move(keys));
@@ -225,7 +220,7 @@ void Queries::read_stored(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
   if (const auto begun = begin_view(); !begun.ok()) return end_read(ticket, begun.error());
   if (const auto* kept = kept_.find(*own_, query)) return end_read(ticket, *kept);
-  if (!single(query.ask) && !threads_.empty()) return read_list(ticket, query);
+  if (!single(query.ask)) return read_list(ticket, query);
   end_read(ticket, from_rows(*own_, query));
 }
 
@@ -237,88 +232,63 @@ void Queries::read_service(Ticket ticket) {
   const bool waits = !by_question_.empty() && by_question_.contains(question_of(query));
   const bool cheap =
       !waits && query.filter.empty() && view.services_named(query.ns, query.id).size() <= kInstancesOnLoopMax;
-  if (!cheap && !threads_.empty()) return read_list(ticket, query);
+  if (!cheap) return read_list(ticket, query);
   end_read(ticket, core::server::service_instances(view, query));
 }
 
 void Queries::read_list(Ticket ticket, const Query& query) {
   auto question = question_of(query) + (query.state ? to_string(query.state->index()) : "");
-  auto& read = by_question_[question];
-  if (!read) {
-    read = std::make_shared<ListRead>(ListRead{query, std::move(question), {}});
-    list_reads_.push_back(read);
-  }
-  read->askers.push_back(ticket);
-  start_list_reads();
+  if (const auto same = by_question_.find(question); same != by_question_.end())
+    return same->second->askers.push_back(ticket);
+  const bool costly = !query.filter.empty() || query.ask == Ask::fuzzy;
+  const auto lane = costly ? Readers::costly : Readers::plain;
+  const auto queued_max = costly ? kCostlyReadsQueuedMax : kReadsQueuedMax;
+  const bool woken = open_.at(ticket).answer.index != core::Index{};
+  if (!woken && readers_->waiting(lane) >= queued_max)
+    return end_read(ticket,
+                    core::Error{core::Errc::busy, "too many queries are waiting: the limit is " +
+                                                      std::to_string(queued_max) + "; try again later"});
+  const auto read = std::make_shared<ListRead>(ListRead{query, question, {ticket}});
+  by_question_.emplace(std::move(question), read);
+  readers_->submit(lane, {.begin = [this, read] { return begin_list_read(read); },
+                          .done = [this, read] { end_list_read(*read); }});
 }
 
-void Queries::start_list_reads() {
-  for (const auto& thread : threads_) {
-    if (list_reads_.empty()) return;
-    if (std::exchange(thread->reading, true)) continue;
-    const auto read = std::move(list_reads_.front());
-    list_reads_.pop_front();
-    by_question_.erase(read->question);
-    const auto submitted = thread->worker.submit(
-        [db = thread->db, view = read->query.state ? read->query.state : driver_.view(),
-         query = read->query] {
-          auto answer = answer_from(*view, *db, query);
-          if (answer.ok() && query.ask == Ask::allocs && !answer->next_token.empty()) answer->state = view;
-          return answer;
-        },
-        lifetime_.guard([this, thread = thread.get(), read](const core::Result<QueryAnswer>& answer) {
-          end_list_read(*thread, read, answer);
-        }));
-    if (!submitted.ok())
-      end_list_read(*thread, read, submitted.error());  // its queue is full of the thread's other work
-  }
+Readers::Work Queries::begin_list_read(const std::shared_ptr<ListRead>& read) {
+  by_question_.erase(read->question);
+  return [read, view = read->query.state ? read->query.state : driver_.view()](store::Connection& db) {
+    auto& answer = read->answer.emplace(answer_from(*view, db, read->query));
+    if (answer.ok() && read->query.ask == Ask::allocs && !answer->next_token.empty()) answer->state = view;
+  };
 }
 
-void Queries::end_list_read(ReaderThread& thread, const std::shared_ptr<ListRead>& read,
-                            const core::Result<QueryAnswer>& answer) {
-  thread.reading = false;
-  if (answer.ok()) kept_.keep(read->query, *answer);
-  start_list_reads();
-  for (const auto ticket : read->askers)
+void Queries::end_list_read(const ListRead& read) {
+  const auto& answer = *read.answer;
+  if (answer.ok()) kept_.keep(read.query, *answer);
+  for (const auto ticket : read.askers)
     in_turns_.run(lane_of(open_.at(ticket).query), [this, ticket, answer] { end_read(ticket, answer); });
 }
 
-void Queries::plan(Ticket ticket, const Query& query) {
-  const auto submitted = next_thread().worker.submit(
-      [view = driver_.view(), config = driver_.scheduler_config(), wish = query.wish, rng = rng_.fork(),
-       now = loop_.wall()]() -> core::Result<core::server::DryRunAnswer> {
-        TRY(auto decoded, core::from_json<core::server::DryRun>(wish));
-        return core::server::dry_run(*view, std::move(decoded), rng, now, config);
-      },
-      lifetime_.guard([this, ticket](core::Result<core::server::DryRunAnswer> planned) {
-        if (!planned.ok()) return end_read(ticket, planned.error());
-        QueryAnswer answer;
-        answer.json = std::make_shared<const std::string>(std::move(planned->json));
-        answer.index = planned->job_modify_index;
-        end_read(ticket, std::move(answer));
-      }));
-  if (!submitted.ok()) end_read(ticket, core::Error{core::Errc::busy, "too many queries are being answered"});
-}
-
-void Queries::look_through(Ticket ticket, const Query& query, ViewAnswer answers) {
-  const auto submitted =
-      next_thread().worker.submit([view = driver_.view(), query, answers] { return answers(*view, query); },
-                                  lifetime_.guard([this, ticket](core::Result<QueryAnswer> found) {
-                                    end_read(ticket, std::move(found));
-                                  }));
-  if (!submitted.ok()) end_read(ticket, core::Error{core::Errc::busy, "too many queries are being answered"});
+void Queries::dry_run(Ticket ticket, const Query& query) {
+  auto done = [this, ticket](core::Result<QueryAnswer> answer) { end_read(ticket, std::move(answer)); };
+  if (query.ask != Ask::job_plan) return dry_runs_.simulate(driver_.view(), query, std::move(done));
+  dry_runs_.plan(driver_.view(), query, driver_.scheduler_config(), rng_.fork(), std::move(done));
 }
 
 void Queries::count_jobs(core::Index known, std::size_t jobs_max,
                          net::uv::Done<std::optional<store::state::JobCounts>> done) {
-  auto& thread = next_thread();
-  const auto submitted = thread.worker.submit(
-      [db = thread.db, known, jobs_max] { return store::state::count_jobs(*db, known, jobs_max); },
-      lifetime_.guard([this, done](core::Result<std::optional<store::state::JobCounts>> read) {
-        if (!read.ok() && read.error().code == core::Errc::corrupt) driver_.state_damaged(read.error());
-        done(std::move(read));
-      }));
-  if (!submitted.ok()) done(core::Error{core::Errc::busy, "too many queries are being answered"});
+  // Shared with the job on the thread.
+  const auto read = std::make_shared<core::Result<std::optional<store::state::JobCounts>>>(core::Error{});
+  const Readers::Work count = [=](store::Connection& db) {
+    *read = store::state::count_jobs(db, known, jobs_max);
+  };
+  readers_->submit(Readers::plain, {.begin = [count] { return count; },
+                                    .done =
+                                        [this, read, done] {
+                                          if (!read->ok() && read->error().code == core::Errc::corrupt)
+                                            driver_.state_damaged(read->error());
+                                          done(std::move(*read));
+                                        }});
 }
 
 core::Status Queries::begin_view() {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Answers queries of the state. core/server/reading.h decides when; this reads: single objects on the loop,
-// lists on reader threads.
+// lists on reader threads (readers.h), plans and simulations in child processes (dry_runs.h).
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
@@ -8,7 +8,6 @@
 // memory.
 #pragma once
 
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,13 +15,14 @@
 #include <vector>
 
 #include "agent/server/keys/secrets.h"
+#include "agent/server/queries/dry_runs.h"
 #include "agent/server/queries/in_turns.h"
 #include "agent/server/queries/kept_answers.h"
+#include "agent/server/queries/readers.h"
 #include "agent/server/server_driver.h"
 #include "core/server/reading.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
-#include "net/uv/worker.h"
 #include "store/state/reader.h"
 
 namespace agent::server {
@@ -33,12 +33,12 @@ class Queries {
 
   // `driver` and `secrets` outlive this. The state database must exist and be readable.
   static core::Result<std::unique_ptr<Queries>> open(net::uv::Loop& loop, ServerDriver& driver,
-                                                     Secrets& secrets, core::Rng rng, unsigned readers);
+                                                     Secrets& secrets, core::Rng rng);
   ~Queries();
 
-  // Heeds Query::cancellation.
+  // Heeds Query::cancellation. Errc::busy: too many reads are waiting for a thread.
   void ask(core::server::Query query, Done done);
-  // Counts the jobs in this server's database, on a reader thread; see store/state/reader.h. Errc::busy.
+  // Counts the jobs in this server's database, on a reader thread; see store/state/reader.h.
   void count_jobs(core::Index known, std::size_t jobs_max,
                   net::uv::Done<std::optional<store::state::JobCounts>> done);
   // Reads nothing; answers once this server has applied all writes that were acknowledged before the call.
@@ -57,7 +57,6 @@ class Queries {
     bool blocked = false;              // it was read, and only its watch refers to it
     bool cancelled = false;            // it ends after the read that is under way
   };
-  struct ReaderThread;
   struct ListRead;  // for all callers with the same query
 
   Queries(net::uv::Loop& loop, ServerDriver& driver, Secrets& secrets, core::Rng rng);
@@ -79,15 +78,9 @@ class Queries {
   void read_stored(Ticket ticket);
   void read_service(Ticket ticket);
   void read_list(Ticket ticket, const core::server::Query& query);
-  void start_list_reads();
-  void end_list_read(ReaderThread& thread, const std::shared_ptr<ListRead>& read,
-                     const core::Result<core::server::QueryAnswer>& answer);
-  void plan(Ticket ticket, const core::server::Query& query);
-  // A function that answers a query from the state in memory.
-  using ViewAnswer = core::Result<core::server::QueryAnswer> (*)(const core::model::StateView&,
-                                                                 const core::server::Query&);
-  void look_through(Ticket ticket, const core::server::Query& query, ViewAnswer answers);
-  ReaderThread& next_thread() { return *threads_[next_thread_++ % threads_.size()]; }
+  Readers::Work begin_list_read(const std::shared_ptr<ListRead>& read);
+  void end_list_read(const ListRead& read);
+  void dry_run(Ticket ticket, const core::server::Query& query);
   void end_read(Ticket ticket, core::Result<core::server::QueryAnswer> answer);
   void finish(Ticket ticket, core::Result<core::server::QueryAnswer> answer);
   // All reads on the loop between two writes of the database share one transaction: locking and unlocking the
@@ -104,10 +97,10 @@ class Queries {
   std::unordered_map<Ticket, Asked> open_;
   std::unique_ptr<store::Connection> own_;  // used on the loop
   std::optional<store::Transaction> view_;  // a read transaction on own_
-  std::vector<std::unique_ptr<ReaderThread>> threads_;
-  std::size_t next_thread_ = 0;
-  std::deque<std::shared_ptr<ListRead>> list_reads_;  // waiting for a thread; shared with the job on it
-  std::unordered_map<std::string, std::shared_ptr<ListRead>> by_question_;  // those in list_reads_
+  // Those that wait for a thread; shared with the job on it.
+  std::unordered_map<std::string, std::shared_ptr<ListRead>> by_question_;
+  std::unique_ptr<Readers> readers_;
+  DryRuns dry_runs_;
   InTurns in_turns_;
   KeptAnswers kept_;
   net::uv::Timer timer_;

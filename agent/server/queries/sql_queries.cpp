@@ -3,18 +3,44 @@
 
 #include <utility>
 
+#include "core/base/limits.h"
 #include "store/state/user_sql.h"
 
 namespace agent::server {
+namespace {
 
-core::Result<std::string> answer_sql_within(const std::string& path, std::string_view sql,
-                                            std::chrono::steady_clock::time_point begun,
+// Sixteen values of the largest size. Large sorts go to temporary files.
+constexpr std::size_t kSqlMemoryBytes = 256 * core::limits::kMiB;
+
+// The processor time ends the child even if its parent is stopped.
+net::isolate::Limits sql_limits(core::Duration allowed) {
+  return {.what = "the statement",
+          .processor_time = allowed + std::chrono::seconds(1),
+          .elapsed_time = allowed,
+          .memory_bytes = kSqlMemoryBytes};
+}
+
+net::isolate::Output run_sql(const net::isolate::Arguments& arguments) {
+  auto rows = store::state::answer_sql(arguments.at(0), arguments.at(1));
+  if (rows.ok() || rows.error().code != core::Errc::too_large) return rows;
+  return core::invalid("the statement exceeded its limit of " +
+                       std::to_string(kSqlMemoryBytes / core::limits::kMiB) + " MiB of memory");
+}
+
+// The caller chose the statement and its time, so running out of that is the caller's mistake.
+net::isolate::Output timeout_as_invalid(net::isolate::Output rows) {
+  if (rows.ok() || rows.error().code != core::Errc::timeout) return rows;
+  return core::invalid(rows.error().detail);
+}
+
+}  // namespace
+
+const net::isolate::Function kSqlFunction{"sql", run_sql};
+
+core::Result<std::string> answer_sql_within(const std::string& path, const std::string& sql,
                                             core::Duration allowed) {
-  auto answer =
-      store::state::answer_sql(path, sql, [=] { return std::chrono::steady_clock::now() - begun > allowed; });
-  if (!answer.ok() && answer.error().code == core::Errc::timeout)
-    return core::invalid("the statement did not end within " + core::format_duration(allowed));
-  return answer;
+  return timeout_as_invalid(net::isolate::run_spawned(sql_limits(allowed), net::isolate::kThisProgram,
+                                                      kSqlFunction.name, {path, sql}));
 }
 
 void SqlQueries::ask(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {
@@ -30,13 +56,8 @@ void SqlQueries::ask(std::string sql, bool stale, core::Duration allowed, net::u
 }
 
 void SqlQueries::run(const std::string& sql, core::Duration allowed, const net::uv::Done<std::string>& done) {
-  constexpr std::size_t kWaitingMax = 8;
-  if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "sql", .queue_max = kWaitingMax});
-  const auto submitted =
-      worker_->submit([path = driver_.state_path(), sql, begun = std::chrono::steady_clock::now(),
-                       allowed] { return answer_sql_within(path, sql, begun, allowed); },
-                      done);
-  if (!submitted.ok()) done(core::Error{core::Errc::busy, "too many SQL statements are waiting"});
+  pool_.spawn(sql_limits(allowed), net::isolate::kThisProgram, kSqlFunction, {driver_.state_path(), sql},
+              [done](net::isolate::Output rows) { done(timeout_as_invalid(std::move(rows))); });
 }
 
 }  // namespace agent::server

@@ -1,38 +1,40 @@
 // SPDX-License-Identifier: MPL-2.0
-// Runs the SQL of operators on this server's database, one statement at a time. It has a thread of its own,
-// so that a slow statement delays no other query.
+// Runs the SQL of operators on this server's database. SQLite cannot be interrupted inside a function such as
+// instr or LIKE, so each statement runs in a process of its own (net/isolate), and several run at a time.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "agent/server/queries/queries.h"
+#include "net/isolate/pool.h"
 
 namespace agent::server {
 
-// Runs the statement on a file until the deadline, on the calling thread; see store/state/user_sql.h.
-// Errc::invalid if `allowed` has passed since `begun`.
-core::Result<std::string> answer_sql_within(const std::string& path, std::string_view sql,
-                                            std::chrono::steady_clock::time_point begun,
+// Takes the path of a database and a statement; see store/state/user_sql.h.
+extern const net::isolate::Function kSqlFunction;
+
+// Runs the statement on a file, and blocks until it ends. Errc::invalid if that takes longer than `allowed`.
+core::Result<std::string> answer_sql_within(const std::string& path, const std::string& sql,
                                             core::Duration allowed);
 
 class SqlQueries {
  public:
   // `driver` and `queries` outlive this.
   SqlQueries(net::uv::Loop& loop, ServerDriver& driver, Queries& queries)
-      : loop_(loop), driver_(driver), queries_(queries) {}
+      : driver_(driver),
+        queries_(queries),
+        pool_(loop, {.name = "sql", .holds = "SQL statements", .running_max = 4, .waiting_max = 28}) {}
 
-  // Unless `stale`, the statement sees all writes that were acknowledged before. Waiting for the thread
+  // Unless `stale`, the statement sees all writes that were acknowledged before. Waiting for its turn
   // counts towards `allowed`. Errc::busy: too many are waiting.
   void ask(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done);
 
  private:
   void run(const std::string& sql, core::Duration allowed, const net::uv::Done<std::string>& done);
 
-  net::uv::Loop& loop_;
   ServerDriver& driver_;
   Queries& queries_;
-  std::optional<net::uv::Worker> worker_;  // started for the first statement
+  net::isolate::Pool pool_;
   net::uv::Lifetime lifetime_;
 };
 

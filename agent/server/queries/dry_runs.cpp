@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/queries/dry_runs.h"
+
+#include <utility>
+
+#include "core/base/integer.h"
+#include "core/base/limits.h"
+#include "core/server/dry_run.h"
+#include "core/server/view_answers.h"
+
+namespace agent::server {
+namespace {
+
+// Placing 100,000 instances on 10,000 nodes takes about a second. A simulation may schedule every job.
+constexpr core::Duration kPlanTime = std::chrono::seconds(10), kSimulationTime = std::chrono::seconds(30);
+constexpr core::Duration kDryRunElapsed = std::chrono::minutes(2);
+constexpr std::size_t kDryRunBytes = 1024 * core::limits::kMiB;
+
+net::isolate::Limits dry_run_limits(std::string what, core::Duration processor_time) {
+  return {.what = std::move(what),
+          .processor_time = processor_time,
+          .elapsed_time = kDryRunElapsed,
+          .memory_bytes = kDryRunBytes};
+}
+
+// The child sends the JSON, a newline and the index.
+std::string with_index(std::string json, core::Index index) {
+  return std::move(json) + "\n" + std::to_string(index.value);
+}
+
+net::isolate::Pool::Done unpacking(DryRuns::Done done) {
+  return [done = std::move(done)](net::isolate::Output output) {
+    if (!output.ok()) return done(output.error());
+    const auto end = output->rfind('\n');
+    core::server::QueryAnswer answer;
+    answer.index.value = core::parse_integer<std::uint64_t>(output->substr(end + 1)).value_or(0);
+    output->resize(end);
+    answer.json = std::make_shared<const std::string>(std::move(*output));
+    done(std::move(answer));
+  };
+}
+
+}  // namespace
+
+DryRuns::DryRuns(net::uv::Loop& loop)
+    : loop_(loop),
+      plans_(loop, {.name = "plan", .holds = "plans", .running_max = 4, .waiting_max = 252}),
+      simulations_(loop, {.name = "simulate", .holds = "simulations", .running_max = 2, .waiting_max = 14}) {}
+
+void DryRuns::plan(View view, const core::server::Query& query, core::model::SchedulerConfig config,
+                   core::Rng rng, Done done) {
+  plans_.fork(
+      dry_run_limits("planning the job", kPlanTime),
+      [view = std::move(view), config = std::move(config), json = query.wish, rng,
+       now = loop_.wall()](const net::isolate::Service&) -> net::isolate::Output {
+        TRY(auto request, core::from_json<core::server::DryRun>(json));
+        TRY(auto planned, core::server::dry_run(*view, std::move(request), rng, now, config));
+        return with_index(std::move(planned.json), planned.job_modify_index);
+      },
+      unpacking(std::move(done)));
+}
+
+void DryRuns::simulate(View view, const core::server::Query& query, Done done) {
+  simulations_.fork(
+      dry_run_limits("the simulation", kSimulationTime),
+      [view = std::move(view), query](const net::isolate::Service&) -> net::isolate::Output {
+        TRY(const auto answer, core::server::view_answer(query.ask)(*view, query));
+        return with_index(*answer.json, answer.index);
+      },
+      unpacking(std::move(done)));
+}
+
+}  // namespace agent::server
