@@ -284,7 +284,8 @@ core::Status ClientRole::connect(const config::Config& config, Lent& lent, const
   if (own) credentials_ = std::make_shared<net::secure::Credentials>(*own);
   TRY(auto home, HomeCluster::open(env_, config.client.state_dir, std::move(lent.own_cluster), log_));
   link_ = std::make_unique<ServerLink>(
-      loop_, config.region, own ? credentials_ : std::move(lent.own_server), std::move(home), rng,
+      loop_, config.region, own ? credentials_ : std::move(lent.own_server), std::move(lent.rpc_tls),
+      std::move(home), rng,
       [this](core::client::Input input) {
         hear(input);
         driver_->tell(std::move(input));

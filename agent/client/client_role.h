@@ -44,6 +44,7 @@ class ClientRole {
     std::shared_ptr<const net::secure::Credentials> own_server;
     HomeCluster::OwnServer own_cluster = {};                  // empty: this agent has no server
     std::function<net::tls::ContextPtr()> other_agents = {};  // for requests to those that speak https
+    std::shared_ptr<const net::rpc::Tls> rpc_tls = {};        // null: RPC never uses TLS
   };
   static core::Result<std::unique_ptr<ClientRole>> start(net::uv::Loop& loop, const config::Config& config,
                                                          Lent lent,

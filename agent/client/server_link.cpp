@@ -35,11 +35,13 @@ void add(const std::vector<net::uv::Address>& more, std::vector<net::uv::Address
 
 net::rpc::PoolOptions pool_options(const std::string& region,
                                    std::shared_ptr<const net::secure::Credentials> credentials,
+                                   std::shared_ptr<const net::rpc::Tls> tls,
                                    const net::rpc::Dispatcher& dispatcher, net::rpc::Vet vet) {
   net::rpc::PoolOptions options;
   options.vet = std::move(vet);
   options.dispatcher = &dispatcher;
   options.credentials = std::move(credentials);
+  options.tls = std::move(tls);
   // Often there is only one server, so reconnect soon after it returns. core::client spreads the requests of
   // many clients.
   options.backoff_max = std::chrono::seconds(3);
@@ -54,8 +56,9 @@ net::rpc::PoolOptions pool_options(const std::string& region,
 }  // namespace
 
 ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
-                       std::shared_ptr<const net::secure::Credentials> credentials, HomeCluster home,
-                       core::Rng rng, Tell tell, core::Logger logger)
+                       std::shared_ptr<const net::secure::Credentials> credentials,
+                       std::shared_ptr<const net::rpc::Tls> tls, HomeCluster home, core::Rng rng, Tell tell,
+                       core::Logger logger)
     : loop_(loop),
       rng_(rng.fork()),
       tell_(std::move(tell)),
@@ -65,7 +68,7 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
       home_(std::move(home)),
       vetted_for_(home_.id()),
       pool_(loop,
-            pool_options(region, std::move(credentials), dispatcher_,
+            pool_options(region, std::move(credentials), std::move(tls), dispatcher_,
                          [this](net::rpc::Connection& server, const auto& done) { vet(server, done); }),
             rng),
       rounds_(loop, pool_, rng_.fork(), logger) {

@@ -38,10 +38,11 @@ class ServerLink {
  public:
   using Tell = std::function<void(core::client::Input)>;
 
-  // `credentials` null: connections are not encrypted.
+  // `credentials` null: the client has no key. `tls` null: connections never use TLS.
   ServerLink(net::uv::Loop& loop, std::string region,
-             std::shared_ptr<const net::secure::Credentials> credentials, HomeCluster home, core::Rng rng,
-             Tell tell, core::Logger logger);
+             std::shared_ptr<const net::secure::Credentials> credentials,
+             std::shared_ptr<const net::rpc::Tls> tls, HomeCluster home, core::Rng rng, Tell tell,
+             core::Logger logger);
 
   // Sets the node that is registered, and whose id and secret are sent with requests.
   void set_node(core::model::Node node) { node_ = std::move(node); }
