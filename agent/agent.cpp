@@ -78,6 +78,8 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
   TRY(agent->certificates_, load_certificates(config));
   if (const auto& why = agent->certificates_.unusable)
     LOG(logger, warn, "cannot set up HTTPS requests to other agents", {"error", *why});
+  TRY(agent->rpc_tls_->settings, load_rpc_tls(config));
+  agent->warn_of(config.tls);
   TRY(agent->start_audit());
   TRY(agent->start_roles(std::move(on_failed)));
   TRY(agent->start_http());
@@ -85,6 +87,10 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
   agent->start_discovery();
   telemetry.collect_with([self = agent.get()] { self->set_gauges(); });
   return agent;
+}
+
+void Agent::warn_of(const config::Tls& tls) {
+  for (const auto& sentence : tls_warnings(tls)) LOG(log_, warn, sentence);
 }
 
 void Agent::set_gauges() {
@@ -96,10 +102,13 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
   if (config_.client.enabled)
     for (const auto& path : {config_.data_dir, config_.client.alloc_dir}) make_passable(path);
   if (config_.server.enabled) {
-    auto started =
-        server::ServerRole::start(loop_, config_, telemetry_.registry(), {.on_failed = on_failed}, log_);
+    auto started = server::ServerRole::start(loop_, config_, telemetry_.registry(),
+                                             {.on_failed = on_failed, .tls = rpc_tls_}, log_);
     if (!started.ok()) return core::within("server setup failed", std::move(started).error());
     server_ = std::move(*started);
+  } else {
+    // A client has a key only if it was given one for RPC, so the key vouches for servers without TLS.
+    rpc_tls_->key_suffices = [](net::rpc::Role) { return true; };
   }
   if (config_.client.enabled) {
     auto started = client::ClientRole::start(
@@ -107,7 +116,8 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
         {.metrics = telemetry_.registry(),
          .own_server = server_ ? server_->credentials() : nullptr,
          .own_cluster = [this] { return server_ ? server_->cluster_id() : std::string(); },
-         .other_agents = [this] { return certificates_.other_agents; }},
+         .other_agents = [this] { return certificates_.other_agents; },
+         .rpc_tls = rpc_tls_},
         on_failed, log_);
     if (!started.ok()) return core::within("client setup failed", std::move(started).error());
     client_ = std::move(*started);
@@ -417,7 +427,12 @@ void Agent::stop(std::function<void()> done) {
 }
 
 core::Status Agent::reload(const config::Config& fresh) {
+  auto same_agent = config_;  // its role and region change only with a restart
+  same_agent.tls = fresh.tls;
+  TRY(auto rpc_tls, load_rpc_tls(same_agent));
   TRY(reload_certificates(fresh));
+  rpc_tls_->settings = std::move(rpc_tls);
+  warn_of(fresh.tls);
   if (server_) server_->reload(fresh);
   if (client_) client_->reload(fresh);
   return core::ok_status();

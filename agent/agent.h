@@ -69,6 +69,7 @@ class Agent {
   void start_tunnels(net::http::ServerOptions options);
   void start_task_api(net::http::ServerOptions options);
   core::Status start_dns();
+  void warn_of(const config::Tls& tls);
   core::Status reload_certificates(const config::Config& fresh);
   void start_relay();
   void start_discovery();
@@ -85,6 +86,7 @@ class Agent {
   core::Logger log_;
   metrics::Telemetry& telemetry_;
   Certificates certificates_;
+  std::shared_ptr<net::rpc::Tls> rpc_tls_ = std::make_shared<net::rpc::Tls>();  // shared with all connections
   // Null: none is written. Shared only so that requests, which may outlive the agent, can hold a weak_ptr.
   // Before the halves, so that it gets the requests that they drop when they end.
   std::shared_ptr<AuditFile> audit_;

@@ -69,8 +69,6 @@ constexpr Unused kUnused[] = {
     UNUSED("telemetry.circonus_*", telemetry.circonus, "nothing is sent to Circonus"),
     UNUSED("telemetry.datadog_address", telemetry.datadog_address, "use telemetry.statsd_address, which a Datadog agent reads too"),
     UNUSED("telemetry.datadog_tags", telemetry.datadog_tags, "no tags are sent"),
-    UNUSED("tls.rpc", tls.rpc, "RPC is encrypted with the keys server.encrypt and client.rpc_key, not with certificates"),
-    UNUSED("tls.rpc_upgrade_mode", tls.rpc_upgrade_mode, "RPC needs no certificates"),
     {"vault.allow_unauthenticated = false", [](const Config& c) { return c.vault.allow_unauthenticated == false; },
      "jobs bring no tokens of Vault here: who may register jobs may use the policies that they name"},
 };

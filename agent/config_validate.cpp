@@ -304,6 +304,13 @@ Status check_dns(const Dns& d) {
 }
 
 Status check_tls(const Tls& t) {
+  if (t.rpc && (t.ca_file.empty() || t.cert_file.empty() || t.key_file.empty()))
+    return broken(
+        "tls.rpc needs an authority and a certificate: tls.ca_file, tls.cert_file and tls.key_file");
+  if (t.verify_https_client && !t.http)
+    return broken("tls.verify_https_client needs tls.http: without it the HTTP port asks for no certificate");
+  if (t.verify_server_hostname && !t.http && t.ca_file.empty())
+    return broken("tls.verify_server_hostname needs tls.rpc or tls.http: without them no name is verified");
   if (!t.http) return Unit{};
   if (t.cert_file.empty() || t.key_file.empty())
     return broken("tls.http needs a certificate: tls.cert_file and tls.key_file");
@@ -347,11 +354,16 @@ std::optional<std::string> unprotected(const Config& c, bool keyring) {
   const auto bound = [&](const std::string& specific) {
     return beyond_this_host(specific.empty() ? c.bind_addr : specific);
   };
+  if (c.tls.rpc && !c.tls.rpc_upgrade_mode) {
+    if (!c.server.enabled || !c.server.encrypt.empty() || keyring || !bound(c.addresses.serf))
+      return std::nullopt;
+    return "no server.encrypt key is set: whoever reaches the gossip port can read and disturb the list of "
+           "members, though not join the cluster";
+  }
   if (c.server.enabled && c.server.encrypt.empty() && !keyring &&
       (bound(c.addresses.rpc) || bound(c.addresses.serf)))
     return "no server.encrypt key is set: whoever reaches the RPC or gossip port can pose as a member of the "
-           "cluster" +
-           std::string(c.tls.rpc ? " (tls.rpc does not change this: RPC has keys of its own)" : "");
+           "cluster";
   if (c.client.enabled && !c.server.enabled && c.client.rpc_key.empty() && bound(c.addresses.http))
     return "no client.rpc_key is set: whoever is between this client and its servers can pose as either";
   return std::nullopt;

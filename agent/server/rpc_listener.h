@@ -29,6 +29,8 @@ class RpcListener {
   void servers_changed();
   // The connection on which the node has subscribed to its allocations last; null if there is none.
   net::rpc::Connection* connection_of(const core::NodeId& node);
+  // Call when the TLS settings have changed.
+  void close_unfit() { server_->close_unfit(); }
   std::size_t connections() const { return server_->connections(); }
 
  private:

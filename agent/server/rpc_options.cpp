@@ -42,18 +42,20 @@ std::shared_ptr<net::secure::Credentials> server_credentials(
               : nullptr;
 }
 
-net::rpc::PoolOptions peer_options(const config::Config& config, Credentials credentials) {
+net::rpc::PoolOptions peer_options(const config::Config& config, const Protection& protection) {
   net::rpc::PoolOptions options;
-  options.credentials = std::move(credentials);
+  options.credentials = protection.keys;
+  options.tls = protection.tls;
   options.hello = own_hello(config);
   options.backoff_max = kPeerBackoffMax;
   options.dial_timeout = kPeerDialTimeout;
   return options;
 }
 
-net::rpc::ServerOptions listener_options(const config::Config& config, Credentials credentials) {
+net::rpc::ServerOptions listener_options(const config::Config& config, const Protection& protection) {
   net::rpc::ServerOptions options;
-  options.credentials = std::move(credentials);
+  options.credentials = protection.keys;
+  options.tls = protection.tls;
   options.hello = own_hello(config);
   options.connections_per_address_max =
       static_cast<std::size_t>(config.limits.rpc_max_conns_per_client.value_or(100));
@@ -63,8 +65,8 @@ net::rpc::ServerOptions listener_options(const config::Config& config, Credentia
   return options;
 }
 
-net::rpc::PoolOptions neighbour_options(const config::Config& config, Credentials credentials) {
-  auto options = peer_options(config, std::move(credentials));
+net::rpc::PoolOptions neighbour_options(const config::Config& config, const Protection& protection) {
+  auto options = peer_options(config, protection);
   options.hello.role = net::rpc::Role::neighbour;
   return options;
 }

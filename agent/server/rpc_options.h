@@ -19,11 +19,15 @@ net::uv::Address rpc_address(const config::Config& config);
 std::string advertised_rpc(const config::Config& config);
 // What a server with these keys proves its identity with; null without keys: RPC is not encrypted.
 std::shared_ptr<net::secure::Credentials> server_credentials(const std::optional<net::secure::Keyring>& keys);
-using Credentials = std::shared_ptr<const net::secure::Credentials>;
+// How connections are authenticated.
+struct Protection {
+  std::shared_ptr<const net::secure::Credentials> keys;  // null: the cluster has no key
+  std::shared_ptr<const net::rpc::Tls> tls;
+};
 // For the port to which clients and other servers connect.
-net::rpc::ServerOptions listener_options(const config::Config& config, Credentials credentials);
+net::rpc::ServerOptions listener_options(const config::Config& config, const Protection& protection);
 // For connections to servers of this region, and of other regions.
-net::rpc::PoolOptions peer_options(const config::Config& config, Credentials credentials);
-net::rpc::PoolOptions neighbour_options(const config::Config& config, Credentials credentials);
+net::rpc::PoolOptions peer_options(const config::Config& config, const Protection& protection);
+net::rpc::PoolOptions neighbour_options(const config::Config& config, const Protection& protection);
 
 }  // namespace agent::server

@@ -87,12 +87,21 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
       open_keyring(role->env_, config.server.data_dir, config.server.encrypt.text, logger.named("keyring")));
   TRY(const auto rpc_keys, config::rpc_keys(config, role->keys_));
   role->credentials_ = server_credentials(rpc_keys);
+  role->tls_ = hooks.tls;
+  hooks.tls->key_suffices = [self = role.get()](net::rpc::Role peer) { return self->key_suffices(peer); };
   role->follows_keyring_ = config.server.rpc_key.empty();
   role->start_raft(config, std::move(recovered), Meters(metrics), rng, logger, hooks.on_failed);
   TRY(role->start_services(config, history, metrics, rng, logger));
   TRY(role->listen(config, rng, logger));
   TRY(role->start_gossip(config, advertised_rpc(config), rng.fork(), logger, std::move(hooks.on_failed)));
   return role;
+}
+
+bool ServerRole::key_suffices(net::rpc::Role role) {
+  const bool founded = !driver_->cluster_id().empty();
+  if (role == net::rpc::Role::client)
+    return key_admission_.admits_client(*driver_->view(), founded, loop_.now());
+  return core::server::KeyAdmission::admits_server(*driver_->view(), founded);
 }
 
 void ServerRole::start_raft(const config::Config& config, Recovered recovered, Meters meters, core::Rng& rng,
@@ -110,7 +119,7 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
   if (recovered.fresh && config.server.bootstrap_expect == 1)
     options.bootstrap.peers = {{.id = recovered.id, .address = advertised, .voter = true}};
   const auto state_path = recovered.state_path;
-  auto to_peers = peer_options(config, credentials_);
+  auto to_peers = peer_options(config, protection());
   to_peers.vet = [this](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
     formation_->vet(server, done);
   };
@@ -190,9 +199,9 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
 
 core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, const core::Logger& logger) {
   tunnels_ =
-      std::make_unique<NodeTunnels>(loop_, peer_options(config, credentials_), rng.fork(), tunnel_hooks());
+      std::make_unique<NodeTunnels>(loop_, peer_options(config, protection()), rng.fork(), tunnel_hooks());
   TRY(listener_, RpcListener::listen(
-                     loop_, rpc_address(config), listener_options(config, credentials_), *service_,
+                     loop_, rpc_address(config), listener_options(config, protection()), *service_,
                      [this](net::rpc::Dispatcher& dispatcher) {
                        wire_->serve(dispatcher);
                        forwarder_->serve(dispatcher);
@@ -221,14 +230,14 @@ core::Status ServerRole::start_gossip(const config::Config& config, const std::s
   schedulers_ = config::Schedulers::of(config.server);
   look_for_schedulers();
   start_keyrings(config, logger.named("keyring"));
-  regions_ = std::make_unique<Regions>(loop_, *gossip_, region_, neighbour_options(config, credentials_),
+  regions_ = std::make_unique<Regions>(loop_, *gossip_, region_, neighbour_options(config, protection()),
                                        rng.fork());
   if (const auto authority = config::authority_of(config); !authority.empty())
     replicator_ = std::make_unique<Replicator>(
         loop_, *driver_, *forwarder_, *regions_,
         Replicator::Options{authority, config.acl.replication_token.text}, logger.named("replication"));
-  departures_ = std::make_unique<Departures>(loop_, *driver_, *gossip_, logger.named("server"));
-  autopilot_ = std::make_unique<Autopilot>(loop_, *driver_, *gossip_, autopilot_config(config),
+  departures_ = std::make_unique<Departures>(loop_, *driver_, *gossip_, *tls_, logger.named("server"));
+  autopilot_ = std::make_unique<Autopilot>(loop_, *driver_, *gossip_, *tls_, autopilot_config(config),
                                            heartbeat_interval(config), logger.named("autopilot"));
   membership_->report_with([this] { return autopilot_->report(); });
   autopilot_->look();
@@ -274,6 +283,7 @@ void ServerRole::start_keyrings(const config::Config& config, const core::Logger
 }
 
 void ServerRole::reload(const config::Config& fresh) {
+  listener_->close_unfit();
   if (replicator_) replicator_->use_token(fresh.acl.replication_token.text);
   const auto* gossip = gossip_->keys();
   const auto keys = config::rpc_keys(fresh, gossip ? std::optional(*gossip) : std::nullopt);
@@ -343,7 +353,8 @@ void ServerRole::on_members(const std::vector<core::gossip::MemberEvent>& events
     const auto server = server_in(event.member);
     if (!server || server->region != region_ || server->id == id_) continue;
     if (event.change == Change::joined || event.change == Change::updated) {
-      wire_->heard(server->id, server->rpc_address());
+      // With certificates, an address counts only when the server there has confirmed it in its greeting.
+      if (!tls_->settings.required()) wire_->heard(server->id, server->rpc_address());
       formation_->add(server->rpc_address());
     }
     if (event.change == Change::left || event.change == Change::reaped)
@@ -363,13 +374,36 @@ void ServerRole::look_for_schedulers() {
   driver_->schedulers_missing(std::move(missing));
 }
 
+// Where the leader does not believe gossip (departures.h), it is asked over RPC.
+void ServerRole::force_leave(const std::string& name, bool prune) {
+  const auto* member = gossip_->members().find(name);
+  const auto server = member != nullptr && !member->lives() ? server_in(*member) : std::nullopt;
+  gossip_->force_leave(name, prune);
+  if (!tls_->settings.required() || !server || driver_->configuration().find(server->id) == nullptr) return;
+  bool lives = false;  // under another name
+  gossip_->members().for_each([&](const core::gossip::Member& other) {
+    if (const auto tags = server_in(other)) lives = lives || (tags->id == server->id && other.lives());
+  });
+  if (lives) return;
+  membership_->remove({.which = {.id = server->id, .address = {}}, .passed_on = false},
+                      lifetime_.guard([this, name](const core::Status& removed) {
+                        if (!removed.ok())
+                          LOG(log_, warn, "cannot remove a server that was forced to leave", {"name", name},
+                              {"error", removed.error()});
+                      }));
+}
+
 void ServerRole::leave(std::function<void()> done) {
   formation_->leave();
   const auto goodbye = [this, done = std::move(done)](const core::Result<core::Unit>&) {
     gossip_->leave(done);
   };
   const auto& configuration = driver_->configuration();
-  if (!configuration.is_voter(id_) || configuration.voters() == 1) return goodbye(core::Unit{});
+  // The leader removes a server without a vote when gossip says that it left, if it believes gossip.
+  const bool asks = configuration.is_voter(id_)
+                        ? configuration.voters() > 1
+                        : tls_->settings.required() && configuration.find(id_) != nullptr;
+  if (!asks) return goodbye(core::Unit{});
   membership_->remove({.which = {.id = id_, .address = {}}, .passed_on = false}, lifetime_.guard(goodbye));
 }
 

@@ -34,8 +34,10 @@
 #include "agent/server/repair/lender.h"
 #include "agent/server/repair/log_repair.h"
 #include "agent/server/rpc_listener.h"
+#include "agent/server/rpc_options.h"
 #include "agent/server/rpc_service.h"
 #include "agent/server/server_driver.h"
+#include "core/server/key_admission.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 #include "store/env_posix.h"
@@ -52,6 +54,8 @@ class ServerRole {
  public:
   struct Hooks {
     std::function<void(const core::Error&)> on_failed;  // this server cannot continue
+    // The agent's, not null. The server sets its `key_suffices`.
+    std::shared_ptr<net::rpc::Tls> tls;
   };
 
   // Errors name the cause: who uses the directory, what is damaged, which port is in use. `metrics`
@@ -77,15 +81,19 @@ class ServerRole {
     joins_->join(addresses, std::move(done));
   }
   // Applies the settings in `fresh` that can change at run time: the keys of RPC, the token of replication.
+  // Closes the connections that the agent's TLS settings no longer admit.
   void reload(const config::Config& fresh);
   // Takes the new advertised addresses from `config` and announces them.
   void move(const config::Config& config);
   // Empty before the first leader has created it.
   const std::string& cluster_id() const { return driver_->cluster_id(); }
-  void force_leave(const std::string& name, bool prune) { gossip_->force_leave(name, prune); }
-  // The leader's autopilot; with `stale` this server's, which knows its settings but not how others do.
+  // Marks a member of gossip as left. If it has failed, it loses its vote too.
+  void force_leave(const std::string& name, bool prune);
+  // The leader's autopilot; with `stale` this server's, which knows the stored settings but not how others
+  // do. While none are stored, those in the leader's configuration count, which only it knows.
   void autopilot(bool stale, net::uv::Done<core::server::AutopilotReport> done) {
-    stale ? done(autopilot_->report()) : membership_->report({}, std::move(done));
+    const bool knows = !has_leader() || driver_->view()->record(core::server::kAutopilotRecord) != nullptr;
+    stale&& knows ? done(autopilot_->report()) : membership_->report({}, std::move(done));
   }
   History& history() { return *history_; }
   SqlQueries& sql() { return *sql_; }
@@ -131,6 +139,8 @@ class ServerRole {
   void on_members(const std::vector<core::gossip::MemberEvent>& events);
   void look_for_schedulers();
   void stopped();
+  Protection protection() const { return {credentials_, tls_}; }
+  bool key_suffices(net::rpc::Role role);
 
   ServerGauges gauges_;
   store::PosixEnv env_;
@@ -140,6 +150,8 @@ class ServerRole {
   std::set<std::string> schedulers_missing_;               // on all servers of the region
   std::optional<net::secure::Keyring> keys_;               // moved to gossip when that starts
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: the cluster has no key
+  std::shared_ptr<const net::rpc::Tls> tls_;
+  core::server::KeyAdmission key_admission_;
   core::WallTime started_;
   bool follows_keyring_ = true;                            // RPC has no keys of its own: it uses gossip's
   std::unique_ptr<net::rpc::ClientPool> peers_;            // connections to other servers

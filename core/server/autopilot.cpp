@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/autopilot.h"
 
+#include <algorithm>
+
 namespace core::server {
 
 Status check(const AutopilotSettings& settings) {
@@ -75,6 +77,13 @@ std::vector<ServerId> Autopilot::dead(const raft::StatusReport& raft, const std:
   const bool too_many = dead_voters > (voters - 1) / 2 || voters - dead_voters < config_.min_quorum;
   if (too_many) std::erase_if(out, [&](const ServerId& id) { return raft.configuration.is_voter(id); });
   return out;
+}
+
+void doubt_gossip(std::map<ServerId, Autopilot::Heard>& gossip, const raft::StatusReport& raft,
+                  Instant leading_since) {
+  for (const auto& peer : raft.peers)
+    if (const auto heard = gossip.find(peer.peer.id); heard != gossip.end())
+      heard->second.since = std::max(heard->second.since, peer.heard_at.value_or(leading_since));
 }
 
 }  // namespace core::server

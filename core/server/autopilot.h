@@ -58,4 +58,8 @@ class Autopilot {
   std::map<ServerId, Instant> healthy_since_;
 };
 
+// For gossip that may be forged: a server counts as failed only since Raft last heard from it.
+void doubt_gossip(std::map<ServerId, Autopilot::Heard>& gossip, const raft::StatusReport& raft,
+                  Instant leading_since);
+
 }  // namespace core::server

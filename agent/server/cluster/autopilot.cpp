@@ -24,12 +24,13 @@ core::server::AutopilotSettings autopilot_config(const config::Config& config) {
           .stabilization_time = given.server_stabilization_time};
 }
 
-Autopilot::Autopilot(net::uv::Loop& loop, ServerDriver& driver, GossipHost& host,
+Autopilot::Autopilot(net::uv::Loop& loop, ServerDriver& driver, GossipHost& host, const net::rpc::Tls& tls,
                      core::server::AutopilotSettings configured, core::Duration heartbeat,
                      core::Logger logger)
     : loop_(loop),
       driver_(driver),
       host_(host),
+      tls_(tls),
       configured_(std::move(configured)),
       contact_least_(2 * heartbeat),
       rules_(configured_),
@@ -58,14 +59,19 @@ void Autopilot::round() {
   host_.members().for_each([&](const core::gossip::Member& member) {
     const auto server = server_in(member);
     if (!server) return;
+    // Several members may claim an id: one that was renamed, or an impostor. A living one counts.
+    if (const auto other = heard.find(server->id); other != heard.end() && other->second.lives) return;
     heard.insert_or_assign(
         server->id, core::server::Autopilot::Heard{.lives = member.lives(), .since = member.changed_at});
     names.insert_or_assign(server->id, member.name);
   });
-  const auto advice = rules_.look(driver_.status(), heard, loop_.now());
+  const auto raft = driver_.status();
+  if (tls_.settings.required()) core::server::doubt_gossip(heard, raft, *leading_since_);
+  const auto advice = rules_.look(raft, heard, loop_.now());
   for (const auto& id : advice.take_out) {
     LOG(log_, info, "a failed server did not return; marking it as left", {"name", names[id]}, {"id", id});
     host_.force_leave(names[id], false);
+    if (tls_.settings.required()) remove(id);
   }
   if (!advice.promote.empty()) promote(advice.promote.front());
 }
@@ -125,6 +131,14 @@ core::server::AutopilotReport Autopilot::report() const {
   health.healthy = std::all_of(health.servers.begin(), health.servers.end(),
                                [](const auto& server) { return server.healthy; });
   return out;
+}
+
+void Autopilot::remove(const core::ServerId& id) {
+  if (std::exchange(removing_, true)) return;
+  driver_.change_peers(core::raft::RemovePeer{id}, lifetime_.guard([this](const core::Status& removed) {
+    removing_ = false;
+    if (!removed.ok()) LOG(log_, warn, "cannot remove a failed server yet", {"error", removed.error()});
+  }));
 }
 
 void Autopilot::promote(const core::ServerId& id) {

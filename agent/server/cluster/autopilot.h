@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // While this server leads: promotes stable non-voters to voters, and forces servers that failed for good to
-// leave gossip. Departures then removes those from Raft's configuration.
+// leave gossip. Departures then removes those from Raft's configuration; where it does not believe
+// gossip, they are removed here.
 #pragma once
 
 #include <optional>
@@ -10,15 +11,16 @@
 #include "agent/server/server_driver.h"
 #include "core/server/autopilot.h"
 #include "core/server/peer_api.h"
+#include "net/rpc/tls.h"
 #include "net/uv/timer.h"
 
 namespace agent::server {
 
 class Autopilot {
  public:
-  // `driver` and `host` outlive it. `configured` holds until operators set something else. Followers answer
-  // no more often than they get heartbeats, so they are given two `heartbeat` intervals at least.
-  Autopilot(net::uv::Loop& loop, ServerDriver& driver, GossipHost& host,
+  // `driver`, `host` and `tls` outlive it. `configured` holds until operators set something else. Followers
+  // answer no more often than they get heartbeats, so they are given two `heartbeat` intervals at least.
+  Autopilot(net::uv::Loop& loop, ServerDriver& driver, GossipHost& host, const net::rpc::Tls& tls,
             core::server::AutopilotSettings configured, core::Duration heartbeat, core::Logger logger);
 
   // Call when the leader or the set of servers has changed.
@@ -30,15 +32,17 @@ class Autopilot {
   void round();
   core::server::ServerHealth judged(const core::raft::Peer& peer, const core::raft::StatusReport& raft) const;
   void promote(const core::ServerId& id);
+  void remove(const core::ServerId& id);
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;
   GossipHost& host_;
+  const net::rpc::Tls& tls_;
   core::server::AutopilotSettings configured_;
   core::Duration contact_least_;
   core::server::Autopilot rules_;
   core::Logger log_;
-  bool promoting_ = false;
+  bool promoting_ = false, removing_ = false;
   std::optional<core::Instant> leading_since_;
   net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;

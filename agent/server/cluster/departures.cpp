@@ -16,8 +16,9 @@ constexpr core::Duration kAgain = 1s;
 
 }  // namespace
 
-Departures::Departures(net::uv::Loop& loop, ServerDriver& driver, const GossipHost& host, core::Logger logger)
-    : loop_(loop), driver_(driver), host_(host), log_(std::move(logger)), timer_(loop, [this] {
+Departures::Departures(net::uv::Loop& loop, ServerDriver& driver, const GossipHost& host,
+                       const net::rpc::Tls& tls, core::Logger logger)
+    : loop_(loop), driver_(driver), host_(host), tls_(tls), log_(std::move(logger)), timer_(loop, [this] {
         remove_one();
       }) {}
 
@@ -26,6 +27,7 @@ void Departures::look() {
 }
 
 void Departures::remove_one() {
+  if (tls_.settings.required()) return;
   const auto gone = departed(host_.members(), driver_.configuration());
   // If another server leads, it does the removal.
   if (!gone || driver_.leader() != driver_.self()) return;

@@ -34,6 +34,20 @@ std::vector<std::string> Regions::names() const {
   return {found.begin(), found.end()};
 }
 
+// Addresses come from gossip, which may be wrong or forged. A server must be of the region that it is asked
+// for; with TLS its certificate proves the region that it tells.
+net::rpc::ClientPool& Regions::pool_of(const std::string& region) {
+  if (const auto known = pools_.find(region); known != pools_.end()) return known->second;
+  auto options = options_;
+  options.vet = [region](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+    const auto& told = server.peer().hello.cluster;
+    if (told == region) return done(core::Unit{});
+    done(Error{Errc::denied,
+               "the server is of region " + core::quoted(told) + ", not " + core::quoted(region)});
+  };
+  return pools_.try_emplace(region, loop_, std::move(options), rng_.fork()).first->second;
+}
+
 std::vector<net::uv::Address> Regions::servers_of(const std::string& region) {
   std::vector<net::uv::Address> found;
   gossip_.members().for_each([&](const Member& member) {
@@ -43,7 +57,7 @@ std::vector<net::uv::Address> Regions::servers_of(const std::string& region) {
   });
   rng_.shuffle(found);
   std::stable_partition(found.begin(), found.end(),
-                        [this](const net::uv::Address& server) { return pool_.connected(server); });
+                        [&](const net::uv::Address& server) { return pool_of(region).connected(server); });
   if (found.size() > kTried) found.resize(kTried);
   return found;
 }
@@ -65,10 +79,11 @@ void Regions::pass_to(const std::string& server, std::optional<net::uv::Address>
     if (tags->id.text == server || member.name == server || member.name == server + "." + own_)
       found.push_back(address_of(*tags, member));
   });
-  if (found.empty() && in_raft) found.push_back(std::move(*in_raft));
+  if (in_raft) found.insert(found.begin(), std::move(*in_raft));
   if (found.empty())
     return hooks.on_failed({Errc::not_found, "unknown Nomad server " + core::quoted(server)});
-  net::relay::ask(pool_, core::server::kHttpRequest, std::move(found), request, responder, std::move(hooks));
+  net::relay::ask(pool_of(own_), core::server::kHttpRequest, std::move(found), request, responder,
+                  std::move(hooks));
 }
 
 void Regions::ask(const std::string& region, const net::http::Request& request,
@@ -85,24 +100,25 @@ void Regions::ask(const std::string& region, const net::http::Request& request,
     if (told.code == Errc::unknown_fate) told.detail += ": the request may or may not have been carried out";
     hooks.on_failed(told);
   };
-  net::relay::ask(pool_, core::server::kHttpRequest, std::move(servers), request, responder, std::move(own));
+  net::relay::ask(pool_of(region), core::server::kHttpRequest, std::move(servers), request, responder,
+                  std::move(own));
 }
 
 void Regions::request(const std::string& region, net::rpc::Method method, core::Bytes body,
                       core::Duration timeout, net::uv::Done<core::Bytes> done) {
   auto servers = servers_of(region);
   if (servers.empty()) return done(Error{Errc::rejected, "No path to region"});
-  pool_.request(std::move(servers), method, std::move(body), {.timeout = timeout, .repeatable = true},
-                std::move(done));
+  pool_of(region).request(std::move(servers), method, std::move(body),
+                          {.timeout = timeout, .repeatable = true}, std::move(done));
 }
 
 void Regions::heard(const core::gossip::MemberEvent& event) {
   if (event.change != Change::failed && event.change != Change::left && event.change != Change::reaped)
     return;
   const auto server = server_in(event.member);
-  if (server)
-    pool_.drop(address_of(*server, event.member),
-               {Errc::unavailable, event.member.name + " " + std::string(to_string(event.change))});
+  if (const auto pool = server ? pools_.find(server->region) : pools_.end(); pool != pools_.end())
+    pool->second.drop(address_of(*server, event.member),
+                      {Errc::unavailable, event.member.name + " " + std::string(to_string(event.change))});
 }
 
 }  // namespace agent::server

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,10 +22,7 @@ class Regions {
   // `gossip` outlives it. `own`: the region of this server. `options`: how it introduces itself to others.
   Regions(net::uv::Loop& loop, const GossipHost& gossip, std::string own, net::rpc::PoolOptions options,
           core::Rng rng)
-      : gossip_(gossip),
-        own_(std::move(own)),
-        rng_(rng.fork()),
-        pool_(loop, std::move(options), rng.fork()) {}
+      : loop_(loop), gossip_(gossip), own_(std::move(own)), options_(std::move(options)), rng_(rng) {}
 
   // Regions with living servers, and our own, sorted by name.
   std::vector<std::string> names() const;
@@ -48,11 +46,14 @@ class Regions {
            const net::http::Responder& responder, net::relay::Hooks hooks,
            const std::shared_ptr<const net::http::Request>& again);
   std::vector<net::uv::Address> servers_of(const std::string& region);
+  net::rpc::ClientPool& pool_of(const std::string& region);
 
+  net::uv::Loop& loop_;
   const GossipHost& gossip_;
   std::string own_;
+  net::rpc::PoolOptions options_;
   core::Rng rng_;
-  net::rpc::ClientPool pool_;
+  std::map<std::string, net::rpc::ClientPool> pools_;  // by region
 };
 
 }  // namespace agent::server

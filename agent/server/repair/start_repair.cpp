@@ -8,6 +8,7 @@
 #include "agent/config_ports.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
+#include "agent/tls.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
 #include "core/server/rpc_rights.h"
@@ -38,7 +39,7 @@ net::rpc::Method method_of(const LossQuestion& question) {
 
 }  // namespace
 
-StartRepair::StartRepair(net::uv::Loop& loop, const config::Config& config, Credentials credentials,
+StartRepair::StartRepair(net::uv::Loop& loop, const config::Config& config, const Protection& protection,
                          Error refusal, Done done, core::Logger logger)
     : loop_(loop),
       refusal_(std::move(refusal)),
@@ -47,8 +48,8 @@ StartRepair::StartRepair(net::uv::Loop& loop, const config::Config& config, Cred
       directory_(config.server.data_dir),
       repair_(std::make_shared<Repair>(env_, directory_)),
       pause_(kFirstWait),
-      pool_(loop, peer_options(config, credentials), core::Rng(net::secure::random_seed())),
-      listener_(loop, dispatcher_, listener_options(config, credentials)),
+      pool_(loop, peer_options(config, protection), core::Rng(net::secure::random_seed())),
+      listener_(loop, dispatcher_, listener_options(config, protection)),
       timer_(loop, [this] { look(); }),
       worker_(loop, {.name = "repair"}) {}
 
@@ -59,8 +60,11 @@ core::Result<std::unique_ptr<StartRepair>> StartRepair::begin(net::uv::Loop& loo
   store::PosixEnv env;
   TRY(const auto keys, open_keyring(env, config.server.data_dir, config.server.encrypt.text, logger));
   TRY(const auto rpc_keys, config::rpc_keys(config, keys));
-  std::unique_ptr<StartRepair> out(new StartRepair(loop, config, server_credentials(rpc_keys), refusal,
-                                                   std::move(done), std::move(logger)));
+  TRY(auto tls, load_rpc_tls(config));
+  const Protection protection{server_credentials(rpc_keys),
+                              std::make_shared<net::rpc::Tls>(net::rpc::Tls{std::move(tls)})};
+  std::unique_ptr<StartRepair> out(
+      new StartRepair(loop, config, protection, refusal, std::move(done), std::move(logger)));
   TRY(out->lock_, out->env_.lock(out->directory_ + "/lock"));
   TRY(out->peers_, out->peers(config));
   if (out->peers_.empty()) return refusal;

@@ -42,8 +42,8 @@ class StartRepair {
                                                           core::Logger logger);
 
  private:
-  StartRepair(net::uv::Loop& loop, const config::Config& config, Credentials credentials, core::Error refusal,
-              Done done, core::Logger logger);
+  StartRepair(net::uv::Loop& loop, const config::Config& config, const Protection& protection,
+              core::Error refusal, Done done, core::Logger logger);
   core::Result<std::vector<std::string>> peers(const config::Config& config);
   void serve();
   template <class Ask>

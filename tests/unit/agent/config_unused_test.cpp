@@ -230,6 +230,8 @@ const std::set<std::string> kActs{
     "limits.http_request_timeout",
     "limits.rpc_max_conns_per_client",
     "tls.http",
+    "tls.rpc",
+    "tls.rpc_upgrade_mode",
     "tls.ca_file",
     "tls.cert_file",
     "tls.key_file",
@@ -370,8 +372,8 @@ TEST_CASE("what has no effect is named with the reason, once for each reason", "
   CHECK(notes("ui { enabled = false }").empty());
   CHECK(notes("server { rejoin_after_leave = true }").empty());
   CHECK(notes("server { rejoin_after_leave = false }").size() == 1);
-  CHECK(notes("tls { rpc = false }").empty());
-  CHECK(notes("tls { rpc = true }").size() == 1);
+  CHECK(notes("server { non_voting_server = false }").empty());
+  CHECK(notes("server { non_voting_server = true }").size() == 1);
   CHECK(notes("reporting { license { enabled = true } }") ==
         Texts{"reporting has no effect: it came with Nomad 1.7, and this release does not have it yet"});
 }

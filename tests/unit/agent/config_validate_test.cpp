@@ -143,7 +143,12 @@ TEST_CASE("broken rules are told in known words", "[agent][config]") {
       Example{"tls { http = true cert_file = \"a\" key_file = \"b\" verify_https_client = true }",
               "tls.verify_https_client needs tls.ca_file"},
       Example{"tls { http = true cert_file = \"a\" key_file = \"b\" }", ""},
-      Example{"tls { rpc = true }", ""});
+      Example{"tls { rpc = true cert_file = \"a\" key_file = \"b\" }",
+              "tls.rpc needs an authority and a certificate"},
+      Example{"tls { verify_https_client = true ca_file = \"c\" }", "tls.verify_https_client needs tls.http"},
+      Example{"tls { verify_server_hostname = true }",
+              "tls.verify_server_hostname needs tls.rpc or tls.http"},
+      Example{"tls { rpc = true cert_file = \"a\" key_file = \"b\" ca_file = \"c\" }", ""});
   CAPTURE(example.text);
   const auto said = fault(example.text);
   CAPTURE(said);
