@@ -12,9 +12,10 @@ void read_acl_list(const Call& call, RecordKind kind, const std::vector<std::str
   if (!query.ok()) return call.fail(query.error());
   query->kind = kind;
   if (only != nullptr) {
-    std::string names = "Name == \"\"";
-    for (const auto& name : *only) names += " or Name == " + filter_value(name);
-    query->filter = also_where(query->filter, names);
+    const std::string member = kind == RecordKind::acl_role ? "ID" : "Name";
+    std::string names = member + " == \"\"";
+    for (const auto& name : *only) names += " or " + member + " == " + filter_value(name);
+    query->filter = also_where(names, query->filter);
   }
   call.read(std::move(*query), "");
 }

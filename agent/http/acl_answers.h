@@ -18,7 +18,7 @@ inline const char* secret_item(const core::model::AuthConfig& config) {
   return config.client_secret.empty() ? "OIDCLoginKey" : core::model::kClientSecretItem;
 }
 
-// Answers with the list of these objects; with `only`, just those with these names.
+// Answers with the list of these objects; with `only`, just those with these names, or for roles these ids.
 void read_acl_list(const Call& call, core::model::RecordKind kind,
                    const std::vector<std::string>* only = nullptr);
 // Called with an object that was found. If there is none, the call is answered with 404 and the

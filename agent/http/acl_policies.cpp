@@ -5,6 +5,7 @@
 #include "agent/http/acl_answers.h"
 #include "agent/http/request_body.h"
 #include "core/acl/policy.h"
+#include "core/model/cluster_level.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {
@@ -23,6 +24,16 @@ std::string with_rules(const std::string& policy) {
   return with_member(
       policy, "RulesJSON",
       rules.ok() ? with_member(core::to_json(*rules), "Raw", core::to_json(read->rules)) : "null");
+}
+
+// The cluster's feature level is stored from kLevel3 on.
+bool all_servers_parse_operator_capabilities(const Call& call) {
+  const auto facts = call.gateway().names(core::model::kLevelRecord.kind);
+  return std::find(facts.begin(), facts.end(), core::model::kLevelRecord.name) != facts.end();
+}
+
+bool has_role(const Asker& asker, std::string_view id) {
+  return asker.free() || std::count(asker.identity->roles.begin(), asker.identity->roles.end(), id) > 0;
 }
 
 }  // namespace
@@ -45,8 +56,13 @@ void set_policy(const Call& call) {
   auto policy = body_as<AclPolicy>(call);
   if (!policy.ok()) return call.fail(policy.error());
   if (policy->name != call.id()) return call.fail(400, "ACL policy name does not match request path");
-  if (const auto rules = core::acl::parse_policy(policy->rules); !rules.ok())
-    return call.fail(400, "policy 0 invalid: " + rules.error().detail);
+  const auto rules = core::acl::parse_policy(policy->rules);
+  if (!rules.ok()) return call.fail(400, "policy 0 invalid: " + rules.error().detail);
+  if (rules->operators && rules->operators->lists_capabilities &&
+      !all_servers_parse_operator_capabilities(call))
+    return call.fail(400,
+                     "policy 0 invalid: servers of the previous release cannot read capabilities in "
+                     "an operator block; upgrade all servers first");
   call.change({.only_if = {}, .records = {core::model::to_record(std::move(*policy))}, .removed = {}});
 }
 
@@ -54,8 +70,12 @@ void delete_policy(const Call& call) {
   call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_policy, call.id()}}});
 }
 
-void list_roles(const Call& call) { read_acl_list(call, RecordKind::acl_role); }
+void list_roles(const Call& call) {
+  read_acl_list(call, RecordKind::acl_role, call.asker().free() ? nullptr : &call.asker().identity->roles);
+}
+
 void get_role(const Call& call) {
+  if (!has_role(call.asker(), call.id())) return call.fail(403, "Permission denied");
   find_acl_object(call, RecordKind::acl_role, call.id(), "ACL role not found", answer_with);
 }
 
@@ -67,7 +87,10 @@ void get_role_by_name(const Call& call) {
   call.gateway().query(std::move(*query), [call](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
     const auto document = core::json::parse(found->json ? *found->json : "[]");
-    if (!document.ok() || document->root().size() == 0) return call.fail(404, "ACL role not found");
+    const bool exists = document.ok() && document->root().size() > 0;
+    if (!has_role(call.asker(), exists ? document->root().element(0).find("ID").value.string() : ""))
+      return call.fail(403, "Permission denied");
+    if (!exists) return call.fail(404, "ACL role not found");
     call.ok(document->root().element(0).text(), *found);
   });
 }

@@ -3,6 +3,7 @@
 // Servers get only its digest.
 #include "agent/http/acl_answers.h"
 #include "agent/http/request_body.h"
+#include "core/model/acl_enforcement.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {
@@ -128,6 +129,14 @@ void bootstrap_acl(const Call& call) {
   });
 }
 
+// A server with `acl.enabled` would write the record again at once.
+void stop_enforcing_acls(const Call& call) {
+  if (call.api().acl)
+    return call.fail(409, "cannot turn ACLs off: server " + core::quoted(call.api().self.name) +
+                              " has acl.enabled; first remove it from the configuration of all servers");
+  call.change({.only_if = {}, .records = {}, .removed = {core::model::kAclEnforcedRecord}});
+}
+
 void list_tokens(const Call& call) {
   const auto global = bool_parameter(call.request(), "global", false);
   if (!global.ok()) return call.fail(global.error());
@@ -147,7 +156,8 @@ void get_token(const Call& call) {
 
 void get_own_token(const Call& call) {
   const auto& asker = call.asker();
-  if (!call.api().acl) return call.ok(token_of_all("acls-disabled", "ACLs disabled token"), core::Index{1});
+  if (!call.api().enforces_acl())
+    return call.ok(token_of_all("acls-disabled", "ACLs disabled token"), core::Index{1});
   if (asker.token.empty()) return call.ok(token_of_all("anonymous", "Anonymous Token"), core::Index{1});
   if (asker.identity == nullptr || asker.identity->accessor.empty())
     return call.fail(404, "ACL token not found");

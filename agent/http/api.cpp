@@ -139,15 +139,16 @@ namespace {
 // Whether lists of these objects can contain several namespaces.
 bool in_namespaces(core::server::Ask ask) {
   using core::server::Ask;
-  return ask != Ask::nodes && ask != Ask::node && ask != Ask::csi_plugins && ask != Ask::records &&
-         ask != Ask::record;
+  return ask != Ask::nodes && ask != Ask::node && ask != Ask::csi_plugins && ask != Ask::csi_plugin &&
+         ask != Ask::variable && ask != Ask::records && ask != Ask::record;
 }
 
 // A filter for the namespaces in which the asker has the right.
 std::string seen_by(const Asker& asker, Right right, const std::vector<std::string>& namespaces) {
   std::string out;
   for (const auto& name : namespaces)
-    if (may(asker, right, name)) out += (out.empty() ? "" : " or ") + ("Namespace == " + filter_value(name));
+    if (may_list(asker, right, name))
+      out += (out.empty() ? "" : " or ") + ("Namespace == " + filter_value(name));
   return out.empty() ? "Namespace == \"\"" : out;
 }
 
@@ -161,10 +162,25 @@ core::Result<core::server::Query> Call::query(core::server::Ask ask, std::string
 }
 
 void Call::narrow(core::server::Query& query) const {
-  if (asker_.free() || query.ns != "*" || !in_namespaces(query.ask)) return;
-  // The asker's own filter comes second, so that its errors tell nothing about objects that it may not see.
-  const auto seen = seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space));
-  query.filter = query.filter.empty() ? seen : also_where(seen, query.filter);
+  if (asker_.free()) return;
+  if (query.ask == core::server::Ask::variables)
+    query.filter = also_where(listable_variables_filter(asker_), query.filter);
+  else if (query.ns == "*" && in_namespaces(query.ask))
+    query.filter = also_where(seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space)),
+                              query.filter);
+}
+
+void Call::narrow_to_names(core::server::Query& query, Right right) const {
+  if (asker_.free()) return;
+  std::string seen = "Name == \"\"";
+  for (const auto& name : names_with(query.kind, right)) seen += " or Name == " + filter_value(name);
+  query.filter = also_where(seen, query.filter);
+}
+
+std::vector<std::string> Call::names_with(core::model::RecordKind kind, Right right) const {
+  auto names = gateway().names(kind);
+  std::erase_if(names, [&](const std::string& name) { return !may(asker_, right, name); });
+  return names;
 }
 
 core::Result<bool> bool_parameter(const Request& request, std::string_view name, bool absent) {
@@ -209,13 +225,19 @@ Call Call::known_as(core::acl::IdentityPtr identity, Right right) const {
 }
 
 void Call::authorize(Right right, const std::string& where, std::function<void(const Call&)> then) const {
-  if (!api_->acl) return then(*this);
+  if (!api_->enforces_acl()) return then(*this);
   gateway().identify(asker_.token, [call = *this, right, where,
                                     then = std::move(then)](const core::Result<core::acl::IdentityPtr>& who) {
     if (!who.ok()) return call.fail(who.error());
     const auto known = call.known_as(*who, right);
-    may(known.asker(), right, where) ? then(known) : known.fail(403, "Permission denied");
+    if (known.permits(where)) then(known);
   });
+}
+
+bool Call::permits(std::string_view where) const {
+  if (may(asker_, right_, where)) return true;
+  fail(403, "Permission denied");
+  return false;
 }
 
 std::string Call::ns() const {
@@ -226,6 +248,19 @@ std::string Call::ns() const {
 Call Call::with_id(std::string id) const {
   auto call = *this;
   call.id_ = std::move(id);
+  return call;
+}
+
+Call Call::with_request(Request request) const {
+  auto call = *this;
+  call.request_ = std::move(request);
+  call.asker_ = {.token = token_in(call.request_)};
+  return call;
+}
+
+Call Call::through(Responder responder) const {
+  auto call = *this;
+  call.responder_ = std::move(responder);
   return call;
 }
 
@@ -444,7 +479,8 @@ void Call::change(core::model::RecordsChanged change) const {
 }
 
 std::string also_where(const std::string& filter, const std::string& expression) {
-  return filter.empty() ? expression : "(" + filter + ") and (" + expression + ")";
+  if (filter.empty() || expression.empty()) return filter + expression;
+  return "(" + filter + ") and (" + expression + ")";
 }
 
 std::string filter_value(std::string_view text) {

@@ -11,6 +11,7 @@
 
 #include "agent/config_schedulers.h"
 #include "agent/gateway.h"
+#include "agent/gateway_acl.h"
 #include "agent/http/rights.h"
 #include "core/base/json.h"
 #include "core/base/log.h"
@@ -121,13 +122,18 @@ struct Api {
       pass_to = {};
   Compat compat = Compat::automatic;
   bool open = false;  // other machines can reach the port
-  bool acl = false;   // ACLs are enabled
+  bool acl = false;   // this agent's configuration enables ACLs; see enforces_acl()
   bool web_pages = true;
   SearchLimits search = {};
   EventHub* events = nullptr;          // null: there are no events on this agent
   sign_in::SignIn* sign_in = nullptr;  // null: no server here
   net::http::Headers extra_headers;    // http_api_response_headers
   History* history = nullptr;          // null: no server here
+  ClusterAcl* cluster_acl = nullptr;   // null: only `acl` counts
+
+  bool enforces_acl() const { return acl || (cluster_acl != nullptr && cluster_acl->enforced()); }
+  // Whether the cluster may enforce ACLs without this agent knowing yet.
+  bool may_miss_acl() const { return !acl && cluster_acl != nullptr && !cluster_acl->current(); }
 };
 
 // The common query parameters as a Query; Errc::invalid "Invalid index", "Invalid wait time".
@@ -149,6 +155,10 @@ class Call {
   Call with_id(std::string id) const;
   // The same call, answered from an earlier state.
   Call in_past(std::shared_ptr<Gateway> past) const;
+  // The same call with another request, whose token is not checked yet; or answered through another
+  // responder.
+  Call with_request(Request request) const;
+  Call through(Responder responder) const;
   bool is(net::http::Method method) const { return request_.method == method; }
   bool writes() const { return is(net::http::Method::put) || is(net::http::Method::post); }
   // The region that the request names; by default this agent's.
@@ -191,12 +201,21 @@ class Call {
               Wrap wrap = nullptr) const;
   // A query with the common parameters of the request.
   core::Result<core::server::Query> query(core::server::Ask ask, std::string id) const;
-  // Limits a list to the namespaces that the asker may read.
+  // Limits a list to the namespaces, or the variables, that the asker may read. The state applies that before
+  // the asker's own filter and before paging.
   void narrow(core::server::Query& query) const;
+  // The same for a list of namespaces or node pools: to those in which the asker has the right.
+  void narrow_to_names(core::server::Query& query, Right right) const;
+  // The namespaces or node pools in which the asker has the right.
+  std::vector<std::string> names_with(core::model::RecordKind kind, Right right) const;
   // The same call with the asker's identity and the right that was checked.
   Call known_as(core::acl::IdentityPtr identity, Right right) const;
   // Calls `then` if the asker has the right there (rights.h). Else answers 403.
   void authorize(Right right, const std::string& where, std::function<void(const Call&)> then) const;
+  // The right that the route's table entry names.
+  Right right() const { return right_; }
+  // Whether the asker has that right there. If not, answers 403.
+  bool permits(std::string_view where) const;
   // The namespace that the request names.
   std::string ns() const;
   // Runs the command in the asker's name.
@@ -232,8 +251,10 @@ std::string token_in(const Request& request);
 core::Result<bool> bool_parameter(const Request& request, std::string_view name, bool absent);
 // `cas`: a write takes place only if the object still has this modify index; unset if it is missing.
 core::Result<std::optional<core::Index>> cas_parameter(const Request& request);
-// A filter that requires `expression` in addition; and `text` as a quoted value for a filter.
+// A filter that requires `expression` in addition, and looks at it second; either may be empty. Rights come
+// first, so that the errors of the asker's own filter tell nothing about objects that it may not see.
 std::string also_where(const std::string& filter, const std::string& expression);
+// `text` as a quoted value for a filter.
 std::string filter_value(std::string_view text);
 // The HTTP status Nomad answers with.
 int status_of(core::Errc code);

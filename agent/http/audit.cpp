@@ -89,7 +89,7 @@ void audit(const Api& api, const Request& request, const Responder& responder,
     if (response != nullptr) line->answered(*response);
   });
   const auto token = token_in(request);
-  if (!api.acl || token.empty()) return;
+  if (!api.enforces_acl() || token.empty()) return;
   api.gateway.identify(token, [line, token](const core::Result<core::acl::IdentityPtr>& who) {
     who.ok() ? line->identified(*who, token) : line->not_identified();
   });

@@ -215,13 +215,15 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
     const auto& events = batch.events();
     return std::any_of(events.begin(), events.end(), is_of_rights);
   }
-  // If the asker's rights have changed, ends the stream: the client must start again.
+  // If the asker's rights have changed, ends the stream: the client must start again. A server answers at
+  // once for every token that it knows, so no event is sent while an answer is awaited.
   void look_again() {
-    call_.gateway().identify(
-        call_.asker().token, [weak = weak_from_this()](const core::Result<core::acl::IdentityPtr>& who) {
-          const auto self = weak.lock();
-          if (self && (!who.ok() || (*who)->stamp != self->call_.asker().identity->stamp)) self->end();
-        });
+    const auto same = std::make_shared<bool>(false);
+    call_.gateway().identify(call_.asker().token, [same, before = call_.asker().identity](
+                                                      const core::Result<core::acl::IdentityPtr>& who) {
+      *same = who.ok() && (*who)->stamp == before->stamp;
+    });
+    if (!*same) end();
   }
 
   EventHub* hub_;  // null once the stream has ended

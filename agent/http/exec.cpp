@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "agent/http/exec_handshake.h"
 #include "agent/http/exec_talk.h"
 #include "agent/http/other_node.h"
 #include "agent/http/own_node.h"
@@ -29,15 +30,7 @@ void refuse(const Call& call, Refusal why) {
   if (!accepted.ok()) return call.fail(why.status, why.text);
   call.responder().upgrade(std::move(*accepted), [&streams = call.api().streams, why = std::move(why)](
                                                      net::uv::Stream stream, core::Bytes leftover) {
-    auto slot = std::make_shared<std::unique_ptr<net::http::WebSocket>>();
-    auto* const key = slot.get();
-    *slot = std::make_unique<net::http::WebSocket>(
-        streams.loop, std::move(stream), std::move(leftover), net::http::WebSocket::Side::server,
-        net::http::WebSocket::Callbacks{
-            .on_message = [](core::ByteView) {},
-            .on_end = [&streams, key](const net::http::WebSocketEnd&) { streams.drop(key); }});
-    streams.keep(slot);
-    (*slot)->close(end_of(why.status, why.text));
+    close_websocket(streams, std::move(stream), std::move(leftover), end_of(why.status, why.text));
   });
 }
 
@@ -64,22 +57,30 @@ std::optional<Refusal> why_not(const client::LocalNode& node, const client::Remo
   return std::nullopt;
 }
 
-// Tasks of raw_exec can see the node's own files and may run as its root. A command in them needs
-// another capability.
-bool may_see_node(const Asker& asker, const core::model::Allocation& alloc, const std::string& task) {
-  if (asker.free()) return true;
-  const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
-  const bool apart =
-      group != nullptr && std::any_of(group->tasks.begin(), group->tasks.end(), [&](const auto& one) {
-        return one.name == task && one.driver != "raw_exec";
-      });
-  return apart || asker.identity->rights.may(alloc.ns, bit(core::acl::Capability::alloc_node_exec));
+// What decides who may run a command in a task.
+struct ExecTarget {
+  std::string ns;
+  bool sees_node = true;  // tasks of raw_exec see the node's own files, and may run as its root
+};
+
+template <class Group>
+bool sees_node(const Group* group, std::string_view task) {
+  return group == nullptr || std::none_of(group->tasks.begin(), group->tasks.end(), [&](const auto& one) {
+           return one.name == task && one.driver != "raw_exec";
+         });
+}
+
+Entitled entitled_to(const Call& call, ExecTarget target) {
+  return [right = call.right(), target = std::move(target)](const Asker& asker) {
+    return may(asker, right, target.ns) &&
+           (asker.free() || !target.sees_node ||
+            asker.identity->rights.may(target.ns, bit(core::acl::Capability::alloc_node_exec)));
+  };
 }
 
 void run_here(const Call& call, OwnNode& own, ExecTalk::Wish wish) {
   if (auto why = why_not(own.node, wish.command)) return refuse(call, std::move(*why));
-  if (!may_see_node(call.asker(), *own.node.alloc(wish.command.task.alloc), wish.command.task.task))
-    return refuse(call, {403, "Permission denied"});
+  if (!wish.entitled(call.asker())) return refuse(call, {403, "Permission denied"});
   auto accepted = net::http::accept_websocket(call.request());
   if (!accepted.ok()) return call.fail(accepted.error());
   call.responder().upgrade(std::move(*accepted),
@@ -91,31 +92,94 @@ void run_here(const Call& call, OwnNode& own, ExecTalk::Wish wish) {
 
 // ---- on another node -------------------------------------------------------------------------------
 
-void carry(const Call& call, net::http::Switched there) {
+// The members of an allocation that ExecTarget is made of.
+struct RemoteTask {
+  std::string name, driver;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &RemoteTask::name);
+    visit("Driver", &RemoteTask::driver);
+  }
+};
+struct RemoteGroup {
+  std::string name;
+  std::vector<RemoteTask> tasks;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &RemoteGroup::name);
+    visit("Tasks", &RemoteGroup::tasks);
+  }
+};
+struct RemoteJob {
+  std::vector<RemoteGroup> groups;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("TaskGroups", &RemoteJob::groups);
+  }
+};
+struct RemoteAlloc {
+  std::string ns = "default", group;
+  std::optional<RemoteJob> job;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &RemoteAlloc::ns);
+    visit("TaskGroup", &RemoteAlloc::group);
+    visit("Job", &RemoteAlloc::job);
+  }
+};
+
+// Servers of earlier releases do not tell a client the drivers. Then they are left to the task's own node.
+ExecTarget target_in(const RemoteAlloc& alloc, std::string_view task) {
+  if (!alloc.job) return {.ns = alloc.ns, .sees_node = false};
+  const auto& groups = alloc.job->groups;
+  const auto group =
+      std::find_if(groups.begin(), groups.end(), [&](const auto& one) { return one.name == alloc.group; });
+  return {.ns = alloc.ns, .sees_node = sees_node(group == groups.end() ? nullptr : &*group, task)};
+}
+
+void carry(const Call& call, net::http::Switched there, Entitled entitled) {
   auto head = Response::empty(101);
   for (const auto name : {"Upgrade", "Connection", "Sec-WebSocket-Accept"})
     head.headers.set(name, there.head.headers.find(name).value_or(""));
-  switch_to(call, std::move(head), {std::move(there.stream), std::move(there.leftover)});
+  switch_to(call, std::move(head), {std::move(there.stream), std::move(there.leftover)}, std::move(entitled));
 }
 
-void connect(const Call& call, const OtherAgent& agent) {
+void connect(const Call& call, const OtherAgent& agent, const Entitled& entitled) {
   auto& streams = call.api().streams;
   auto slot = std::make_shared<std::unique_ptr<net::http::Switching>>();
   auto* const key = slot.get();
   *slot = std::make_unique<net::http::Switching>(
       streams.loop, agent.address, for_other_agent(call.request(), agent), net::http::Switching::Options{},
-      [call, &streams, key](core::Result<net::http::Switched> there) {
+      [call, &streams, key, entitled](core::Result<net::http::Switched> there) {
         streams.drop(key);
         if (!there.ok()) return refuse(call, {500, "No path to node: " + there.error().detail});
-        carry(call, std::move(*there));
+        carry(call, std::move(*there), entitled);
       });
   streams.keep(slot);
 }
 
-void run_there(const Call& call, const std::string& alloc) {
-  find_agent(call, Ask::alloc, alloc, [call](const core::Result<OtherAgent>& agent) {
+void pass_there(const Call& call, const std::string& alloc, const Entitled& entitled) {
+  find_agent(call, Ask::alloc, alloc, [call, entitled](const core::Result<OtherAgent>& agent) {
     if (!agent.ok()) return refuse(call, {status_of(agent.error().code), agent.error().detail});
-    connect(call, *agent);
+    connect(call, *agent, entitled);
+  });
+}
+
+// Checks all rights here: an agent of an earlier release checks none unless its own configuration has ACLs.
+void run_there(const Call& call, const std::string& alloc) {
+  if (call.asker().identity == nullptr) return pass_there(call, alloc, {});
+  core::server::Query query;
+  query.ask = Ask::alloc;
+  query.id = alloc;
+  query.ns = "*";
+  call.gateway().query(std::move(query), [call,
+                                          alloc](const core::Result<core::server::QueryAnswer>& answer) {
+    if (!answer.ok()) return refuse(call, {status_of(answer.error().code), answer.error().detail});
+    if (!answer->json) return refuse(call, {404, "Unknown allocation " + core::quoted(alloc)});
+    const auto found = core::from_json<RemoteAlloc>(*answer->json, {.bytes = answer->json->size()});
+    if (!found.ok()) return refuse(call, {500, found.error().detail});
+    const auto entitled = entitled_to(call, target_in(*found, call.request().query.get("task").value_or("")));
+    entitled(call.asker()) ? pass_there(call, alloc, entitled) : refuse(call, {403, "Permission denied"});
   });
 }
 
@@ -147,8 +211,6 @@ void run_in(const core::AllocId& id, const Call& call,
   const auto& request = call.request();
   const auto terminal = bool_parameter(request, "tty", false);
   if (!terminal.ok()) return call.fail(terminal.error());
-  const auto handshake = bool_parameter(request, "ws_handshake", false);
-  if (!handshake.ok()) return call.fail(handshake.error());
   if (call.api().streams.crowded())
     return refuse(call, {500, "too many connections of this kind are open here"});
   auto* own = call.api().own_node;
@@ -159,16 +221,14 @@ void run_in(const core::AllocId& id, const Call& call,
   auto from = request.peer.ip;
   if (const auto before = passed_for(request)) from = std::string(*before) + " through " + from;
   const std::string task(request.query.get("task").value_or(""));
+  const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
   run_here(call, *own,
            {.command = {.task = {id, task},
                         .words = std::move(*words),
                         .terminal = *terminal,
                         .from = std::move(from)},
-            .handshake = *handshake,
             .asker = call.asker(),
-            .entitled = [alloc, task](const Asker& asker) {
-              return may(asker, Right::alloc_exec, alloc->ns) && may_see_node(asker, *alloc, task);
-            }});
+            .entitled = entitled_to(call, {.ns = alloc->ns, .sees_node = sees_node(group, task)})});
 }
 
 }  // namespace

@@ -4,22 +4,11 @@
 #include <utility>
 
 #include "agent/http/api.h"
-#include "core/base/fields.h"
 
 namespace agent::http {
 namespace {
 
 constexpr core::Duration kExecHeartbeatEvery = std::chrono::seconds(10);
-
-struct Handshake {
-  std::int64_t version = 0;
-  std::string auth_token;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("version", &Handshake::version);
-    visit("auth_token", &Handshake::auth_token);
-  }
-};
 
 }  // namespace
 
@@ -34,7 +23,7 @@ void ExecTalk::begin(const Api& api, client::LocalNode& node, Wish wish, net::uv
       new ExecTalk(api, node, std::move(wish), std::move(stream), std::move(leftover)));
   auto* const self = talk.get();
   api.streams.keep(std::move(talk));
-  if (!self->wish_.handshake) self->open();
+  self->open();
 }
 
 ExecTalk::ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
@@ -61,29 +50,12 @@ ExecTalk::ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::
 }
 
 void ExecTalk::on_message(core::ByteView message) {
-  if (wish_.handshake) return shake_hands(message);
   auto input = core::client::parse_exec_input(message);
   if (!input.ok()) return socket_.close(end_of(400, "malformed frame: " + input.error().detail));
   if (!session_) return;
   if (input->size) session_->resize(input->size->rows, input->size->columns);
   if (!input->data.empty() && !session_->input(std::move(input->data))) socket_.pause();
   if (input->end) session_->end_input();
-}
-
-// Web pages cannot set headers for a WebSocket: they send the token in the first message.
-void ExecTalk::shake_hands(core::ByteView message) {
-  const auto hello = core::from_json<Handshake>(message);
-  if (!hello.ok() || hello->version != 1)
-    return socket_.close(
-        end_of(400, "failed to initialize connection: the first message must be a handshake of version 1"));
-  wish_.handshake = false;
-  if (!api_.acl) return open();
-  wish_.asker.token = hello->auth_token;
-  api_.gateway.identify(hello->auth_token,
-                        lifetime_.guard([this](const core::Result<core::acl::IdentityPtr>& who) {
-                          if (who.ok()) wish_.asker.identity = *who;
-                          who.ok() && wish_.entitled(wish_.asker) ? open() : deny();
-                        }));
 }
 
 void ExecTalk::deny() {

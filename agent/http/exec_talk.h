@@ -14,7 +14,6 @@
 #include "agent/http/token_watch.h"
 #include "core/client/exec_frames.h"
 #include "net/http/websocket.h"
-#include "net/uv/lifetime.h"
 
 namespace agent::http {
 
@@ -22,9 +21,8 @@ class ExecTalk {
  public:
   struct Wish {
     client::RemoteCommand command;
-    bool handshake = false;  // the first message has the client's token
-    Asker asker;             // without a handshake
-    Entitled entitled;       // to run the command: asked of that token, and while the command runs
+    Asker asker;
+    Entitled entitled;  // to run the command: asked of the token while the command runs
   };
   // The API's streams keep the object until the command is over. `node` outlives them.
   static void begin(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
@@ -33,7 +31,6 @@ class ExecTalk {
  private:
   ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream, core::Bytes leftover);
   void on_message(core::ByteView message);
-  void shake_hands(core::ByteView message);
   void open();
   void deny();
   void say(const core::client::ExecOutput& output);
@@ -48,7 +45,6 @@ class ExecTalk {
   net::http::WebSocket socket_;
   std::unique_ptr<client::CommandSession> session_;
   std::unique_ptr<TokenWatch> token_;
-  net::uv::Lifetime lifetime_;
 };
 
 // How an error is reported when a WebSocket is closed.

@@ -68,13 +68,6 @@ core::Result<History::View> view_of(const Call& call) {
                        .sight = sight_of(call.asker())};
 }
 
-// The same for an asker that can see anything at all.
-core::Result<History::View> allowed_view_of(const Call& call) {
-  if (!may(call.asker(), Right::read_job, "*") && !may(call.asker(), Right::node_read, ""))
-    return core::Error{core::Errc::denied, "Permission denied"};
-  return view_of(call);
-}
-
 History::Done answering(const Call& call) {
   return [call](core::Result<std::string> json) {
     json.ok() ? call.ok(std::move(*json)) : call.fail(json.error());
@@ -148,13 +141,13 @@ void sql_of_the_past(const Call& call, std::string sql, core::Duration allowed) 
 }
 
 void history_reach(const Call& call) {
-  auto view = allowed_view_of(call);
+  auto view = view_of(call);
   if (!view.ok()) return call.fail(view.error());
   call.api().history->locate(std::move(*view), answering(call));
 }
 
 void history_changes(const Call& call) {
-  auto view = allowed_view_of(call);
+  auto view = view_of(call);
   if (!view.ok()) return call.fail(view.error());
   const auto since = moment_in(call.request(), "since");
   if (!since.ok()) return call.fail(since.error());
@@ -164,13 +157,13 @@ void history_changes(const Call& call) {
 }
 
 void history_why(const Call& call) {
-  auto view = allowed_view_of(call);
+  auto view = view_of(call);
   if (!view.ok()) return call.fail(view.error());
   call.api().history->why(std::move(*view), {call.ns(), call.id()}, answering(call));
 }
 
 void history_diff(const Call& call) {
-  auto view = allowed_view_of(call);
+  auto view = view_of(call);
   if (!view.ok()) return call.fail(view.error());
   const auto since = moment_in(call.request(), "since");
   if (!since.ok()) return call.fail(since.error());

@@ -125,13 +125,14 @@ core::Result<WantedVolume> volume_in(const Call& call) {
   if (!body.volume) return core::invalid("missing volume: expected {\"Volume\": {...}}");
   auto& volume = *body.volume;
   if (volume.ns.empty() || volume.ns == "default") volume.ns = call.ns();
+  if (volume.ns == "*") return core::invalid("a volume is in one namespace: \"*\" is none");
   return std::move(volume);
 }
 
-void make_host_volume(const Call& call, HostVolumeWish what, Right right) {
+void make_host_volume(const Call& call, HostVolumeWish what) {
   auto wanted = volume_in(call);
   if (!wanted.ok()) return call.fail(wanted.error());
-  if (!may(call.asker(), right, wanted->ns)) return call.fail(403, "Permission denied");
+  if (!call.permits(wanted->ns)) return;
   core::server::ChangeHostVolume wish;
   wish.volume = std::move(*wanted);
   const bool fresh = wish.volume.id.empty();
@@ -155,9 +156,7 @@ void make_host_volume(const Call& call, HostVolumeWish what, Right right) {
 
 }  // namespace
 
-void list_host_volumes(const Call& given) {
-  const auto call = given.known_as(given.asker().identity, Right::host_volume_read);
-  if (!may(call.asker(), Right::host_volume_read, call.ns())) return call.fail(403, "Permission denied");
+void list_host_volumes(const Call& call) {
   auto query = call.query(Ask::host_volumes, "");
   if (!query.ok()) return call.fail(query.error());
   const auto& parameters = call.request().query;
@@ -169,13 +168,9 @@ void list_host_volumes(const Call& given) {
 
 void read_host_volume(const Call& call) { call.read(Ask::host_volume, call.id(), "volume not found"); }
 
-void create_host_volume(const Call& call) {
-  make_host_volume(call, HostVolumeWish::create, Right::host_volume_create);
-}
+void create_host_volume(const Call& call) { make_host_volume(call, HostVolumeWish::create); }
 
-void register_host_volume(const Call& call) {
-  make_host_volume(call, HostVolumeWish::enroll, Right::host_volume_register);
-}
+void register_host_volume(const Call& call) { make_host_volume(call, HostVolumeWish::enroll); }
 
 void delete_host_volume(const Call& call) {
   const auto force = bool_parameter(call.request(), "force", false);

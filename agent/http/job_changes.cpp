@@ -15,12 +15,12 @@ using core::model::Job;
 using core::server::Ask;
 using core::server::QueryAnswer;
 
-core::server::RegisterJob over(const Call& call, Job job, core::Index current) {
+core::server::RegisterJob over(Job job, core::Index current) {
   return {.job = std::move(job),
           .enforce_index = true,
           .job_modify_index = current,
           .preserve_counts = false,
-          .by_management = call.asker().manages()};
+          .by_management = false};
 }
 
 // Registers a stored version again, with the text that it was written in: a job that is scaled often would
@@ -37,7 +37,7 @@ void register_again(const Call& call, core::server::RegisterJob command) {
                                    *answer->json, {.bytes = answer->json->size()});
                                read.ok())
                              command.submission = std::move(*read);
-                         call.write(std::move(command), eval_answer);
+                         submit_job(call, std::move(command));
                        });
 }
 
@@ -110,7 +110,7 @@ void revert(const Call& call, const RevertBody& wanted, std::vector<Job> version
   if (old == versions.end())
     return call.fail(500, "job " + core::quoted(call.id()) + " in namespace " + core::quoted(current->ns) +
                               " at version " + std::to_string(*wanted.version) + " not found");
-  register_again(call, over(call, std::move(*old), index));
+  register_again(call, over(std::move(*old), index));
 }
 
 // The limits of a scaling policy also apply to requests by people.
@@ -157,7 +157,7 @@ void scale(const Call& call, const ScaleBody& wanted, Job job) {
   group->count = *wanted.count;
   const auto index =
       wanted.job_modify_index != 0 ? core::Index{wanted.job_modify_index} : job.job_modify_index;
-  auto command = over(call, std::move(job), index);
+  auto command = over(std::move(job), index);
   command.scaling = std::move(scaling);
   register_again(call, std::move(command));
 }

@@ -112,6 +112,9 @@ core::Result<Sent> job_in(const Call& call, json::Value body, Names wishes) {
   auto job = core::model::job_from_api(found.value);
   if (!job.ok()) return core::within("Job", std::move(job).error());
   TRY(check_wishes(call, body, *job, std::move(wishes)));
+  // Servers set these. A job with another's id as its parent would have that job's variables and policies.
+  job->parent_id.clear();
+  job->nomad_token_id.clear();
   auto judged = core::model::judge_members(found.value);
   for (auto& warning : core::model::warnings(*job)) judged.warnings.push_back(std::move(warning));
   return Sent{std::move(*job), std::move(judged.refused), std::move(judged.warnings)};
@@ -126,23 +129,6 @@ core::Result<std::string> region_of(const Call& call, json::Value body, const co
   if (region.empty()) region = call.request().query.get("region").value_or("");
   if (region.empty() && !call.before_v0_5()) region = job.region;
   return region.empty() || region == "global" ? call.api().self.region : region;
-}
-
-// Volumes, and tasks that provide storage plugins, need rights of their own.
-bool may_mount(const Asker& asker, const core::model::Job& job) {
-  if (asker.free()) return true;
-  using core::acl::Capability;
-  const auto& rights = asker.identity->rights;
-  for (const auto& group : job.groups) {
-    for (const auto& [name, volume] : group.volumes) {
-      if (volume.type == "host" && !rights.volume(volume.source, volume.read_only)) return false;
-      if (volume.type == "csi" && !rights.may(job.ns, bit(Capability::csi_mount_volume))) return false;
-    }
-    for (const auto& task : group.tasks)
-      if (task.csi_plugin_config.given() && !rights.may(job.ns, bit(Capability::csi_register_plugin)))
-        return false;
-  }
-  return true;
 }
 
 // If the job names no namespace, Nomad's command line sends it as a parameter.
@@ -231,24 +217,29 @@ void register_job(const Call& call) {
   if (const auto faults = driver_faults(command.job); !faults.empty())
     return call.fail({Errc::rejected, core::model::multi_error(faults)});
   const auto ns = command.job.ns;
-  call.authorize(Right::submit_job, ns,
-                 [registration = std::make_shared<Registration>(std::move(*sent))](const Call& known) {
-                   if (!may_mount(known.asker(), registration->command.job))
-                     return known.fail(403, "Permission denied");
-                   registration->command.by_management = known.asker().manages();
-                   known.write(std::move(registration->command),
-                               [warnings = registration->warnings](const Answer& answer) {
-                                 return eval_answer_with(answer, warnings);
-                               });
+  call.authorize(call.right(), ns,
+                 [sent = std::make_shared<Registration>(std::move(*sent))](const Call& known) {
+                   submit_job(known, std::move(sent->command), std::move(sent->warnings));
                  });
+}
+
+void submit_job(const Call& call, core::server::RegisterJob command, std::vector<std::string> warnings) {
+  if (!command.scaling && !may_mount(call.asker(), command.job)) return call.fail(403, "Permission denied");
+  command.by_management = call.asker().manages();
+  call.write(std::move(command), [warnings = std::move(warnings)](const Answer& answer) {
+    return eval_answer_with(answer, warnings);
+  });
+}
+
+bool purges_job(const Call& call) {
+  const auto purge = bool_parameter(call.request(), "purge", call.before_v0_5());
+  return purge.ok() && *purge;
 }
 
 void deregister_job(const Call& call) {
   const auto& request = call.request();
   const auto purge = bool_parameter(request, "purge", call.before_v0_5());
   if (!purge.ok()) return call.fail(purge.error());
-  if (*purge && !may(call.asker(), Right::purge_job, key_of(call, call.id()).ns))
-    return call.fail(403, "Permission denied");
   const auto hurry = bool_parameter(request, "no_shutdown_delay", false);
   if (!hurry.ok()) return call.fail(hurry.error());
   const auto priority = core::parse_integer<std::int64_t>(request.query.get("eval_priority").value_or("0"));
@@ -294,7 +285,7 @@ void plan_job(const Call& call) {
   query.id = call.id();
   query.wish = core::to_compact_json(core::server::DryRun{
       .job = std::move(job), .diff = *diff, .warnings = core::model::warning_text(sent->warnings)});
-  call.authorize(Right::plan_job, ns, [query = std::move(query)](const Call& known) {
+  call.authorize(call.right(), ns, [query = std::move(query)](const Call& known) {
     known.gateway().query(query, [known](const core::Result<core::server::QueryAnswer>& planned) {
       planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
     });
@@ -334,8 +325,9 @@ void validate_job(const Call& call) {
   if (!document.ok()) return call.fail(document.error());
   auto sent = job_in(call, document->root(), {});
   if (!sent.ok()) return call.fail(sent.error());
+  settle_namespace(call, sent->job);
   core::model::canonicalize(sent->job, call.api().self.region);
-  const auto ns = sent->job.ns;
+  if (!call.permits(sent->job.ns)) return;
   auto errors = core::sched::job_faults(sent->job);
   errors.insert(errors.end(), sent->refused.begin(), sent->refused.end());
   for (auto& fault : start_faults(sent->job)) errors.push_back(std::move(fault.sentence));
@@ -350,7 +342,7 @@ void validate_job(const Call& call) {
   w.key("Warnings");
   w.string(core::model::warning_text(sent->warnings));
   w.end_object();
-  call.authorize(Right::read_job, ns, [json = w.take()](const Call& known) { known.ok(json); });
+  call.ok(w.take());
 }
 
 }  // namespace agent::http

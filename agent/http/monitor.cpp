@@ -5,7 +5,6 @@
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "agent/http/token_watch.h"
 #include "core/base/base64.h"
 #include "net/uv/timer.h"
 
@@ -29,11 +28,6 @@ class Monitoring : public std::enable_shared_from_this<Monitoring> {
       if (const auto self = weak.lock()) self->full_ = false;
     });
     listening_ = call_.api().self.monitor(level, json, [this](std::string_view line) { tell(line); });
-    token_ = TokenWatch::start(call_.api(), call_.asker(), having(Right::agent_read, call_.ns()), [this] {
-      const auto hold = shared_from_this();
-      stop();
-      call_.responder().finish();
-    });
     beat();
   }
 
@@ -41,7 +35,6 @@ class Monitoring : public std::enable_shared_from_this<Monitoring> {
   void stop() {
     listening_.reset();
     timer_.disarm();
-    token_.reset();
   }
   // A client that reads too slowly misses lines, and is told how many.
   void tell(std::string_view line) {
@@ -67,7 +60,6 @@ class Monitoring : public std::enable_shared_from_this<Monitoring> {
   std::size_t missed_ = 0;
   net::uv::Timer timer_;
   std::shared_ptr<void> listening_;
-  std::unique_ptr<TokenWatch> token_;
 };
 
 }  // namespace

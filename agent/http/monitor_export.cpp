@@ -82,8 +82,6 @@ class JournalTalk : public std::enable_shared_from_this<JournalTalk> {
     call_.responder().on_gone([weak] {
       if (const auto self = weak.lock()) self->end();
     });
-    token_ = TokenWatch::start(call_.api(), call_.asker(), having(Right::agent_read, call_.ns()),
-                               [this] { end(); });
     return core::ok_status();
   }
 
@@ -104,7 +102,6 @@ class JournalTalk : public std::enable_shared_from_this<JournalTalk> {
   bool plain_, over_ = false;
   std::optional<net::uv::Process> process_;
   std::optional<net::uv::Stream> output_;
-  std::unique_ptr<TokenWatch> token_;
 };
 
 // Only units of Nomad: others' logs are not the agent's to show.

@@ -152,6 +152,13 @@ class Passing : public std::enable_shared_from_this<Passing> {
   bool started_ = false;
 };
 
+// A connection between the client and another agent. Streams keeps it until it is over.
+struct Spliced {
+  std::unique_ptr<net::uv::Splice> splice;
+  std::unique_ptr<TokenWatch> token;
+  std::optional<net::uv::Timer> cut;
+};
+
 }  // namespace
 
 void find_agent(const Call& call, Ask object, const std::string& id, net::uv::Done<OtherAgent> done) {
@@ -183,15 +190,21 @@ std::optional<std::string_view> passed_for(const Request& request) {
   return request.headers.find(kPassedFor);
 }
 
-void switch_to(const Call& call, Response head, net::uv::Splice::End agent) {
+void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Entitled entitled) {
   auto far = std::make_shared<net::uv::Splice::End>(std::move(agent));
-  call.responder().upgrade(std::move(head), [&streams = call.api().streams, far](net::uv::Stream stream,
-                                                                                 core::Bytes leftover) {
-    auto slot = std::make_shared<std::unique_ptr<net::uv::Splice>>();
-    auto* const key = slot.get();
-    *slot = std::make_unique<net::uv::Splice>(net::uv::Splice::End{std::move(stream), std::move(leftover)},
-                                              std::move(*far), [&streams, key] { streams.drop(key); });
-    streams.keep(slot);
+  call.responder().upgrade(std::move(head), [&api = call.api(), asker = call.asker(), far, entitled](
+                                                net::uv::Stream stream, core::Bytes leftover) {
+    auto& streams = api.streams;
+    const auto spliced = std::make_shared<Spliced>();
+    const auto drop = [&streams, key = spliced.get()] { streams.drop(key); };
+    spliced->splice = std::make_unique<net::uv::Splice>(
+        net::uv::Splice::End{std::move(stream), std::move(leftover)}, std::move(*far), drop);
+    streams.keep(spliced);
+    if (!entitled) return;
+    // The other agent gets the time to end the connection itself, since it can tell the client why.
+    auto& cut = spliced->cut.emplace(streams.loop, drop);
+    spliced->token = TokenWatch::start(
+        api, asker, entitled, [&streams, &cut] { cut.arm(streams.loop.now() + streams.token_interval / 2); });
   });
 }
 

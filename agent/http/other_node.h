@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agent/http/api.h"
+#include "agent/http/token_watch.h"
 #include "net/http/client.h"
 #include "net/http/router.h"
 #include "net/tls/context.h"
@@ -30,8 +31,9 @@ net::http::Outgoing for_other_agent(const Request& request, const OtherAgent& ag
 // The address of the client from which another agent got the request.
 std::optional<std::string_view> passed_for(const Request& request);
 
-// Answers with `head`, and from then on copies bytes between the client and another agent.
-void switch_to(const Call& call, Response head, net::uv::Splice::End agent);
+// Answers with `head`, and from then on copies bytes between the client and another agent. With `entitled`,
+// the connection ends when the asker's token no longer is.
+void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Entitled entitled = {});
 
 // What a node answers in a tunnel: of `all` routes, which outlive the result, only those that other agents
 // pass on to it.

@@ -70,7 +70,7 @@ bool asks_another(const Call& call) {
 // Shows files and names of this machine: without ACLs only to those who have enabled it.
 void agent_host(const Call& call) {
   const auto& self = call.api().self;
-  if (!call.api().acl && !self.debug)
+  if (!call.api().enforces_acl() && !self.debug)
     return call.fail(403, "Permission denied: neither enable_debug nor ACLs are on");
   if (asks_another(call)) return;
   const auto& query = call.request().query;

@@ -41,6 +41,19 @@ bool is_parameter(std::string_view name) {
                      [&](const Route& route) { return known_in(route.parameters, name) != Known::no; });
 }
 
+Request with_parameter(Request request, std::string_view name, std::optional<std::string_view> value) {
+  std::string raw;
+  const auto add = [&](std::string_view key, std::string_view text) {
+    raw += (raw.empty() ? "" : "&") + net::http::percent_encode(key) + "=" + net::http::percent_encode(text);
+  };
+  for (const auto& [key, text] : request.query.parameters())
+    if (key != name) add(key, text);
+  if (value) add(name, *value);
+  request.query = net::http::Query(raw);
+  request.target = request.target.substr(0, request.target.find('?')) + "?" + raw;
+  return request;
+}
+
 core::Status check_parameters(const Request& request, std::string_view known) {
   const auto& query = request.query;
   const auto refused = [](const std::string& why) { return core::Error{core::Errc::invalid, why}; };

@@ -58,7 +58,7 @@ void answer_later(const Call& call, std::string (*make)()) {
 }  // namespace
 
 void agent_profile(const Call& call) {
-  if (!call.api().acl && !call.api().self.debug)
+  if (!call.api().enforces_acl() && !call.api().self.debug)
     return call.fail(403, "Permission denied: neither enable_debug nor ACLs are on");
   const auto& name = call.id();
   if (name.empty()) return call.fail(404, "Invalid method");

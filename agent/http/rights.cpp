@@ -1,25 +1,90 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/rights.h"
 
+#include <algorithm>
+
 #include "agent/http/event_hub.h"
+#include "core/model/job.h"
 
 namespace agent::http {
 
+using core::acl::Capability;
 using core::acl::Level;
+using core::acl::OperatorAct;
 using core::acl::PoolAct;
+
+namespace {
+
+bool has_capability(const core::acl::Rights& rights, core::acl::Capabilities any_of, std::string_view ns) {
+  return ns == "*" ? rights.may_somewhere(any_of) : rights.may(ns, any_of);
+}
+
+bool may_in_namespace(const core::acl::Rights& rights, Right right, std::string_view ns) {
+  const bool granted = has_capability(rights, capabilities_of(right), ns);
+  switch (right) {
+    case Right::read_service:
+      return granted || rights.is_of_task();
+    case Right::csi_manage:
+    case Right::csi_detach:
+      return granted && rights.plugin(Level::read);
+    case Right::list_scaling_policies:
+    case Right::read_scaling_policy:
+      return granted || (has_capability(rights, bit(Capability::list_jobs), ns) &&
+                         has_capability(rights, bit(Capability::read_job), ns));
+    default:
+      return granted;
+  }
+}
+
+// A bidirectional mount lets the task mount things on the host, which is a write also if the volume is not.
+bool is_written(const core::model::TaskGroup& group, const std::string& volume) {
+  return std::any_of(group.tasks.begin(), group.tasks.end(), [&](const core::model::Task& task) {
+    return std::any_of(task.volume_mounts.begin(), task.volume_mounts.end(), [&](const auto& mount) {
+      return mount.volume == volume && mount.propagation_mode == "bidirectional";
+    });
+  });
+}
+
+// A filter term: the member has this value, or matches this pattern.
+std::string term_for(const char* member, const std::string& text, bool pattern) {
+  if (!pattern || text.find('*') == text.npos) return member + (" == " + filter_value(text));
+  constexpr std::string_view kSpecial = "\\.+?()|[]{}^$";
+  std::string regex = "^";
+  for (const char c : text) {
+    if (c == '*' || kSpecial.find(c) != kSpecial.npos) regex += c == '*' ? '.' : '\\';
+    regex += c;
+  }
+  return member + (" matches " + filter_value(regex + "$"));
+}
+
+}  // namespace
 
 bool may(const Asker& asker, Right right, std::string_view where) {
   if (asker.free()) return true;
   const auto& rights = asker.identity->rights;
-  if (right == Right::read_service && rights.is_of_task()) return true;
-  if (const auto any_of = capabilities_of(right); any_of != 0)
-    return where == "*" ? rights.may_somewhere(any_of) : rights.may(where, any_of);
+  if (capabilities_of(right) != 0) return may_in_namespace(rights, right, where);
   switch (right) {
     case Right::none:
     case Right::own:
-    case Right::variables_read:  // by path: variables.cpp
+    case Right::variables_list:  // by path: variables.cpp
+    case Right::variables_read:
     case Right::variables_write:
+    case Right::variables_destroy:
       return true;
+    case Right::token:
+      return !asker.token.empty();
+    case Right::history:
+      return may(asker, Right::read_job, "*") || rights.node(Level::read);
+    case Right::snapshot_save:
+      return rights.operators(OperatorAct::snapshot_save);
+    case Right::keyring_read:
+      return rights.operators(OperatorAct::keyring_read);
+    case Right::keyring_rotate:
+      return rights.operators(OperatorAct::keyring_rotate);
+    case Right::keyring_delete:
+      return rights.operators(OperatorAct::keyring_delete);
+    case Right::pool_nodes:
+      return rights.pool(where, PoolAct::read) && rights.node(Level::read);
     case Right::plugin_list:
       return rights.plugin(Level::list);
     case Right::plugin_read:
@@ -37,9 +102,9 @@ bool may(const Asker& asker, Right right, std::string_view where) {
     case Right::operator_write:
       return rights.operators(Level::write);
     case Right::pool_read:
-      return where == "*" || rights.pool(where, PoolAct::read);
+      return rights.pool(where, PoolAct::read);
     case Right::pool_write:
-      return rights.pool(where, PoolAct::write);
+      return where == "*" ? rights.has_pool_rule() : rights.pool(where, PoolAct::write);
     case Right::pool_delete:
       return rights.pool(where, PoolAct::remove);
     case Right::cluster_key:
@@ -49,8 +114,51 @@ bool may(const Asker& asker, Right right, std::string_view where) {
   }
 }
 
-bool may_variable(const Asker& asker, const core::model::VariableKey& key, core::acl::VariableAct act) {
+bool may_variable(const Asker& asker, const core::model::VariableKey& key, Right right) {
+  using core::acl::VariableAct;
+  const auto act = right == Right::variables_list      ? VariableAct::list
+                   : right == Right::variables_read    ? VariableAct::read
+                   : right == Right::variables_write   ? VariableAct::write
+                   : right == Right::variables_destroy ? VariableAct::destroy
+                                                       : VariableAct::deny;
   return asker.free() || asker.identity->rights.variable(key.ns, key.path, act);
+}
+
+// As in Nomad, a task may name any namespace to read its services, but needs a policy to find them all at
+// once.
+bool may_list(const Asker& asker, Right right, std::string_view ns) {
+  return may(asker, right == Right::read_service ? Right::read_job : right, ns);
+}
+
+bool may_mount(const Asker& asker, const core::model::Job& job) {
+  if (asker.free()) return true;
+  const auto& rights = asker.identity->rights;
+  for (const auto& group : job.groups) {
+    for (const auto& [name, volume] : group.volumes) {
+      const bool csi = volume.type == "csi", written = is_written(group, name);
+      if (csi && !(rights.may(job.ns, bit(Capability::csi_mount_volume)) && rights.plugin(Level::read)))
+        return false;
+      if ((!csi || written) && !rights.volume(volume.source, volume.read_only && !written)) return false;
+    }
+    for (const auto& task : group.tasks)
+      if (task.csi_plugin_config.given() && !rights.may(job.ns, bit(Capability::csi_register_plugin)))
+        return false;
+  }
+  return true;
+}
+
+// Built from the last rule to the first. It is nested only where the rules change from allowing to denying.
+std::string listable_variables_filter(const Asker& asker) {
+  const auto rules = asker.identity->rights.listing_rules();
+  std::string out = "Path == \"\"";
+  bool allowing = true;
+  for (auto rule = rules.rbegin(); rule != rules.rend(); ++rule) {
+    if (std::exchange(allowing, rule->allows) != rule->allows) out = "(" + out + ")";
+    const auto match = "(" + term_for("Namespace", rule->ns, rule->patterns) + " and " +
+                       term_for("Path", rule->path, rule->patterns) + ")";
+    out = rule->allows ? match + " or " + out : "not " + match + " and " + out;
+  }
+  return out;
 }
 
 // As in Nomad, who may read an object may see its events.
@@ -58,11 +166,10 @@ bool sees(const Asker& asker, const core::server::StreamEvent& event) {
   if (asker.free()) return true;
   if (event.topic == "Node") return may(asker, Right::node_read, "");
   if (event.topic == "CSIPlugin") return may(asker, Right::read_job, "*");
-  if (event.topic == "Variable")
-    return may_variable(asker, {event.ns, event.key}, core::acl::VariableAct::list);
-  const auto right = event.topic == "CSIVolume"    ? Right::csi_read
-                     : event.topic == "HostVolume" ? Right::host_volume_read
-                                                   : Right::read_job;
+  if (event.topic == "Variable") return may_variable(asker, {event.ns, event.key}, Right::variables_list);
+  if (event.topic == "CSIVolume")
+    return asker.identity->rights.may(event.ns, bit(Capability::csi_read_volume));
+  const auto right = event.topic == "HostVolume" ? Right::host_volume_read : Right::read_job;
   return !event.ns.empty() && may(asker, right, event.ns);
 }
 
@@ -73,11 +180,14 @@ bool may_listen(const Asker& asker, const Topics& topics) {
   for (const auto& [topic, keys] : topics.keys) {
     const bool in_namespace = topic == "Job" || topic == "Evaluation" || topic == "Allocation" ||
                               topic == "Deployment" || topic == "Service";
-    if (topic == "CSIVolume" && may(asker, Right::csi_read, topics.ns)) continue;
+    if (topic == "CSIVolume" &&
+        has_capability(asker.identity->rights, bit(Capability::csi_read_volume), topics.ns))
+      continue;
+    if (topic == "Operator" && may(asker, Right::operator_read, "")) continue;
     if (topic == "HostVolume" && may(asker, Right::host_volume_read, topics.ns)) continue;
     if (topic == "CSIPlugin" && may(asker, Right::read_job, "*")) continue;
     // Which variables somebody may list depends on their paths: sees() looks at each event.
-    if (topic == "Variable" && asker.identity->rights.knows(topics.ns)) continue;
+    if (topic == "Variable" && asker.identity->rights.has_variable_rule(topics.ns)) continue;
     if (topic == "Node" ? !may(asker, Right::node_read, "")
                         : !in_namespace || !may(asker, Right::read_job, topics.ns))
       return false;

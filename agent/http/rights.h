@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Who is asking, and which right a route needs. Every route states its right (routes.cpp), every call knows
-// its asker, and may() is the only place that decides. Without `acl.enabled` everything is allowed.
+// Who is asking, and the rights that routes need. Every route states its right (routes.cpp), every call knows
+// its asker, and may() is the only place that decides. In a cluster without ACLs everything is allowed.
 #pragma once
 
 #include <array>
@@ -10,14 +10,21 @@
 #include "core/acl/identity.h"
 #include "core/model/variable.h"
 
+namespace core::model {
+struct Job;
+}
+
 namespace agent::http {
 
 enum class Right {
   unstated,  // a mistake in the table
   none,      // public: who leads, whether the agent is healthy
   own,       // any valid token; the handler limits what it shows
+  token,     // as `own`, but not for requests without a token
+  history,   // to read jobs in some namespace, or nodes
   // In a namespace: that of the request, of the object or of the job.
   list_jobs,
+  parse_job,
   read_job,
   submit_job,
   deregister_job,
@@ -36,6 +43,8 @@ enum class Right {
   dispatch_job,
   scale_job,
   read_scaling,
+  list_scaling_policies,
+  read_scaling_policy,
   gc_allocation,
   read_service,
   delete_service,
@@ -47,7 +56,8 @@ enum class Right {
   csi_list,
   csi_read,
   csi_write,
-  volume_list,  // of volumes of any type; the handler checks the right for the one asked for
+  csi_manage,  // csi_write, and plugin_read
+  csi_detach,  // to mount volumes, and plugin_read
   host_volume_read,
   host_volume_create,
   host_volume_register,
@@ -61,19 +71,30 @@ enum class Right {
   agent_write,
   operator_read,
   operator_write,
+  snapshot_save,
+  keyring_read,
+  keyring_rotate,
+  keyring_delete,
   pool_read,
+  pool_nodes,  // pool_read, and node_read
   pool_write,
   pool_delete,
   management,   // only for management tokens
   cluster_key,  // the keys that protect the cluster itself
+  // By path.
+  variables_list,
   variables_read,
-  variables_write,  // by path
+  variables_write,
+  variables_destroy,
 };
-constexpr std::array<std::string_view, 53> words(Right) {
+constexpr std::array<std::string_view, 66> words(Right) {
   return {"",
           "none",
           "own",
+          "token",
+          "history",
           "list-jobs",
+          "parse-job",
           "read-job",
           "submit-job",
           "deregister-job",
@@ -92,6 +113,8 @@ constexpr std::array<std::string_view, 53> words(Right) {
           "dispatch-job",
           "scale-job",
           "read-job-scaling",
+          "list-scaling-policies",
+          "read-scaling-policy",
           "gc-allocation",
           "read-service",
           "delete-service-registration",
@@ -103,7 +126,8 @@ constexpr std::array<std::string_view, 53> words(Right) {
           "csi-list-volume",
           "csi-read-volume",
           "csi-write-volume",
-          "volume-list",
+          "csi-write-volume, plugin:read",
+          "csi-mount-volume, plugin:read",
           "host-volume-read",
           "host-volume-create",
           "host-volume-register",
@@ -116,13 +140,20 @@ constexpr std::array<std::string_view, 53> words(Right) {
           "agent:write",
           "operator:read",
           "operator:write",
+          "operator:snapshot-save",
+          "operator:keyring-read",
+          "operator:keyring-rotate",
+          "operator:keyring-delete",
           "node-pool:read",
+          "node-pool:read, node:read",
           "node-pool:write",
           "node-pool:delete",
           "management",
           "cluster-key",
+          "variables:list",
           "variables:read",
-          "variables:write"};
+          "variables:write",
+          "variables:destroy"};
 }
 
 // The capabilities that grant the right; one of them is enough. 0: the right does not depend on a namespace.
@@ -132,6 +163,12 @@ constexpr core::acl::Capabilities capabilities_of(Right right) {
   switch (right) {
     case Right::list_jobs:
       return bit(Capability::list_jobs);
+    case Right::parse_job:
+      return submit_or(Capability::parse_job);
+    case Right::list_scaling_policies:
+      return bit(Capability::list_scaling_policies);
+    case Right::read_scaling_policy:
+      return bit(Capability::read_scaling_policy);
     case Right::read_job:
     case Right::read_service:
       return bit(Capability::read_job);
@@ -187,11 +224,12 @@ constexpr core::acl::Capabilities capabilities_of(Right right) {
       return bit(Capability::csi_list_volume) | bit(Capability::csi_read_volume) |
              bit(Capability::csi_mount_volume) | bit(Capability::list_jobs);
     case Right::csi_read:
-      return bit(Capability::csi_read_volume) | bit(Capability::csi_mount_volume);
+      return bit(Capability::csi_read_volume) | bit(Capability::csi_mount_volume) | bit(Capability::read_job);
     case Right::csi_write:
+    case Right::csi_manage:
       return bit(Capability::csi_write_volume);
-    case Right::volume_list:
-      return capabilities_of(Right::csi_list) | capabilities_of(Right::host_volume_read);
+    case Right::csi_detach:
+      return bit(Capability::csi_mount_volume);
     case Right::host_volume_read:
       return bit(Capability::host_volume_read) | capabilities_of(Right::host_volume_create);
     case Right::host_volume_create:
@@ -234,7 +272,14 @@ constexpr bool harmful(Right right) {
     case Right::pool_delete:
     case Right::management:
     case Right::variables_read:
+    case Right::variables_list:
     case Right::variables_write:
+    case Right::variables_destroy:
+    case Right::snapshot_save:
+    case Right::keyring_rotate:
+    case Right::keyring_delete:
+    case Right::csi_manage:
+    case Right::csi_detach:
     case Right::csi_write:
     case Right::host_volume_create:
     case Right::host_volume_register:
@@ -256,6 +301,14 @@ struct Asker {
 
 // `where`: the namespace or the node pool concerned; "*": all that the asker may see.
 bool may(const Asker& asker, Right right, std::string_view where);
-bool may_variable(const Asker& asker, const core::model::VariableKey& key, core::acl::VariableAct act);
+// `right`: one of those by path.
+bool may_variable(const Asker& asker, const core::model::VariableKey& key, Right right);
+// Whether a list of all namespaces shows the objects of this one.
+bool may_list(const Asker& asker, Right right, std::string_view ns);
+// Whether the asker may run the job, beyond submitting jobs: volumes, and tasks that provide storage plugins,
+// need rights of their own.
+bool may_mount(const Asker& asker, const core::model::Job& job);
+// A filter (core/filter) for the variables that the asker may list. REQUIRES: !asker.free().
+std::string listable_variables_filter(const Asker& asker);
 
 }  // namespace agent::http

@@ -20,6 +20,23 @@ enum class For {
   itself,     // the handler decides
 };
 
+// Where the asker needs the route's right.
+enum class In {
+  request,  // the namespace that the request names; for an allocation, evaluation or deployment its own
+  both,     // the object's own namespace, and the one that the request names, if it names one
+  path,     // the namespace or node pool that the path names
+  // The namespace or pool that the body names: the handler passes that to Call::permits(). With For::itself
+  // the body may also name another region, so the token is looked up only by Call::authorize().
+  body,
+};
+
+// A right that takes the place of the route's for some requests.
+struct OtherRight {
+  Right right = Right::unstated;
+  bool (*applies)(const Call&) = nullptr;  // null: there is none
+  std::string_view when = "";              // for the reference page
+};
+
 struct Route {
   // ":job", ":node", ":alloc", ":eval" and ":deployment" are ids. The beginning of an id is enough, except
   // for jobs; nodes may also be given by name.
@@ -30,6 +47,8 @@ struct Route {
   // Query parameters besides those of all routes. A "*" marks parameters that may be repeated.
   std::string_view parameters = "";
   For answers = For::region;
+  In place = In::request;
+  OtherRight other = {};
 };
 std::span<const Route> all_routes();
 // Whether it only says that the path is wrong, or that of a feature of Nomad Enterprise.
@@ -41,6 +60,8 @@ net::http::Router routes(const Api& api);
 // parameters.cpp: refuses parameters that the route ignores. Otherwise a client with a misspelt filter would
 // take the full list for a filtered one.
 core::Status check_parameters(const Request& request, std::string_view known);
+// The request with another value of the parameter, or without the parameter.
+Request with_parameter(Request request, std::string_view name, std::optional<std::string_view> value);
 // Whether any route has a query parameter of this name.
 bool is_parameter(std::string_view name);
 // resolve.cpp: replaces the beginning of an id, or a node's name, by the full id. If nothing matches, it
@@ -71,6 +92,7 @@ void get_role_by_name(const Call& call);
 void set_role(const Call& call);
 void delete_role(const Call& call);
 // acl_tokens.cpp
+void stop_enforcing_acls(const Call& call);
 void bootstrap_acl(const Call& call);
 void list_tokens(const Call& call);
 void get_token(const Call& call);
@@ -103,6 +125,7 @@ void set_alloc_health(const Call& call);
 // jobs.cpp
 void register_job(const Call& call);
 void deregister_job(const Call& call);
+bool purges_job(const Call& call);
 void evaluate_job(const Call& call);
 void plan_job(const Call& call);
 void job_versions(const Call& call);
@@ -146,6 +169,7 @@ void public_keys(const Call& call);
 void openid_configuration(const Call& call);
 // volumes.cpp
 void list_volumes(const Call& call);
+bool lists_host_volumes(const Call& call);
 void read_volume(const Call& call);
 void register_volume(const Call& call);
 void create_volume(const Call& call);
@@ -249,6 +273,8 @@ void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);
 // search.cpp, search_state.cpp
 void search(const Call& call);
+// Whether the asker may search the context ("jobs", "vars", ...) in the namespace; true for unknown contexts.
+bool may_search(const Asker& asker, std::string_view context, std::string_view ns);
 void scaling_policies(const Call& call);
 void scaling_policy(const Call& call);
 void search_fuzzy(const Call& call);

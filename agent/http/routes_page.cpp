@@ -20,6 +20,13 @@ std::string method_names(net::http::Methods methods) {
   return out;
 }
 
+std::string right_of(const Route& route) {
+  std::string out(core::to_word(route.right));
+  if (route.other.applies == nullptr) return out;
+  return out + "; with `" + std::string(route.other.when) +
+         "`: " + std::string(core::to_word(route.other.right));
+}
+
 const char* answerer(For who) {
   switch (who) {
     case For::region:
@@ -45,7 +52,8 @@ std::string routes_page() {
       "of all routes.\n\n"
       "- *right*: what a token needs with [access control](access.md); `none`: no token; `own`: any token, "
       "which sees only\n"
-      "  what is meant for it.\n"
+      "  what is meant for it; `token`: the same, but not anonymous. Rights with a comma between them are "
+      "both needed.\n"
       "- *for*: the `region` that the request names, the [`authority`](access.md#several-regions) among the "
       "regions, the `node`\n"
       "  of the allocation or of `node_id`, or the `agent` that is asked.\n"
@@ -58,7 +66,7 @@ std::string routes_page() {
   for (const auto& route : sorted)
     if (!only_refuses(route))
       out += "| `" + std::string(route.path) + "` | " + method_names(route.methods) + " | " +
-             std::string(core::to_word(route.right)) + " | " + answerer(route.answers) + " | " +
+             right_of(route) + " | " + answerer(route.answers) + " | " +
              (route.parameters.empty() ? "" : "`" + std::string(route.parameters) + "` ") + "|\n";
   return out;
 }

@@ -4,9 +4,13 @@
 #include <set>
 #include <utility>
 
+#include "agent/http/computations.h"
+#include "agent/http/exec_handshake.h"
 #include "agent/http/history.h"
+#include "agent/http/own_node.h"
 #include "agent/http/pages.h"
 #include "agent/http/routes.h"
+#include "agent/http/token_guard.h"
 #include "agent/http/web.h"
 
 namespace agent::http {
@@ -51,38 +55,65 @@ void fail_without_id(const Call& call, const Route& route) {
                      " ID");
 }
 
-// The namespace or node pool in which the asker needs the right. A single job or volume is in one namespace,
-// so "*" means "default" for it.
+// A single job or volume is in one namespace, so "*" means "default" for it.
+bool is_about_one(const Route& route) {
+  return route.path.starts_with("/v1/job/") || route.path.starts_with("/v1/volume/") ||
+         route.path.starts_with("/v1/volumes/claim/");
+}
+
+// Allocations, evaluations and deployments are in the namespace of their job, whatever the request names.
+bool has_own_namespace(const Route& route) {
+  const auto object = resolved(route.path);
+  return object && *object != Ask::node && capabilities_of(route.right) != 0;
+}
+
+// The namespace or node pool in which the asker needs the right before anything is looked up; "*": in any.
 std::string place_of(const Call& call, const Route& route) {
-  if (route.right == Right::see_namespace || route.right == Right::pool_write ||
-      route.right == Right::pool_delete)
-    return call.id();
-  if (route.right == Right::pool_read) return call.id().empty() ? "*" : call.id();
-  const auto ns = call.ns();
-  const bool single = route.path.starts_with("/v1/job/") || route.path.starts_with("/v1/volume/") ||
-                      route.path.starts_with("/v1/volumes/claim/");
-  return ns == "*" && single ? "default" : ns;
+  if (route.place == In::path) return call.id();
+  if (route.place == In::body) return "*";
+  const bool named = !call.request().query.get("namespace").value_or("").empty();
+  if (has_own_namespace(route)) return route.place == In::both && named ? call.ns() : "*";
+  return call.ns() == "*" && is_about_one(route) ? "default" : call.ns();
 }
 
-// Whether the body says what the request is about. Then the handler checks the rights.
-bool is_in_body(const Call& call, const Route& route) {
-  if (route.handle == exec_in_task || route.handle == run_action) {
-    const auto handshake = bool_parameter(call.request(), "ws_handshake", false);
-    return handshake.ok() && *handshake;
-  }
-  return route.handle == register_job || route.handle == plan_job || route.handle == validate_job ||
-         (route.handle == set_pool && route.path == "/v1/node/pools");
+Right right_of(const Call& call, const Route& route) {
+  return route.other.applies != nullptr && route.other.applies(call) ? route.other.right : route.right;
 }
 
-// Allocations and evaluations are in the namespace of their job, whatever the request names: check the
-// right there.
+// Whether the request may be carried out a second time.
+bool only_reads(const Call& call, const Route& route) {
+  const bool reads_with_body = route.handle == job_statuses || route.handle == search ||
+                               route.handle == search_fuzzy || route.handle == operator_sql ||
+                               route.handle == simulate || route.handle == plan_job ||
+                               route.handle == validate_job || route.handle == parse_job;
+  return call.is(net::http::Method::get) || reads_with_body;
+}
+
+void answer(const Call& call, const Route& route);
+
+// Reads may take long: they end with the token, or with its right in `where`. The event stream sees to that
+// itself, since the events tell it when rights change.
+void handle(const Call& call, const Route& route, const std::string& where) {
+  const bool checked = !(route.place == In::body && route.answers == For::itself);
+  const bool guarded = call.asker().identity != nullptr ? checked && route.handle != event_stream
+                                                        : call.api().self.server && call.api().may_miss_acl();
+  if (!only_reads(call, route) || !guarded || route.right == Right::none) return route.handle(call);
+  guard_answer(call, having(call.right(), where), route.handle,
+               [&route](const Call& again) { answer(again, route); });
+}
+
 void with_object(const Call& found, const Route& route, Ask object) {
-  if (found.asker().free() || object == Ask::node || capabilities_of(route.right) == 0)
-    return route.handle(found);
+  if (found.asker().free() || !has_own_namespace(route)) return handle(found, route, place_of(found, route));
+  // A node may still have an allocation that the servers have forgotten.
+  const auto* own = object == Ask::alloc ? found.api().own_node : nullptr;
+  if (const auto alloc = own == nullptr ? nullptr : own->node.alloc(core::AllocId{found.id()})) {
+    if (found.permits(alloc->ns)) handle(found, route, alloc->ns);
+    return;
+  }
   found.gateway().namespace_of(object, found.id(), [found, &route](const core::Result<std::string>& ns) {
     if (!ns.ok()) return found.fail(ns.error());
-    if (!ns->empty() && !may(found.asker(), route.right, *ns)) return found.fail(403, "Permission denied");
-    route.handle(found);
+    if (ns->empty()) return handle(found, route, "*");
+    if (found.permits(*ns)) handle(found, route, *ns);
   });
 }
 
@@ -109,7 +140,43 @@ void carry_out(const Call& call, const Route& route) {
   if (const auto object = resolved(route.path))
     return resolve(call, *object,
                    [&route, object](const Call& found) { with_object(found, route, *object); });
-  route.handle(call);
+  screen_body(call, route.path,
+              [&route](const Call& screened) { handle(screened, route, place_of(screened, route)); });
+}
+
+// Has no rights. A handler that forgot to look up the token would be refused everything.
+core::acl::IdentityPtr nobody() { return std::make_shared<const core::acl::Identity>(); }
+
+void check_and_carry_out(const Call& call, const Route& route) {
+  const auto& api = call.api();
+  const auto right = right_of(call, route);
+  if (!api.enforces_acl() && route.path.starts_with("/v1/acl/") && route.handle != get_own_token)
+    return call.fail(400, "ACL support disabled");
+  if (!api.enforces_acl() || right == Right::none) return carry_out(call.known_as(nullptr, right), route);
+  // There are no tokens before there is a cluster.
+  if (route.handle == agent_join && api.self.unformed && api.self.unformed()) return carry_out(call, route);
+  // Servers know all rights. A client agent asks them only for requests that it must answer itself.
+  if (!api.self.server && route.answers != For::agent && route.answers != For::node)
+    return call.pass_on(api.self.region);
+  if (route.place == In::body && route.answers == For::itself)
+    return carry_out(call.known_as(nobody(), right), route);
+  const bool reads_anywhere = call.ns() == "*" && is_about_one(route) && call.is(net::http::Method::get);
+  const auto place = place_of(call, route);
+  call.authorize(right, reads_anywhere ? "*" : place, [&route, place](const Call& known) {
+    // The asker may read in some namespace, but not in the one that "*" stands for.
+    if (!may(known.asker(), known.right(), place)) return known.fail(404, "not found in namespace \"*\"");
+    carry_out(known, route);
+  });
+}
+
+// Whether the agent has to ask its cluster about ACLs first. A server does so only before writes, which need
+// a leader anyway. Its reads are judged again when they are answered (token_guard.h), so that those that need
+// no leader work without one.
+bool needs_current_acl(const Call& call, const Route& route) {
+  if (!call.api().may_miss_acl()) return false;
+  if (route.right == Right::none && !route.path.starts_with("/v1/acl/")) return false;
+  return !call.api().self.server ||
+         (!only_reads(call, route) && route.answers != For::agent && route.answers != For::node);
 }
 
 void answer(const Call& call, const Route& route) {
@@ -124,23 +191,19 @@ void answer(const Call& call, const Route& route) {
     if (const auto why =
             foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or("")))
       return call.fail(403, *why);
+  if (route.parameters.find("ws_handshake") != std::string_view::npos) {
+    const auto handshake = bool_parameter(call.request(), "ws_handshake", false);
+    if (!handshake.ok()) return call.fail(handshake.error());
+    if (*handshake) return take_handshake(call, route, answer);
+  }
   if (!here && call.elsewhere()) return;
   const bool for_server = route.answers == For::server || route.answers == For::authority;
   if (for_server && !api.self.server) return call.pass_on(api.self.region);
   if (route.answers == For::authority && call.passed_to_authority()) return;
-  if (!api.acl && route.path.starts_with("/v1/acl/") && route.handle != get_own_token)
-    return call.fail(400, "ACL support disabled");
-  if (!api.acl || route.right == Right::none) return carry_out(call, route);
-  // There are no tokens before there is a cluster.
-  if (route.handle == agent_join && api.self.unformed && api.self.unformed()) return carry_out(call, route);
-  // Servers know all rights. A client agent asks them only for requests that it must answer itself.
-  if (!api.self.server && route.answers != For::agent && route.answers != For::node)
-    return call.pass_on(api.self.region);
-  if (is_in_body(call, route)) return carry_out(call, route);
-  const auto object = resolved(route.path);
-  const bool of_object = object && *object != Ask::node;
-  call.authorize(route.right, of_object ? "*" : place_of(call, route),
-                 [&route](const Call& known) { carry_out(known, route); });
+  if (!needs_current_acl(call, route)) return check_and_carry_out(call, route);
+  api.cluster_acl->refresh([call, &route](const core::Status& learnt) {
+    learnt.ok() ? check_and_carry_out(call, route) : call.fail(learnt.error());
+  });
 }
 
 // A page of another origin may read an answer only if it had to know a secret for it: a token, or the whole
@@ -148,7 +211,7 @@ void answer(const Call& call, const Route& route) {
 // files and logs of tasks. A preflight and the host's use of resources reveal nothing of them.
 bool is_safe_from_pages(const Call& call, const Route& route) {
   if (call.is(net::http::Method::options) || route.path == "/v1/client/stats") return true;
-  if (call.api().acl && !call.asker().token.empty()) return true;
+  if (call.api().enforces_acl() && !call.asker().token.empty()) return true;
   return resolved(route.path) == Ask::alloc && core::is_uuid(call.id());
 }
 

@@ -28,14 +28,14 @@ struct Context {
 };
 constexpr std::array<Context, 12> kContexts{
     {{"allocs", Ask::allocs},
-     {"jobs", Ask::jobs, Right::list_jobs},
+     {"jobs", Ask::jobs},
      {"nodes", Ask::nodes, Right::node_read},
      {"evals", Ask::evals},
      {"deployment", Ask::deployments},
      {"plugins", Ask::csi_plugins, Right::plugin_list},
      {"volumes", Ask::csi_volumes, Right::csi_list},
-     {"scaling_policy", Ask::scaling, Right::read_scaling},
-     {"vars", Ask::variables, Right::variables_read},
+     {"scaling_policy", Ask::scaling},
+     {"vars", Ask::variables, Right::variables_list},
      {"namespaces", Ask::records, Right::see_namespace, RecordKind::name_space},
      {"node_pools", Ask::records, Right::pool_read, RecordKind::node_pool},
      {"host_volumes", Ask::host_volumes, Right::host_volume_read}}};
@@ -51,13 +51,12 @@ struct Body {
 
 struct Found {
   std::string id, name;  // objects without an id are found by name, variables by path
-  std::string path, ns;
+  std::string path;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Found::id);
     visit("Name", &Found::name);
     visit("Path", &Found::path);
-    visit("Namespace", &Found::ns);
   }
 };
 
@@ -115,24 +114,12 @@ void take(Search& search, std::string_view context, core::Result<QueryAnswer> fo
   std::vector<Found> stubs;
   const auto document = core::json::parse(*found->json);
   if (!document.ok() || !core::decode(document->root(), stubs).ok()) return;
-  const auto& asker = search.call.asker();
-  for (auto& stub : stubs) {
-    if (!stub.path.empty() && !may_variable(asker, {stub.ns, stub.path}, core::acl::VariableAct::list))
-      continue;
+  for (auto& stub : stubs)
     ids.push_back(std::move(!stub.id.empty() ? stub.id : !stub.path.empty() ? stub.path : stub.name));
-  }
   truncated = !found->next_token.empty();
   search.index = std::max(search.index, found->index);
   search.known_leader = search.known_leader && found->known_leader;
   search.last_contact = std::max(search.last_contact, found->last_contact);
-}
-
-// A filter for the namespaces or node pools that the asker may see.
-std::string names_seen(const Call& call, const Context& context) {
-  std::string out = "Name == \"\"";
-  for (const auto& name : call.gateway().names(context.kind))
-    if (may(call.asker(), context.right, name)) out += " or Name == " + filter_value(name);
-  return out;
 }
 
 void look(const std::shared_ptr<Search>& search, const Context& context) {
@@ -145,7 +132,7 @@ void look(const std::shared_ptr<Search>& search, const Context& context) {
   }
   query->prefix = search->prefix;
   query->kind = context.kind;
-  if (context.ask == Ask::records && !call.asker().free()) query->filter = names_seen(call, context);
+  if (context.ask == Ask::records) call.narrow_to_names(*query, context.right);
   query->per_page = kMatchesMax;
   query->min_index = 0;
   search->call.gateway().query(std::move(*query), [search, name = context.name](auto found) {
@@ -162,6 +149,15 @@ std::string unknown_context(const std::string& given) {
 
 }  // namespace
 
+bool may_search(const Asker& asker, std::string_view context, std::string_view ns) {
+  const auto* known =
+      std::find_if(kContexts.begin(), kContexts.end(), [&](const Context& c) { return c.name == context; });
+  if (asker.free() || known == kContexts.end()) return true;
+  if (known->ask == Ask::variables) return asker.identity->rights.has_variable_rule(ns);
+  if (known->right == Right::pool_read) return asker.identity->rights.has_pool_rule();
+  return may(asker, known->right, ns);
+}
+
 void search(const Call& call) {
   auto given = body_as<Body>(call);
   if (!given.ok()) return call.fail(given.error());
@@ -171,6 +167,7 @@ void search(const Call& call) {
   std::copy_if(kContexts.begin(), kContexts.end(), std::back_inserter(wanted),
                [&](const Context& c) { return all || c.name == body.context; });
   if (wanted.empty()) return call.fail(500, unknown_context(body.context));
+  if (!may_search(call.asker(), body.context, call.ns())) return call.fail(403, "Permission denied");
   auto search = std::make_shared<Search>(Search{.call = call,
                                                 .prefix = std::move(body.prefix),
                                                 .matches = {},
@@ -178,9 +175,7 @@ void search(const Call& call) {
                                                 .index = {},
                                                 .failed = {}});
   search->waiting = 1;  // so that answers that come at once do not end it early
-  std::erase_if(wanted, [&](const Context& c) {
-    return c.ask != Ask::records && !may(call.asker(), c.right, call.ns());
-  });
+  std::erase_if(wanted, [&](const Context& c) { return !may_search(call.asker(), c.name, call.ns()); });
   for (const auto& context : wanted) {
     search->matches.try_emplace(std::string(context.name));
     search->truncated.try_emplace(std::string(context.name), false);

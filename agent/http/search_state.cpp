@@ -47,11 +47,11 @@ core::Result<core::server::StatusesWish> statuses_wish(const Call& call) {
   wish.children = wish.children || named.children;
   for (auto& job : named.jobs) {
     auto ns = job.ns.empty() ? std::string("default") : std::move(job.ns);
-    if (may(call.asker(), Right::read_job, ns))
+    if (ns != "*" && may(call.asker(), call.right(), ns))
       wish.jobs.push_back({std::move(ns), core::JobId{std::move(job.id)}});
   }
-  // The asker may see none of these jobs. An empty list would mean all jobs, so ask for one that does
-  // not exist.
+  if (wish.jobs.empty() && !call.asker().free()) return core::Error{core::Errc::denied, "Permission denied"};
+  // An empty list would mean all jobs, so ask for one that does not exist.
   if (wish.jobs.empty()) wish.jobs.push_back({});
   return wish;
 }
@@ -90,6 +90,8 @@ void search_fuzzy(const Call& call) {
   if (!given.ok()) return call.fail(given.error());
   auto& body = *given;
   if (body.context.empty()) body.context = "all";
+  if (call.ns() != "*" && !may_search(call.asker(), body.context, call.ns()))
+    return call.fail(403, "Permission denied");
   if (body.text.size() < limits.term_length)
     return call.fail(500, "fuzzy search query must be at least " + std::to_string(limits.term_length) +
                               " characters, got " + std::to_string(body.text.size()));
@@ -97,18 +99,23 @@ void search_fuzzy(const Call& call) {
     return call.fail(
         500, "context must be one of those of jobs, nodes, namespaces or 'all' for all contexts; got \"" +
                  body.context + "\"");
+  using core::model::RecordKind;
+  const auto searched = [&](Right right) {
+    auto names = call.names_with(RecordKind::name_space, right);
+    std::erase_if(names, [&](const std::string& name) { return call.ns() != "*" && call.ns() != name; });
+    return names;
+  };
   core::server::FuzzyWish wish{.text = std::move(body.text),
                                .context = std::move(body.context),
+                               .of_jobs = searched(Right::read_job),
+                               .of_volumes = searched(Right::csi_list),
                                .namespaces = {},
+                               .pools = call.names_with(RecordKind::node_pool, Right::pool_read),
                                .nodes = may(call.asker(), Right::node_read, ""),
-                               .all_names = call.asker().free(),
                                .plugins = may(call.asker(), Right::plugin_list, ""),
                                .results_max = limits.results};
-  for (auto& name : call.gateway().names(core::model::RecordKind::name_space))
-    if ((call.ns() == "*" || call.ns() == name) && may(call.asker(), Right::list_jobs, name))
-      wish.namespaces.push_back(std::move(name));
-  for (const auto& name : wish.namespaces)
-    if (may(call.asker(), Right::read_job, name)) wish.readable.push_back(name);
+  if (may_search(call.asker(), "namespaces", call.ns()))
+    wish.namespaces = call.names_with(RecordKind::name_space, Right::see_namespace);
   core::server::Query query;
   query.ask = Ask::fuzzy;
   query.wish = core::to_compact_json(wish);

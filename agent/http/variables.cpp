@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Variables, and the root keys that encrypt them.
-#include "agent/http/blocking.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/acl/policy.h"
 #include "core/base/fields.h"
 #include "core/base/integer.h"
 #include "core/model/auth_method.h"
@@ -32,8 +30,9 @@ struct VariableBody {
   }
 };
 
-bool refused(const Call& call, const model::VariableKey& key, core::acl::VariableAct act) {
-  if (may_variable(call.asker(), key, act)) return false;
+// Whether the asker lacks the route's right for this variable. If so, answers 403.
+bool refused(const Call& call, const model::VariableKey& key) {
+  if (may_variable(call.asker(), key, call.right())) return false;
   call.fail(403, "Permission denied");
   return true;
 }
@@ -122,7 +121,7 @@ void read_again(const Call& call, const model::VariableKey& key,
                        [call, key, done = std::move(done)](const core::Result<QueryAnswer>& answer) {
                          if (!answer.ok()) return call.fail(answer.error());
                          model::VariableMeta nothing{.ns = key.ns, .path = key.path};
-                         if (answer->json && may_variable(call.asker(), key, core::acl::VariableAct::read))
+                         if (answer->json && may_variable(call.asker(), key, Right::variables_read))
                            return done(*answer->json);
                          // An asker who may write but not read gets only the metadata, which it needs to
                          // write again.
@@ -163,9 +162,7 @@ void keep_or_end_lock(const Call& call, LockAct act) {
   const bool renews = act == LockAct::renew;
   const auto body = variable_body(call);
   const auto key = body.ok() ? variable_of(call, body->ns) : body.error();
-  if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()},
-              core::acl::VariableAct::write))
-    return;
+  if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()})) return;
   if (!key.ok()) return call.fail(key.error());
   if (!body->lock) return call.fail(400, "missing lock information");
   // Nomad's libraries send the items that the lock was acquired with when they renew it.
@@ -187,23 +184,12 @@ void keep_or_end_lock(const Call& call, LockAct act) {
 }  // namespace
 
 void variable(const Call& call) {
-  if (!refused(call, {call.ns(), call.id()}, core::acl::VariableAct::read))
+  if (!refused(call, {call.ns(), call.id()}))
     call.read(Ask::variable, call.id(), "variable not found",
               call.asker().free() ? nullptr : without_lock_id);
 }
 
-// Lists the variables that the asker may see.
-void variables(const Call& call) {
-  if (call.asker().free()) return call.read(Ask::variables, "", "");
-  auto query = query_from(call.request(), Ask::variables, "");
-  if (!query.ok()) return call.fail(query.error());
-  end_with_client(call.responder(), *query);
-  call.gateway().query(std::move(*query), [call](const core::Result<QueryAnswer>& answer) {
-    if (!answer.ok()) return call.fail(answer.error());
-    auto listed = core::acl::listable_variables(call.asker().identity->rights, *answer->json);
-    listed.ok() ? call.ok(std::move(*listed), *answer) : call.fail(listed.error());
-  });
-}
+void variables(const Call& call) { call.read(Ask::variables, "", ""); }
 
 void set_variable(const Call& call) {
   const auto act = lock_act(call);
@@ -211,10 +197,10 @@ void set_variable(const Call& call) {
   if (*act == LockAct::renew || *act == LockAct::release) return keep_or_end_lock(call, *act);
   auto wish = wish_of(call, *act);
   // Without the right to write, that is the only error the asker gets.
-  if (!wish.ok() && refused(call, {call.ns(), call.id()}, core::acl::VariableAct::write)) return;
+  if (!wish.ok() && refused(call, {call.ns(), call.id()})) return;
   if (!wish.ok()) return call.fail(wish.error());
   const auto key = wish->variable;
-  if (refused(call, key, core::acl::VariableAct::write)) return;
+  if (refused(call, key)) return;
   const auto lock_id = wish->acquire ? wish->acquire->id : wish->lock_id;
   const auto done = [call, key, act = *act, lock_id](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok() && answer.error().code == core::Errc::conflict)
@@ -233,9 +219,7 @@ void set_variable(const Call& call) {
 void delete_variable(const Call& call) {
   const auto body = call.request().body.empty() ? VariableBody{} : variable_body(call);
   const auto key = body.ok() ? variable_of(call, body->ns) : body.error();
-  if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()},
-              core::acl::VariableAct::destroy))
-    return;
+  if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()})) return;
   if (!key.ok()) return call.fail(key.error());
   const auto index = cas_parameter(call.request());
   if (!index.ok()) return call.fail(index.error());

@@ -179,7 +179,7 @@ void enrol(const Call& call, bool create) {
   auto volumes = volumes_in(call);
   if (!volumes.ok()) return call.fail(volumes.error());
   for (const auto& volume : *volumes) {
-    if (!may(call.asker(), Right::csi_write, volume.ns)) return call.fail(403, "Permission denied");
+    if (!call.permits(volume.ns)) return;
     if (const auto fits = model::validate(volume, create); !fits.ok()) return call.fail(fits.error());
   }
   std::make_shared<Enrolment>(call, std::move(*volumes), create)->next();
@@ -206,10 +206,10 @@ bool is_csi(const Call& call, std::string_view what) {
 
 }  // namespace
 
-void list_volumes(const Call& given) {
-  if (given.request().query.get("type").value_or("") == "host") return list_host_volumes(given);
-  const auto call = given.known_as(given.asker().identity, Right::csi_list);
-  if (!may(call.asker(), Right::csi_list, call.ns())) return call.fail(403, "Permission denied");
+bool lists_host_volumes(const Call& call) { return call.request().query.get("type") == "host"; }
+
+void list_volumes(const Call& call) {
+  if (lists_host_volumes(call)) return list_host_volumes(call);
   auto query = call.query(Ask::csi_volumes, "");
   if (!query.ok()) return call.fail(query.error());
   if (!is_csi(call, "volumes")) return;
@@ -300,6 +300,14 @@ void list_plugins(const Call& call) {
   if (!query.ok()) return call.fail(query.error());
   if (is_csi(call, "plugins")) call.read(std::move(*query), "");
 }
-void read_plugin(const Call& call) { call.read(Ask::csi_plugin, call.id(), "plugin not found"); }
+
+// Shows the plugin's allocations only in namespaces whose jobs the asker may read.
+void read_plugin(const Call& call) {
+  auto query = call.query(Ask::csi_plugin, call.id());
+  if (!query.ok()) return call.fail(query.error());
+  if (!call.asker().free())
+    query->wish = core::to_json(call.names_with(model::RecordKind::name_space, Right::read_job));
+  call.read(std::move(*query), "plugin not found");
+}
 
 }  // namespace agent::http

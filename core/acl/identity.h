@@ -21,6 +21,7 @@ struct Report {
   Timestamp expires;                         // unset: never expires
   std::vector<model::AclPolicy> policies;    // of the token and of its roles
   std::optional<model::Workload> task = {};  // that the token was signed for
+  std::vector<std::string> roles = {};       // their ids
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AccessorID", &Report::accessor);
@@ -29,12 +30,14 @@ struct Report {
     visit("ExpirationTime", &Report::expires);
     visit("Policies", &Report::policies);
     visit("Task", &Report::task);
+    visit("Roles", &Report::roles);
   }
 };
 
 struct Identity {
   std::string accessor, name;
   std::vector<std::string> policies;  // their names
+  std::vector<std::string> roles;     // their ids
   Timestamp expires;
   Rights rights;
   std::string stamp;  // changes whenever the token's report does, and with it its rights
@@ -43,10 +46,13 @@ struct Identity {
 using IdentityPtr = std::shared_ptr<const Identity>;
 
 // An empty `secret_digest` means a request without a token: it has the rights of the policy "anonymous", if
-// that exists. Errc::denied if the token does not exist.
+// that exists. Errc::denied if the token does not exist, or if it or one of its roles or policies cannot be
+// read.
 Result<Report> look_up(const model::StateView& view, const std::string& secret_digest);
-// A task has the policies that are attached to it.
+// A task has the policies that are attached to it, and those too damaged to tell whom they are attached to.
 Report look_up(const model::StateView& view, const model::Workload& task);
+// If one of the policies cannot be parsed, the identity has no rights at all: that policy may deny what the
+// others allow.
 IdentityPtr identify(const Report& report);
 
 }  // namespace core::acl

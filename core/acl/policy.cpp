@@ -18,8 +18,12 @@ constexpr auto kReadJobs = std::to_array<std::string_view>(
 constexpr auto kWriteJobs = std::to_array<std::string_view>(
     {"scale-job", "submit-job", "dispatch-job", "read-logs", "read-fs", "alloc-exec", "alloc-lifecycle",
      "csi-mount-volume", "csi-write-volume", "submit-recommendation", "host-volume-create"});
-constexpr auto kScaleJobs = std::to_array<std::string_view>(
-    {"list-scaling-policies", "read-scaling-policy", "read-job-scaling", "scale-job"});
+constexpr auto kScaleJobs =
+    std::to_array<std::string_view>({"list-scaling-policies", "read-scaling-policy", "read-job-scaling",
+                                     "scale-job", "read-job", "submit-recommendation"});
+constexpr auto kOperatorReads = std::to_array<std::string_view>({"license-read", "keyring-read"});
+constexpr auto kOperatorWrites =
+    std::to_array<std::string_view>({"snapshot-save", "keyring-rotate", "keyring-delete"});
 
 constexpr auto kLevels = std::to_array<std::string_view>({"deny", "read", "write"});
 constexpr auto kPluginLevels = std::to_array<std::string_view>({"deny", "read", "list"});
@@ -62,7 +66,7 @@ class PolicyReader {
     });
     level(in, "agent", kLevels, out_.agent);
     level(in, "node", kLevels, out_.node);
-    level(in, "operator", kLevels, out_.operators);
+    in.block("operator", [&](BodyReader& block) { read_operator(block, out_.operators.emplace()); });
     level(in, "quota", kLevels, out_.quota);
     level(in, "plugin", kPluginLevels, out_.plugin);
   }
@@ -78,6 +82,18 @@ class PolicyReader {
       block.attribute("policy", rule.policy);
       check(block, std::string(name) + " policy", rule.policy, known);
     });
+  }
+
+  static void read_operator(BodyReader& in, OperatorRule& rule) {
+    in.attribute("policy", rule.policy);
+    in.attribute("capabilities", rule.capabilities);
+    rule.lists_capabilities = !rule.capabilities.empty();
+    if (!rule.policy.empty() || !rule.lists_capabilities) check(in, "operator policy", rule.policy, kLevels);
+    constexpr auto kKnown = words(OperatorAct{});
+    for (const auto& word : rule.capabilities) check(in, "operator capability", word, kKnown);
+    if (rule.policy == "deny") add_words(rule.capabilities, std::to_array<std::string_view>({"deny"}));
+    if (rule.policy == "read" || rule.policy == "write") add_words(rule.capabilities, kOperatorReads);
+    if (rule.policy == "write") add_words(rule.capabilities, kOperatorWrites);
   }
 
   void read_namespace(const Label& label, BodyReader& in) {

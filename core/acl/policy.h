@@ -161,9 +161,33 @@ struct LevelRule {
   }
 };
 
+// The capabilities that a policy may grant in its `operator` block.
+enum class OperatorAct : std::uint8_t {
+  deny,
+  snapshot_save,
+  license_read,
+  keyring_read,
+  keyring_rotate,
+  keyring_delete
+};
+constexpr std::array<std::string_view, 6> words(OperatorAct) {
+  return {"deny", "snapshot-save", "license-read", "keyring-read", "keyring-rotate", "keyring-delete"};
+}
+struct OperatorRule {
+  std::string policy;               // may be empty
+  Words capabilities;               // includes those that `policy` stands for
+  bool lists_capabilities = false;  // in its text, which releases before kLevel3 cannot parse
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Policy", &OperatorRule::policy);
+    visit("Capabilities", &OperatorRule::capabilities);
+  }
+};
+
 struct Policy {
   std::vector<NamedRule> namespaces, node_pools, host_volumes;
-  std::optional<LevelRule> agent, node, operators, quota, plugin;
+  std::optional<LevelRule> agent, node, quota, plugin;
+  std::optional<OperatorRule> operators;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespaces", &Policy::namespaces);

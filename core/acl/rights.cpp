@@ -27,31 +27,35 @@ Capabilities set_of(const Words& given, const Known& known) {
 
 Capabilities allowed(Capabilities rule) { return (rule & kDenied) != 0 ? 0 : rule; }
 
-// How many characters of the name the pattern's '*' match.
-std::size_t covered(std::string_view pattern, std::string_view name) {
-  const auto stars = static_cast<std::size_t>(std::count(pattern.begin(), pattern.end(), '*'));
-  return name.size() + stars - pattern.size();
+// The characters of a pattern that are not '*'. The more there are, the closer it matches.
+std::size_t literal_size(std::string_view pattern) {
+  return pattern.size() - static_cast<std::size_t>(std::count(pattern.begin(), pattern.end(), '*'));
 }
 
-// The rule that applies to the name; null if there is none.
-template <class Rules>
-const typename Rules::mapped_type* rule_for(const Rules& rules, std::string_view name) {
-  if (const auto exact = rules.find(name); exact != rules.end()) return &exact->second;
-  const typename Rules::mapped_type* best = nullptr;
-  std::size_t least = 0;
-  for (const auto& [pattern, rule] : rules) {
-    if (pattern.find('*') == std::string::npos || !sched::glob_match(pattern, name)) continue;
-    const auto stands_for = covered(pattern, name);
-    if (best == nullptr || stands_for < least) best = &rule, least = stands_for;
-  }
-  return best;
-}
+bool is_pattern(std::string_view name) { return name.find('*') != name.npos; }
 
+// What the rule that applies to the name allows.
 Capabilities allowed_in(const std::map<std::string, Capabilities, std::less<>>& rules,
                         std::string_view name) {
-  const auto* rule = rule_for(rules, name);
-  return rule == nullptr ? 0 : allowed(*rule);
+  if (const auto exact = rules.find(name); exact != rules.end()) return allowed(exact->second);
+  Capabilities best = 0;
+  std::size_t most = 0;
+  for (const auto& [pattern, rule] : rules)
+    if (is_pattern(pattern) && literal_size(pattern) >= most && sched::glob_match(pattern, name))
+      best = rule, most = literal_size(pattern);
+  return allowed(best);
 }
+
+std::string variable_key(std::string_view ns, std::string_view path) {
+  return std::string(ns).append(1, '\0').append(path);
+}
+
+template <class Act>
+constexpr Capabilities bit_of(Act act) {
+  return Capabilities{1} << static_cast<unsigned>(act);
+}
+// The right to read includes the right to list.
+constexpr Capabilities kLists = bit_of(VariableAct::list) | bit_of(VariableAct::read);
 
 }  // namespace
 
@@ -67,13 +71,12 @@ Rights Rights::of_task(model::Workload task) {
   return out;
 }
 
-void Rights::Weighed::add(const std::optional<LevelRule>& rule) {
-  if (!rule) return;
-  denied = denied || rule->policy == "deny";
-  level = std::max(level, rule->policy == "write"  ? Level::write
-                          : rule->policy == "read" ? Level::read
-                          : rule->policy == "list" ? Level::list
-                                                   : Level::none);
+void Rights::Weighed::add(std::string_view policy) {
+  denied = denied || policy == "deny";
+  level = std::max(level, policy == "write"  ? Level::write
+                          : policy == "read" ? Level::read
+                          : policy == "list" ? Level::list
+                                             : Level::none);
 }
 
 void Rights::add(const Policy& policy) {
@@ -84,16 +87,22 @@ void Rights::add(const Policy& policy) {
       // Unlike other rules: if several policies name the same path, a denial in one does not cancel what
       // another allows.
       const auto acts = set_of(path.capabilities, words(VariableAct{}));
-      variables_[rule.name][path.path] |= allowed(acts);
+      variables_[variable_key(rule.name, path.path)] |= allowed(acts);
     }
   }
   for (const auto& rule : policy.node_pools) pools_[rule.name] |= set_of(rule.capabilities, kPoolActs);
   for (const auto& rule : policy.host_volumes) volumes_[rule.name] |= set_of(rule.capabilities, kMounts);
-  agent_.add(policy.agent);
-  node_.add(policy.node);
-  operator_.add(policy.operators);
-  quota_.add(policy.quota);
-  plugin_.add(policy.plugin);
+  if (policy.agent) agent_.add(policy.agent->policy);
+  if (policy.node) node_.add(policy.node->policy);
+  if (policy.quota) quota_.add(policy.quota->policy);
+  if (policy.plugin) plugin_.add(policy.plugin->policy);
+  if (!policy.operators) return;
+  operator_.add(policy.operators->policy);
+  operator_acts_ |= set_of(policy.operators->capabilities, words(OperatorAct{}));
+}
+
+bool Rights::operators(OperatorAct act) const {
+  return operators(Level::write) || (allowed(operator_acts_) & bit_of(act)) != 0;
 }
 
 bool Rights::may(std::string_view ns, Capabilities any_of) const {
@@ -105,11 +114,9 @@ bool Rights::may_somewhere(Capabilities any_of) const {
                                  [&](const auto& rule) { return (allowed(rule.second) & any_of) != 0; });
 }
 
-bool Rights::knows(std::string_view ns) const {
-  if (manages_ || allowed_in(namespaces_, ns) != 0 || (task_ && task_->ns == ns)) return true;
-  const auto* variables = rule_for(variables_, ns);
-  return variables != nullptr &&
-         std::any_of(variables->begin(), variables->end(), [](const auto& rule) { return rule.second != 0; });
+bool Rights::has_pool_rule() const {
+  return manages_ || std::any_of(pools_.begin(), pools_.end(),
+                                 [](const auto& rule) { return allowed(rule.second) != 0; });
 }
 
 bool Rights::pool(std::string_view name, PoolAct act) const {
@@ -122,17 +129,43 @@ bool Rights::volume(std::string_view name, bool read_only) const {
   return manages_ || (allowed_in(volumes_, name) & (read_only ? kReadOnly | kReadWrite : kReadWrite)) != 0;
 }
 
-// The right to read includes the right to list. Only a rule with the exact path takes a task's own variable
-// from it.
+// Only a rule with the exact namespace and path takes a task's own variable from it.
 bool Rights::variable(std::string_view ns, std::string_view path, VariableAct act) const {
   if (manages_ || path.starts_with(model::kAuthSecrets)) return manages_;
-  const auto one = [](VariableAct which) { return Capabilities{1} << static_cast<unsigned>(which); };
-  const auto wanted = one(act) | (act == VariableAct::list ? one(VariableAct::read) : 0);
-  const auto* rules = rule_for(variables_, ns);
-  const bool own =
-      task_ && task_->ns == ns && task_->owns_variable(path) && (wanted & one(VariableAct::read)) != 0;
-  if (own && (rules == nullptr || !rules->contains(path))) return true;
-  return rules != nullptr && (allowed_in(*rules, path) & wanted) != 0;
+  const auto wanted = act == VariableAct::list ? kLists : bit_of(act);
+  const auto key = variable_key(ns, path);
+  const bool own = task_ && task_->ns == ns && task_->owns_variable(path) && (wanted & kLists) != 0;
+  return (own && !variables_.contains(key)) || (allowed_in(variables_, key) & wanted) != 0;
+}
+
+std::vector<ListingRule> Rights::listing_rules() const {
+  std::vector<ListingRule> out{
+      {.ns = "*", .path = std::string(model::kAuthSecrets) + "*", .patterns = true, .allows = false}};
+  std::vector<ListingRule> patterns;
+  for (auto rule = variables_.rbegin(); rule != variables_.rend(); ++rule) {
+    const auto& key = rule->first;
+    const auto middle = key.find('\0');
+    (is_pattern(key) ? patterns : out)
+        .push_back(
+            {key.substr(0, middle), key.substr(middle + 1), is_pattern(key), (rule->second & kLists) != 0});
+  }
+  if (task_) {
+    std::string path = "nomad";
+    for (const auto& part : {std::string("jobs"), task_->job, task_->group, task_->task})
+      out.push_back({.ns = task_->ns, .path = path += "/" + part, .patterns = false, .allows = true});
+  }
+  std::stable_sort(patterns.begin(), patterns.end(), [](const ListingRule& a, const ListingRule& b) {
+    return literal_size(a.ns) + literal_size(a.path) > literal_size(b.ns) + literal_size(b.path);
+  });
+  out.insert(out.end(), patterns.begin(), patterns.end());
+  return out;
+}
+
+bool Rights::has_variable_rule(std::string_view ns) const {
+  return manages_ || std::any_of(variables_.begin(), variables_.end(), [&](const auto& rule) {
+           const auto pattern = std::string_view(rule.first).substr(0, rule.first.find('\0'));
+           return ns == "*" || sched::glob_match(pattern, ns);
+         });
 }
 
 Result<std::string> listable_variables(const Rights& rights, std::string_view json) {

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "core/model/acl_enforcement.h"
+#include "core/model/cluster_level.h"
 #include "core/model/csi_rules.h"
 #include "core/model/made_volume.h"
 #include "core/model/name_space.h"
@@ -21,6 +23,12 @@ using model::RecordKind;
 
 const Error kWrittenWithJobs{Errc::denied, "the history of scaling changes only with its job"};
 const Error kWrittenByServers{Errc::denied, "only servers change the facts about the cluster"};
+
+Status check_stores_facts(const Setting& s) {
+  if (model::cluster_level(s.view) >= kLevel3) return Unit{};
+  return Error{Errc::conflict,
+               "until all servers are upgraded, each one's acl.enabled decides whether it enforces ACLs"};
+}
 
 // The record as it is to be stored: checked, and with its digest.
 template <class T>
@@ -70,7 +78,9 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::cluster:
-      return kWrittenByServers;
+      if (key(given) != model::kAclEnforcedRecord) return kWrittenByServers;
+      TRY(check_stores_facts(s));
+      return model::acl_enforced_record();
   }
   UNREACHABLE();
 }
@@ -127,7 +137,7 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::cluster:
-      return kWrittenByServers;
+      return record == model::kAclEnforcedRecord ? check_stores_facts(s) : Status(kWrittenByServers);
   }
   UNREACHABLE();
 }

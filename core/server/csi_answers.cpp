@@ -267,6 +267,13 @@ Result<QueryAnswer> csi_plugin_read(const model::StateView& view, const Query& q
   std::set<AllocId> allocs;
   for (const auto* half : {&plugin.controllers, &plugin.nodes})
     for (const auto& [node, info] : *half) allocs.insert(info.alloc);
+  if (!query.wish.empty()) {  // the namespaces that the asker may read
+    TRY(const auto readable, from_json<std::vector<std::string>>(query.wish));
+    std::erase_if(allocs, [&](const AllocId& id) {
+      const auto alloc = view.alloc(id);
+      return !alloc || std::find(readable.begin(), readable.end(), alloc->ns) == readable.end();
+    });
+  }
   json::Writer w;
   {
     JsonMembers out(w);

@@ -27,12 +27,12 @@ class Fuzzy {
 
   void search() {
     view_.each_job([&](const model::JobPtr& job) {
-      if (sees(job->ns)) look_at(*job);
+      if (reads(job->ns)) look_at(*job);
     });
     if (wish_.nodes)
       view_.each_node([&](const model::NodePtr& node) { note("nodes", node->name, {node->id.text}); });
-    look_at_names("namespaces", model::RecordKind::name_space);
-    if (wish_.all_names) look_at_names("node_pools", model::RecordKind::node_pool);
+    for (const auto& name : wish_.namespaces) note("namespaces", name, {});
+    for (const auto& name : wish_.pools) note("node_pools", name, {});
     view_.each_eval([&](const model::EvalPtr& eval) {
       if (reads(eval->ns)) note_id("evals", eval->id.text);
     });
@@ -43,7 +43,7 @@ class Fuzzy {
       for (const auto& [id, plugin] : model::csi_plugins(view_)) note("plugins", id, {});
     if (wants("volumes"))
       model::each_csi_volume(view_, [&](const model::CsiVolume& volume, const model::RecordPtr&) {
-        if (sees(volume.ns)) note("volumes", volume.id, {volume.ns});
+        if (among(wish_.of_volumes, volume.ns)) note("volumes", volume.id, {volume.ns});
       });
     if (wants("scaling_policy")) look_at_policies();
   }
@@ -86,13 +86,10 @@ class Fuzzy {
   using Scope = std::vector<std::string>;
 
   bool wants(std::string_view context) const { return wish_.context == "all" || wish_.context == context; }
-  bool sees(const std::string& ns) const {
-    return std::find(wish_.namespaces.begin(), wish_.namespaces.end(), ns) != wish_.namespaces.end();
+  static bool among(const std::vector<std::string>& names, const std::string& name) {
+    return std::find(names.begin(), names.end(), name) != names.end();
   }
-
-  bool reads(const std::string& ns) const {
-    return std::find(wish_.readable.begin(), wish_.readable.end(), ns) != wish_.readable.end();
-  }
+  bool reads(const std::string& ns) const { return among(wish_.of_jobs, ns); }
 
   void add(std::string_view context, Hit hit) {
     if (wants(context)) hits_[std::string(context)].push_back(std::move(hit));
@@ -125,12 +122,6 @@ class Fuzzy {
     }
   }
 
-  void look_at_names(std::string_view context, model::RecordKind kind) {
-    view_.each_record(kind, [&](const model::RecordPtr& record) {
-      if (wish_.all_names || sees(record->name)) note(context, record->name, {});
-    });
-  }
-
   void look_at(const model::Job& job) {
     const auto& ns = job.ns;
     const auto& id = job.id.text;
@@ -140,7 +131,7 @@ class Fuzzy {
       for (const auto& service : group.services) note("services", service.name, {ns, id, group.name});
       for (const auto& task : group.tasks) look_at(task, {ns, id, group.name});
     }
-    if (wants("allocs") && reads(ns))
+    if (wants("allocs"))
       for (const auto& alloc : view_.allocs_of(key(job))) note("allocs", alloc->name, {ns, alloc->id.text});
   }
 

@@ -75,13 +75,43 @@ bool is_needed_by_node(const Query& query) {
   }
 }
 
-void write_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
-  w.begin_object();
+void copy_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
   for (const auto name : names) {
     const auto found = object.find(name);
     if (!found.present) continue;
     w.key(name);
     w.raw(found.value.text());
+  }
+}
+
+void write_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
+  w.begin_object();
+  copy_members(w, object, names);
+  w.end_object();
+}
+
+// The drivers of an allocation's tasks decide who may run commands in them.
+void write_placement(json::Writer& w, json::Value alloc) {
+  const auto each = [&](json::Value object, std::string_view name, const auto& write) {
+    const auto all = object.find(name);
+    w.key(name);
+    w.begin_array();
+    for (std::size_t i = 0; all.present && all.value.kind() == json::Kind::array && i < all.value.size(); ++i)
+      write(all.value.element(i));
+    w.end_array();
+  };
+  w.begin_object();
+  copy_members(w, alloc, {"ID", "Namespace", "NodeID", "TaskGroup"});
+  if (const auto job = alloc.find("Job"); job.present && job.value.kind() == json::Kind::object) {
+    w.key("Job");
+    w.begin_object();
+    each(job.value, "TaskGroups", [&](json::Value group) {
+      w.begin_object();
+      copy_members(w, group, {"Name"});
+      each(group, "Tasks", [&](json::Value task) { write_members(w, task, {"Name", "Driver"}); });
+      w.end_object();
+    });
+    w.end_object();
   }
   w.end_object();
 }
@@ -130,7 +160,7 @@ Result<std::string> answer_for_node(const Query& query, const std::string& whole
   } else if (other_node) {
     write_members(w, root, {"ID", "HTTPAddr", "TLSEnabled", "Status"});
   } else {
-    write_members(w, root, {"ID", "Namespace", "NodeID"});
+    write_placement(w, root);
   }
   return w.take();
 }

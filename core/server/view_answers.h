@@ -30,12 +30,10 @@ Result<QueryAnswer> job_statuses(const model::StateView& view, const Query& quer
 
 // Query::wish of Ask::fuzzy, which finds objects with a text anywhere in their names.
 struct FuzzyWish {
-  std::string text, context;            // context "all": every kind
-  std::vector<std::string> namespaces;  // whose jobs may be seen
-  bool nodes = true, all_names = true;  // whether nodes and the names of all namespaces may be seen
-  // Of `namespaces`, those whose allocations, evaluations, deployments and scaling policies may be seen too.
-  std::vector<std::string> readable = {};
-  bool plugins = true;
+  std::string text, context;  // context "all": every kind
+  // What the asker may see: the namespaces of jobs and of volumes, and the names of namespaces and pools.
+  std::vector<std::string> of_jobs, of_volumes, namespaces, pools;
+  bool nodes = true, plugins = true;
   std::uint64_t results_max = 100;  // of each kind
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -43,8 +41,9 @@ struct FuzzyWish {
     visit("Context", &FuzzyWish::context);
     visit("Namespaces", &FuzzyWish::namespaces);
     visit("Nodes", &FuzzyWish::nodes);
-    visit("AllNames", &FuzzyWish::all_names);
-    visit("Readable", &FuzzyWish::readable);
+    visit("OfJobs", &FuzzyWish::of_jobs);
+    visit("OfVolumes", &FuzzyWish::of_volumes);
+    visit("Pools", &FuzzyWish::pools);
     visit("Plugins", &FuzzyWish::plugins);
     visit("ResultsMax", &FuzzyWish::results_max);
   }

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/keys/acl_enforcement.h"
+
+#include <utility>
+
+#include "core/model/acl_enforcement.h"
+#include "core/model/cluster_level.h"
+
+namespace agent::server {
+namespace {
+
+// How often the state is looked at: while there is something to do, and afterwards.
+constexpr core::Duration kAclLookSoon = std::chrono::milliseconds(100),
+                         kAclLookLater = std::chrono::seconds(1);
+
+}  // namespace
+
+AclEnforcement::AclEnforcement(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder,
+                               Queries& queries, bool configured, core::Logger logger)
+    : loop_(loop),
+      driver_(driver),
+      forwarder_(forwarder),
+      queries_(queries),
+      configured_(configured),
+      log_(std::move(logger)),
+      timer_(loop, [this] { reconcile(); }) {
+  timer_.arm(loop_.now());
+}
+
+bool AclEnforcement::recorded() const {
+  return driver_.view()->record(core::model::kAclEnforcedRecord) != nullptr;
+}
+
+void AclEnforcement::refresh(net::uv::Done<core::Unit> done) {
+  queries_.confirm(
+      lifetime_.guard([this, done = std::move(done)](const core::Result<core::server::QueryAnswer>& current) {
+        if (!current.ok()) return done(current.error());
+        if (!std::exchange(caught_up_, true) && !configured_ && recorded())
+          LOG(log_, warn,
+              "the cluster enforces ACLs, so this server does although its configuration lacks acl.enabled");
+        done(core::Unit{});
+      }));
+}
+
+void AclEnforcement::reconcile() {
+  if (!configured_ && caught_up_) return;
+  if (!driver_.has_leader()) return timer_.arm(loop_.now() + kAclLookSoon);
+  if (!configured_) return refresh([this](const core::Status&) { timer_.arm(loop_.now() + kAclLookSoon); });
+  if (!recorded() && core::model::cluster_level(*driver_.view()) >= core::kLevel3) return record();
+  timer_.arm(loop_.now() + kAclLookLater);
+}
+
+// Fails if another server was faster. Other failures are tried again.
+void AclEnforcement::record() {
+  core::server::ChangeRecords command;
+  command.change.only_if.push_back({core::model::kAclEnforcedRecord, {}});
+  command.change.records.push_back(core::model::acl_enforced_record());
+  forwarder_.submit(std::move(command),
+                    lifetime_.guard([this](const core::Result<core::server::Answer>& written) {
+                      if (written.ok()) LOG(log_, info, "ACLs are enforced by all agents of the cluster");
+                      timer_.arm(loop_.now() + kAclLookLater);
+                    }));
+}
+
+}  // namespace agent::server
