@@ -41,7 +41,7 @@ std::string revert(const model::Deployment& deployment, std::size_t evals_coming
   auto next = *body;
   next.stop = false;
   next.submit_time = draft.time();
-  draft.put_version(std::move(next), evals_coming);
+  draft.put_version(std::move(next), evals_coming, draft.inherited_submission(deployment.job_key(), *good));
   applied.reverted_to = *good;
   applied.job_modify_index = draft.index();
   return " - rolling back to job version " + number;
@@ -55,6 +55,12 @@ Status apply(model::DeploymentStatusSet event, Draft& draft, Applied& applied) {
   next.status = event.status;
   next.status_description = event.status == DeploymentStatus::running ? model::running_description(next)
                                                                       : std::move(event.description);
+  // A pause does not count for the progress deadline.
+  if (stored->status == DeploymentStatus::paused && event.status == DeploymentStatus::running &&
+      draft.level() >= core::kLevel3)
+    for (auto& [name, group] : next.groups)
+      if (auto& due = group.require_progress_by.at; due.set())
+        due = std::max(due, draft.time() + group.progress_deadline);
   if (event.revert) next.status_description += revert(next, event.evals.size(), draft, applied);
   draft.put(std::move(next));
   if (applied.reverted_to) stamp(event.evals, applied.job_modify_index);

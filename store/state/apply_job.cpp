@@ -43,7 +43,8 @@ void put_stopped(const model::Job& stored, Draft& draft, std::size_t evals_comin
   if (stored.stop) return;
   auto job = stored;
   job.stop = true;
-  draft.put_version(std::move(job), evals_coming);
+  draft.put_version(std::move(job), evals_coming,
+                    draft.inherited_submission(model::key(stored), stored.version));
 }
 
 }  // namespace

@@ -90,7 +90,8 @@ struct Version {
   Index modify_index;
   // Whether it has a row on disk, and whether it differs from that row.
   bool stored = false, changed = true;
-  std::shared_ptr<const std::string> submission = {};  // JSON; null: there is none, or it is on disk
+  std::shared_ptr<const std::string> submission = {};          // JSON; null: there is none, or it is on disk
+  std::weak_ptr<const std::string> submission_under_way = {};  // the same, while a commit holds it
 };
 
 struct JobBook {

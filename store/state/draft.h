@@ -75,10 +75,16 @@ class Draft {
   // Reads a job version that is only in the file.
   using LoadBody =
       std::function<core::Result<model::JobPtr>(const model::JobKey& key, Index job_modify_index)>;
+  // Likewise the JSON of its submission; empty if it has none.
+  using LoadSubmission =
+      std::function<core::Result<std::string>(const model::JobKey& key, Index job_modify_index)>;
   // View and books must outlive the draft. The view is that of the last commit, which may still be being
   // written.
-  Draft(const model::StateView& before, Books& books, LoadBody load_body)
-      : before_(before), books_(books), load_body_(std::move(load_body)) {}
+  Draft(const model::StateView& before, Books& books, LoadBody load_body, LoadSubmission load_submission)
+      : before_(before),
+        books_(books),
+        load_body_(std::move(load_body)),
+        load_submission_(std::move(load_submission)) {}
 
   // Everything that follows belongs to this entry.
   void begin_entry(const raft::Entry& entry);
@@ -171,6 +177,8 @@ class Draft {
 
   // The given version of a job. Null if the job or the version does not exist, or if failure() is set.
   model::JobPtr version(const model::JobKey& key, std::uint64_t number);
+  // The source text of that version, for a new version with the same specification. None before kLevel3.
+  std::optional<model::JobSubmission> inherited_submission(const model::JobKey& key, std::uint64_t number);
   // Stores how many allocations per group an evaluation could not place.
   void set_queued(const model::JobKey& key, const std::map<std::string, std::int64_t>& by_group);
   // Set if the database could not be read. The batch must not be committed then.
@@ -214,6 +222,7 @@ class Draft {
   const model::StateView& before_;
   Books& books_;
   LoadBody load_body_;
+  LoadSubmission load_submission_;
   Index index_;
   WallTime time_;
   bool named_ = false;

@@ -239,4 +239,21 @@ model::JobPtr Draft::version(const model::JobKey& key, std::uint64_t number) {
   return at->body;
 }
 
+std::optional<model::JobSubmission> Draft::inherited_submission(const model::JobKey& key,
+                                                                std::uint64_t number) {
+  if (level() < core::kLevel3) return std::nullopt;
+  const auto& versions = books_.jobs.at(key).versions;
+  const auto at =
+      std::find_if(versions.rbegin(), versions.rend(), [&](const Version& v) { return v.number == number; });
+  if (at == versions.rend()) return std::nullopt;
+  const auto held = at->submission ? at->submission : at->submission_under_way.lock();
+  auto text = held ? core::Result<std::string>(*held) : load_submission_(key, at->job_modify_index);
+  if (text.ok() && text->empty()) return std::nullopt;
+  auto read =
+      text.ok() ? core::from_json<model::JobSubmission>(*text, {.bytes = text->size()}) : text.error();
+  if (read.ok()) return std::move(read).value();
+  failure_ = std::move(read).error();
+  return std::nullopt;
+}
+
 }  // namespace store::state

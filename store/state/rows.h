@@ -79,6 +79,8 @@ Result<model::NodePtr> load_node(Connection& db, std::string_view id);
 Status write_job(RowWriter& rows, const JobWrites& job);
 Status load_jobs(Connection& db, model::Cluster& cluster, Books& books);
 Result<model::JobPtr> load_version(Connection& db, const model::JobKey& job, Index job_modify_index);
+// The JSON of the version's submission; empty if it has none, or has no row yet.
+Result<std::string> load_submission(Connection& db, const model::JobKey& job, Index job_modify_index);
 // The job as it was when this version was current.
 Result<model::Job> read_job(const VersionRow& row);
 

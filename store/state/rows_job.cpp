@@ -194,6 +194,14 @@ Result<model::JobPtr> load_version(Connection& db, const model::JobKey& job, Ind
   return std::make_shared<const model::Job>(std::move(read));
 }
 
+Result<std::string> load_submission(Connection& db, const model::JobKey& job, Index job_modify_index) {
+  TRY(auto rows, db.query(select_version(), job.ns, job.id.text, job_modify_index.value));
+  TRY(const bool found, rows.step());
+  if (!found) return std::string();
+  TRY(const auto row, read_row(kVersionTable, rows));
+  return std::string(row.submission.value_or(""));
+}
+
 Result<model::Job> read_job(const VersionRow& row) {
   model::Job job;
   TRY(read_json(row.doc, job));

@@ -133,16 +133,22 @@ struct StateMachine::State {
   void open_draft() {
     if (draft) return;
     draft_begin = view;
-    draft.emplace(*draft_begin, books,
-                  [this](const model::JobKey& key, core::Index version) { return load_body(key, version); });
+    draft.emplace(
+        *draft_begin, books,
+        [this](const model::JobKey& key, core::Index version) { return load(load_version, key, version); },
+        [this](const model::JobKey& key, core::Index version) {
+          return load(load_submission, key, version);
+        });
   }
 
-  Result<model::JobPtr> load_body(const model::JobKey& key, core::Index version) {
-    if (!commit_under_way) return load_version(db, key, version);
+  template <class T>
+  Result<T> load(Result<T> (*read)(Connection&, const model::JobKey&, core::Index), const model::JobKey& key,
+                 core::Index version) {
+    if (!commit_under_way) return read(db, key, version);
     if (!aside) {
       TRY(aside, Connection::open(db.path(), {.access = Access::read_only, .cache_kib = kAsideCacheKib}));
     }
-    return load_version(*aside, key, version);
+    return read(*aside, key, version);
   }
 
   // Adds what the draft did since the last call to the view.

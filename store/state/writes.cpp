@@ -13,7 +13,7 @@ std::vector<Version> take_changed(std::vector<Version>& versions) {
   for (auto& version : versions) {
     if (!version.stored || version.changed) out.push_back(version);
     version.stored = true;
-    version.submission.reset();
+    if (version.submission) version.submission_under_way = std::exchange(version.submission, nullptr);
     version.changed = false;
   }
   return out;

@@ -2,6 +2,7 @@
 // Entries that are applied between the beginning and the end of a commit.
 #include <catch2/catch.hpp>
 
+#include "core/model/cluster_level.h"
 #include "store/state/commit.h"
 #include "store/state/reader.h"
 #include "tests/support/temp_dir.h"
@@ -107,4 +108,25 @@ TEST_CASE("there is nothing to commit where nothing was applied", "[state][commi
   const auto begun = s.state.begin_commit();
   REQUIRE(begun.ok());
   CHECK(*begun == nullptr);
+}
+
+TEST_CASE("a stopped job keeps its text, wherever that is at the moment", "[state][commit]") {
+  test::TempDir directory;
+  test::Scene s(directory / "state.db");
+  advance(s, ClusterCreated{.cluster_id = "c", .region = "global", .scheduler = {}, .level = kLevel3});
+  auto written = changed(1);
+  written.submission =
+      JobSubmission{.source = "the text", .format = "hcl2", .variable_flags = {}, .variables = ""};
+  advance(s, written);
+  if (GENERATE(false, true)) REQUIRE(s.state.commit().ok());
+  advance(s, s.placing(1, 1));
+  const auto commit = begin(s);
+  advance(s, JobDeregistered{.job = s.key, .purge = false, .evals = {}});
+  commit->write();
+  REQUIRE(s.state.end_commit().ok());
+  REQUIRE(s.state.commit().ok());
+  auto reader = store::state::open_reader(directory / "state.db");
+  CHECK_THAT(store::state::get_job_submission(reader.value(), s.key, "2").value().json,
+             Catch::Contains("the text"));
+  CHECK(s.digest() == replayed(s));
 }

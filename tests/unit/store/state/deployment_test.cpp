@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/model/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/store/state/reading.h"
 
@@ -218,4 +219,42 @@ TEST_CASE("deployments are read as they were written, and collected when they ar
       Reaped{.collected_by = "deployment-gc", .evals = {}, .allocs = {}, .jobs = {}, .deployments = {d.id}});
   CHECK_FALSE(d.deployment());
   CHECK(asked(Ask::deployments, "").json == "[]");
+}
+
+TEST_CASE("a resumed deployment has its whole progress deadline again", "[state][deployment]") {
+  Deployed d;
+  const bool raised = GENERATE(true, false);
+  if (raised)
+    d.scene.done(ClusterCreated{.cluster_id = "c", .region = "global", .scheduler = {}, .level = kLevel3});
+  const auto set = [&](DeploymentStatus status) {
+    d.scene.done(DeploymentStatusSet{
+        .deployment = d.id, .status = status, .description = "", .revert = false, .evals = {}});
+  };
+  const auto before = d.group().require_progress_by.at;
+  set(DeploymentStatus::running);  // it was not paused
+  CHECK(d.group().require_progress_by.at == before);
+  set(DeploymentStatus::paused);
+  d.scene.feed.pass(1h);
+  set(DeploymentStatus::running);
+  CHECK(d.group().require_progress_by.at == (raised ? d.scene.feed.time() + 10min : before));
+}
+
+TEST_CASE("the version that a revert makes has the text of the one that it goes back to",
+          "[state][deployment]") {
+  Deployed d;
+  d.scene.done(ClusterCreated{.cluster_id = "c", .region = "global", .scheduler = {}, .level = kLevel3});
+  auto good = d.scene.registration(JobBuilder("web").group("api", 3).task("server", 200).build(), 2);
+  good.submission =
+      JobSubmission{.source = "the good one", .format = "hcl2", .variable_flags = {}, .variables = ""};
+  d.scene.done(good);
+  d.scene.done(JobStabilitySet{.job = d.scene.key, .version = 1, .stable = true});
+  d.next(JobBuilder("web").group("api", 3).task("server", 300), 3);
+  d.begin(0, true);
+  d.scene.done(DeploymentStatusSet{.deployment = d.id,
+                                   .status = DeploymentStatus::failed,
+                                   .description = "",
+                                   .revert = true,
+                                   .evals = {}});
+  CHECK_THAT(test::good(store::state::get_job_submission(d.reader, d.scene.key, "3")).json,
+             Catch::Contains("the good one"));
 }
