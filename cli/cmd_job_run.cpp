@@ -8,6 +8,7 @@
 #include "cli/launch_text.h"
 #include "cli/web_page.h"
 #include "core/base/integer.h"
+#include "core/model/deployment.h"
 
 namespace cli {
 namespace {
@@ -58,6 +59,34 @@ Error not_submitted(const Error& error) {
   return {error.code, text + "\nJob not updated"};
 }
 
+struct RegisteredVersion {
+  core::Index index;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("JobModifyIndex", &RegisteredVersion::index);
+  }
+};
+
+// Running an unchanged file again makes neither a version nor a deployment, so there is none to follow. A
+// token that may submit the job but not read it learns nothing.
+core::Status check_not_failed(const Call& call, const core::model::Job& job, core::json::Value reply) {
+  RegisteredVersion version;
+  std::vector<core::model::Deployment> deployments;
+  Api::Parameters parameters;
+  if (!job.ns.empty() && job.ns != "default") parameters.emplace_back("namespace", job.ns);
+  const auto list = call.api.get("/v1/job/" + path_id(job.id.text) + "/deployments", parameters);
+  if (!list.ok() || !decode_shown(reply, version).ok() || !decode_shown(list->body.root(), deployments).ok())
+    return core::ok_status();
+  for (const auto& deployment : deployments)
+    if (deployment.job_spec_modify_index == version.index &&
+        deployment.status == core::model::DeploymentStatus::failed)
+      return Error{Errc::rejected,
+                   "Error running job: deployment " + core::quoted(call.id(deployment.id.text)) +
+                       " of version " + std::to_string(deployment.job_version) + " has failed: " +
+                       deployment.status_description + "\nChange the job, or stop it and run it again."};
+  return core::ok_status();
+}
+
 core::Result<int> run_job(Call& call) {
   TRY(const auto file, read_job(call.word(0), file_options(call), call.old ? Style::v0_1_2 : Style::v1_1_0));
   const auto& job = file.job;
@@ -79,7 +108,13 @@ core::Result<int> run_job(Call& call) {
   if (!warnings.empty()) call.out("Job Warnings:\n" + warnings + "\n");
   TRY(const auto eval, call.evaluation("Error submitting job", *reply));
   offer_page(call, job_page(job.id.text, job.ns));
-  if (!call.has("detach") && !eval.empty()) return call.follow(eval);
+  const bool follows = !call.has("detach") && !eval.empty();
+  if (follows) {
+    TRY(const int code, call.follow(eval));
+    if (code != 0) return code;
+  }
+  if (!eval.empty()) TRY(check_not_failed(call, job, reply->body.root()));
+  if (follows) return 0;
   call.out("Job registration successful");
   if (!eval.empty()) call.out("Evaluation ID: " + eval);
   if (checked.periodic && !checked.parameterized)
@@ -141,7 +176,8 @@ Commands job_run_commands() {
         "Registers the job described in a file (HCL or JSON; \"-\" reads standard input), or a new version "
         "of it, "
         "and follows the "
-        "evaluation that places it.\n\nExit code 0: all placed; 2: some could not be placed; 1: an error.",
+        "evaluation that places it.\n\nExit code 0: all placed; 2: some could not be placed; 1: an error, or "
+        "the version's deployment has failed.",
         {"run"}},
        run_job},
       {{"job stop",
