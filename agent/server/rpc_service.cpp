@@ -135,10 +135,7 @@ void RpcService::fetch(core::ByteView body, Done done) {
   const auto asked = decode_body<cs::FetchAllocs>(body);
   if (!asked.ok()) return done(asked.error());
   if (const auto known = authenticate(asked->node, asked->secret_id); !known.ok()) return done(known.error());
-  std::vector<core::model::AllocPtr> allocs;
-  for (const auto& id : asked->allocs)
-    if (auto alloc = driver_.view()->alloc(id); alloc && alloc->node_id == asked->node)
-      allocs.push_back(std::move(alloc));
+  const auto allocs = cs::allocs_to_send(*asked, *driver_.view());
   core::json::Writer w(true);
   w.begin_object();
   packer_.write_members(w, allocs);
@@ -241,12 +238,13 @@ RpcService::Watch::Watch(ServerDriver& driver, const cs::WatchAssignment& asked,
 RpcService::Watch::~Watch() { driver_.unwatch(ticket_); }
 
 void RpcService::Watch::look() {
-  ticket_ = driver_.watch({cs::Topic::assignment, node().text}, kWatchAgain, [this] { look(); });
   const auto& view = *driver_.view();
   if (std::exchange(records_, view.records_index()) != view.records_index())
     volumes_ = cs::host_volumes_on(view, node()).stamp;
-  if (const auto item = stream_.next(view, volumes_))
-    on_item_(core::to_compact_json(*item));  // last, since it may destroy this watch
+  const auto item = stream_.next(view, volumes_);
+  const auto again = stream_.waiting() ? cs::AssignmentStream::kWaitsPoll : kWatchAgain;
+  ticket_ = driver_.watch({cs::Topic::assignment, node().text}, again, [this] { look(); });
+  if (item) on_item_(core::to_compact_json(*item));  // last, since it may destroy this watch
 }
 
 }  // namespace agent::server

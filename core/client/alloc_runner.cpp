@@ -38,9 +38,11 @@ AllocRunner::AllocRunner(RestoredAlloc restored, Options options, Rng rng, Now n
   for (const auto& task : placed->tasks) {
     const auto record = restored.tasks.find(task.name);
     if (record == restored.tasks.end()) continue;
-    tasks_.insert_or_assign(task.name, make_member(task, TaskRunner({alloc_->id, task.name}, spec_of(task),
-                                                                    rng.fork(), std::move(record->second))));
+    tasks_.insert_or_assign(task.name,
+                            make_member(task, TaskRunner({alloc_->id, task.name}, spec_of(task), rng.fork(),
+                                                         std::move(record->second), now)));
   }
+  anew_ = any([](const Member& m) { return m.runner.begins_anew(); });
 }
 
 const model::TaskGroup* AllocRunner::group() const {
@@ -88,11 +90,43 @@ bool AllocRunner::begun() const {
   return any([](const Member& m) { return m.runner.ever_begun(); });
 }
 
+bool AllocRunner::fresh() const {
+  return !done() && !any([](const Member& m) { return !m.runner.waiting() || m.runner.ever_started(); });
+}
+
+bool AllocRunner::hands_data_on() const {
+  namespace desired = model::desired;
+  const auto& why = *alloc_->desired_description;
+  return inherits() && !remove_wanted_ && alloc_->server_terminal() &&
+         (why == desired::kUpdating || why == desired::kMigrating || why == desired::kRescheduled);
+}
+
+void AllocRunner::wait(std::string text, Now now) {
+  waits_ = std::move(text);
+  for (auto& [name, member] : tasks_) {
+    const auto& told = member.runner.state().events;  // an earlier agent may have said it already
+    if (std::ranges::find(told, waits_, &model::TaskEvent::display_message) == told.end())
+      member.runner.on_remark({{alloc_->id, name}, "Waiting", waits_}, now);
+  }
+}
+
+// The end of the group's shutdown delay is not recorded. If no task was stopped yet, it begins again.
+void AllocRunner::resume_stop(Now now) {
+  if (std::exchange(stop_wanted_, true)) return;
+  const auto* placed = group();
+  if (placed != nullptr && !in_a_hurry() &&
+      any([](const Member& m) { return m.runner.phase() == Phase::attaching; }) &&
+      !any([](const Member& m) { return m.runner.stopped(); }))
+    stop_from_ = now.at + placed->shutdown_delay.value_or(0s);
+}
+
 void AllocRunner::begin(Now now, std::vector<Action>& then) {
   ASSERT(stage_ == Stage::preparing);
-  if (alloc_->server_terminal()) stop_wanted_ = true;
+  waits_.clear();
+  health_.begin(now);
+  if (alloc_->server_terminal()) resume_stop(now);
   const bool to_find = any([](const Member& m) { return m.runner.phase() == Phase::attaching; });
-  if (done() || (stop_wanted_ && !to_find)) {
+  if (done() || (stop_wanted_ && !to_find && !hands_data_on())) {
     stage_ = Stage::working;  // nothing to prepare for
     return settle(now, then);
   }
@@ -239,7 +273,7 @@ void AllocRunner::settle(Now now, std::vector<Action>& then) {
 
 void AllocRunner::on_checks(bool good, Now now) {
   health_.on_checks(good);
-  if (!stop_wanted_) health_.look(tasks_for_health(), now);
+  if (!stop_wanted_ && stage_ != Stage::preparing) health_.look(tasks_for_health(), now);
 }
 
 // Prestart and poststart tasks may have ended successfully; poststop tasks do not count.
@@ -279,7 +313,10 @@ std::optional<model::TaskEvent> AllocRunner::reason_to_stop(Now now) const {
 // Stops the leader, then the other tasks, then the sidecars, each when those before have ended. Poststop
 // tasks are left to run.
 void AllocRunner::stop_members(Now now, std::vector<Action>& then) {
-  if (stop_from_ && now.at < *stop_from_) return;
+  const auto may_run = [](const Member& m) {
+    return m.runner.has_process() || m.runner.phase() == Phase::attaching;
+  };
+  if (stop_from_ && now.at < *stop_from_ && any(may_run)) return;
   stop_from_.reset();
   for (auto& [name, member] : tasks_) {
     if (!member.leader) continue;
@@ -373,6 +410,9 @@ model::AllocClientUpdate AllocRunner::report() const {
   update.id = alloc_->id;
   for (const auto& [name, member] : tasks_) update.task_states.emplace(name, member.runner.state());
   update.client_status = status();
+  // The servers take "failed" for the end: they free its resources and let its replacement start.
+  if (update.client_status == model::ClientStatus::failed && !done())
+    update.client_status = model::ClientStatus::running;
   update.health = health_.verdict();
   const auto words = [&]() -> std::string_view {
     switch (update.client_status) {
@@ -381,8 +421,10 @@ model::AllocClientUpdate AllocRunner::report() const {
         return any([](const Member& m) { return ended_for_time(m.runner.state()); }) ? events::kRanOut
                                                                                      : "Failed tasks";
       case model::ClientStatus::running:
-        return "Tasks are running";
+        return status() == model::ClientStatus::failed ? "A task has failed; the others are stopping"
+                                                       : "Tasks are running";
       case model::ClientStatus::pending:
+        if (!waits_.empty()) return waits_;
         return "No tasks have started";
       default:
         return "All tasks have completed";

@@ -33,7 +33,14 @@ class AllocRunner {
   // and no task of this allocation has begun.
   bool inherits() const;
   bool begun() const;  // a task was started, maybe before this agent's
-  // The first call: has the directories prepared. Tasks of an earlier agent are looked for after that.
+  bool fresh() const;  // no task has run or is being started in this life of the allocation
+  // It is replaced before it has begun, but still takes over the data of the previous allocation: its own
+  // replacement gets the data from it.
+  bool hands_data_on() const;
+  // It does not begin yet. `text` says why, in its status and as an event of its tasks.
+  void wait(std::string text, Now now);
+  // The first call but for wait(): has the directories prepared. Tasks of an earlier agent are looked for
+  // after that.
   void begin(Now now, std::vector<Action>& then);
   // The allocation as the servers have it now.
   void update(model::AllocPtr alloc, Now now, std::vector<Action>& then);
@@ -91,7 +98,7 @@ class AllocRunner {
   }
   model::AllocClientUpdate report() const;
   Health::Tasks tasks_for_health() const;
-  // The client status that report() has.
+  // The client status. report() has it too, except that it does not say "failed" before all tasks are dead.
   model::ClientStatus status() const;
   // Records of the tasks that changed since the last call.
   std::vector<TaskSaved> take_changed();
@@ -109,6 +116,7 @@ class AllocRunner {
   bool in_a_hurry() const { return alloc_->desired_transition.no_shutdown_delay.value_or(false); }
   TaskRunner::Spec spec_of(const model::Task& task) const;
   const model::TaskGroup* group() const;
+  void resume_stop(Now now);
   void fail_all(std::string_view error, Now now);
 
   static void hand(Member& m, const TaskStarted& in, Now now, std::vector<Action>& then) {
@@ -149,6 +157,7 @@ class AllocRunner {
   Stage stage_ = Stage::preparing;
   std::map<std::string, Member> tasks_;
   std::string trouble_;  // why no task can run, if that is so
+  std::string waits_;    // what it waits for before it begins
   bool confirmed_ = false;
   bool dismissed_ = false;  // ended by the servers
   bool wanted_again_ = false;

@@ -84,14 +84,18 @@ AllocRunner* Client::find(const AllocId& id) {
 // Once per step, for every allocation that it touched: saves and reports changes and sets the next
 // deadline.
 void Client::look_at_touched(Now now, Output& out) {
-  while (!touched_.empty()) look_at(touched_.extract(touched_.begin()).value(), now, out);
+  begin_released(now, out);
+  while (!touched_.empty()) {
+    look_at(touched_.extract(touched_.begin()).value(), now, out);
+    if (touched_.empty()) begin_released(now, out);
+  }
 }
 
 void Client::look_at(const AllocId& id, Now now, Output& out) {
   out.looked_at.push_back(id);
   auto* runner = find(id);
   if (runner == nullptr) return;
-  if (runner->done()) begin_successors(id, now, out);
+  if (runner->done() || (runner->stopping() && order_.holds(id))) order_.on_change();
   const bool over = runner->removing() ? runner->gone() : runner->done();
   if (over && runner->wanted_again() && !leaving_) {
     begin_again(id, now, out);
@@ -99,7 +103,6 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
   } else if (runner->gone()) {
     return forget(id, out);
   }
-  if (runner->stopping() && waiting_.erase(id) > 0) runner->begin(now, out.save.then);
   for (auto& record : runner->take_changed()) out.save.records.push_back(std::move(record));
   if (!runner->removing() || assignments_.listed(id)) reports_.put(runner->report(), now);
   if (runner->done() && !runner->removing()) dead_.add(id, now.wall);
@@ -113,37 +116,25 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
     disconnects_.erase(id);
 }
 
-// An allocation that still runs, and whose data or room this one gets.
-std::optional<AllocId> Client::in_the_way(const AllocRunner& runner) {
-  const auto& alloc = *runner.alloc();
-  const auto runs = [&](const AllocId& id) {
-    const auto* const other = find(id);
-    return other != nullptr && !other->done();
-  };
-  if (runner.stopping() || runner.begun()) return std::nullopt;
-  if (runner.inherits() && runs(*alloc.previous_allocation)) return *alloc.previous_allocation;
-  const auto& preempted = alloc.preempted_allocations;
-  const auto found = std::find_if(preempted.begin(), preempted.end(), runs);
-  return found == preempted.end() ? std::nullopt : std::optional(*found);
-}
-
-// Begins at once, or when nothing is in its way any more.
+// An allocation of which no task has run yet begins when order_ releases it.
 void Client::begin(const AllocId& id, Now now, Output& out) {
   auto* runner = find(id);
   touch(id);
-  if (const auto other = in_the_way(*runner))
-    waiting_.insert_or_assign(id, *other);
+  if (runner->fresh())
+    order_.add(id);
   else
     runner->begin(now, out.save.then);
 }
 
-void Client::begin_successors(const AllocId& id, Now now, Output& out) {
-  std::vector<AllocId> ready;
-  for (const auto& [next, previous] : waiting_)
-    if (previous == id) ready.push_back(next);
-  for (const auto& next : ready) {
-    waiting_.erase(next);
-    begin(next, now, out);
+void Client::begin_released(Now now, Output& out) {
+  for (auto& [id, waits] : order_.take_verdicts(allocs_, assignments_)) {
+    touch(id);
+    if (!waits) {
+      find(id)->begin(now, out.save.then);
+      continue;
+    }
+    LOG(log_, info, "allocation waits", {"alloc", id}, {"reason", *waits});
+    find(id)->wait(std::move(*waits), now);
   }
 }
 
@@ -164,7 +155,7 @@ void Client::forget(const AllocId& id, Output& out) {
   deadlines_.erase(id);
   disconnects_.erase(id);
   dead_.erase(id);
-  waiting_.erase(id);
+  order_.erase(id);
   allocs_.erase(id);
 }
 
@@ -177,9 +168,8 @@ void Client::begin_again(const AllocId& id, Now now, Output& out) {
   out.save.records.push_back(AllocSaved{next.alloc});
   dead_.erase(id);
   allocs_.erase(id);
-  const auto runner =
-      allocs_.emplace(id, AllocRunner(std::move(next), config_.allocs, rng_.fork(), now)).first;
-  runner->second.begin(now, out.save.then);
+  allocs_.emplace(id, AllocRunner(std::move(next), config_.allocs, rng_.fork(), now));
+  order_.add(id);
 }
 
 // ---- the servers ---------------------------------------------------------------------------------
@@ -218,6 +208,7 @@ void Client::on(const Assigned& in, Now now, Output& out) {
     return;
   }
   if (assignments_.seen().index != before) seen_unsaved_ = true;
+  order_.on_assigned(in.waits);
   remove_unlisted(now, out);
   for (auto& [id, runner] : allocs_)
     if (assignments_.confirmed(id) && runner.confirm(now, out.save.then)) touch(id);
@@ -248,6 +239,7 @@ void Client::on(const Fetched& in, Now now, Output& out) {
     }
   }
   assignments_.on_fetched(accepted, now);
+  order_.on_change();
 }
 
 void Client::on(const FetchFailed& in, Now now, Output&) {
@@ -269,6 +261,7 @@ void Client::add(const model::AllocPtr& alloc, Now now, Output& out) {
   out.save.records.push_back(AllocSaved{alloc});
   auto [it, inserted] = allocs_.emplace(alloc->id, AllocRunner(alloc, config_.allocs, rng_.fork(), now));
   ASSERT(inserted);
+  it->second.confirm(now, out.save.then);
   collect(now, out);
   begin(alloc->id, now, out);
 }

@@ -4,7 +4,8 @@
 //
 // Guarantees: every action is recorded before it is carried out; assignments older than one already seen
 // change nothing; a task is stopped only by the servers, its own group, a user, or the job's rule for lost
-// contact; an agent that starts again adopts the tasks it finds and starts none twice.
+// contact; an agent that starts again adopts the tasks it finds and starts none twice; no allocation starts
+// before its predecessors have ended (start_order.h).
 #pragma once
 
 #include <map>
@@ -23,6 +24,7 @@
 #include "core/client/io.h"
 #include "core/client/reports.h"
 #include "core/client/shared_jobs.h"
+#include "core/client/start_order.h"
 
 namespace core::client {
 
@@ -76,9 +78,8 @@ class Client {
   void remove(const AllocId& id, Now now, Output& out);
   void remove_unlisted(Now now, Output& out);
   void begin(const AllocId& id, Now now, Output& out);
-  std::optional<AllocId> in_the_way(const AllocRunner& runner);
   void begin_again(const AllocId& id, Now now, Output& out);
-  void begin_successors(const AllocId& id, Now now, Output& out);
+  void begin_released(Now now, Output& out);
   bool awaited(const AllocId& id) const;
   void look_at(const AllocId& id, Now now, Output& out);
   void forget(const AllocId& id, Output& out);
@@ -98,12 +99,12 @@ class Client {
   Assignments assignments_;
   Reports reports_;
   DeadAllocs dead_;
+  StartOrder order_;
   SharedJobs jobs_;
   std::map<AllocId, AllocRunner> allocs_;
-  Deadlines<AllocId> deadlines_;        // of the runners
-  Deadlines<AllocId> disconnects_;      // of allocations that must stop after a time without servers
-  std::map<AllocId, AllocId> waiting_;  // new -> old: waits for its end, to get its data or its room
-  std::set<AllocId> touched_;           // by this step: their records, reports and deadlines may have changed
+  Deadlines<AllocId> deadlines_;    // of the runners
+  Deadlines<AllocId> disconnects_;  // of allocations that must stop after a time without servers
+  std::set<AllocId> touched_;       // by this step: their records, reports and deadlines may have changed
   std::size_t removing_ = 0;
   bool begun_ = false;
   bool measuring_ = false;

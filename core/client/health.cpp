@@ -54,7 +54,8 @@ void Health::watch(const model::Allocation& alloc, Now now) {
   judged_ = id.empty() ? model::is_replacement(alloc) : terms.health_check != "manual";
   needs_checks_ = terms.health_check != "task_states" && has_checks(*group);
   min_healthy_time_ = terms.min_healthy_time;
-  give_up_at_ = now.at + terms.healthy_deadline;
+  healthy_deadline_ = terms.healthy_deadline;
+  begin(now);
 }
 
 void Health::look(const Tasks& tasks, Now now) {

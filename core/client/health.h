@@ -29,6 +29,8 @@ class Health {
   // The allocation as the servers have it now: one that belongs to another deployment than before is judged
   // again.
   void watch(const model::Allocation& alloc, Now now);
+  // The allocation no longer waits for others: healthy_deadline counts from now.
+  void begin(Now now) { give_up_at_ = now.at + healthy_deadline_; }
   void on_checks(bool good) { checks_good_ = good; }
   void look(const Tasks& tasks, Now now);
   std::optional<Instant> next_deadline() const;
@@ -41,7 +43,7 @@ class Health {
   std::optional<DeploymentId> deployment_;  // as of the last watch(); an empty id if there is none
   bool judged_ = false;                     // not with health_check = "manual", where users set the health
   bool needs_checks_ = false, checks_good_ = false;
-  Duration min_healthy_time_{};
+  Duration min_healthy_time_{}, healthy_deadline_{};
   Instant give_up_at_ = Instant::max();
   std::optional<Instant> good_since_;
   model::AllocHealth verdict_;

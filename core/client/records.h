@@ -44,6 +44,30 @@ constexpr std::array<std::string_view, 8> words(Phase) {
   return {"pending", "starting", "attaching", "running", "leaving", "killing", "backoff", "dead"};
 }
 
+// What was asked of a task's current run and is not done yet. It is in the record before the request is
+// acknowledged, so the next agent completes it.
+struct TaskIntent {
+  bool stop = false;
+  bool fails = false;      // counts as failed once it is stopped
+  bool restart = false;    // its process is being stopped for that
+  bool anew = false;       // the restart is one of the whole allocation
+  bool unhealthy = false;  // this run is ended because it counts as failed
+  // Requested while the task was being started or looked for.
+  std::string restart_reason;
+  std::vector<std::string> signals;
+
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Stop", &TaskIntent::stop);
+    visit("Fails", &TaskIntent::fails);
+    visit("Restart", &TaskIntent::restart);
+    visit("Anew", &TaskIntent::anew);
+    visit("Unhealthy", &TaskIntent::unhealthy);
+    visit("RestartReason", &TaskIntent::restart_reason);
+    visit("Signals", &TaskIntent::signals);
+  }
+};
+
 struct TaskRecord {
   Phase phase = Phase::pending;
   std::uint64_t run = 0;  // which start this is; answers to earlier ones are ignored
@@ -51,6 +75,9 @@ struct TaskRecord {
   model::TaskState state;
   std::int64_t attempts = 0;  // restarts counted in the current interval
   WallTime window_start;      // of that interval
+  TaskIntent intent = {};
+  WallTime delay_until = {};   // the end of the shutdown delay, once that has begun
+  bool needs_contact = false;  // see TaskRunner::needs_contact()
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Phase", &TaskRecord::phase);
@@ -59,6 +86,9 @@ struct TaskRecord {
     visit("State", &TaskRecord::state);
     visit("Attempts", &TaskRecord::attempts);
     visit("WindowStart", &TaskRecord::window_start);
+    visit("Intent", &TaskRecord::intent);
+    visit("DelayUntil", &TaskRecord::delay_until);
+    visit("NeedsContact", &TaskRecord::needs_contact);
   }
 };
 

@@ -71,7 +71,7 @@ TaskRunner::TaskRunner(TaskId id, Spec spec, Rng rng, Now now)
   tell(events::received(now.wall));
 }
 
-TaskRunner::TaskRunner(TaskId id, Spec spec, Rng rng, TaskRecord record)
+TaskRunner::TaskRunner(TaskId id, Spec spec, Rng rng, TaskRecord record, Now now)
     : id_(std::move(id)),
       spec_(std::move(spec)),
       rng_(rng),
@@ -80,7 +80,11 @@ TaskRunner::TaskRunner(TaskId id, Spec spec, Rng rng, TaskRecord record)
       run_(record.run),
       handle_(std::move(record.handle)),
       state_(std::move(record.state)),
+      intent_(phase_ == Phase::attaching ? std::move(record.intent) : TaskIntent{}),
+      // A clock that was set back must not make the delay longer.
+      delay_until_(std::min(record.delay_until, now.wall + spec_.shutdown_delay)),
       signaled_(record.phase == Phase::killing),
+      needs_contact_(record.needs_contact),
       changed_(false) {}
 
 void TaskRunner::move_to(Phase next) {
@@ -102,7 +106,15 @@ bool TaskRunner::has_process() const {
 bool TaskRunner::take_changed() { return std::exchange(changed_, false); }
 
 TaskRecord TaskRunner::record() const {
-  return {phase_, run_, handle_, state_, tracker_.attempts(), tracker_.window_start()};
+  return {.phase = phase_ == Phase::attaching && signaled_ ? Phase::killing : phase_,
+          .run = run_,
+          .handle = handle_,
+          .state = state_,
+          .attempts = tracker_.attempts(),
+          .window_start = tracker_.window_start(),
+          .intent = intent_,
+          .delay_until = delay_until_,
+          .needs_contact = needs_contact_};
 }
 
 void TaskRunner::set_spec(Spec spec) {
@@ -114,10 +126,12 @@ void TaskRunner::set_spec(Spec spec) {
 
 void TaskRunner::announce(Now now) {
   ASSERT(waiting());
-  ASSERT(!stop_wanted_);
+  ASSERT(!intent_.stop);
   ++run_;
   if (run_ == 1) tell(events::setup("Building Task Directory", now.wall));
-  restart_once_runs_.clear();
+  intent_ = {};
+  delay_until_ = {};
+  needs_contact_ = false;
   move_to(Phase::starting);
   announced_ = true;
 }
@@ -132,7 +146,6 @@ void TaskRunner::start(const model::AllocPtr& alloc, Now now, std::vector<Action
   if (!announced_) announce(now);
   announced_ = false;
   signaled_ = false;
-  unhealthy_ = false;
   then.push_back(StartTask{id_, run_, alloc});
 }
 
@@ -142,16 +155,16 @@ void TaskRunner::attach(const model::AllocPtr& alloc, std::vector<Action>& then)
 }
 
 void TaskRunner::stop(Now now, std::vector<Action>& then, std::optional<model::TaskEvent> why) {
-  if (stop_wanted_ || dead()) return;
-  stop_wanted_ = true;
-  restart_wanted_ = false;
-  if (why) fails_ = events::fails_task(*why);
+  if (intent_.stop || dead()) return;
+  intent_.stop = changed_ = true;
+  intent_.restart = false;
+  if (why) intent_.fails = events::fails_task(*why);
   if (why) tell(std::move(*why));
   switch (phase_) {
     case Phase::pending:
     case Phase::backoff:
       tell(events::killed(now.wall));
-      die(fails_, now);
+      die(intent_.fails, now);
       break;
     case Phase::running:
       begin_stop(now, then);
@@ -170,19 +183,23 @@ void TaskRunner::stop(Now now, std::vector<Action>& then, std::optional<model::T
 
 void TaskRunner::restart(const std::string& reason, Now now, std::vector<Action>& then) {
   // A task that is being started may have read the old version of what has changed.
-  if (phase_ == Phase::starting || phase_ == Phase::attaching) restart_once_runs_ = reason;
+  if ((phase_ == Phase::starting || phase_ == Phase::attaching) && !intent_.restart) {
+    intent_.restart_reason = reason;
+    changed_ = true;
+  }
   if (phase_ != Phase::running) return;
-  restart_wanted_ = true;
+  intent_.restart = true;
   tell(events::restart_signaled(reason, now.wall));
   begin_stop(now, then);
 }
 
 void TaskRunner::begin_anew(const std::string& reason, Now now, std::vector<Action>& then) {
   if (!dead()) {
-    anew_ = phase_ == Phase::running;
+    intent_.anew = intent_.anew || phase_ == Phase::running;
     return restart(reason, now, then);
   }
   tell(events::restart_signaled(reason, now.wall));
+  intent_ = {};
   move_to(Phase::pending);
   state_.state = model::TaskStatus::pending;
   state_.started_at = state_.finished_at = {};
@@ -191,13 +208,17 @@ void TaskRunner::begin_anew(const std::string& reason, Now now, std::vector<Acti
 void TaskRunner::on_unhealthy(const TaskUnhealthy& in, Now now, std::vector<Action>& then) {
   if (phase_ != Phase::running) return;
   if (in.for_good) return stop(now, then, events::given_up(in.reason, now.wall));
-  unhealthy_ = true;
+  intent_.unhealthy = true;
   tell(events::restart_signaled(in.reason, now.wall));
   begin_stop(now, then);
 }
 
 void TaskRunner::signal(const std::string& name, Now now, std::vector<Action>& then) {
-  if (phase_ != Phase::running) return;
+  if (phase_ == Phase::attaching) {
+    intent_.signals.push_back(name);
+    changed_ = true;
+  }
+  if (!has_process()) return;
   tell(events::signaling(name, now.wall));
   then.push_back(SignalTask{id_, run_, name});
 }
@@ -215,10 +236,13 @@ void TaskRunner::fail(model::TaskEvent why, Now now) {
 }
 
 void TaskRunner::begin_stop(Now now, std::vector<Action>& then) {
-  if (spec_.shutdown_delay <= Duration::zero()) return kill(now, then);
-  tell(events::waiting_for_shutdown_delay(spec_.shutdown_delay, now.wall));
+  const bool resumed = delay_until_.set();  // an earlier agent began the delay
+  const auto left = resumed ? delay_until_ - now.wall : spec_.shutdown_delay;
+  if (signaled_ || left <= Duration::zero()) return kill(now, then);
+  if (!resumed) tell(events::waiting_for_shutdown_delay(spec_.shutdown_delay, now.wall));
   move_to(Phase::leaving);
-  deadline_ = now.at + spec_.shutdown_delay;
+  delay_until_ = now.wall + left;
+  deadline_ = now.at + left;
 }
 
 void TaskRunner::kill(Now now, std::vector<Action>& then) {
@@ -270,10 +294,11 @@ void TaskRunner::on_attached(const TaskAttached& in, Now now, std::vector<Action
   go_on(now, then);
 }
 
-// Carries out a stop or restart that was requested before the task ran.
+// Carries out what was requested before the task ran, or of an earlier agent.
 void TaskRunner::go_on(Now now, std::vector<Action>& then) {
-  const auto reason = std::exchange(restart_once_runs_, {});
-  if (stop_wanted_)
+  const auto reason = std::exchange(intent_.restart_reason, {});
+  for (const auto& name : std::exchange(intent_.signals, {})) signal(name, now, then);
+  if (intent_.stop || intent_.restart || intent_.unhealthy)
     begin_stop(now, then);
   else if (!reason.empty())
     restart(reason, now, then);
@@ -282,24 +307,26 @@ void TaskRunner::go_on(Now now, std::vector<Action>& then) {
 void TaskRunner::on_never_started(const TaskNeverStarted& in, Now now) {
   if (in.run != run_ || phase_ != Phase::attaching) return;
   handle_.text.clear();
-  if (stop_wanted_) {
+  if (intent_.stop) {
     tell(events::killed(now.wall));
-    return die(fails_, now);
+    return die(intent_.fails, now);
   }
+  intent_ = {};
   move_to(Phase::pending);
 }
 
 void TaskRunner::on_lost(const TaskLost& in, Now now) {
   if (in.run != run_ || phase_ != Phase::attaching) return;
   handle_.text.clear();
-  if (stop_wanted_) {
+  if (intent_.stop) {
     tell(events::killed(now.wall));
-    return die(fails_, now);
+    return die(intent_.fails, now);
   }
   // The node may have been away for so long that the servers run this on another node by now.
   tell(events::not_restored(now.wall));
   state_.state = model::TaskStatus::pending;
   needs_contact_ = true;
+  intent_ = {};
   move_to(Phase::pending);
 }
 
@@ -308,12 +335,14 @@ void TaskRunner::on_exited(const TaskExited& in, Now now) {
   handle_.text.clear();
   if (in.passed_on) tell(*in.passed_on);
   tell(events::terminated(in.result, now.wall));
-  if (restart_wanted_ && !stop_wanted_) {
-    restart_wanted_ = false;
-    if (std::exchange(anew_, false)) state_.started_at = {};
+  // As for a lost task: after a reboot the servers may run this on another node.
+  if (in.result.interrupted) needs_contact_ = true;
+  if ((intent_.restart || !intent_.restart_reason.empty()) && !intent_.stop) {
+    intent_.restart = false;
+    if (std::exchange(intent_.anew, false)) state_.started_at = {};
     return ended(now, Restart{Duration::zero(), ""});
   }
-  if (unhealthy_ && !stop_wanted_)
+  if (intent_.unhealthy && !intent_.stop)
     return ended(now, tracker_.on_exit({.exit_code = 1, .error = {}}, now, rng_));
   if (in.result.interrupted && !signaled_)
     return ended(now, tracker_.on_interrupted(phase_ == Phase::attaching, rng_));
@@ -322,9 +351,9 @@ void TaskRunner::on_exited(const TaskExited& in, Now now) {
 
 // A task that finished by itself before it got a signal is complete, not killed.
 void TaskRunner::ended(Now now, Verdict verdict) {
-  if (stop_wanted_ && (signaled_ || !std::holds_alternative<Finished>(verdict))) {
+  if (intent_.stop && (signaled_ || !std::holds_alternative<Finished>(verdict))) {
     tell(events::killed(now.wall));
-    return die(fails_, now);
+    return die(intent_.fails, now);
   }
   follow(verdict, now);
 }

@@ -30,7 +30,7 @@ class TaskRunner {
   };
 
   TaskRunner(TaskId id, Spec spec, Rng rng, Now now);
-  TaskRunner(TaskId id, Spec spec, Rng rng, TaskRecord record);
+  TaskRunner(TaskId id, Spec spec, Rng rng, TaskRecord record, Now now);
 
   // ---- what the allocation's runner wants
   // Marks the task as starting in its record, so that start() has nothing left to record and need not wait
@@ -74,11 +74,13 @@ class TaskRunner {
   // May start() be called? Either new, or its backoff is over.
   bool waiting() const { return phase_ == Phase::pending; }
   bool announced() const { return announced_; }
-  // A task of an earlier agent that was not found again. It is not started before the servers confirm the
-  // allocation.
+  // A task of an earlier agent that was not found again, or ended with its machine. It is not started before
+  // the servers confirm the allocation.
   bool needs_contact() const { return needs_contact_; }
   bool dead() const { return phase_ == Phase::dead; }
-  bool restarting() const { return restart_wanted_; }  // its process is being stopped for that
+  bool restarting() const { return intent_.restart; }  // its process is being stopped for that
+  bool begins_anew() const { return intent_.restart && intent_.anew; }
+  bool stopped() const { return intent_.stop; }  // stop() was called for this run
   bool has_process() const;
   bool ever_started() const { return state_.started_at.at.set(); }
   bool ever_begun() const { return run_ > 0; }  // or about to be
@@ -112,13 +114,9 @@ class TaskRunner {
   model::TaskState state_;
   std::optional<Instant> deadline_;  // of leaving or backoff
   bool announced_ = false;           // in phase starting, but StartTask is not ordered yet
-  bool stop_wanted_ = false;
-  bool fails_ = false;     // counts as failed once it is stopped
+  TaskIntent intent_;
+  WallTime delay_until_;   // of this run's shutdown delay; unlike deadline_ it outlives the agent
   bool signaled_ = false;  // this run was told to end
-  bool restart_wanted_ = false;
-  bool anew_ = false;              // this restart is one of begin_anew()
-  std::string restart_once_runs_;  // reason of a restart that was requested while the task was being started
-  bool unhealthy_ = false;         // this run is ended because it counts as failed
   bool needs_contact_ = false;
   bool changed_ = true;
 };

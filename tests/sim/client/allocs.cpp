@@ -38,7 +38,13 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
   core::model::Allocation alloc;
   alloc.id = {"alloc-" + std::to_string(number)};
   alloc.job_id = {"job-" + std::to_string(number)};
+  alloc.name = alloc.job_id.text + ".g[0]";
   alloc.task_group = "g";
+  alloc.create_index = {number + 1};
+  alloc.shared.change([&](auto& shared) {
+    shared.networks.emplace_back().reserved_ports.emplace_back().value =
+        1024 + static_cast<std::int64_t>(number);
+  });
   alloc.create_time = now;
   core::model::Job job;
   job.id = alloc.job_id;

@@ -15,6 +15,10 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
 inline const core::model::TaskGroup& group_of(const core::model::Allocation& alloc) {
   return alloc.job->groups.front();
 }
+inline std::int64_t port_of(const core::model::Allocation& alloc) {
+  return alloc.shared->networks.front().reserved_ports.front().value;
+}
+
 // Whether the task's process ends only by a fault or a signal.
 bool runs_for_ever(const core::model::Allocation& alloc, const std::string& task);
 

@@ -28,11 +28,33 @@ bool has_lost_a_task(const Allocation& alloc) {
   });
 }
 
+bool has_process(const Allocation& alloc, const Processes& processes) {
+  return std::ranges::any_of(group_of(alloc).tasks, [&](const auto& task) {
+    return processes.runs({alloc.id, task.name});
+  });
+}
+
 }  // namespace
 
 std::string check_start(const core::client::StartTask& order, core::WallTime now) {
   const auto limit = limit_of(*order.alloc);
   return limit && *limit <= now ? order.task.alloc.text + " starts a task after its time has run out" : "";
+}
+
+std::string check_start_order(const Allocation& alloc, const Servers& servers, const Processes& processes) {
+  if (servers.stops_elsewhere(alloc.name))
+    return alloc.id.text + " starts while its predecessor runs on another node";
+  for (const auto& [id, other] : servers.allocs())
+    if (id != alloc.id && (other.name == alloc.name || port_of(other) == port_of(alloc)) &&
+        has_process(other, processes))
+      return alloc.id.text + " starts while " + id.text + ", which has its name or port, runs";
+  return "";
+}
+
+std::string check_ended(const Allocation& alloc, const Processes& processes) {
+  return alloc.client_terminal() && has_process(alloc, processes)
+             ? alloc.id.text + " is reported as ended, and runs"
+             : "";
 }
 
 std::string check_time_limit(const Allocation& alloc, const Host& host, const Processes& processes,

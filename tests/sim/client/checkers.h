@@ -11,6 +11,11 @@ namespace sim::client {
 
 // No task is started when the time of its allocation has run out.
 std::string check_start(const core::client::StartTask& order, core::WallTime now);
+// No task is started while an earlier allocation with the same name or port has a process, here or elsewhere.
+std::string check_start_order(const core::model::Allocation& alloc, const Servers& servers,
+                              const Processes& processes);
+// The servers learn of an allocation's end only when none of its processes is left.
+std::string check_ended(const core::model::Allocation& alloc, const Processes& processes);
 // Soon after max_run_duration no process is left, if an agent was there to end it. No allocation fails for
 // its time before that is over.
 std::string check_time_limit(const core::model::Allocation& alloc, const Host& host,

@@ -52,11 +52,36 @@ Outcome History::run() {
 void History::user() {
   if (world_.now() >= calm_at_) return;
   const auto& allocs = servers_.allocs();
-  if (!allocs.empty() && rng_.chance(150))
-    servers_.stop(std::next(allocs.begin(), static_cast<std::ptrdiff_t>(rng_.below(allocs.size())))->first);
-  else
-    servers_.place(draw_alloc(allocs.size(), world_.wall(), rng_));
+  if (!allocs.empty() && rng_.chance(400)) {
+    const auto& one =
+        std::next(allocs.begin(), static_cast<std::ptrdiff_t>(rng_.below(allocs.size())))->second;
+    const bool replaced = !one.server_terminal() && rng_.chance(700);
+    servers_.stop(one.id);
+    if (replaced) replace(one);
+  } else {
+    auto alloc = draw_alloc(allocs.size(), world_.wall(), rng_);
+    if (rng_.chance(200)) servers_.stop_elsewhere(alloc.name, rng_.jitter(20s));
+    servers_.place(std::move(alloc));
+  }
   world_.after(rng_.jitter(kUserPause), [this] { user(); });
+}
+
+// The successor has the name or the port of the old allocation, and may itself be replaced before it starts.
+void History::replace(const core::model::Allocation& old) {
+  auto next = draw_alloc(servers_.allocs().size(), world_.wall(), rng_);
+  if (rng_.chance(700))
+    next.name = old.name;
+  else
+    next.shared = old.shared;
+  if (next.name == old.name && rng_.chance(500)) next.previous_allocation = old.id;
+  const auto id = next.id;
+  servers_.place(std::move(next));
+  if (!rng_.chance(300)) return;
+  world_.after(rng_.jitter(kKillTimeout), [this, id] {
+    if (servers_.allocs().at(id).server_terminal()) return;
+    servers_.stop(id);
+    replace(servers_.allocs().at(id));
+  });
 }
 
 void History::strike(core::Rng rng) {
@@ -69,7 +94,8 @@ void History::strike(core::Rng rng) {
 void History::look_around() {
   for (const auto& [id, alloc] : servers_.allocs())
     for (const auto& breach :
-         {check_time_limit(alloc, host_, processes_, world_), check_health(alloc, processes_, world_.wall())})
+         {check_time_limit(alloc, host_, processes_, world_), check_health(alloc, processes_, world_.wall()),
+          check_ended(alloc, processes_)})
       if (!breach.empty()) return world_.fail(breach);
   world_.after(kLookPause, [this] { look_around(); });
 }

@@ -25,6 +25,7 @@ class History {
 
  private:
   void user();
+  void replace(const core::model::Allocation& old);
   void strike(core::Rng rng);
   void look_around();
 

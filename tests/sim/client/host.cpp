@@ -97,6 +97,8 @@ void Host::carry_out(const StartTask& order) {
     return answer(TaskStartFailed{
         .task = order.task, .run = order.run, .error = {core::Errc::io, "no image"}, .recoverable = true});
   in(rng_.jitter(kStartMost), [this, order] {
+    if (auto breach = check_start_order(*order.alloc, servers_, processes_); !breach.empty())
+      return world_.fail(std::move(breach));
     processes_.start(order);
     if (!world_.broken().empty()) return;
     watch(order.task, *processes_.find(order.task, order.run));

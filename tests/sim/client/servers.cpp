@@ -27,6 +27,16 @@ void Servers::stop(const core::AllocId& id) {
   changed(allocs_.at(id));
 }
 
+void Servers::stop_elsewhere(const std::string& name, core::Duration length) {
+  elsewhere_.insert(name);
+  world_.after(length, [this, name] {
+    world_.say(name + " has ended on the other node");
+    elsewhere_.erase(name);
+    index_ = index_.next();
+    if (watcher_) watcher_(answer(Watch{}));
+  });
+}
+
 void Servers::changed(core::model::Allocation& alloc) {
   index_ = {index_.value + 1};
   alloc.alloc_modify_index = index_;
@@ -55,7 +65,10 @@ Input Servers::answer(const Heartbeat&) const {
 Input Servers::answer(const Watch&) const {
   if (away()) return WatchEnded{no_server()};
   Assigned assigned{index_, {}};
-  for (const auto& [id, alloc] : allocs_) assigned.allocs[id] = alloc.alloc_modify_index;
+  for (const auto& [id, alloc] : allocs_) {
+    assigned.allocs[id] = alloc.alloc_modify_index;
+    if (stops_elsewhere(alloc.name) && !alloc.terminal()) assigned.waits[id] = {{"elsewhere"}, "Waiting"};
+  }
   return assigned;
 }
 

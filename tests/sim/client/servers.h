@@ -4,6 +4,8 @@
 
 #include <functional>
 #include <map>
+#include <set>
+#include <string>
 
 #include "core/client/io.h"
 #include "tests/sim/world.h"
@@ -17,6 +19,9 @@ class Servers {
 
   void place(core::model::Allocation alloc);
   void stop(const core::AllocId& id);
+  // For this time an allocation with the name is stopping on another node.
+  void stop_elsewhere(const std::string& name, core::Duration length);
+  bool stops_elsewhere(const std::string& name) const { return elsewhere_.contains(name); }
   // Until this time is over, every request fails.
   void go_away(core::Duration length);
   void take(const core::client::Request& request, const Reply& reply);
@@ -36,6 +41,7 @@ class Servers {
   World& world_;
   core::Index index_;
   std::map<core::AllocId, core::model::Allocation> allocs_;
+  std::set<std::string> elsewhere_;
   Reply watcher_;
   core::Instant away_until_{};
 };

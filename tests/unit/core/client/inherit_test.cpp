@@ -48,7 +48,7 @@ TEST_CASE("an allocation that inherits data waits until the one before it is ove
       if (item.alloc->id.text == "a2") CHECK(item.tasks.at("main").phase == Phase::pending);
     node.feed(AllocPrepared{{"a2"}, core::ok_status(), "brought along"});
     CHECK(node.take<StartTask>());
-    CHECK(node.state("main", "a2").events.at(1).display_message == "brought along");
+    CHECK(node.state("main", "a2").events.at(2).display_message == "brought along");
   }
   SECTION("or is stopped itself") {
     auto stop = std::make_shared<core::model::Allocation>(*successor(spec));

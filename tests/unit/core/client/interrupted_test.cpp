@@ -53,20 +53,25 @@ TEST_CASE("a task that its machine interrupted runs again without using up an at
     node.run(3s);
     CHECK(node.take<StartTask>());
   }
-  SECTION("at once, by the agent that comes after") {
+  SECTION("by the agent that comes after, when the servers still want it here") {
     Node next(node.disk);
     next.feed(Woke{});
     next.feed(AllocPrepared{{"a1"}, core::ok_status()});
+    CHECK(!next.take<StartTask>());
+    next.assign({place(once())}, 20);
     CHECK(next.take<StartTask>());
   }
 }
 
-TEST_CASE("an interruption that no agent saw is made good at once", "[client]") {
+TEST_CASE("an interruption that no agent saw is made good when the servers confirm the allocation",
+          "[client]") {
   Node node(running(once()).disk);
   node.feed(Woke{});
   node.feed(AllocPrepared{{"a1"}, core::ok_status()});
   REQUIRE(node.take<AttachTask>());
   interrupt(node, 143);
+  CHECK(!node.take<StartTask>());
+  node.assign({place(once())}, 20);
   CHECK(node.take<StartTask>());
 }
 
