@@ -66,7 +66,7 @@ bool CsiClaims::on_change(const model::Change& change, Instant now) {
   } else if (const auto* lost = change.fact.get_if<model::AllocRemoved>()) {
     look(by_alloc_, lost->alloc);
   } else if (const auto* node = change.fact.get_if<model::NodeChanged>()) {
-    if (node->node->status == model::NodeStatus::down) look(by_node_, node->node->id);
+    look(by_node_, node->node->id);
   } else if (const auto* away = change.fact.get_if<model::NodeRemoved>()) {
     look(by_node_, away->node);
   }
@@ -78,6 +78,14 @@ std::optional<Duration> CsiClaims::left(const model::StateView& view, const Allo
   const auto alloc = view.alloc(id);
   if (alloc && !alloc->client_terminal()) return std::nullopt;
   const auto node = view.node(claim.node);
+  const bool unreported = !alloc || alloc->client_status == model::ClientStatus::lost;
+  if (node && unreported && claim.write && !model::has_many_writers(claim.mode.access_mode) &&
+      claim.state != model::CsiClaimState::failed) {
+    if (node->away()) return std::nullopt;
+    const auto since =
+        alloc ? std::max(alloc->modify_time, node->status_updated_at) : node->status_updated_at;
+    return std::max(Duration::zero(), threshold_ - (wall - since));
+  }
   if (!alloc || !node || node->status == model::NodeStatus::down) return Duration::zero();
   return std::max(Duration::zero(), threshold_ - (wall - alloc->modify_time));
 }

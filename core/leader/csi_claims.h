@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Finds claims of CSI volumes that no client will release: the allocation has ended or is gone, and its node
-// is down, gone, or has not reported the unmounting within `threshold`.
+// is down, gone, or has not reported the unmounting within `threshold`. The claim of a volume's only writer
+// is not released because its node is away: the task may still write. It waits for the node's return or
+// removal, or for an operator.
 #pragma once
 
 #include <map>

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/model/deployed.h"
+#include "core/model/stopping.h"
 #include "core/sched/reschedule.h"
 
 namespace core::leader {
@@ -33,6 +34,7 @@ struct Survey {
   std::map<AllocId, model::DesiredTransition> again;  // to be rescheduled
   // By group, when the oldest allocation without a verdict was placed. Not set if one will never be healthy.
   std::map<std::string, WallTime> awaited;
+  WallTime held_up;  // until when new allocations may have had to wait for the end of others
 
   void await(const std::string& group, WallTime since) {
     auto& oldest = awaited.try_emplace(group, since).first->second;
@@ -40,10 +42,26 @@ struct Survey {
   }
 };
 
-Survey survey(const model::Deployment& deployment, const model::StateView& view) {
+// Until when the allocation has kept its successor from starting. One that was rescheduled because it failed
+// does not count, or a version that fails again and again would never reach its deadline.
+WallTime in_the_way_until(const model::Allocation& alloc, const model::StateView& view, WallTime now) {
+  if (!alloc.server_terminal()) return {};
+  if (alloc.client_status == model::ClientStatus::failed &&
+      *alloc.desired_description == model::desired::kRescheduled)
+    return {};
+  const auto node = model::is_stopping(alloc) ? view.node(alloc.node_id) : nullptr;
+  return node && !node->away() ? now : alloc.modify_time;
+}
+
+Survey survey(const model::Deployment& deployment, const model::StateView& view, WallTime now) {
   Survey out;
+  const auto note = [&](const AllocPtr& alloc) {
+    if (alloc) out.held_up = std::max(out.held_up, in_the_way_until(*alloc, view, now));
+  };
   for (const auto& alloc : view.allocs_of(deployment.job_key())) {
+    note(alloc);
     if (*alloc->deployment_id != deployment.id) continue;
+    for (const auto& victim : alloc->preempted_allocations) note(view.alloc(victim));
     if (alloc->is_healthy()) out.health = std::max(out.health, alloc->health.modify_index);
     if (!alloc->terminal() && !alloc->health.healthy) out.await(alloc->task_group, alloc->create_time);
     const bool failed = alloc->client_status == model::ClientStatus::failed;
@@ -68,8 +86,8 @@ Survey survey(const model::Deployment& deployment, const model::StateView& view)
 // the group's may be long past, as when a canary is drained while it waits for promotion.
 std::optional<WallTime> deadline_of(const std::string& name, const DeployedGroup& group, const Survey& allocs,
                                     const model::FindAlloc& find) {
-  const auto required = group.require_progress_by.at;
-  if (!required.set()) return std::nullopt;
+  if (!group.require_progress_by.at.set()) return std::nullopt;
+  const auto required = std::max(group.require_progress_by.at, allocs.held_up + group.progress_deadline);
   if (!has_progressed(group, find)) return required;
   const auto awaited = allocs.awaited.find(name);
   if (awaited == allocs.awaited.end()) return std::nullopt;
@@ -156,7 +174,7 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
   const auto find = [&](const AllocId& alloc) { return at.view.alloc(alloc); };
   const bool paused = deployment.status == model::DeploymentStatus::paused;
 
-  auto allocs = survey(deployment, at.view);
+  auto allocs = survey(deployment, at.view, at.wall);
   if (allocs.hopeless != nullptr) {
     if (ask(id, at.now))
       step.fail.push_back({id, model::deployment::kUnhealthy, allocs.hopeless->auto_revert});

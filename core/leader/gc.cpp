@@ -2,6 +2,7 @@
 #include "core/leader/gc.h"
 
 #include "core/base/limits.h"
+#include "core/model/stopping.h"
 
 #include <algorithm>
 #include <set>
@@ -65,6 +66,10 @@ class Collector {
   void deployments(const Cutoff& cutoff) {
     view_.each_deployment([&](const model::DeploymentPtr& deployment) {
       if (deployment->active() || !cutoff.reached(deployment->modify_time)) return;
+      // Only its deployment records that the job's current version has failed.
+      const auto job = view_.job(deployment->job_key());
+      if (job && model::is_of(*deployment, *job) && deployment->status == model::DeploymentStatus::failed)
+        return;
       const auto allocs = view_.allocs_of(deployment->job_key());
       if (std::none_of(allocs.begin(), allocs.end(), [&](const auto& alloc) {
             return *alloc->deployment_id == deployment->id && !alloc->terminal();
@@ -92,7 +97,7 @@ class Collector {
     for (const auto& eval : evals)
       if (!eval->terminal() || !cutoff.reached(eval->modify_time)) return;
     for (const auto& alloc : allocs)
-      if (!collectable(*alloc, job, cutoff, now_)) return;
+      if (may_still_run(*alloc) || !collectable(*alloc, job, cutoff, now_)) return;
     for (const auto& alloc : allocs) allocs_.insert(alloc->id);
     for (const auto& eval : evals) evals_.insert(eval->id);
     for (const auto& deployment : view_.deployments_of(key(*job))) deployments_.insert(deployment->id);
@@ -108,10 +113,17 @@ class Collector {
   }
 
   bool try_alloc(const model::Allocation& alloc, const JobPtr& job, const Cutoff& cutoff) {
+    if (may_still_run(alloc)) return false;
     const bool may_go =
         keeps_results(job) ? of_older_job(alloc, *job, cutoff) : collectable(alloc, job, cutoff, now_);
     if (may_go) allocs_.insert(alloc.id);
     return may_go;
+  }
+
+  // It holds its resources, and its successor waits for it.
+  bool may_still_run(const model::Allocation& alloc) const {
+    const auto node = model::is_stopping(alloc) ? view_.node(alloc.node_id) : nullptr;
+    return node && !node->away();
   }
 
   static bool keeps_results(const JobPtr& job) {

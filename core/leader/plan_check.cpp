@@ -6,6 +6,7 @@
 #include <span>
 
 #include "core/base/assert.h"
+#include "core/leader/stopping_use.h"
 #include "core/leader/volume_use.h"
 #include "core/sched/changes.h"
 #include "core/sched/holds.h"
@@ -266,7 +267,13 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
     ports->add(placement->networks);
   }
   const auto dimension = model::over(used, model::capacity(node));
-  return dimension.empty() ? std::string() : std::string(dimension) + " exhausted";
+  if (!dimension.empty()) return std::string(dimension) + " exhausted";
+
+  // The plan fits once all that is told to stop has ended. It must also fit until then.
+  if (gone.empty() && view.stopping_on(node.id).empty()) return {};
+  StoppingUse stopping(view, node);
+  for (const auto& other : others) stopping.add({*other.plan, other.part->placements, other.part->gone});
+  return stopping.refusal({plan, part.placements, part.gone});
 }
 
 // The nodes of `among` on which the plan's placements do not fit. The verdict gets the reasons.

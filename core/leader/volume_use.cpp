@@ -40,10 +40,11 @@ std::string VolumeUse::refusal(const std::string& ns, const std::vector<model::V
   for (const auto& wish : wishes) {
     const auto offered = node_.host_volumes.find(wish.source);
     if (offered == node_.host_volumes.end()) return "host volume " + wish.source + " is gone";
-    if (offered->second.id.empty()) continue;
-    const auto volume = model::find_made_volume(view_, ns, offered->second.id);
-    if (!volume) return "host volume " + wish.source + " is gone";
-    if (auto why = model::refusal(*volume, wish); !why.empty()) return why;
+    if (!offered->second.id.empty()) {
+      const auto volume = model::find_made_volume(view_, ns, offered->second.id);
+      if (!volume) return "host volume " + wish.source + " is gone";
+      if (auto why = model::refusal(*volume, wish); !why.empty()) return why;
+    }
     if (std::any_of(used_.begin(), used_.end(), [&](const auto& other) {
           return other.source == wish.source && model::exclude_each_other(wish, other);
         }))

@@ -85,7 +85,7 @@ class EverywherePass {
     std::map<std::string, AllocPtr> newest;
     std::map<std::string, bool> taken;
     for (const auto& alloc : allocs) {
-      newest[alloc->name] = alloc;
+      if (!alloc->terminal() || !is_of_purged_job(*alloc, job_)) newest[alloc->name] = alloc;
       if (!alloc->terminal() && keep(alloc, host, will_do, taken)) anywhere_ = true;
     }
     if (!at.takes_work || !will_do) return;

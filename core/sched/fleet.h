@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,11 @@ class Fleet {
   const std::vector<Host>& hosts() const { return roster_->hosts(); }
   std::optional<HostIndex> find(const NodeId& id) const { return roster_->find(id); }
 
+  // Includes what is stopping there (model/stopping.h).
   const model::Amount& used(HostIndex host) const { return used_[host]; }
+  // The part of used() that becomes free when all that is stopping there has ended.
+  model::Amount lingering(HostIndex host) const;
+  const std::set<HostIndex>& with_stopping() const { return with_stopping_; }
   // Ports and bandwidth of a host with all that runs there.
   PortIndex ports(HostIndex host) const;
   // Cores and devices likewise.
@@ -38,10 +43,12 @@ class Fleet {
 
  private:
   void refresh(const NodeId& node);
+  void count_stopping(HostIndex host);
 
   const model::StateView& view_;
   std::shared_ptr<const Roster> roster_;
   std::vector<model::Amount> used_;  // by host
+  std::set<HostIndex> with_stopping_;
 };
 
 }  // namespace core::sched

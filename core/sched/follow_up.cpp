@@ -2,6 +2,7 @@
 #include "core/sched/follow_up.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/uuid_order.h"
@@ -78,6 +79,39 @@ DelayedEvals timeout_evals(const Origin& origin, const std::vector<Away>& away, 
   for (const auto& [alloc, until] : away)
     if (until) later.push_back({alloc, *until});
   return delayed(origin, std::move(later), {model::trigger::kDisconnectTimeout, kTimeout}, rng);
+}
+
+std::vector<model::Evaluation> obsolete_evals(const Origin& origin,
+                                              const std::vector<model::AllocPtr>& allocs,
+                                              const model::Plan& plan, const model::StateView& view) {
+  std::vector<model::Evaluation> out;
+  if (allocs.empty()) return out;
+  for (const auto& eval : view.evals_of(origin.eval.job_key()))
+    if (eval->status == model::EvalStatus::pending && eval->id != origin.eval.id &&
+        origin.now < eval->wait_until.at &&
+        (eval->triggered_by == model::trigger::kDisconnectTimeout ||
+         eval->triggered_by == model::trigger::kAllocFailure))
+      out.push_back(*eval);
+  if (out.empty()) return out;
+  std::set<AllocId> stopped;
+  for (const auto& stop : plan.stops)
+    if (!stop.only_notes()) stopped.insert(stop.id);
+  std::set<EvalId> awaited;
+  for (const auto& alloc : allocs) {
+    if (alloc->followup_eval->empty() || alloc->server_terminal() || stopped.contains(alloc->id)) continue;
+    const auto node = view.node(alloc->node_id);
+    const bool failed = alloc->client_status == model::ClientStatus::failed && origin.job != nullptr &&
+                        !origin.job->stop && !is_of_purged_job(*alloc, *origin.job);
+    const bool absent = !alloc->client_terminal() &&
+                        (alloc->client_status == model::ClientStatus::unknown || !node || node->away());
+    if (failed || absent) awaited.insert(*alloc->followup_eval);
+  }
+  std::erase_if(out, [&](const model::Evaluation& eval) { return awaited.contains(eval.id); });
+  for (auto& eval : out) {
+    eval.status = model::EvalStatus::canceled;
+    eval.status_description = "canceled because no allocation waits for it any more";
+  }
+  return out;
 }
 
 }  // namespace core::sched

@@ -8,6 +8,8 @@
 
 #include "core/base/rng.h"
 #include "core/model/eval.h"
+#include "core/model/plan.h"
+#include "core/model/view.h"
 #include "core/sched/reconcile.h"
 
 namespace core::sched {
@@ -37,5 +39,11 @@ struct DelayedEvals {
 DelayedEvals delayed_evals(const Origin& origin, std::vector<Later> later, Rng& rng);
 // The same for allocations that may come back with their nodes, due when it is too late for that.
 DelayedEvals timeout_evals(const Origin& origin, const std::vector<Away>& away, Rng& rng);
+
+// The job's delayed evaluations for which none of its `allocs` waits once the plan is applied, as canceled.
+// Left pending, they would keep a job that has ended from being dead.
+std::vector<model::Evaluation> obsolete_evals(const Origin& origin,
+                                              const std::vector<model::AllocPtr>& allocs,
+                                              const model::Plan& plan, const model::StateView& view);
 
 }  // namespace core::sched

@@ -10,11 +10,6 @@ namespace {
 
 const std::string kNoSuchVolume = "missing compatible host volumes";
 
-bool is_made_on(const model::Node& node, const std::string& source) {
-  const auto offered = node.host_volumes.find(source);
-  return offered != node.host_volumes.end() && !offered->second.id.empty();
-}
-
 }  // namespace
 
 bool has_own_volumes(const model::TaskGroup& group) {
@@ -77,10 +72,10 @@ VolumeWriters::VolumeWriters(const Fleet& fleet, const Peers& peers, const model
           rivals.push_back(other);
     for (HostIndex host = 0; host < fleet.hosts().size(); ++host) {
       const auto& node = *fleet.hosts()[host].node;
-      if (!is_made_on(node, wish.source)) continue;
+      if (!node.host_volumes.contains(wish.source)) continue;
       for (const auto other : rivals) rivals_.emplace_back(host, other);
       for (const auto& alloc : fleet.view().allocs_on(node.id)) {
-        if (alloc->terminal() || alloc->job_key() == model::key(job)) continue;
+        if (alloc->client_terminal() || alloc->job_key() == model::key(job)) continue;
         const auto* theirs = model::wish_for_host(*alloc, wish.source);
         if (theirs != nullptr && model::exclude_each_other(wish, *theirs)) taken_.insert(host);
       }

@@ -23,15 +23,29 @@ const HoldIndex& Occupancy::holds(HostIndex host) {
 }
 
 void Occupancy::release(HostIndex host, const model::Allocation& alloc) {
-  change(host) -= model::amount(alloc);
-  ports_.release(host, alloc);
-  if (!alloc.held.empty()) holds_.release(host, alloc);
+  release(host, {&alloc}, model::amount(alloc));
+}
+
+void Occupancy::release(HostIndex host, const std::vector<const model::Allocation*>& allocs,
+                        const model::Amount& amount) {
+  change(host) -= amount;
+  for (const auto* alloc : allocs) {
+    ports_.release(host, *alloc);
+    if (!alloc->held.empty()) holds_.release(host, *alloc);
+  }
 }
 
 void Occupancy::restore(HostIndex host, const model::Allocation& alloc) {
-  change(host) += model::amount(alloc);
-  ports_.restore(host, alloc);
-  if (!alloc.held.empty()) holds_.restore(host, alloc);
+  restore(host, {&alloc}, model::amount(alloc));
+}
+
+void Occupancy::restore(HostIndex host, const std::vector<const model::Allocation*>& allocs,
+                        const model::Amount& amount) {
+  change(host) += amount;
+  for (const auto* alloc : allocs) {
+    ports_.restore(host, *alloc);
+    if (!alloc->held.empty()) holds_.restore(host, *alloc);
+  }
 }
 
 void Occupancy::take(HostIndex host, const model::Amount& amount, const Networks& networks,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What is used on each host while one plan is made: the fleet's use, less what the plan stops, plus what it
+// What is used on each host while one plan is made: the fleet's use, less what is released, plus what it
 // has placed so far. Ports, cores and devices are indexed only for hosts that placements consider.
 #pragma once
 
@@ -71,6 +71,11 @@ class Occupancy {
   // release() frees the room of an allocation that runs there, restore() takes that back.
   void release(HostIndex host, const model::Allocation& alloc);
   void restore(HostIndex host, const model::Allocation& alloc);
+  // The same for allocations that share `amount` of room.
+  void release(HostIndex host, const std::vector<const model::Allocation*>& allocs,
+               const model::Amount& amount);
+  void restore(HostIndex host, const std::vector<const model::Allocation*>& allocs,
+               const model::Amount& amount);
   void take(HostIndex host, const model::Amount& amount, const Networks& networks,
             const model::Holdings& held);
 

@@ -173,6 +173,7 @@ class Rebalancing {
     stop.id = alloc.id;
     stop.node_id = alloc.node_id;
     stop.description = model::desired::kMigrating;
+    stop.client_status = model::ClientStatus::complete;  // a move is judged by the state after it
     return plan;
   }
 

@@ -40,7 +40,7 @@ bool had_to_go(const Allocation& alloc) {
 
 // Whether the allocation is of an older version, or of an earlier job with the same name.
 bool is_older(const Allocation& alloc, const Job& job) {
-  return alloc.job_version < job.version || (alloc.job && alloc.job->create_index < job.create_index);
+  return alloc.job_version < job.version || is_of_purged_job(alloc, job);
 }
 
 std::pair<std::uint64_t, std::string_view> by_name(const AllocPtr& alloc) {
@@ -102,6 +102,7 @@ class GroupPass {
   }
 
   void sort_in(const AllocPtr& alloc) {
+    if (alloc->terminal() && is_of_purged_job(*alloc, job_)) return;
     if (batch() && alloc->terminal() && is_older(*alloc, job_)) return;  // its work is to be done again
     if (!alloc->terminal()) {
       if (node_gone(setting_.fleet, alloc->node_id))
@@ -361,6 +362,10 @@ class GroupPass {
 
 void stop_all(const std::vector<AllocPtr>& allocs, const Setting& setting, Reconciled& out) {
   for (const auto& alloc : allocs) {
+    // A service's failed allocation gives up its place, or it would keep it when the job is run again.
+    if (alloc->client_status == ClientStatus::failed && !alloc->server_terminal() && alloc->job &&
+        alloc->job->type == "service")
+      out.stops.push_back({alloc, model::desired::kNotNeeded});
     if (alloc->terminal()) continue;
     const bool lost = node_gone(setting.fleet, alloc->node_id);
     out.stops.push_back({alloc, lost ? model::desired::kLost : model::desired::kNotNeeded, lost});
@@ -405,6 +410,10 @@ bool ran_successfully(const Allocation& alloc) {
   if (alloc.client_status == ClientStatus::complete) return true;
   return !states.empty() &&
          std::ranges::all_of(states, [](const auto& entry) { return entry.second.successful(); });
+}
+
+bool is_of_purged_job(const Allocation& alloc, const Job& job) {
+  return alloc.job && alloc.job->create_index < job.create_index;
 }
 
 bool is_current(const Allocation& alloc, const Job& job) {

@@ -89,6 +89,8 @@ bool ran_successfully(const model::Allocation& alloc);
 bool is_deployed(const model::Allocation& alloc, const Setting& setting);
 // Whether that deployment is paused, has failed or awaits promotion: older versions keep their places then.
 bool stands_still(const model::TaskGroup& group, const Setting& setting);
+// Whether the allocation is of an earlier job with the same name.
+bool is_of_purged_job(const model::Allocation& alloc, const model::Job& job);
 // Whether the allocation is of the job's current version.
 bool is_current(const model::Allocation& alloc, const model::Job& job);
 

@@ -33,7 +33,7 @@ constexpr std::array<std::string_view, 16> kTriggers{
     model::trigger::kDisconnectTimeout, model::trigger::kReconnect,
     model::trigger::kPreemption,        model::trigger::kScaling};
 
-// Makes one decision. Stops go into the plan first, so that what follows may use their room; then
+// Makes one decision. Stops go into the plan first, so that their replacements may use their room; then
 // updates in place, then replacements, then what is new.
 class Pass {
  public:
@@ -75,6 +75,7 @@ class Pass {
     deploying_->finish(out_.plan, work.groups);
     out_.eval.deployment_id = deploying_->id();
     finish(work);
+    out_.canceled = obsolete_evals(origin(), allocs_, out_.plan, fleet_.view());
     if (selector_) check(out_.plan, *job_, allocs_);
     // A selector for an older version does not know what the newest version takes.
     if (selector_ && older_.empty()) check(selector_->occupancy(), fleet_);
@@ -123,7 +124,7 @@ class Pass {
 
   void place_all(Reconciled& work) {
     selector_.emplace(fleet_, *job_, allocs_, options_, rng_);
-    for (const auto& stop : work.stops) selector_->release(*stop.alloc);
+    for (const auto& stop : work.stops) selector_->stop(*stop.alloc);
     for (auto& group : work.groups) update_in_place(group);
     for (auto& group : work.groups) deploying_->limit(group, allocs_);
     auto most = out_.plan.placements.size();
@@ -170,15 +171,15 @@ class Pass {
   bool place(const GroupWork& work, const Place& place) {
     auto& failed = out_.eval.failed_groups;
     const auto known = failed.find(work.group->name);
-    if (known != failed.end() && !place.stop_previous && !place.host &&
+    const auto wish = this->wish(work, place);
+    if (known != failed.end() && !place.stop_previous && !place.host && !selector_->succeeds_stopping(wish) &&
         !has_own_volumes(*work.group)) {  // nothing changed since: it would fail again
       ++known->second.coalesced_failures;
       ++out_.eval.queued_allocations[work.group->name];
       return false;
     }
-    if (place.stop_previous) selector_->release(*place.previous);
-    auto found =
-        place.host ? selector_->place_on(*place.host, work.index) : selector_->place(wish(work, place));
+    if (place.stop_previous) selector_->stop(*place.previous);
+    auto found = place.host ? selector_->place_on(*place.host, wish) : selector_->place(wish);
     if (auto* choice = std::get_if<Selector::Choice>(&found)) {
       if (place.stop_previous) add(Stop{place.previous, place.stop_previous});
       add_placement(work, place, std::move(*choice));
@@ -189,7 +190,7 @@ class Pass {
       pass_over(work, place, metrics);
       return false;
     }
-    if (place.stop_previous) selector_->restore(*place.previous);
+    if (place.stop_previous) selector_->resume(*place.previous);
     const auto [at, first] = failed.try_emplace(work.group->name, std::move(metrics));
     if (!first && place.host) add_counts(at->second, metrics);
     if (!first) ++at->second.coalesced_failures;
@@ -224,14 +225,14 @@ class Pass {
     auto& selector = older_[place.job->job_modify_index];
     if (!selector) {
       selector = std::make_unique<Selector>(fleet_, *place.job, allocs_, options_, rng_);
-      for (const auto& stop : work.stops) selector->release(*stop.alloc);
+      for (const auto& stop : work.stops) selector->stop(*stop.alloc);
     }
     auto wish = this->wish(group, place);
     wish.group = index;
-    auto found = place.host ? selector->place_on(*place.host, index) : selector->place(wish);
+    auto found = place.host ? selector->place_on(*place.host, wish) : selector->place(wish);
     if (auto* choice = std::get_if<Selector::Choice>(&found)) {
       const auto& asked = selector->asked(index);
-      selector_->occupy(*choice, group.index, model::amount(asked, choice->held));
+      selector_->occupy(*choice, this->wish(group, place), model::amount(asked, choice->held));
       if (place.stop_previous) add(Stop{place.previous, place.stop_previous});
       return add_placement(group, place, std::move(*choice), asked);
     }
@@ -256,7 +257,11 @@ class Pass {
   }
 
   static Selector::Wish wish(const GroupWork& work, const Place& place) {
-    Selector::Wish wish{.group = work.index, .name = place.name, .penalty = {}, .preferred = std::nullopt};
+    Selector::Wish wish{.group = work.index,
+                        .name = place.name,
+                        .penalty = {},
+                        .preferred = std::nullopt,
+                        .canary = place.canary};
     if (!place.previous) return wish;
     wish.penalty = failed_nodes(*place.previous);
     if (place.previous->desired_transition.elsewhere.value_or(false))

@@ -32,6 +32,8 @@ struct Decision {
   // A blocked evaluation for what could not be placed, the next batch of a rolling update, and evaluations
   // for failed allocations that are rescheduled later.
   std::vector<model::Evaluation> follow_ups;
+  // Delayed evaluations of the job for which no allocation waits any more, with the status "canceled".
+  std::vector<model::Evaluation> canceled = {};
 };
 
 // `fleet` holds the nodes of the view to schedule over. Build it once for many evaluations over one view, or

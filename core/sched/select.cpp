@@ -23,6 +23,7 @@ Selector::Selector(const Fleet& fleet, const model::Job& job, const std::vector<
       rng_(rng),
       rotation_(rng.next()),
       occupancy_(fleet),
+      handover_(occupancy_),
       peers_(fleet, job),
       preemption_(job) {
   groups_.reserve(job.groups.size());
@@ -33,8 +34,12 @@ Selector::Selector(const Fleet& fleet, const model::Job& job, const std::vector<
                        .instance = {},
                        .placed = false});
   for (const auto& alloc : allocs) {
-    if (alloc->terminal()) continue;
-    if (const auto host = fleet.find(alloc->node_id)) peers_.add(peers_.group(alloc->task_group), *host, 1);
+    const auto host = alloc->client_terminal() ? std::nullopt : fleet.find(alloc->node_id);
+    if (!host) continue;
+    if (alloc->server_terminal())
+      handover_.add(*host, *alloc);
+    else
+      peers_.add(peers_.group(alloc->task_group), *host, 1);
   }
 }
 
@@ -97,6 +102,27 @@ Selector::Choice Selector::take(Group& group, std::size_t candidate, Found found
 }
 
 std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wish) {
+  const auto loan = handover_.lend(borrower_ = slot_of(wish), std::nullopt);
+  auto found = choose(wish);
+  end_loan(loan, wish.group, found);
+  return found;
+}
+
+std::variant<Selector::Choice, Selector::Failure> Selector::place_on(HostIndex host, const Wish& wish) {
+  const auto loan = handover_.lend(borrower_ = slot_of(wish), host);
+  auto found = choose_on(host, wish.group);
+  end_loan(loan, wish.group, found);
+  return found;
+}
+
+void Selector::end_loan(const Handover::Loan& loan, GroupIndex group,
+                        const std::variant<Choice, Failure>& found) {
+  const auto* choice = std::get_if<Choice>(&found);
+  if (choice == nullptr) return handover_.take_back(loan, std::nullopt, {});
+  handover_.take_back(loan, choice->host, groups_[group].candidates->amount(choice->host));
+}
+
+std::variant<Selector::Choice, Selector::Failure> Selector::choose(const Wish& wish) {
   auto& group = groups_[wish.group];
   auto& candidates = this->candidates(wish.group, wish.name);
   group.spreads.refresh();
@@ -118,7 +144,7 @@ std::variant<Selector::Choice, Selector::Failure> Selector::place(const Wish& wi
   return Failure{std::move(metrics)};
 }
 
-std::variant<Selector::Choice, Selector::Failure> Selector::place_on(HostIndex host, GroupIndex index) {
+std::variant<Selector::Choice, Selector::Failure> Selector::choose_on(HostIndex host, GroupIndex index) {
   auto& group = groups_[index];
   auto& candidates = this->candidates(index);
   group.spreads.refresh();
@@ -159,6 +185,22 @@ Selector::Failure Selector::failure_on(HostIndex host, Group& group) {
   return out;
 }
 
+void Selector::stop(const model::Allocation& alloc) {
+  const auto host = fleet_.find(alloc.node_id);
+  if (alloc.terminal() || !host || !stopped_.insert(alloc.id).second) return;
+  peers_.add(peers_.group(alloc.task_group), *host, -1);
+  occupancy_.take(*host, {}, {}, {});  // its score changes
+  handover_.add(*host, alloc);
+}
+
+void Selector::resume(const model::Allocation& alloc) {
+  if (stopped_.erase(alloc.id) == 0) return;
+  const auto host = fleet_.find(alloc.node_id);
+  peers_.add(peers_.group(alloc.task_group), *host, 1);
+  occupancy_.take(*host, {}, {}, {});
+  handover_.remove(*host, alloc);
+}
+
 void Selector::release(const model::Allocation& alloc) {
   const auto host = fleet_.find(alloc.node_id);
   if (alloc.terminal() || !host || !released_.insert(alloc.id).second) return;
@@ -173,10 +215,12 @@ void Selector::restore(const model::Allocation& alloc) {
   occupancy_.restore(*host, alloc);
 }
 
-void Selector::occupy(const Choice& choice, GroupIndex group, const model::Amount& amount) {
+void Selector::occupy(const Choice& choice, const Wish& wish, const model::Amount& amount) {
   evict(choice.host, choice.preempted);
-  peers_.add(group, choice.host, 1);
+  peers_.add(wish.group, choice.host, 1);
+  const auto loan = handover_.lend(slot_of(wish), choice.host);
   occupancy_.take(choice.host, amount, choice.networks, choice.held);
+  handover_.take_back(loan, choice.host, amount);
 }
 
 std::optional<model::AllocMetric> Selector::update_in_place(const model::Allocation& alloc,
@@ -189,7 +233,12 @@ std::optional<model::AllocMetric> Selector::update_in_place(const model::Allocat
   release(alloc);
   auto scores = candidates.scores(*host);
   scores.affinity = 0;  // there was no choice
-  if (groups_[group].distinct.refuses(*host) || candidates.room_on(*host) != Room::fits) {
+  // What is stopping there must not turn this into a replacement, if it asks for no more than it has.
+  auto used = occupancy_.used(*host);
+  const auto ask = candidates.amount(*host);
+  if (model::over(ask, model::amount(alloc)).empty()) used -= fleet_.lingering(*host);
+  const bool fits = room(used, ask, fleet_.hosts()[*host].capacity) == Room::fits;
+  if (groups_[group].distinct.refuses(*host) || !fits) {
     restore(alloc);
     return std::nullopt;
   }

@@ -20,6 +20,7 @@
 #include "core/sched/candidates.h"
 #include "core/sched/distinct.h"
 #include "core/sched/fleet.h"
+#include "core/sched/handover.h"
 #include "core/sched/occupancy.h"
 #include "core/sched/peers.h"
 #include "core/sched/preempt.h"
@@ -56,6 +57,7 @@ class Selector {
     std::string name = {};            // the allocation's; empty: any of the group
     std::vector<NodeId> penalty;      // where it failed before
     std::optional<NodeId> preferred;  // taken if it will do, whatever its score
+    bool canary = false;
   };
   struct Choice {
     HostIndex host = 0;
@@ -71,15 +73,23 @@ class Selector {
   // of this type may preempt others, allocations of less important jobs make room.
   std::variant<Choice, Failure> place(const Wish& wish);
   // On that host or not at all; the metrics are about it alone.
-  std::variant<Choice, Failure> place_on(HostIndex host, GroupIndex group);
+  std::variant<Choice, Failure> place_on(HostIndex host, const Wish& wish);
+  // Whether the placement may have the room of stopping allocations, which others may not.
+  bool succeeds_stopping(const Wish& wish) const { return handover_.offers(slot_of(wish)); }
 
-  // release() no longer counts the allocation, and does nothing for one that does not run. restore() counts
+  // stop() is for an allocation that the plan stops: it is no peer any more, but keeps its room against all
+  // but its replacement. It does nothing for one that does not run. resume() takes that back. The allocation
+  // must outlive the selector.
+  void stop(const model::Allocation& alloc);
+  void resume(const model::Allocation& alloc);
+
+  // release() counts the allocation as ended, and does nothing for one that does not run. restore() counts
   // it again, in any order. The allocation must outlive the selector.
   void release(const model::Allocation& alloc);
   void restore(const model::Allocation& alloc);
 
   // Takes the room of a choice that another selector made for the group.
-  void occupy(const Choice& choice, GroupIndex group, const model::Amount& amount);
+  void occupy(const Choice& choice, const Wish& wish, const model::Amount& amount);
 
   const model::PlanGroup& asked(GroupIndex group);
   const Occupancy& occupancy() const { return occupancy_; }
@@ -103,6 +113,10 @@ class Selector {
     std::size_t seen = 0;                    // of Occupancy::changes(), when `hopeless` was last true
   };
   Candidates& candidates(GroupIndex group, const std::string& instance = {});
+  model::Slot slot_of(const Wish& wish) const { return model::slot_of(job_, wish.name, wish.canary); }
+  std::variant<Choice, Failure> choose(const Wish& wish);
+  std::variant<Choice, Failure> choose_on(HostIndex host, GroupIndex group);
+  void end_loan(const Handover::Loan& loan, GroupIndex group, const std::variant<Choice, Failure>& found);
   struct Found {
     Networks networks;
     model::Holdings held;
@@ -120,7 +134,8 @@ class Selector {
   std::optional<Eviction> eviction(Group& group, std::size_t candidate,
                                    const std::vector<HostIndex>& penalty);
   std::optional<Found> parts_without(const Candidates& candidates, HostIndex host,
-                                     const std::vector<model::AllocPtr>& gone);
+                                     const std::vector<model::AllocPtr>& gone, const model::Amount& freed);
+  bool fits_once_stopped(const Candidates& candidates, HostIndex host, std::vector<model::AllocPtr> victims);
   void evict(HostIndex host, const std::vector<model::AllocPtr>& victims);
   Failure failure_on(HostIndex host, Group& group);
   std::vector<HostIndex> hosts(const std::vector<NodeId>& nodes) const;
@@ -131,9 +146,11 @@ class Selector {
   Rng& rng_;
   std::uint64_t rotation_;
   Occupancy occupancy_;
+  Handover handover_;
+  model::Slot borrower_;  // of the placement that is being looked for
   Peers peers_;
   std::vector<Group> groups_;
-  std::set<AllocId> released_;
+  std::set<AllocId> released_, stopped_;
   std::map<AllocId, model::AllocPtr> evicted_;
   Preemption preemption_;
 };

@@ -12,14 +12,21 @@ namespace {
 // too long for each placement.
 constexpr std::size_t kNodesCompared = 32;
 
+model::Amount total_of(const std::vector<model::AllocPtr>& allocs) {
+  model::Amount out;
+  for (const auto& alloc : allocs) out += model::amount(*alloc);
+  return out;
+}
+
 }  // namespace
 
-// The ports, cores and devices for the group on the host once these allocations are gone; none if it does not
-// fit even then.
+// The ports, cores and devices for the group on the host once these allocations are gone, which frees
+// `freed`; none if it does not fit even then.
 std::optional<Selector::Found> Selector::parts_without(const Candidates& candidates, HostIndex host,
-                                                       const std::vector<model::AllocPtr>& gone) {
+                                                       const std::vector<model::AllocPtr>& gone,
+                                                       const model::Amount& freed) {
   auto used = occupancy_.used(host);
-  for (const auto& alloc : gone) used -= model::amount(*alloc);
+  used -= freed;
   if (room(used, candidates.amount(host), fleet_.hosts()[host].capacity) != Room::fits) return std::nullopt;
   Found found;
   if (!candidates.networks().empty()) {
@@ -39,6 +46,26 @@ std::optional<Selector::Found> Selector::parts_without(const Candidates& candida
   return found;
 }
 
+// Whether the group fits on the host without the victims and without all that is stopping there. False if
+// nothing is stopping, apart from what the placement may have already.
+bool Selector::fits_once_stopped(const Candidates& candidates, HostIndex host,
+                                 std::vector<model::AllocPtr> victims) {
+  if (!fleet_.with_stopping().contains(host)) return false;
+  auto there = fleet_.view().allocs_on(fleet_.hosts()[host].node->id);
+  std::erase_if(there, [&](const auto& one) { return model::slot_of(*one) == borrower_; });
+  auto freed = model::occupied(there);
+  const auto preempted = victims.size();
+  freed += total_of(victims);
+  for (auto& one : there) {
+    if (one->client_terminal()) continue;
+    if (one->server_terminal())
+      victims.push_back(std::move(one));
+    else
+      freed -= model::amount(*one);
+  }
+  return victims.size() > preempted && parts_without(candidates, host, victims, freed).has_value();
+}
+
 std::optional<Selector::Eviction> Selector::eviction(Group& group, std::size_t i,
                                                      const std::vector<HostIndex>& penalty) {
   const auto& candidates = *group.candidates;
@@ -49,11 +76,17 @@ std::optional<Selector::Eviction> Selector::eviction(Group& group, std::size_t i
   const auto ask = candidates.amount(candidate.host);
   Found parts;
   auto victims = preemption_.choose(std::move(there), ask, [&](const auto& gone) {
-    auto found = parts_without(candidates, candidate.host, gone);
+    auto found = parts_without(candidates, candidate.host, gone, total_of(gone));
     if (found) parts = std::move(*found);
     return found.has_value();
   });
   if (!victims) return std::nullopt;
+  // Nothing is preempted that could stay once the host's stopping allocations have ended.
+  for (std::size_t spared = 0; spared < victims->size(); ++spared) {
+    auto fewer = *victims;
+    fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(spared));
+    if (fits_once_stopped(candidates, candidate.host, std::move(fewer))) return std::nullopt;
+  }
   auto used = occupancy_.used(candidate.host);
   used += ask;
   for (const auto& victim : *victims) used -= model::amount(*victim);
@@ -84,6 +117,12 @@ std::optional<Selector::Choice> Selector::preempt(Group& group, std::optional<Ho
   const auto count = candidates.list().size();
   const auto first = only ? candidates.find(*only).value_or(count) : 0;
   const auto end = only ? std::min(first + 1, count) : count;
+  // If stopping allocations make room, the evaluation is blocked and tried again when they have ended.
+  const auto clears = [&](HostIndex host) {
+    return !group.hopeless.contains(host) && candidates.find(host) && !group.distinct.refuses(host) &&
+           fits_once_stopped(candidates, host, {});
+  };
+  if (only ? clears(*only) : std::ranges::any_of(fleet_.with_stopping(), clears)) return std::nullopt;
   for (auto i = first; i < end && compared < kNodesCompared; ++i) {
     const auto host = candidates.list()[i].host;
     if (group.hopeless.contains(host) || group.distinct.refuses(host)) continue;

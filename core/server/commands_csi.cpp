@@ -98,14 +98,16 @@ Result<Prepared> remove_stored(const ChangeCsiVolume& command, const Setting& s)
   return one_volume(std::move(volume));
 }
 
-// Releases the claims that ended allocations left on the node. Refused while an allocation there still runs.
+// Releases the claims that ended allocations left on the node. Refused while an allocation there still runs,
+// unless the node is away: then the operator vouches that it does not.
 Result<Prepared> detach(const ChangeCsiVolume& command, const Setting& s) {
   TRY(const auto volume, known_volume(s.view, command.volume.ns, command.volume.id));
+  const auto node = s.view.node(command.node);
   CsiVolumesChanged event;
   for (const auto& [id, claim] : volume.claims) {
     if (claim.node != command.node) continue;
     const auto alloc = s.view.alloc(id);
-    if (alloc && !alloc->client_terminal())
+    if (alloc && !alloc->client_terminal() && node && !node->away())
       return Error{Errc::rejected, "volume in use: " + volume.id + " by allocation " + id.text};
     event.released.push_back({volume.ns, volume.id, id});
   }

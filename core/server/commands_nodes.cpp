@@ -33,14 +33,16 @@ bool wants_replacement(const model::Allocation& alloc, const model::AllocClientU
       (update.client_status == model::ClientStatus::complete && model::interrupted(update.task_states));
   // An allocation of a system job is not tried on another node, and its client has used up all restarts.
   if (alloc.job->everywhere() && !model::interrupted(update.task_states)) return false;
-  return over && !alloc.server_terminal() && alloc.next_allocation->empty() && alloc.followup_eval->empty();
+  // The follow-up of one that had not ended yet was for a disconnect of its node, and may be canceled.
+  const bool seen_to = alloc.client_terminal() && !alloc.followup_eval->empty();
+  return over && !alloc.server_terminal() && alloc.next_allocation->empty() && !seen_to;
 }
 
-// The jobs with live allocations on the node, in their current versions.
+// The jobs with allocations on the node that have not ended, in their current versions.
 std::map<model::JobKey, model::JobPtr> jobs_on(const NodeId& node, const Setting& s) {
   std::map<model::JobKey, model::JobPtr> jobs;
   for (const auto& alloc : s.view.allocs_on(node)) {
-    if (alloc->terminal() || jobs.contains(alloc->job_key())) continue;
+    if (alloc->client_terminal() || jobs.contains(alloc->job_key())) continue;
     const auto current = s.view.job(alloc->job_key());
     jobs.emplace(alloc->job_key(), current ? current : alloc->job);
   }

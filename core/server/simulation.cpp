@@ -44,6 +44,12 @@ class Copy {
     for (std::size_t kind = 0; kind < words(model::RecordKind{}).size(); ++kind)
       from.each_record(static_cast<model::RecordKind>(kind),
                        [&](const model::RecordPtr& record) { add(model::RecordChanged{record}); });
+    for (auto& alloc : allocs) {  // tasks end at once here
+      if (!alloc->server_terminal() || alloc->client_terminal()) continue;
+      auto ended = *alloc;
+      ended.client_status = ClientStatus::complete;
+      alloc = std::make_shared<const model::Allocation>(std::move(ended));
+    }
     cluster_.apply(changes);
     cluster_.fill(std::move(allocs));
     view_ = cluster_.snapshot();

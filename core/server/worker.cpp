@@ -61,6 +61,7 @@ Scheduled run(const ScheduleBatch& batch, const leader::GcConfig& gc, const Stop
     share_time(decision, result.took);
     result.evals.push_back(std::move(decision.eval));
     std::move(decision.follow_ups.begin(), decision.follow_ups.end(), std::back_inserter(result.evals));
+    std::move(decision.canceled.begin(), decision.canceled.end(), std::back_inserter(result.evals));
     result.plan = std::move(decision.plan);
     if (result.plan.empty() || &task == &batch.tasks.back()) continue;
     overlay.refer_to(result.plan);

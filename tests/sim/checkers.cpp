@@ -7,6 +7,7 @@
 #include "store/history/past.h"
 #include "tests/sim/job_checkers.h"
 #include "tests/sim/move_checkers.h"
+#include "tests/sim/order_checkers.h"
 
 namespace sim {
 namespace {
@@ -64,7 +65,7 @@ std::string check_placements(const core::model::StateView& state) {
   state.each_job([&](const auto& job) {
     if (breach.empty()) breach = check_job(*job, state);
   });
-  for (const auto check : {check_preemptions, check_moves})
+  for (const auto check : {check_preemptions, check_moves, check_held})
     if (breach.empty()) breach = check(state);
   return breach;
 }

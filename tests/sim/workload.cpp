@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "core/model/migration.h"
+#include "core/server/assignment_stream.h"
+#include "tests/sim/order_checkers.h"
 
 namespace sim {
 namespace {
@@ -229,13 +231,19 @@ void Workload::beat(std::size_t number) {
   }
 }
 
-// Simulates the allocations: pending ones start running, batch allocations end after a while, some of them as
-// failed, and now and then a service fails.
+// Simulates the allocations: pending ones start running when the servers let them, stopped ones take a while
+// to end, batch allocations end after a while, some of them as failed, and now and then a service fails.
 void Workload::report(const core::model::Node& self, const core::model::StateView& view) {
   core::server::UpdateAllocs update{.node = self.id, .secret_id = self.secret_id, .allocs = {}};
   const auto name = Ledger::report_name(++reports_);
+  const auto waits = core::server::AssignmentStream({.node = self.id, .secret_id = {}}).next(view, "")->waits;
   for (const auto& alloc : view.allocs_on(self.id)) {
-    if (alloc->client_terminal()) continue;
+    if (alloc->client_terminal() || waits.contains(alloc->id)) continue;
+    if (alloc->server_terminal() && alloc->client_status == ClientStatus::running && users_ &&
+        rng_.chance(500))
+      continue;
+    if (!alloc->server_terminal() && alloc->client_status == ClientStatus::pending)
+      if (auto breach = check_start_order(*alloc, view); !breach.empty()) world_.fail(std::move(breach));
     auto next = alloc->client_status;
     if (alloc->server_terminal())
       next = ClientStatus::complete;

@@ -108,3 +108,24 @@ TEST_CASE("a volume is free when its allocation was collected", "[leader][csi]")
   w.tell(AllocRemoved{w.alloc->id, w.alloc->node_id, key(*w.job)});
   CHECK(w.due() == 1);
 }
+
+TEST_CASE("the only writer of a volume keeps it while its node is down", "[leader][csi]") {
+  Warehouse w;
+  auto volume = *find_csi_volume(w.state, "default", "data");
+  volume.claims.at(w.alloc->id).write = true;
+  volume.claims.at(w.alloc->id).mode.access_mode = test::kReadWrite;
+  w.tell(RecordChanged{std::make_shared<const Record>(to_record(volume))});
+  w.tell(NodeChanged{test::NodeBuilder(1).status(NodeStatus::down).share()});
+  w.set_client(ClientStatus::lost);
+  if (GENERATE(false, true)) w.tell(AllocRemoved{w.alloc->id, w.alloc->node_id, key(*w.job)});
+  w.pass(2h);
+  CHECK(w.due() == 0);
+  SECTION("until the node is removed") { w.tell(NodeRemoved{w.alloc->node_id, nullptr}); }
+  SECTION("or is back, and has had time to stop it") {
+    w.tell(
+        NodeChanged{test::NodeBuilder(1).with([&](Node& node) { node.status_updated_at = w.wall; }).share()});
+    CHECK(w.due() == 0);
+    w.pass(5min);
+  }
+  CHECK(w.due() == 1);
+}

@@ -207,6 +207,7 @@ TEST_CASE("a healthy canary that leaves after the deadline is replaced, and its 
   w.put_alloc(0, [](Allocation& a) {
     a.health.healthy = a.health.canary = true;
     a.desired_status = DesiredStatus::stop;
+    a.client_status = ClientStatus::complete;
   });
   const auto put_successor = [&](std::optional<bool> is_healthy) {
     w.put_alloc(1, [&](Allocation& a) {
@@ -240,4 +241,23 @@ TEST_CASE("canaries are promoted by themselves when all of them do well", "[lead
   CHECK(w.after(0s).promote.empty());
   w.put_alloc(1, healthy);
   CHECK(w.after(2s).promote == std::vector{w.deployment.id});
+}
+
+TEST_CASE("the wait for an old allocation's end does not count for the progress deadline",
+          "[leader][deployment]") {
+  Watched w;
+  const auto old = [&](ClientStatus status, Duration when) {
+    w.put_alloc(2, [&](Allocation& alloc) {
+      alloc.deployment_id = {};
+      alloc.desired_status = DesiredStatus::stop;
+      alloc.client_status = status;
+      alloc.modify_time = kStart + when;
+    });
+  };
+  old(ClientStatus::running, 0s);
+  CHECK(w.after(30min).fail.empty());
+  old(ClientStatus::complete, 35min);
+  w.machine.rebuild(w.state);  // as a new leader
+  CHECK(w.after(44min).fail.empty());
+  CHECK(w.after(45min).fail.size() == 1);
 }

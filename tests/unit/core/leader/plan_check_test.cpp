@@ -26,6 +26,10 @@ JobPtr half_job(std::string id = "half") { return JobBuilder(std::move(id)).task
 AllocPtr of(const JobPtr& job, const NodePtr& node, std::uint64_t n) {
   return AllocBuilder(job, node, n).id(test::uuid(n)).share();
 }
+// A new allocation with the name of of(job, node, n).
+AllocPtr after(const JobPtr& job, const NodePtr& node, std::uint64_t n) {
+  return AllocBuilder(job, node, n).id(test::uuid(100 + n)).share();
+}
 Plan plan(const JobPtr& job, std::vector<AllocPtr> place, std::vector<AllocPtr> stop = {}) {
   return plan_of(EvalBuilder(1, *job).build(), *job, place, stop);
 }
@@ -84,13 +88,14 @@ TEST_CASE("an update in place may go to a node that takes no new work", "[leader
   CHECK(PlanCheck().check(plan(job, {of(job, node, 1)}), state).whole);
 }
 
-TEST_CASE("what a plan stops makes room for what it places", "[leader][plan]") {
+TEST_CASE("what a plan stops makes room for its replacement only", "[leader][plan]") {
   const auto job = half_job();
   const auto node = NodeBuilder(1).share();
   MemoryState state;
   state.put(node).put(job).put(of(job, node, 1)).put(of(job, node, 2));
   CHECK(!PlanCheck().check(plan(job, {of(job, node, 3)}), state).whole);
-  CHECK(PlanCheck().check(plan(job, {of(job, node, 3)}, {of(job, node, 1)}), state).whole);
+  CHECK(!PlanCheck().check(plan(job, {of(job, node, 3)}, {of(job, node, 1)}), state).whole);
+  CHECK(PlanCheck().check(plan(job, {after(job, node, 1)}, {of(job, node, 1)}), state).whole);
 }
 
 TEST_CASE("a stop that only makes room goes with its replacement or not at all", "[leader][plan]") {
@@ -117,9 +122,11 @@ TEST_CASE("what keeps running because its replacement was refused leaves no room
   const auto node = NodeBuilder(1).share(), down = NodeBuilder(2).status(NodeStatus::down).share();
   MemoryState state;
   state.put(node).put(down).put(job).put(of(job, node, 1)).put(of(job, node, 2));
-  auto wanted = plan(job, {of(job, down, 3), of(job, node, 4)}, {of(job, node, 1), of(job, node, 2)});
+  auto wanted = plan(job, {of(job, down, 3), after(job, node, 1)}, {of(job, node, 1), of(job, node, 2)});
   wanted.placements[0].previous_allocation = of(job, node, 1)->id;
+  wanted.placements[1].previous_allocation = {test::uuid(99)};  // collected meanwhile
   SECTION("one stop is kept back, one makes room") {
+    wanted.placements[1].name = of(job, node, 2)->name;
     const auto verdict = PlanCheck().check(wanted, state);
     CHECK(verdict.accepted.placements.size() == 1);
     CHECK(verdict.accepted.stops.size() == 1);
@@ -274,12 +281,13 @@ TEST_CASE("plans in flight count as if they were applied", "[leader][plan]") {
     state.put(of(job, node, 2));
     check.settle(first.ticket);
     CHECK(check.in_flight() == 0);
-    CHECK(check.check(plan(other, {}, {of(job, node, 1)}), state).whole);
+    state.put(AllocBuilder(job, node, 1).id(test::uuid(1)).client(ClientStatus::complete).share());
     CHECK(check.check(plan(other, {of(other, node, 3)}), state).whole);
   }
-  SECTION("what they stop makes room") {
+  SECTION("what they stop makes room for its replacement") {
     CHECK(check.check(plan(job, {}, {of(job, node, 1)}), state).whole);
-    CHECK(check.check(plan(other, {of(other, node, 3)}), state).whole);
+    CHECK(!check.check(plan(other, {of(other, node, 3)}), state).whole);
+    CHECK(check.check(plan(job, {after(job, node, 1)}), state).whole);
   }
 }
 
@@ -329,7 +337,10 @@ TEST_CASE("one host port is given once", "[leader][plan]") {
   state.put(alloc(1));
   check.settle(first.ticket);
   CHECK(!check.check(plan(job, {alloc(2)}), state).whole);
-  CHECK(check.check(plan(job, {alloc(2)}, {alloc(1)}), state).whole);
+  auto replacing = plan(job, {alloc(2)}, {alloc(1)});
+  CHECK(!check.check(replacing, state).whole);
+  replacing.placements[0].name = alloc(1)->name;
+  CHECK(check.check(replacing, state).whole);
 }
 
 TEST_CASE("a plan may preempt less important allocations, unless they changed meanwhile", "[leader][plan]") {

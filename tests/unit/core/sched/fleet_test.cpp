@@ -73,7 +73,9 @@ TEST_CASE("an overlay shows the same whether plans are added or referred to", "[
     const sched::Fleet one(added), other(referring);
     for (sched::HostIndex host = 0; host < 3; ++host) {
       CHECK(one.used(host) == other.used(host));
-      CHECK(other.used(host) == referring.used_on(other.hosts()[host].node->id));
+      auto used = referring.used_on(other.hosts()[host].node->id);
+      for (const auto& alloc : referring.stopping_on(other.hosts()[host].node->id)) used += amount(*alloc);
+      CHECK(other.used(host) == used);
     }
   };
   same_use();

@@ -87,6 +87,7 @@ TEST_CASE("a proposed move does what it is for", "[sched][rebalance]") {
   REQUIRE(f.live(*f.moving).size() == 1);
   CHECK(f.live(*f.moving)[0]->node_name == "a");
   const auto big = f.state().job({"default", {"big"}});
+  f.settle();
   f.run(*big, trigger::kQueuedAllocs);
   CHECK(f.live(*big).size() == 1);
 }

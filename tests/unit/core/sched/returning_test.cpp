@@ -208,3 +208,18 @@ TEST_CASE("an allocation keeps its place while its node is back and has not repo
   CHECK(gone.first().client_status == ClientStatus::unknown);
   CHECK_FALSE(gone.other());
 }
+
+TEST_CASE("the evaluation for the end of lost_after is canceled when nothing waits for it",
+          "[sched][returning]") {
+  Gone gone(keeping("keep_original"));
+  const auto timeout = *gone.first().followup_eval;
+  CHECK(gone.world.run(*gone.job, trigger::kNodeUpdate).canceled.empty());
+  if (GENERATE(false, true))
+    gone.come_back();
+  else
+    gone.job = gone.world.add(service(keeping("keep_original")).stopped());
+  const auto canceled = gone.world.run(*gone.job, trigger::kReconnect).canceled;
+  REQUIRE(canceled.size() == 1);
+  CHECK(canceled[0].id == timeout);
+  CHECK(canceled[0].status == EvalStatus::canceled);
+}
