@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <stdexcept>
 
 #include "core/base/base64.h"
@@ -31,6 +33,23 @@ std::string bootable(std::string sector) {
 
 std::string without_java() { return without("java -version", "default-jre-headless"); }
 std::string without_qemu() { return without("qemu-system-x86_64 --version", "qemu-system-x86 seabios"); }
+
+// Debian's package would make and start a database of its own, unless its configuration says otherwise.
+std::string without_postgres() {
+  if (::geteuid() == 0 && postgres_programs().empty()) {
+    const std::string settings = "/etc/postgresql-common/createcluster.d";
+    std::filesystem::create_directories(settings);
+    std::ofstream(settings + "/tests.conf") << "create_main_cluster = false\n";
+  }
+  return without("ls /usr/lib/postgresql/*/bin/postgres", "postgresql");
+}
+
+std::string postgres_programs() {
+  std::error_code none;
+  for (const auto& version : std::filesystem::directory_iterator("/usr/lib/postgresql", none))
+    if (std::filesystem::exists(version.path() / "bin/postgres")) return version.path() / "bin";
+  return "";
+}
 
 std::string waiting_disk() {
   const unsigned char program[] = {

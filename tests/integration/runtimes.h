@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Java and QEMU from Debian, and programs for them.
+// Java, QEMU and PostgreSQL from Debian, and programs for them.
 #pragma once
 
 #include <string>
@@ -9,6 +9,9 @@ namespace integration {
 // These install it if it is missing. They return an empty string, or why it is not available.
 std::string without_java();
 std::string without_qemu();
+std::string without_postgres();
+// The directory of PostgreSQL's programs; empty if it is not installed.
+std::string postgres_programs();
 
 // A disk image whose boot sector writes "ready" to the serial port, waits for the power button, and then
 // switches the machine off.

@@ -48,10 +48,10 @@ void DevNode::crash() {
   start_node(agent, 1);
 }
 
-ExtraClient::ExtraClient(const DevNode& first)
+ExtraClient::ExtraClient(const DevNode& first, const std::string& client)
     : agent({.arguments = {"-client", "-bind=127.0.0.1", "-network-interface=lo",
                            "-servers=127.0.0.1:" + std::to_string(first.agent.ports().rpc)},
-             .config = sealed_config() + client_block("", false),
+             .config = sealed_config() + client_block(client, false),
              .data_dir = data.path(),
              .ports = {}}) {
   start_node(agent, 2);

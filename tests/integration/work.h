@@ -26,7 +26,7 @@ struct DevNode {
 
 // A second node, whose server is the dev agent.
 struct ExtraClient {
-  explicit ExtraClient(const DevNode& first);
+  explicit ExtraClient(const DevNode& first, const std::string& client = "");
 
   Directory data;
   Agent agent;
