@@ -50,15 +50,17 @@ export CCACHE_NOHASHDIR := true
 # gcc 12 at -O2 sees overlaps in std::string and unset std::optional members that are not there (GCC bugs
 # 105329, 105593); in precompiled headers it no longer knows that they are the system's, and warns of more.
 WARN := $(if $(SAN),-w,-Wall -Wextra -Werror -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-restrict -Wno-maybe-uninitialized $(if $(filter 1,$(TOGETHER)),,-Wno-subobject-linkage) -Wnon-virtual-dtor -Wshadow=compatible-local)
+# What dpkg-buildflags gives Debian's own packages with hardening=+all; its compiler makes a PIE anyway.
+HARDEN := -fstack-protector-strong -fstack-clash-protection -D_FORTIFY_SOURCE=2 -Wformat -Werror=format-security
 # The compiler collects no garbage in its first gigabyte, which saves a tenth of its time.
-OPT := $(if $(SAN),-O0 -g1,-O2 -fno-plt --param=ggc-min-heapsize=500000) $(DEBUG)
+OPT := $(if $(SAN),-O0 -g1,-O2 -fno-plt $(HARDEN) --param=ggc-min-heapsize=500000) $(DEBUG)
 SANFLAGS := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer -fsanitize-ignorelist=tests/sanitizers.ignore -DSANITIZED)
 CXXFLAGS := -std=c++20 $(OPT) $(SANFLAGS) $(WARN) -I. -isystem /usr/share/include/llhttp -DSPDLOG_COMPILED_LIB -DSPDLOG_FMT_EXTERNAL -ffunction-sections -fdata-sections
 # Counts what an input reaches, and shows with what it is compared: tests/fuzz finds new inputs by it.
 COVERAGE := $(if $(SAN),-fsanitize-coverage=inline-8bit-counters$(comma)pc-table$(comma)trace-cmp)
 CFLAGS := $(OPT) $(SANFLAGS) $(COVERAGE) -w -I/usr/share/include/llhttp -ffunction-sections -fdata-sections
 # gold folds functions that came out the same, as many of templates do.
-LDFLAGS := $(SANFLAGS) $(if $(SAN),,-fuse-ld=gold -Wl$(comma)--icf=safe) -Wl,--gc-sections -Wl,--as-needed
+LDFLAGS := $(SANFLAGS) $(if $(SAN),,-fuse-ld=gold -Wl$(comma)--icf=safe) -Wl,--gc-sections -Wl,--as-needed -Wl,-z,relro,-z,now
 # -lresolv: tests read DNS answers with it.
 CORE_LIBS := -lsodium -lresolv -lre2 -lyaml -lcrypt -ldate-tz
 LIBS := -luv -lssl -lcrypto -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 -lspdlog -lfmt $(CORE_LIBS) -lpthread
@@ -215,8 +217,12 @@ unit: $(if $(ONLY),$(OUT)/test-$(subst /,-,$(ONLY))-only,$(UNIT_TESTS))
 unit-programs: $(UNIT_TESTS)
 SIM_SEEDS ?= 200
 TRANSCRIPTS := $(if $(call sources,tests/transcripts),$(OUT)/transcripts)
-test: build/nomad $(UNIT_TESTS) $(TRANSCRIPTS) $(OUT)/sim $(OUT)/integration
-	@NOMAD_BIN='$(CURDIR)/$(if $(SAN),$(OUT)/nomad,build/nomad)' tests/run.sh $(filter-out build/nomad,$^) tests/surface/api.py tests/surface/commands.py tests/install.sh tests/web/pages.sh
+# The last release, from which the tests upgrade.
+RELEASED := build/nomad-560dd308
+$(RELEASED): | $(DEPS)
+	@tests/released.sh $(@:build/nomad-%=%) $@
+test: build/nomad $(UNIT_TESTS) $(TRANSCRIPTS) $(OUT)/sim $(OUT)/integration | $(RELEASED)
+	@NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)' NOMAD_BIN='$(CURDIR)/$(if $(SAN),$(OUT)/nomad,build/nomad)' tests/run.sh $(filter-out build/nomad,$^) tests/surface/api.py tests/surface/commands.py tests/install.sh tests/web/pages.sh
 ifneq ($(SAN),)
 test: $(OUT)/nomad
 endif

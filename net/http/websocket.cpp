@@ -3,6 +3,7 @@
 
 #include <sys/random.h>
 
+#include <tuple>
 #include <utility>
 
 #include "core/base/base64.h"
@@ -38,7 +39,7 @@ core::Result<Response> accept_websocket(const Request& request) {
 
 Outgoing websocket_request(std::string target, Headers headers) {
   std::string key(16, '\0');
-  (void)::getrandom(key.data(), key.size(), 0);  // not a secret: only keeps caches from answering
+  std::ignore = ::getrandom(key.data(), key.size(), 0);  // not a secret: only keeps caches from answering
   headers.set("Connection", "Upgrade");
   headers.set("Upgrade", "websocket");
   headers.set("Sec-WebSocket-Version", "13");

@@ -16,6 +16,7 @@
 #include <climits>
 #include <optional>
 #include <string>
+#include <tuple>
 
 namespace agent::client {
 namespace {
@@ -93,7 +94,8 @@ core::Result<TerminalPair> open_terminal(std::uint32_t user) {
   if (::ioctl(ours.number(), TIOCSPTLCK, &locked) != 0) return posix::failure("unlock a terminal");
   posix::Descriptor theirs(::ioctl(ours.number(), TIOCGPTPEER, O_RDWR | O_NOCTTY | O_CLOEXEC));
   if (theirs.number() < 0) return posix::failure("open a terminal");
-  (void)::fchown(theirs.number(), user, static_cast<gid_t>(-1));  // without rights the user owns it already
+  std::ignore =
+      ::fchown(theirs.number(), user, static_cast<gid_t>(-1));  // without rights the user owns it already
   return TerminalPair{std::move(ours), std::move(theirs)};
 }
 

@@ -15,6 +15,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <tuple>
 #include <vector>
 
 #include "agent/client/executor/inherited.h"
@@ -83,7 +84,7 @@ int executor_main(int argc, char** argv) {
     return 1;
   }
   ::setsid();
-  ::chdir("/");
+  std::ignore = ::chdir("/");
   ::prctl(PR_SET_NAME, "nomad-executor", 0, 0, 0);
   // Do not keep the agent's terminal and log open, and ignore signals meant for the agent.
   ::close_range(kAgentSocket + 1, ~0U, 0);

@@ -17,6 +17,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <optional>
+#include <tuple>
 
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/executor/child.h"
@@ -115,7 +116,7 @@ class Supervisor {
 
 int Supervisor::run() {
   ::setsid();
-  ::chdir("/");
+  std::ignore = ::chdir("/");
   ::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);  // orphaned processes of the task become our children
   ::prctl(PR_SET_NAME, "nomad-executor", 0, 0, 0);
   auto launch = receive_launch();

@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <unistd.h>
+#include <tuple>
 
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/executor/in_child.h"
@@ -51,7 +52,7 @@ Trial try_host() {
     trial.gather = trial.confine = "there is no freezer controller";
   } else {
     std::uint64_t name = 0;  // random, because containers on one host may have the same process ids
-    (void)::getentropy(&name, sizeof name);
+    std::ignore = ::getentropy(&name, sizeof name);
     Cgroup group(tree, "trial." + std::to_string(name));
     trial.gather = why_not(group.create({}));
     if (trial.gather.empty()) trial.gather = why_not(in_child([&] { return group.join(); }));
