@@ -48,6 +48,7 @@ void Connection::on_bytes(core::ByteView bytes) {
     return settle();
   }
   input_.append(bytes);
+  if (body_wanted()) owner_.settle_later(*this);
   if (input_.size() < kInputBytesMax) return;
   paused_ = true;
   stream_.pause();
@@ -58,6 +59,7 @@ void Connection::on_end(core::Status status) {
   peer_finished_ = true;
   if (exchange_ == nullptr && input_.empty()) return drop();
   if (exchange_ == nullptr) return;
+  if (body_wanted()) owner_.settle_later(*this);
   // A half-closed client is treated as gone if it was reading a stream, because a stream may never end. It
   // may still read a single response.
   if (exchange_->streaming) return drop();
@@ -77,8 +79,12 @@ void Connection::process(core::ByteView bytes) {
       break;
     }
     bytes.remove_prefix(*used);
+    if (parser_.overflows()) {
+      dispatch(parser_.take_head());
+      break;
+    }
     if (parser_.take_expects_continue() && !parser_.complete()) append_text(kContinue);
-    if (parser_.complete()) dispatch();
+    if (parser_.complete()) dispatch(parser_.take());
   }
   processing_ = false;
   if (phase_ == Phase::open) input_.assign(bytes);
@@ -96,12 +102,29 @@ void Connection::refuse(const core::Error& why) {
   phase_ = Phase::closing;
 }
 
-void Connection::dispatch() {
-  auto request = parser_.take();
+// A client that waits for "100 Continue" gets it only now, when the handler has accepted the request.
+void Connection::read_body(Exchange&) {
+  if (parser_.take_expects_continue()) append_text(kContinue);
+  owner_.settle_later(*this);
+}
+
+void Connection::pass_body() {
+  if (!body_wanted()) return;
+  const auto pass = [this](core::Result<core::Bytes> result) {
+    std::exchange(exchange_->on_body, nullptr)(std::move(result));
+  };
+  if (const auto input = std::exchange(input_, {}); !input.empty() && !parser_.complete())
+    if (const auto used = parser_.feed(input); !used.ok()) return pass(used.error());
+  if (auto bytes = parser_.take_body(); !bytes.empty() || parser_.complete()) return pass(std::move(bytes));
+  if (peer_finished_) pass(core::invalid("the request's body is shorter than announced"));
+}
+
+void Connection::dispatch(Request request) {
   request.peer = peer_;
   auto exchange = std::make_shared<Exchange>();
   exchange->carrier = this;
-  exchange->keep_alive = request.keep_alive;
+  // The handler may leave a streamed body unread, so no request can follow it.
+  exchange->keep_alive = request.keep_alive && !request.body_continues;
   receiving_ = false;
   exchange->http_1_0 = request.http_1_0;
   exchange->is_head = request.method == Method::head;
@@ -223,6 +246,7 @@ void Connection::flush() {
 // Runs at the end of a turn: handles pipelined requests that are waiting, writes the output, and closes the
 // connection after its last response. May destroy the connection.
 void Connection::settle() {
+  pass_body();
   flush();
   while (!input_.empty() && exchange_ == nullptr && phase_ == Phase::open && take_over_ == nullptr &&
          unsent_bytes() < kUnsentBytesHigh) {
@@ -284,6 +308,10 @@ void Connection::set_deadline() {
     return;
   }
   receiving_ = false;
+  if (body_wanted()) {  // a streamed body may take any time, as long as it does not stall
+    deadline_ = now + owner_.request_timeout();
+    return;
+  }
   deadline_ =
       exchange_ != nullptr && unsent_at_deadline_ == 0 ? core::Instant::max() : now + owner_.idle_timeout();
 }

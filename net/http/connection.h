@@ -55,6 +55,7 @@ class Connection final : public Carrier {
   void finish(Exchange& exchange) override;
   void upgrade(Exchange& exchange, Response head, Responder::TakeOver take_over) override;
   void abandon(Exchange& exchange) override;
+  void read_body(Exchange& exchange) override;
 
   // Called by the server.
   void settle();
@@ -77,7 +78,9 @@ class Connection final : public Carrier {
   void on_end(core::Status status);
   void process(core::ByteView bytes);
   void refuse(const core::Error& why);
-  void dispatch();
+  void dispatch(Request request);
+  bool body_wanted() const { return exchange_ != nullptr && exchange_->on_body != nullptr; }
+  void pass_body();
   void on_sent();
   void end_exchange(Exchange& exchange);
   void append_text(core::ByteView text);

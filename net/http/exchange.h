@@ -5,6 +5,7 @@
 
 #include <functional>
 
+#include "core/base/assert.h"
 #include "net/http/responder.h"
 
 namespace net::http {
@@ -18,6 +19,8 @@ class Carrier {
   virtual void start(Exchange& exchange, Response head) = 0;
   virtual bool write(Exchange& exchange, core::Bytes piece) = 0;
   virtual void finish(Exchange& exchange) = 0;
+  // The exchange has an on_body to call. Only for a request whose body continues.
+  virtual void read_body(Exchange&) { UNREACHABLE(); }
   virtual void upgrade(Exchange& exchange, Response head, Responder::TakeOver take_over) = 0;
   // The last responder was destroyed before the response was sent, or before a stream was finished.
   virtual void abandon(Exchange& exchange) = 0;
@@ -39,6 +42,7 @@ struct Exchange {
   std::function<void()> on_gone;
   std::function<void()> on_drained;
   std::function<void(const Response*)> on_answer;
+  uv::Done<core::Bytes> on_body;
 
   ~Exchange();
   void answered(const Response* response);

@@ -22,10 +22,11 @@ enum class Passed : unsigned char { no, once, last };
 
 struct Request {
   Method method = Method::get;
-  bool keep_alive = true;  // what the client asked for
-  bool http_1_0 = false;   // no chunked answers
-  std::string target;      // as received
-  std::string path;        // decoded: "/v1/job/a/b" for "/v1/job/a%2Fb"
+  bool keep_alive = true;       // what the client asked for
+  bool http_1_0 = false;        // no chunked answers
+  bool body_continues = false;  // after `body`: see Responder::read_body
+  std::string target;           // as received
+  std::string path;             // decoded: "/v1/job/a/b" for "/v1/job/a%2Fb"
   Query query;
   Headers headers;
   core::Bytes body;

@@ -45,6 +45,8 @@ struct RequestParser::Native {
   Chunks chunks;
   std::size_t header_bytes = 0;
   std::size_t body_bytes_max = 0;
+  std::uint64_t body_bytes = 0;
+  bool overflows = false;
   bool begun = false;
   bool in_body = false;
   bool complete = false;
@@ -61,6 +63,12 @@ struct RequestParser::Native {
     return refuse(status, std::string(what) + " the limit of " + std::to_string(bytes_max) + " bytes");
   }
   int refuse_body() { return refuse_over(413, "the request body exceeds", body_bytes_max); }
+  // Whether the body may have that size.
+  bool admits(std::uint64_t bytes) {
+    if (overflows || bytes <= body_bytes_max) return true;
+    overflows = limits->streams_body && limits->streams_body(request);
+    return overflows;
+  }
   int count_header(std::size_t bytes) {
     header_bytes += bytes;
     if (header_bytes <= limits->header_bytes_max) return 0;
@@ -104,7 +112,7 @@ struct RequestParser::Native {
     framing = *body;
     body_bytes_max = limits->body_bytes_for ? limits->body_bytes_for(request.method, request.path)
                                             : limits->body_bytes_max;
-    if (framing.length > body_bytes_max) return refuse_body();
+    if (!admits(framing.length)) return refuse_body();
     expects_continue = request.headers.has_token("Expect", "100-continue");
     in_body = true;
     complete = !framing.chunked && framing.length == 0;
@@ -124,16 +132,17 @@ struct RequestParser::Native {
     return used;
   }
   bool append(std::string_view piece) {
-    if (piece.size() > body_bytes_max - request.body.size()) return refuse_body(), false;
+    body_bytes += piece.size();
+    if (!admits(body_bytes)) return refuse_body(), false;
     request.body.append(piece);
     return true;
   }
   std::size_t take_body(std::string_view bytes) {
     if (!framing.chunked) {
-      const auto piece = bytes.substr(0, static_cast<std::size_t>(std::min<std::uint64_t>(
-                                             framing.length - request.body.size(), bytes.size())));
+      const auto piece = bytes.substr(
+          0, static_cast<std::size_t>(std::min<std::uint64_t>(framing.length - body_bytes, bytes.size())));
       append(piece);
-      complete = request.body.size() == framing.length;
+      complete = body_bytes == framing.length;
       return piece.size();
     }
     const auto used = chunks.feed(bytes, [this](std::string_view piece) { return append(piece); });
@@ -204,7 +213,8 @@ core::Result<std::size_t> RequestParser::feed(core::ByteView bytes) {
   ASSERT(refusal_status_ == 0);
   auto& native = *native_;
   std::size_t used = 0;
-  while (used < bytes.size() && !native.complete && native.refusal == 0) {
+  const bool streaming = native.overflows;
+  while (used < bytes.size() && !native.complete && native.refusal == 0 && native.overflows == streaming) {
     const auto rest = bytes.substr(used);
     used += native.in_body ? native.take_body(rest) : native.take_head(rest);
   }
@@ -226,6 +236,17 @@ Request RequestParser::take() {
   complete_ = begun_ = false;
   return request;
 }
+
+bool RequestParser::overflows() const { return native_->overflows; }
+
+Request RequestParser::take_head() {
+  ASSERT(native_->overflows);
+  auto request = std::exchange(native_->request, {});
+  request.body_continues = true;
+  return request;
+}
+
+core::Bytes RequestParser::take_body() { return std::exchange(native_->request.body, {}); }
 
 bool RequestParser::take_expects_continue() { return std::exchange(native_->expects_continue, false); }
 

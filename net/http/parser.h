@@ -23,6 +23,8 @@ class RequestParser {
     std::size_t body_bytes_max = core::limits::kHttpBodyBytesMax;
     // If set, the limit for the body depends on method and decoded path, and body_bytes_max is not used.
     std::function<std::size_t(Method, std::string_view path)> body_bytes_for = {};
+    // If set and true for the head of a request, a body over the limit is not refused: see overflows().
+    std::function<bool(const Request& head)> streams_body = {};
   };
 
   // `limits` must outlive the parser.
@@ -38,6 +40,13 @@ class RequestParser {
   bool complete() const { return complete_; }
   // The complete request, without the peer's address. REQUIRES: complete().
   Request take();
+
+  // The body of the request is over the limit, and streamed. feed() stops once when this becomes true.
+  bool overflows() const;
+  // That request, with the body so far. REQUIRES: overflows(); called once.
+  Request take_head();
+  // What has been fed of its body since then, or since the last call.
+  core::Bytes take_body();
 
   // Some bytes of a request have arrived, but not all.
   bool mid_request() const { return begun_ && !complete_; }

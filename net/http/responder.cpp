@@ -7,6 +7,11 @@
 #include "net/http/exchange.h"
 
 namespace net::http {
+namespace {
+
+const core::Error kBodyCutOff{core::Errc::unavailable, "the connection ended before the request's body did"};
+
+}  // namespace
 
 Exchange::~Exchange() {
   answered(nullptr);
@@ -29,7 +34,15 @@ void Exchange::lose() {
   gone = true;
   const auto dropped_drained = std::exchange(on_drained, nullptr);
   const auto tell = std::exchange(on_gone, nullptr);
+  const auto reader = std::exchange(on_body, nullptr);
   if (tell) tell();
+  if (reader) reader(kBodyCutOff);
+}
+
+void Responder::read_body(uv::Done<core::Bytes> done) const {
+  if (exchange_->carrier == nullptr) return done(kBodyCutOff);
+  exchange_->on_body = std::move(done);
+  exchange_->carrier->read_body(*exchange_);
 }
 
 void Responder::send(Response response) const {

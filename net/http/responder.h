@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "net/http/message.h"
+#include "net/uv/done.h"
 #include "net/uv/stream.h"
 
 namespace net::http {
@@ -22,6 +23,10 @@ class Responder {
   using TakeOver = std::function<void(uv::Stream, core::Bytes leftover)>;
 
   explicit Responder(std::shared_ptr<Exchange> exchange) : exchange_(std::move(exchange)) {}
+
+  // For a request with body_continues: gets the next bytes of the body, and none at its end. The client sends
+  // only as fast as this is called. REQUIRES: not answered yet; the previous call is done.
+  void read_body(uv::Done<core::Bytes> done) const;
 
   // Sends the whole response. REQUIRES: not answered yet.
   void send(Response response) const;

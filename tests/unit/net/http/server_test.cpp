@@ -306,3 +306,38 @@ TEST_CASE("a server dies with requests in flight, and their handlers are told", 
   CHECK(gone == 1);
   kept->send(Response::empty(200));
 }
+
+TEST_CASE("a body over the limit is streamed to a handler that takes it", "[http][server]") {
+  ServerOptions options;
+  options.limits.body_bytes_max = 4;
+  options.limits.streams_body = [](const Request& head) { return head.path != "/small"; };
+  std::function<void(const Responder&, Bytes)> read_rest = [&](const Responder& responder, Bytes body) {
+    responder.read_body([&, responder, body](const core::Result<Bytes>& more) {
+      if (!more.ok()) return responder.send(Response::text(400, more.error().detail));
+      if (more->empty())
+        return responder.send(Response::text(200, std::to_string(body.size()) + " " + body.substr(0, 9)));
+      read_rest(responder, body + *more);
+    });
+  };
+  Fixture f(
+      [&](const Request& request, const Responder& responder) {
+        if (request.path == "/denied") return responder.send(Response::text(403, "no"));
+        REQUIRE(request.body_continues);
+        read_rest(responder, request.body);
+      },
+      options);
+  const auto put = [](const std::string& path, const std::string& rest) {
+    return "PUT " + path + " HTTP/1.1\r\nHost: a\r\n" + rest;
+  };
+  CHECK(f.talk(put("/a", "Content-Length: 300000\r\n\r\n" + Bytes(300'000, 'x')))
+            .ends_with("300000 xxxxxxxxx"));
+  CHECK(f.talk(put("/a", "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n3\r\ndef\r\n1\r\ng\r\n0\r\n\r\n"))
+            .ends_with("7 abcdefg"));
+  CHECK(f.talk(put("/a", "Content-Length: 9\r\n\r\nabcde"), true).ends_with("shorter than announced"));
+  CHECK(f.talk(put("/small", "Content-Length: 9\r\n\r\n")).starts_with("HTTP/1.1 413"));
+  // A client that waits for the go-ahead gets it only if the handler reads.
+  CHECK(f.talk(put("/denied", "Content-Length: 9\r\nExpect: 100-continue\r\n\r\n"))
+            .starts_with("HTTP/1.1 403"));
+  CHECK(f.talk(put("/a", "Content-Length: 5\r\nExpect: 100-continue\r\n\r\nabcde"))
+            .starts_with("HTTP/1.1 100"));
+}
