@@ -48,6 +48,16 @@ core::Result<bool> verify_stored(const Call& call) {
   return true;
 }
 
+// Replays begin at a snapshot, so they do not show what differs in a server's database alone.
+core::Result<bool> database_is_replayed(const Call& call, const Api& server, core::Index end) {
+  TRY(const auto found,
+      of_server<Digests>(call, server, "/v1/operator/replay", {{"verify_after", to_string(end)}}));
+  if (found.stored.empty() || found.stored == found.state) return true;
+  call.say(server.address() + " has stored the state " + found.stored + " at entry " +
+           to_string(found.index) + ", but the log gives " + found.state);
+  return false;
+}
+
 // The log's digest covers all entries before, so servers that differ at one entry differ at all later ones.
 core::Result<bool> compare_with(const Call& call, const Api& other) {
   TRY(const auto own, of_server<HistoryReach>(call, call.api, "/v1/history"));
@@ -61,9 +71,13 @@ core::Result<bool> compare_with(const Call& call, const Api& other) {
     return here.same_as(there);
   };
   TRY(const bool same, agree_at(high));
-  if (same)
-    return call.say(other.address() + " has the same log and the same state up to entry " + to_string(high)),
-           true;
+  if (same) {
+    TRY(const bool here, database_is_replayed(call, call.api, own.ends));
+    TRY(const bool there, database_is_replayed(call, other, theirs.ends));
+    if (here && there)
+      call.say(other.address() + " has the same log and the same state up to entry " + to_string(high));
+    return here && there;
+  }
   const auto oldest = low;
   while (low < high) {
     const core::Index middle{low.value + (high.value - low.value) / 2};

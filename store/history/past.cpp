@@ -79,7 +79,8 @@ Result<Replica*> Past::replica_for(Index index, Index newest_start) {
   auto best = replicas_.end();
   for (auto one = replicas_.begin(); one != replicas_.end(); ++one) {
     const auto at = (*one)->applied();
-    const bool fits = at >= mark.last.index && at <= index && (*one)->loaded_at() <= newest_start;
+    const bool fits = at >= mark.last.index && at <= index && (*one)->loaded_at() <= newest_start &&
+                      (!(*one)->crosses_upgrade() || (*one)->loaded_at() == mark.last.index);
     if (fits && (best == replicas_.end() || at > (*best)->applied())) best = one;
   }
   if (best != replicas_.end()) {

@@ -40,6 +40,14 @@ void decode(std::vector<log::Entry>& entries) {
   }
 }
 
+// Later releases create a cluster with the settings of its scheduler.
+bool is_of_first_release(const log::Entry& entry) {
+  using core::model::ClusterCreated;
+  if (entry.kind != core::raft::EntryKind::command || entry.type != ClusterCreated::kType) return false;
+  const auto created = core::from_json<ClusterCreated>(*entry.payload);
+  return created.ok() && !created->scheduler;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Shelf& shelf, const Mark& mark,
@@ -56,6 +64,7 @@ Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Shelf& shelf, con
     return Error{Errc::corrupt,
                  "the snapshot of entry " + to_string(mark.last.index) + " is of another entry"};
   out->machine_->omit(omitted);
+  out->crosses_upgrade_ = out->machine_->migrated();
   return out;
 }
 
@@ -77,6 +86,7 @@ Result<core::server::Applied> Replica::advance(const Shelf& shelf, Index last) {
     return entry.type == core::model::SnapshotRestored::kType;
   });
   entries.erase(restore == entries.begin() ? std::next(restore) : restore, entries.end());
+  if (std::any_of(entries.begin(), entries.end(), is_of_first_release)) crosses_upgrade_ = true;
   if (unwritten_ >= kUnwrittenMax) TRY(database());
   unwritten_ += entries.size();
   const auto end = entries.back().id.index;

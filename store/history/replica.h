@@ -21,6 +21,9 @@ class Replica {
   ~Replica();
 
   Index loaded_at() const { return loaded_at_; }
+  // Whether an earlier release, whose rows had another form, has applied entries after the mark on this
+  // server. The replica's rows are then not those that the server has stored.
+  bool crosses_upgrade() const { return crosses_upgrade_; }
   Index applied() const { return machine_->applied().index; }
   state::StateMachine& machine() { return *machine_; }
   const std::string& path() const { return path_; }
@@ -38,6 +41,7 @@ class Replica {
   Env& env_;
   std::string path_;
   Index loaded_at_;
+  bool crosses_upgrade_ = false;
   std::uint64_t unwritten_ = 0;  // entries since the last commit
   Entries entries_;
   std::vector<log::Entry> ahead_;  // those after applied(), read and decoded; or none

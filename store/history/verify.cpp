@@ -30,7 +30,7 @@ Result<Stored> stored_after(const Shelf& shelf, Index after, const std::string& 
 Result<Replayed> replay_to(Past& past, Index index, const Late& late) {
   TRY(auto* const replica, past.state_at(index, late, true));
   TRY(const auto digest, replica->machine().digest());
-  return Replayed{replica->machine().meta().digest, digest};
+  return Replayed{replica->machine().meta().digest, digest, !replica->crosses_upgrade()};
 }
 
 }  // namespace store::history

@@ -18,6 +18,7 @@ Result<Stored> stored_after(const Shelf& shelf, Index after, const std::string& 
 
 struct Replayed {
   core::Digest log, state;  // the chain up to the entry; all rows after it
+  bool comparable = true;   // with what the server has stored: see Replica::crosses_upgrade
 };
 Result<Replayed> replay_to(Past& past, Index index, const Late& late);
 

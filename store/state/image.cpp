@@ -58,6 +58,13 @@ Status check_image(const std::string& path) {
   return version < kSchemaVersion ? core::ok_status() : check_rows(db);
 }
 
+bool has_earlier_schema(const std::string& path) {
+  auto db = open_reader(path);
+  if (!db.ok()) return false;
+  const auto version = db->user_version();
+  return version.ok() && *version < kSchemaVersion;
+}
+
 Status recover_from_image(Env& env, const std::string& image, const std::string& live) {
   const auto incoming = live + ".incoming";
   TRY(copy(env, image, incoming));

@@ -23,6 +23,9 @@ core::Result<core::raft::SnapshotMeta> write_image(Connection& reader, const std
 // different.
 core::Status check_image(const std::string& path);
 
+// Whether an earlier release, with other tables, wrote the image. False if it cannot be read.
+bool has_earlier_schema(const std::string& path);
+
 // Replaces the state database by a copy of the image and makes it durable. A crash leaves the old database,
 // the new one, or none; in the last case call this again. REQUIRES: no connection to `live` is open.
 core::Status recover_from_image(Env& env, const std::string& image, const std::string& live);

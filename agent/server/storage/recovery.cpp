@@ -194,6 +194,8 @@ Result<Recovered> recover(store::Env& env, const std::string& directory, std::si
   check_membership(past.recovered, past.meta(), out.id, logger);
   out.fresh = past.recovered.log->last().index.value == 0 && !past.snapshot;
   TRY(auto machine, agreeing(std::move(found.state), past, env, out.state_path, logger));
+  out.migrated =
+      machine.migrated() || (past.snapshot && store::state::has_earlier_schema(past.snapshot->path));
   TRY(auto omitted, store::state::Omitted::read(env, directory));
   for (const auto& line : omitted.lines())
     LOG(logger, warn, "an entry of the log is left out", {"entry", line});

@@ -20,6 +20,7 @@ struct Recovered {
   std::unique_ptr<store::Lock> lock;  // of the directory; held while the server runs
   core::ServerId id;                  // chosen at random for a new directory, then kept
   bool fresh = false;                 // the directory holds no entries and no snapshot
+  bool migrated = false;              // the state or its newest snapshot had the tables of an earlier release
   std::unique_ptr<store::log::RaftLog> log;
   std::unique_ptr<store::state::StateMachine> machine;
   std::unique_ptr<store::snapshot::Snapshots> snapshots;
