@@ -195,6 +195,7 @@ void Agent::configure(std::string config) {
 void Agent::start() {
   const auto config = write_config();
   auto command = nomad({"agent", "-config", config});
+  if (!program_.empty()) command.front() = program_;
   if (!options_.data_dir.empty()) command.insert(command.end(), {"-data-dir", options_.data_dir});
   command.insert(command.end(), options_.arguments.begin(), options_.arguments.end());
   // Unless its configuration names them, the agent must not find the host's own Consul and container engines.

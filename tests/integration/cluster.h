@@ -71,6 +71,8 @@ class Agent {
   Agent(const Agent&) = delete;
   Agent& operator=(const Agent&) = delete;
 
+  // From the next start on it runs this program; empty: the one under test.
+  void use_program(std::string path) { program_ = std::move(path); }
   void start();
   void signal(int number);
   // Waits for the process to end and returns its exit code, or minus the signal that killed it.
@@ -105,7 +107,7 @@ class Agent {
   std::string write_config() const;
 
   Options options_;
-  std::string token_;
+  std::string program_, token_;
   Directory directory_;
   pid_t pid_ = -1;
 };

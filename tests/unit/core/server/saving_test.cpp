@@ -128,3 +128,14 @@ TEST_CASE("if the next segment cannot be prepared, it is tried again after anoth
   saving.saved(true);
   CHECK(is<Saving::Tidy>(saving.next(kStart)));
 }
+
+TEST_CASE("on a full disk old segments are removed before the batch that waits for space",
+          "[server][saving]") {
+  Saving saving;
+  saving.add(dropping(1, Index{50}));
+  REQUIRE(is<Saving::Write>(saving.next(kStart)));
+  REQUIRE(saving.failed({Errc::no_space, "full"}, kStart));
+  const auto step = saving.next(kStart);
+  REQUIRE(is<Saving::Tidy>(step));
+  CHECK(std::get<Saving::Tidy>(step).drop_before == Index{50});
+}
