@@ -26,7 +26,10 @@ struct SavedState {
   core::Index index;  // of the state
 };
 
-// A part of a server's log.
+// Gives its next bytes at each call, and none at its end.
+using ByteSource = std::function<void(net::uv::Done<core::Bytes>)>;
+
+// A part of a server's log. Its indexes are those of the API (core/model/epochs.h).
 struct LogPage {
   std::vector<core::raft::Entry> entries;  // committed entries from the requested index on
   core::Index committed;                   // the last committed entry
@@ -51,7 +54,7 @@ class Gateway {
   virtual void save_state(bool stale, net::uv::Done<SavedState> done) = 0;
   // Replaces the state of the whole cluster by the snapshot's. Answers with the index at which that happened.
   // Errc::rejected: the snapshot is damaged or of something else, and nothing was changed.
-  virtual void restore_state(core::Bytes snapshot, net::uv::Done<core::Index> done) = 0;
+  virtual void restore_state(ByteSource snapshot, net::uv::Done<core::Index> done) = 0;
   // Committed entries of this server's own log, from `from` on, or from its first one if that is 0. Empty: no
   // entry from there on is committed yet. not_found: the log begins later.
   virtual void read_log(core::Index from, net::uv::Done<LogPage> done) = 0;

@@ -167,10 +167,12 @@ core::Status Api::stream(std::string_view path, Parameters parameters,
   return refusal(*response);
 }
 
-core::Status Api::upload(std::string_view path, std::string body) const {
+core::Status Api::upload(std::string_view path, std::size_t bytes, std::function<std::string()> next) const {
   TRY(const auto url, this->url());
   auto outgoing = request(Method::put, path, {});
-  outgoing.body = std::move(body);
+  outgoing.more = std::move(next);
+  outgoing.more_bytes = bytes;
+  outgoing.timeout = core::Duration::zero();
   const auto shown = method_name(Method::put) + " \"" + address_ + outgoing.target + "\": ";
   const auto response = net::http::fetch(url, std::move(outgoing));
   if (!response.ok()) return Error{Errc::unavailable, shown + response.error().detail};

@@ -2,6 +2,7 @@
 // operator snapshot save, inspect, restore, state. `save` writes to a temporary file, reads it back and
 // checks it, and only then renames it. `restore` checks the file before sending it; the server checks it
 // again.
+#include <sys/stat.h>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -13,6 +14,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "core/base/limits.h"
 
 namespace cli {
 namespace {
@@ -35,7 +37,11 @@ std::string system_error() { return std::strerror(errno); }
 core::Status download(const Api& api, bool stale, const std::string& path) {
   Api::Parameters parameters;
   if (stale) parameters.emplace_back("stale", "true");
-  std::ofstream file(path, std::ios::binary | std::ios::trunc);
+  // A snapshot holds every job with its environment, and the secrets of nodes.
+  std::remove(path.c_str());
+  const auto usual_mask = ::umask(077);
+  std::ofstream file(path, std::ios::binary);
+  ::umask(usual_mask);
   if (!file) return core::Error{core::Errc::io, "Failed to create \"" + path + "\": " + system_error()};
   const auto got = api.stream(kPath, parameters, [&](std::string_view bytes) {
     return file.write(bytes.data(), static_cast<std::streamsize>(bytes.size())).good();
@@ -97,12 +103,16 @@ core::Result<int> inspect_saved(Call& call) {
 
 core::Result<int> restore_snapshot(Call& call) {
   const auto path = call.word(0);
-  if (const auto sound = ::agent::inspect_snapshot(path); !sound.ok())
-    return core::within("Error verifying snapshot", sound.error());
+  const auto sound = ::agent::inspect_snapshot(path);
+  if (!sound.ok()) return core::within("Error verifying snapshot", sound.error());
   std::ifstream file(path, std::ios::binary);
-  std::string bytes{std::istreambuf_iterator<char>(file), {}};
-  if (file.bad()) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
-  if (auto restored = call.api.upload(kPath, std::move(bytes)); !restored.ok())
+  if (!file) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
+  const auto next = [&file] {
+    std::string piece(core::limits::kMiB, '\0');
+    piece.resize(static_cast<std::size_t>(file.read(piece.data(), std::ssize(piece)).gcount()));
+    return piece;
+  };
+  if (auto restored = call.api.upload(kPath, sound->bytes, next); !restored.ok())
     return core::within("Error restoring snapshot", std::move(restored).error());
   call.out("Snapshot Restored");
   return 0;
@@ -154,7 +164,7 @@ Commands operator_snapshot_commands() {
          unused("redact", "", "snapshots never have keys in them")},
         "Writes a snapshot of the cluster's state to a file, by default to "
         "nomad-state-<date>-<seconds>.snap. It is complete, carries its own checksums, and can be read as an "
-        "SQLite database. A file that exists is not overwritten."},
+        "SQLite database. Only its owner may read it. A file that exists is not overwritten."},
        save_snapshot},
       {{"operator snapshot state",
         "Prints the state in a snapshot",

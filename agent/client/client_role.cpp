@@ -325,6 +325,9 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   templates_->serve(*driver_);
   csi_->serve(*driver_);
   services_ = std::make_unique<services::ServiceRole>(loop_, config.consul, *driver_, *gateway_, logger);
+  link_->follow_restores([this] {
+    if (services_) services_->resend();
+  });
   services_->follow_consul([this](bool there) { templates_->consul_is(there); });
   const auto consul = config::consul_url(config.consul);
   mesh_ = std::make_unique<services::MeshSockets>(

@@ -98,7 +98,7 @@ void RemoteGateway::save_state(bool, net::uv::Done<SavedState> done) {
   done(core::Error{core::Errc::unsupported, "this agent is no server: ask one for a snapshot"});
 }
 
-void RemoteGateway::restore_state(core::Bytes, net::uv::Done<core::Index> done) {
+void RemoteGateway::restore_state(ByteSource, net::uv::Done<core::Index> done) {
   done(core::Error{core::Errc::unsupported, "this agent is no server: give the snapshot to one"});
 }
 

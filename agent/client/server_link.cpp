@@ -311,6 +311,7 @@ void ServerLink::on(const cc::Watch&) {
         if (!assignment.ok()) return;
         cs::complete(*assignment, *whole);
         if (volumes_changed_) volumes_changed_(assignment->host_volumes);
+        on_epoch(assignment->epoch);
         tell_(cc::Assigned{.index = assignment->index,
                            .allocs = std::move(assignment->allocs),
                            .waits = std::move(assignment->waits)});
@@ -321,6 +322,13 @@ void ServerLink::on(const cc::Watch&) {
                                  ? core::Error{core::Errc::unavailable, "the server ended the subscription"}
                                  : ended.error()});
       });
+}
+
+void ServerLink::on_epoch(core::Index epoch) {
+  if (epoch_ && epoch <= *epoch_) return;
+  if (!std::exchange(epoch_, epoch)) return;  // the first: this agent has just told the servers everything
+  tell_(cc::NodeChanged{});
+  if (restored_) restored_();
 }
 
 void ServerLink::on(const cc::Fetch& request) {

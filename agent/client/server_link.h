@@ -64,6 +64,9 @@ class ServerLink {
   void follow_volumes(std::function<void(const std::string& stamp)> changed) {
     volumes_changed_ = std::move(changed);
   }
+  // Calls `restored` when the servers' state was replaced by a snapshot, which may lack what this node has
+  // told them. The node is registered again in any case.
+  void follow_restores(std::function<void()> restored) { restored_ = std::move(restored); }
   // Connects to the HTTP API of another node, through the servers.
   void tunnel(const core::NodeId& to, net::uv::Done<net::uv::Stream> done);
   // Sets who gets the tunnels that servers open to this node. REQUIRES: called once.
@@ -108,6 +111,7 @@ class ServerLink {
   void look_home();
   void replace(std::vector<net::uv::Address> before);
 
+  void on_epoch(core::Index epoch);
   void learn(const core::server::ClusterStatus& cluster, const net::uv::Address& from);
   std::vector<net::uv::Address> preferred() const;
   std::vector<net::uv::Address> in_use_first(std::vector<net::uv::Address> servers) const;
@@ -131,6 +135,8 @@ class ServerLink {
   ServerRounds rounds_;
   net::rpc::CallId watch_ = 0;
   std::function<void(const std::string&)> volumes_changed_;
+  std::function<void()> restored_;
+  std::optional<core::Index> epoch_;  // the newest of any assignment
   net::uv::Lifetime lifetime_;
 };
 

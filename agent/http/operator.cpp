@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/operator/snapshot: saves and restores the state.
 #include <algorithm>
+#include <utility>
 
 #include "agent/http/file_stream.h"
 #include "agent/http/routes.h"
@@ -58,9 +59,13 @@ void save_snapshot(const Call& call) {
 }
 
 void restore_snapshot(const Call& call) {
-  if (call.request().body.empty())
+  if (call.request().body.empty() && !call.request().body_continues)
     return call.fail(500, "failed to restore from snapshot: the request has no body");
-  call.gateway().restore_state(call.request().body, [call](core::Result<core::Index> index) {
+  auto body = [call, begun = call.request().body.empty()](const net::uv::Done<core::Bytes>& done) mutable {
+    if (!std::exchange(begun, true)) return done(call.request().body);
+    call.request().body_continues ? call.responder().read_body(done) : done(core::Bytes());
+  };
+  call.gateway().restore_state(std::move(body), [call](core::Result<core::Index> index) {
     if (!index.ok()) return call.fail(core::within("failed to restore from snapshot", index.error()));
     call.ok_empty(*index);
   });

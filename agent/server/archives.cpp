@@ -8,6 +8,8 @@
 #include "core/base/digest_stream.h"
 #include "core/base/id.h"
 #include "core/base/limits.h"
+#include "core/model/cluster_level.h"
+#include "core/model/epochs.h"
 #include "store/snapshot/snapshots.h"
 #include "store/state/image.h"
 #include "store/state/reader.h"
@@ -20,6 +22,7 @@ using core::Bytes;
 using core::Errc;
 using core::Error;
 using core::Result;
+using core::Status;
 
 // Size of the pieces in which a snapshot goes through the log; base64 makes each a third larger.
 constexpr std::uint64_t kPieceBytes = 1 * core::limits::kMiB;
@@ -56,20 +59,58 @@ Result<SavedState> make_archive(store::Env& env, const std::string& directory,
   return out;
 }
 
+// Unlinked at once, like a saved one.
+Result<std::unique_ptr<store::File>> open_upload(store::Env& env, const std::string& directory) {
+  TRY(env.make_directories(directory));
+  TRY(auto file, env.open(directory + "/upload", store::Open::replace));
+  TRY(env.remove(file->path()));
+  return file;
+}
+
+// A server that runs out of space while it applies a restore cannot go on until it has some. It needs it for
+// the pieces in its log and in its database, for their scratch copy, and for the transaction that stores it.
+Status check_space(store::Env& env, const std::string& directory, std::uint64_t database_bytes) {
+  constexpr std::uint64_t kMiB = core::limits::kMiB;
+  const auto needed = database_bytes * 9 / 2;
+  TRY(const auto free, env.free_bytes(directory));
+  if (free + database_bytes >= needed) return core::ok_status();  // the upload is removed in time
+  return Error{Errc::no_space, "it needs " + std::to_string(needed / kMiB + 1) +
+                                   " MiB of free disk space on each server, and " + directory + " has " +
+                                   std::to_string((free + database_bytes) / kMiB)};
+}
+
+struct CheckedUpload {
+  store::snapshot::Trailer trailer;
+  core::FeatureLevel level;
+};
+
 // The first database_bytes of a snapshot are the database.
-Result<store::snapshot::Trailer> check(core::ByteView snapshot, const std::string& region) {
-  TRY(auto trailer, store::snapshot::read_trailer(snapshot));
-  TRY(store::state::open_image(snapshot.substr(0, trailer.database_bytes), core::to_hex(trailer.digest),
-                               region));
-  return trailer;
+Result<CheckedUpload> check_upload(store::Env& env, store::File& file, const Archives::Options& options) {
+  auto trailer = store::snapshot::read_trailer(file);
+  if (!trailer.ok() && trailer.error().detail.starts_with(file.path() + ": "))
+    return Error{trailer.error().code, trailer.error().detail.substr(file.path().size() + 2)};
+  if (!trailer.ok()) return trailer.error();
+  const auto size = trailer->database_bytes;
+  TRY(check_space(env, options.directory, size));
+  std::uint64_t at = 0;
+  const auto next = [&] {
+    const auto bytes = std::min(kPieceBytes, size - at);
+    return file.read_exactly(std::exchange(at, at + bytes), bytes);
+  };
+  TRY(const auto image, store::state::open_image(next, {.scratch_path = options.directory + "/upload.check",
+                                                        .digest = core::to_hex(trailer->digest),
+                                                        .region = options.region}));
+  return CheckedUpload{std::move(*trailer), image.level};
 }
 
 }  // namespace
 
 struct Archives::Coming {
   std::string name;
-  std::shared_ptr<const Bytes> snapshot;  // shared with the check on the worker
-  std::uint64_t size = 0, sent = 0;       // bytes of its database
+  ByteSource source;
+  Bytes received;                     // and not written yet
+  std::unique_ptr<store::File> file;  // used on the worker only
+  std::uint64_t size = 0, sent = 0;   // bytes of its database
   std::string digest;
   net::uv::Done<core::Index> done;
 };
@@ -110,50 +151,111 @@ void Archives::make(net::uv::Done<SavedState> done) {
   }));
 }
 
-void Archives::restore(Bytes snapshot, net::uv::Done<core::Index> done) {
+void Archives::restore(ByteSource snapshot, net::uv::Done<core::Index> done) {
   if (restoring_) return done(Error{Errc::busy, "a snapshot is being restored"});
   restoring_ = true;
   auto coming = std::make_shared<Coming>();
   coming->name = core::make_uuid(rng_);
-  coming->snapshot = std::make_shared<const Bytes>(std::move(snapshot));
+  coming->source = std::move(snapshot);
   coming->done = std::move(done);
-  const auto submitted =
-      worker_.submit([bytes = coming->snapshot, region = options_.region] { return check(*bytes, region); },
-                     lifetime_.guard([this, coming](const Result<store::snapshot::Trailer>& trailer) {
-                       if (!trailer.ok())
-                         return finish(coming, Error{Errc::rejected, trailer.error().detail});
-                       coming->size = trailer->database_bytes;
-                       coming->digest = core::to_hex(trailer->digest);
-                       send_next(coming);
-                     }));
+  receive(coming);
+}
+
+// The job only borrows `coming`, which holds callbacks of the loop: the completion keeps it alive.
+template <class Work, class Then>
+void Archives::run(const ComingPtr& coming, Work work, Then then) {
+  using Outcome = std::invoke_result_t<Work&, Coming&>;
+  const auto submitted = worker_.submit([borrowed = coming.get(), work]() mutable { return work(*borrowed); },
+                                        lifetime_.guard([this, coming, then](Outcome outcome) {
+                                          if (outcome.ok()) return then(std::move(*outcome));
+                                          finish(coming, Error{Errc::rejected, outcome.error().detail});
+                                        }));
   if (!submitted.ok()) finish(coming, submitted.error());
 }
 
-void Archives::send_next(const ComingPtr& coming) {
-  if (coming->sent == coming->size) {
-    core::server::RestoreSnapshot all{
-        {.restore = coming->name, .size = coming->size, .digest = coming->digest}};
-    return forwarder_.submit(
-        std::move(all), lifetime_.guard([this, coming](const Result<core::server::Answer>& answer) {
-          finish(coming,
-                 answer.ok() ? Result<core::Index>(answer->index) : Result<core::Index>(answer.error()));
-        }));
-  }
-  const auto bytes = std::min<std::uint64_t>(kPieceBytes, coming->size - coming->sent);
-  const auto piece = core::ByteView(*coming->snapshot).substr(coming->sent, bytes);
-  core::server::SendSnapshotPiece command{
-      {.restore = coming->name, .offset = coming->sent, .bytes = core::to_base64(piece)}};
-  forwarder_.submit(std::move(command), lifetime_.guard([this, coming,
-                                                         bytes](const Result<core::server::Answer>& answer) {
-    if (answer.ok()) {
-      coming->sent += bytes;
-      return send_next(coming);
-    }
-    // The pieces sent so far are useless now: an empty piece at offset 0 makes the state drop them.
-    forwarder_.submit(core::server::SendSnapshotPiece{{.restore = coming->name, .offset = 0, .bytes = ""}},
-                      [](const auto&) {});
-    finish(coming, answer.error());
+void Archives::receive(const ComingPtr& coming) {
+  coming->source(lifetime_.guard([this, coming](const Result<Bytes>& bytes) {
+    if (!bytes.ok()) return finish(coming, bytes.error());
+    coming->received += *bytes;
+    const bool all = bytes->empty();
+    if (!all && coming->received.size() < kPieceBytes) return receive(coming);
+    const auto write = [&env = env_, directory = options_.directory](Coming& upload) -> Status {
+      if (!upload.file) {
+        TRY(upload.file, open_upload(env, directory));
+      }
+      return upload.file->append(std::exchange(upload.received, {}));
+    };
+    run(coming, write, [this, coming, all](core::Unit) { all ? check(coming) : receive(coming); });
   }));
+}
+
+void Archives::check(const ComingPtr& coming) {
+  run(
+      coming,
+      [&env = env_, options = options_](Coming& upload) { return check_upload(env, *upload.file, options); },
+      [this, coming](const CheckedUpload& checked) {
+        coming->size = checked.trailer.database_bytes;
+        coming->digest = core::to_hex(checked.trailer.digest);
+        // The level in force is the leader's, which this server may not have applied yet.
+        queries_.confirm(lifetime_.guard([this, coming, level = checked.level](
+                                             const Result<core::server::QueryAnswer>& current) {
+          if (!current.ok()) return finish(coming, current.error());
+          if (level <= core::model::cluster_level(*driver_.view())) return send_next(coming);
+          finish(coming,
+                 Error{Errc::rejected,
+                       "it needs release " + release_of(level) +
+                           " on all servers, and one runs an earlier release or has not been reached yet"});
+        }));
+      });
+}
+
+void Archives::send_next(const ComingPtr& coming) {
+  if (coming->sent == coming->size) return replace_state(coming);
+  const auto bytes = std::min(kPieceBytes, coming->size - coming->sent);
+  const auto read = [bytes](Coming& upload) -> Result<std::string> {
+    TRY(const auto piece, upload.file->read_exactly(upload.sent, bytes));
+    return core::to_base64(piece);
+  };
+  run(coming, read, [this, coming, bytes](std::string piece) {
+    forwarder_.submit(
+        core::server::SendSnapshotPiece{
+            {.restore = coming->name, .offset = coming->sent, .bytes = std::move(piece)}},
+        lifetime_.guard([this, coming, bytes](const Result<core::server::Answer>& answer) {
+          if (answer.ok()) {
+            coming->sent += bytes;
+            return send_next(coming);
+          }
+          // The pieces sent so far are useless now: an empty piece at offset 0 makes the state drop them.
+          forwarder_.submit(
+              core::server::SendSnapshotPiece{{.restore = coming->name, .offset = 0, .bytes = ""}},
+              [](const auto&) {});
+          finish(coming, answer.error());
+        }));
+  });
+}
+
+void Archives::replace_state(const ComingPtr& coming) {
+  const auto close = [](Coming& upload) { return upload.file->close(); };  // frees its space
+  run(coming, close, [this, coming](core::Unit) {
+    forwarder_.submit(
+        core::server::RestoreSnapshot{
+            {.restore = coming->name, .size = coming->size, .digest = coming->digest}},
+        lifetime_.guard([this, coming](const Result<core::server::Answer>& answer) {
+          if (answer.ok()) return finish(coming, answer->index);
+          if (answer.error().code != Errc::unknown_fate) return finish(coming, answer.error());
+          await_outcome(coming, answer.error());
+        }));
+  });
+}
+
+// A large state takes longer to apply than a follower waits for the leader's answer. Its own state tells.
+void Archives::await_outcome(const ComingPtr& coming, const Error& unknown) {
+  const auto epochs = core::model::Epochs::of(*driver_.view());
+  for (const auto& epoch : epochs.list)
+    if (epoch.restore == coming->name) return finish(coming, epoch.index);
+  if (!driver_.leadership().applying) return finish(coming, unknown);
+  driver_.watch({core::server::Topic::records, {}}, std::chrono::seconds(1),
+                lifetime_.guard([this, coming, unknown] { await_outcome(coming, unknown); }));
 }
 
 void Archives::finish(const ComingPtr& coming, Result<core::Index> result) {

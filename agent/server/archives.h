@@ -3,7 +3,10 @@
 // the format of a server's own snapshots (docs/formats/snapshot.md), checksums included.
 //
 //   save:    confirm that the state is current (unless `stale`) ─> store it ─> write the file on a thread
-//   restore: check the whole file on a thread ─> send it piece by piece through the log ─> RestoreSnapshot
+//   restore: receive it into a file ─> check the file ─> send it piece by piece through the log
+//            ─> RestoreSnapshot
+//
+// Neither holds more than a few pieces of the snapshot in memory.
 //
 // At most one save and one restore run at a time.
 #pragma once
@@ -24,7 +27,7 @@ namespace agent::server {
 class Archives {
  public:
   struct Options {
-    std::string directory;  // working directory while a snapshot is written
+    std::string directory;  // working directory while a snapshot is written or received
     std::string region;
   };
 
@@ -34,14 +37,21 @@ class Archives {
 
   // See Gateway. Errc::busy while another save, or another restore, is running.
   void save(bool stale, net::uv::Done<SavedState> done);
-  void restore(core::Bytes snapshot, net::uv::Done<core::Index> done);
+  void restore(ByteSource snapshot, net::uv::Done<core::Index> done);
 
  private:
   struct Coming;
   using ComingPtr = std::shared_ptr<Coming>;  // handed from one piece's answer to the next request
 
   void make(net::uv::Done<SavedState> done);
+  // Runs `work` on the worker, then `then` with its value; an error ends the restore.
+  template <class Work, class Then>
+  void run(const ComingPtr& coming, Work work, Then then);
+  void receive(const ComingPtr& coming);
+  void check(const ComingPtr& coming);
   void send_next(const ComingPtr& coming);
+  void replace_state(const ComingPtr& coming);
+  void await_outcome(const ComingPtr& coming, const core::Error& unknown);
   void finish(const ComingPtr& coming, core::Result<core::Index> result);
 
   store::Env& env_;

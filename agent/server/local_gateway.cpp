@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/model/epochs.h"
+
 namespace agent::server {
 
 void LocalGateway::command(core::server::Command command, net::uv::Done<core::server::Answer> done) {
@@ -25,25 +27,29 @@ void LocalGateway::save_state(bool stale, net::uv::Done<SavedState> done) {
   archives_.save(stale, std::move(done));
 }
 
-void LocalGateway::restore_state(core::Bytes snapshot, net::uv::Done<core::Index> done) {
+void LocalGateway::restore_state(ByteSource snapshot, net::uv::Done<core::Index> done) {
   archives_.restore(std::move(snapshot), std::move(done));
 }
 
 void LocalGateway::read_log(core::Index from, net::uv::Done<LogPage> done) {
   constexpr std::size_t kPageBytes = 256 * core::limits::kKiB;
   const auto status = driver_.status();
-  const auto first = from.value == 0 ? status.first : from;
-  if (first > status.commit) return done(LogPage{.entries = {}, .committed = status.commit});
+  // The index of an entry is known only when the entries before it are applied.
+  const auto epochs = core::model::Epochs::of(*driver_.view());
+  const auto last = epochs.index_of(status.applied);
+  const auto first = from.value == 0 ? status.first : epochs.entry_at(from.prev()).next();
+  if (first > status.applied) return done(LogPage{.entries = {}, .committed = last});
   if (first < status.first)
-    return done(core::Error{core::Errc::not_found, "entry " + to_string(first) +
+    return done(core::Error{core::Errc::not_found, "entry " + to_string(from) +
                                                        " is not in the log any more, which begins with " +
-                                                       to_string(status.first)});
-  driver_.read_log(first, status.commit, kPageBytes,
-                   [committed = status.commit,
-                    done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) {
-                     if (!entries.ok()) return done(entries.error());
-                     done(LogPage{.entries = std::move(*entries), .committed = committed});
-                   });
+                                                       to_string(epochs.index_of(status.first))});
+  driver_.read_log(
+      first, status.applied, kPageBytes,
+      [epochs, last, done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) {
+        if (!entries.ok()) return done(entries.error());
+        for (auto& entry : *entries) entry.id.index = epochs.index_of(entry.id.index);
+        done(LogPage{.entries = std::move(*entries), .committed = last});
+      });
 }
 
 void LocalGateway::remove_server(core::server::ServerName which, net::uv::Done<core::Unit> done) {

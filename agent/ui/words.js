@@ -70,3 +70,6 @@ export const command = (...words) =>
         .join(' ');
 // The flag of commands for an object that is not in the default namespace.
 export const inNamespace = (name) => (name && name !== 'default' ? `-namespace=${name}` : '');
+
+// The release of an agent. Releases 0.1 and 0.2 announce only the version of Nomad that they follow.
+export const releaseOf = (release, version) => release || (version === '0.1.2' ? '0.1' : '0.2');

@@ -56,9 +56,9 @@ inline constexpr std::size_t kFrameBytesMax = 16 * kMiB;
 static_assert(kAppendBytesMax <= kFrameBytesMax);
 static_assert(kHttpBodyBytesMax <= kEventBytesMax);
 
-// A snapshot that is uploaded to be restored. It is held in memory while it is checked and sent through the
-// log, more than once over.
-inline constexpr std::size_t kSnapshotUploadBytesMax = 256 * kMiB;
+// The body of a request to restore a snapshot that a server holds in memory, and can pass on to another
+// region in one frame. A larger one is streamed.
+inline constexpr std::size_t kSnapshotUploadBytesMax = kFrameBytesMax - 64 * kKiB;
 // The number of log entries for which the state remembers the results of requests. A client that lost an
 // answer asks again within seconds; a busy cluster writes this many entries in several seconds.
 inline constexpr std::uint64_t kRequestKeptEntries = 65536;

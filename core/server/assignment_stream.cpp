@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
+#include "core/model/epochs.h"
 
 namespace core::server {
 namespace {
@@ -27,7 +28,9 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
   };
   std::uint64_t of_old = 0, of_new = 0;
   for (const auto& alloc : allocs) (is_new(*alloc) ? of_new : of_old) += digest_of(*alloc);
-  const bool only_added = told_ && told_->digest == of_old;
+  const auto epochs = view.record(model::kEpochsRecord);
+  const auto epoch = epochs ? epochs->create_index : Index{};
+  const bool only_added = told_ && told_->digest == of_old && epoch <= told_->index;
   std::map<AllocId, model::Predecessor> waits;
   for (const auto& alloc : allocs)
     if (auto predecessor = model::awaited_predecessor(*alloc, view))
@@ -40,6 +43,7 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
     if (!out.added || is_new(*alloc))
       out.allocs.emplace_hint(out.allocs.end(), alloc->id, alloc->alloc_modify_index);
   out.waits = waits;
+  out.epoch = epoch;
   waits_ = std::move(waits);
   told_ = {view.index(), of_old + of_new, host_volumes};
   return out;

@@ -32,6 +32,7 @@ struct Assignment {
   std::string host_volumes;         // FetchedHostVolumes::stamp
   bool added = false;               // `allocs` are the new ones; those of the stream's last item hold too
   std::map<AllocId, model::Predecessor> waits = {};  // all allocations that must not start yet
+  Index epoch = {};                                  // model::Epochs::current()
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Assignment::index);
@@ -39,6 +40,7 @@ struct Assignment {
     visit("HostVolumes", &Assignment::host_volumes);
     visit("Added", &Assignment::added);
     visit("Waits", &Assignment::waits);
+    visit("Epoch", &Assignment::epoch);
   }
 };
 

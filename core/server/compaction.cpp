@@ -24,7 +24,7 @@ std::uint64_t Compaction::budget() const {
 
 void Compaction::on_measured(const DiskMeasured& disk) {
   disk_ = disk;
-  oversized_ = disk.log > 3 * budget() + 2 * limits::kSegmentBytes;
+  oversized_ = disk.log > 3 * budget() + 2 * limits::kSegmentBytes + 2 * piece_bytes_;
 }
 
 bool Compaction::take_due(Index applied, bool forced) {
@@ -33,7 +33,7 @@ bool Compaction::take_due(Index applied, bool forced) {
   const bool by_size = (bytes_ >= budget() || oversized_) && disk_.free > disk_.snapshot;
   if (!forced && !by_size && applied.value - last_snapshot_.value < entries_max_) return false;
   last_snapshot_ = applied;
-  bytes_ = 0;
+  bytes_ = piece_bytes_ = 0;
   oversized_ = false;
   return true;
 }

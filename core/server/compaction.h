@@ -25,7 +25,10 @@ class Compaction {
       : entries_max_(entries_max), last_snapshot_(last_snapshot) {}
 
   void on_measured(const DiskMeasured& disk);
-  void on_applied(std::uint64_t bytes) { bytes_ += bytes; }
+  // A snapshot would hold the pieces of a restore instead of the log, so they do not make one due.
+  void on_applied(std::uint64_t bytes, bool piece_of_restore) {
+    (piece_of_restore ? piece_bytes_ : bytes_) += bytes;
+  }
   // Whether a snapshot of the state at `applied` is to be taken now; `forced`: in any case.
   bool take_due(Index applied, bool forced);
   // How many entries the log keeps behind a new snapshot, of those that are configured.
@@ -37,7 +40,7 @@ class Compaction {
 
   std::uint64_t entries_max_;
   Index last_snapshot_;
-  std::uint64_t bytes_ = 0;  // applied since then
+  std::uint64_t bytes_ = 0, piece_bytes_ = 0;  // applied since then
   DiskMeasured disk_;
   bool oversized_ = false;  // the log was larger than it may be, and no snapshot has been taken since
 };

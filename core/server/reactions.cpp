@@ -127,7 +127,8 @@ void on_applied(State& s, Applied input, Output& out) {
   for (const auto& entry : input.entries) {
     ASSERT(before < entry.id.index && entry.id.index <= s.applied);
     before = entry.id.index;
-    if (entry.payload) s.compaction.on_applied(entry.payload->size());
+    if (entry.payload)
+      s.compaction.on_applied(entry.payload->size(), entry.type == model::SnapshotPieceSent::kType);
     const auto answered = out.replies.size();
     s.proposals.on_applied(entry, out.replies);
     if (entry.repeats && out.replies.size() > answered) name_child(out.replies.back().result, *s.view);

@@ -8,12 +8,13 @@
 #include "store/snapshot/format.h"
 #include "store/state/rows.h"
 #include "store/state/schema.h"
+#include "core/model/cluster_level.h"
+#include "core/model/epochs.h"
 
 namespace store::state {
 namespace {
 
 using core::Bytes;
-using core::ByteView;
 using core::Errc;
 using core::Error;
 
@@ -46,7 +47,7 @@ Status check_schema(Connection& image) {
   return Error{Errc::corrupt, "its tables are not those of a state database"};
 }
 
-Status check_image(Connection& image, std::string_view region) {
+Result<core::FeatureLevel> check_restorable(Connection& image, std::string_view region) {
   TRY(image.quick_check());
   TRY(const auto page, image.get_integer("PRAGMA page_size"));
   if (page != kPageBytes)
@@ -61,14 +62,48 @@ Status check_image(Connection& image, std::string_view region) {
   if (!region.empty() && own != region)
     return Error{Errc::rejected,
                  "it is of region \"" + own + "\", and this is region \"" + std::string(region) + "\""};
-  return core::ok_status();
+  return model::cluster_level(*cluster.snapshot());
 }
 
-core::Digest digest_of(ByteView database) {
-  core::Digest digest;
-  for (; !database.empty(); database.remove_prefix(std::min(snapshot::kPieceBytes, database.size())))
-    digest = core::chain(digest, {database.substr(0, snapshot::kPieceBytes)});
-  return digest;
+// Passes the bytes on in the pieces of which a snapshot's digest is made, and fails at their end unless they
+// have that digest.
+class VerifiedBytes {
+ public:
+  VerifiedBytes(const ScratchDatabase::NextBytes& source, std::string_view expected) : source_(source), expected_(expected) {}
+
+  Result<Bytes> operator()() {
+    while (!ended_ && held_.size() < snapshot::kPieceBytes) {
+      TRY(const auto more, source_());
+      ended_ = more.empty();
+      held_ += more;
+    }
+    auto piece = held_.substr(0, snapshot::kPieceBytes);
+    held_.erase(0, piece.size());
+    if (!piece.empty())
+      digest_ = core::chain(digest_, {piece});
+    else if (core::to_hex(digest_) != expected_)
+      return Error{Errc::corrupt, "it does not match its digest"};
+    return piece;
+  }
+
+ private:
+  const ScratchDatabase::NextBytes& source_;
+  std::string_view expected_;
+  Bytes held_;
+  core::Digest digest_;
+  bool ended_ = false;
+};
+
+// The refusal becomes part of the state, so it must not name a path of this server.
+Error without_path(Error error, const std::string& path) {
+  if (const auto at = error.detail.find(path); at != std::string::npos) error.detail.replace(at, path.size(), kInMemory);
+  return error;
+}
+
+Result<Image> copy_and_check(const ScratchDatabase::NextBytes& database, const ImageOptions& options) {
+  TRY(auto scratch, ScratchDatabase::make(options.scratch_path, VerifiedBytes(database, options.digest), kApplicationId));
+  TRY(const auto level, check_restorable(scratch.db(), options.region));
+  return Image{std::move(scratch), level};
 }
 
 Status move_position(Connection& image, const Position& at, std::uint64_t offset) {
@@ -97,39 +132,63 @@ Status move_indexes(Connection& image, std::uint64_t index) {
   return core::ok_status();
 }
 
+// The rest of what has a modify_index, the epoch itself, and the feature level, which belongs to the servers
+// and not to the snapshot.
+Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView& replaced, WallTime time) {
+  const auto index = epoch.index;
+  auto epochs = model::Epochs::of(replaced);
+  epochs.begin(std::move(epoch));
+  auto level = model::level_record(model::cluster_level(replaced));
+  level.create_index = level.modify_index = index;
+  RowWriter rows(image);
+  for (const auto& record : {epochs.record(), level})
+    TRY(write_record(rows, model::key(record), {.now = std::make_shared<const model::Record>(record), .fresh = false, .whole = true}));
+  TRY(rows.finish());
+  TRY(image.run("UPDATE deployment SET modify_index = ?1, doc = json_replace(doc, '$.ModifyIndex', ?1)", index.value));
+  for (const std::string table : {"service", "variable", "root_key"})
+    TRY(image.run("UPDATE " + table + " SET modify_index = ?1", index.value));
+  // The launches since the snapshot may have run, and a launch is never repeated.
+  TRY(image.run("UPDATE job SET launched = max(launched, ?1) WHERE launched <> 0", time.ns));
+  return core::ok_status();
+}
+
 }  // namespace
 
-Result<Bytes> joined_pieces(Connection& db, std::string_view restore) {
-  TRY(auto rows, db.query(select_sql(kPieceTable) + " WHERE restore = ?1 ORDER BY offset", restore));
-  Bytes out;
-  for (;;) {
-    TRY(const bool more, rows.step());
-    if (!more) return out;
+ScratchDatabase::NextBytes stored_pieces(Connection& db, std::string restore) {
+  return [&db, restore = std::move(restore), offset = std::uint64_t{0}]() mutable -> Result<Bytes> {
+    TRY(auto rows, db.query(select_sql(kPieceTable) + " WHERE restore = ?1 AND offset = ?2", restore, offset));
+    TRY(const bool found, rows.step());
+    if (!found) return Bytes();
     TRY(const auto row, read_row(kPieceTable, rows));
-    out += row.bytes.bytes;
-  }
+    offset += row.bytes.bytes.size();
+    return Bytes(row.bytes.bytes);
+  };
 }
 
-Result<Connection> open_image(ByteView database, std::string_view digest, std::string_view region) {
-  if (core::to_hex(digest_of(database)) != digest)
-    return Error{Errc::corrupt, "it does not match its digest"};
-  TRY(auto image, Connection::from_bytes(database, {.application_id = kApplicationId}));
-  auto sound = check_image(image, region);
+bool is_fault_of_image(const Error& error) {
+  return error.code == Errc::corrupt || error.code == Errc::rejected || error.code == Errc::unsupported;
+}
+
+Result<Image> open_image(const ScratchDatabase::NextBytes& database, const ImageOptions& options) {
+  auto image = copy_and_check(database, options);
+  if (image.ok()) return image;
+  auto error = std::move(image).error();
   // An SQL error or an unknown word also means that this is not a valid state database.
-  if (!sound.ok() && sound.error().code != Errc::rejected && sound.error().code != Errc::unsupported)
-    return Error{Errc::corrupt, sound.error().detail};
-  if (!sound.ok()) return sound.error();
-  return image;
+  if (error.code == Errc::invalid || error.code == Errc::conflict || error.code == Errc::too_large) error.code = Errc::corrupt;
+  return is_fault_of_image(error) ? without_path(std::move(error), options.scratch_path) : error;
 }
 
-Status move_to(Connection& image, const Position& to) {
+Status move_to(Connection& image, const Position& to, const model::StateView& replaced, const std::string& restore) {
   TRY(const auto own, load_position(image));
   auto at = to;
   if (at.cluster_id.empty()) at.cluster_id = own.cluster_id;
-  const auto index = std::max(at.index(), own.index().next());
+  const bool has_epochs = model::cluster_level(replaced) >= core::kLevel3;
+  auto index = std::max(at.index(), own.index().next());
+  if (has_epochs) index = model::first_index_of_epoch(index, at.time);
   TRY(auto transaction, Transaction::begin(image, Transaction::Kind::write));
   TRY(move_position(image, at, index.value - at.applied.index.value));
   TRY(move_indexes(image, index.value));
+  if (has_epochs) TRY(begin_epoch(image, {at.applied.index, index, restore}, replaced, at.time));
   TRY(prove_rows(image));
   return transaction.commit();
 }

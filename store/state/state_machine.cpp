@@ -122,6 +122,7 @@ struct StateMachine::State {
   std::optional<Connection> aside;  // for reads while a commit uses `db`
   std::optional<Error> failed;
   Omitted omitted;
+  bool migrated = false;
 
   explicit State(Connection opened) : db(std::move(opened)) {}
 
@@ -169,6 +170,7 @@ struct StateMachine::State {
     for (const auto& entry : entries) {
       ASSERT(entry.id.index == books.position.applied.index.next());
       ASSERT(entry.id.term >= books.position.applied.term);
+      if (restores(entry)) TRY(store_before_restore(batch));
       open_draft();
       Applied applied;
       applied.id = entry.id;
@@ -190,28 +192,48 @@ struct StateMachine::State {
     return batch;
   }
 
-  // Replaces the state by the snapshot in the pieces. Returns an error only if the disk fails; invalid pieces
-  // are an outcome.
+  // A restore reads its pieces from the file. The file must not get the position of the restoring entry
+  // before it has the restored state, or a crash between the two would skip the restore on this server.
+  Status store_before_restore(Batch& batch) {
+    open_draft();
+    settle(batch);
+    return waiting_for_file([this] { return commit_all(); });
+  }
+
+  template <class Write>
+  Status waiting_for_file(Write write) {
+    TRY(set_busy_timeout(db, kBusyTimeoutOfRestore));
+    TRY(write());
+    return set_busy_timeout(db, kBusyTimeout);
+  }
+
+  // Replaces the state by the snapshot in the pieces. Returns an error only if the disk fails; a snapshot
+  // that is invalid is an outcome.
   Status restore(const raft::Entry& entry, Applied& applied, Batch& batch) {
     TRY(const auto event, core::from_json<model::SnapshotRestored>(*entry.payload));
-    settle(batch);
-    TRY(set_busy_timeout(db, kBusyTimeoutOfRestore));
-    TRY(commit_all());
-    TRY(const auto database, joined_pieces(db, event.restore));
-    auto image = open_image(database, event.digest, books.position.region);
-    if (image.ok()) {
-      TRY(move_to(*image, place_of_restored()));
-      TRY(take_over(*image));
-      batch.replaced = true;
-    } else {
+    std::optional<Error> unreadable;  // a piece that this server cannot read says nothing about the snapshot
+    const auto pieces = [&, next = stored_pieces(db, event.restore)] {
+      auto piece = next();
+      if (!piece.ok()) unreadable = piece.error();
+      return piece;
+    };
+    auto image =
+        open_image(pieces, {.scratch_path = db.path() == kInMemory ? db.path() : db.path() + ".restore",
+                            .digest = event.digest,
+                            .region = books.position.region});
+    if (unreadable) return *unreadable;
+    if (!image.ok()) {
+      if (!is_fault_of_image(image.error())) return image.error();
       applied.outcome = image.error();
+      draft->drop_pieces();
+      if (entry.request.set()) draft->settle(settled(entry, applied));
+      return core::ok_status();
     }
-    TRY(set_busy_timeout(db, kBusyTimeout));
-    open_draft();
-    draft->begin_entry(entry);
-    applied.index = draft->index();
-    if (!image.ok()) draft->drop_pieces();
-    if (entry.request.set()) draft->settle(settled(entry, applied));
+    TRY(move_to(image->scratch.db(), place_of_restored(), *view, event.restore));
+    TRY(take_over(image->scratch.db(), entry, applied));
+    settle(batch);
+    draft.reset();  // it is in the file
+    batch.replaced = true;
     return core::ok_status();
   }
 
@@ -226,20 +248,28 @@ struct StateMachine::State {
     return at;
   }
 
-  Status take_over(Connection& image) {
-    TRY(db.copy_from(image));
-    return load();
+  // All that the entry writes goes into the image first, so that the file gets it in one transaction.
+  Status take_over(Connection& image, const raft::Entry& entry, Applied& applied) {
+    TRY(load_all(image));
+    open_draft();
+    draft->begin_entry(entry);
+    applied.index = draft->index();
+    if (entry.request.set()) draft->settle(settled(entry, applied));
+    Commit last(image, seal(draft->take_dirty(), books));
+    last.write();
+    TRY(*last.outcome());
+    return waiting_for_file([&] { return db.copy_from(image); });
   }
 
-  // Reads the whole state from the file again.
-  Status load() {
+  // Reads the whole state again.
+  Status load_all(Connection& from) {
     ASSERT(!commit_under_way);
     commit.reset();
     draft.reset();
     draft_begin.reset();
     cluster = {};
     books = {};
-    TRY(load_rows(db, cluster, books));
+    TRY(load_rows(from, cluster, books));
     publish();
     return core::ok_status();
   }
@@ -247,7 +277,7 @@ struct StateMachine::State {
   Status install(const std::string& image) {
     TRY(db.copy_from(image));
     TRY(migrate(db));  // the image may come from an older release
-    return load();
+    return load_all(db);
   }
 
   std::shared_ptr<Commit> begin_commit() {
@@ -290,8 +320,10 @@ Result<StateMachine> StateMachine::open(const std::string& path) {
   TRY(auto db, Connection::open(path, {.application_id = kApplicationId,
                                        .cache_kib = kCacheKib,
                                        .checkpoint_pages = kCheckpointPages}));
+  TRY(const auto version, db.user_version());
   TRY(migrate(db));
   auto state = std::make_unique<State>(std::move(db));
+  state->migrated = version != 0 && version != kSchemaVersion;
   TRY(load_rows(state->db, state->cluster, state->books));
   state->publish();
   TRY(set_busy_timeout(state->db, kBusyTimeout));
@@ -338,6 +370,7 @@ Status StateMachine::install(const std::string& image) {
 
 void StateMachine::omit(Omitted omitted) { state_->omitted = std::move(omitted); }
 
+bool StateMachine::migrated() const { return state_->migrated; }
 raft::EntryId StateMachine::applied() const { return state_->books.position.applied; }
 raft::SnapshotMeta StateMachine::meta() const { return state_->books.position.meta(); }
 Result<core::Digest> StateMachine::digest() {

@@ -84,6 +84,8 @@ class StateMachine {
   // call fails. REQUIRES: no commit is under way.
   core::Status install(const std::string& image);
 
+  // Whether open() found the tables of an earlier release.
+  bool migrated() const;
   raft::EntryId applied() const;
   // The position and configuration that a snapshot made now would have.
   raft::SnapshotMeta meta() const;

@@ -23,6 +23,9 @@ class NativeBooks {
   // See ConsulBooks::want().
   void want(const core::AllocId& alloc, const std::vector<Instance>& instances, std::set<std::string> kept);
 
+  // The next update is the complete list.
+  void resend(core::Instant now) { next_whole_ = now; }
+
   struct Update {
     bool whole = false;  // `services` is the complete list of this node
     std::vector<core::model::ServiceRegistration> services;

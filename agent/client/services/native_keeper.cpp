@@ -22,6 +22,11 @@ void NativeKeeper::want(const core::AllocId& alloc, const std::vector<Instance>&
   if (!busy_) timer_.arm(loop_.now());
 }
 
+void NativeKeeper::resend() {
+  books_.resend(loop_.now());
+  if (!busy_) timer_.arm(loop_.now());
+}
+
 void NativeKeeper::go_on() {
   if (busy_) return;
   auto next = books_.next(loop_.now());

@@ -22,6 +22,8 @@ class NativeKeeper {
   NativeKeeper(net::uv::Loop& loop, const core::model::Node& node, Gateway& servers, core::Logger logger);
 
   void want(const core::AllocId& alloc, const std::vector<Instance>& instances, std::set<std::string> kept);
+  // Sends all services again.
+  void resend();
 
  private:
   void go_on();

@@ -27,6 +27,11 @@ class ServiceRole {
   // Calls `told` when it is known whether this node has a Consul agent, and when that changes.
   void follow_consul(std::function<void(bool there)> told);
 
+  // Tells the servers all services of this node again.
+  void resend() {
+    if (native_) native_->resend();
+  }
+
   // Call when everything was stopped: calls `done` when all services were removed from Consul, or after a
   // second. The servers remove services of ended allocations themselves.
   void settle(std::function<void()> done);

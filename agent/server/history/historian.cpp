@@ -12,6 +12,7 @@
 #include "core/base/json_members.h"
 #include "core/history/difference.h"
 #include "core/history/why.h"
+#include "core/model/epochs.h"
 #include "store/history/verify.h"
 
 namespace agent::server {
@@ -20,6 +21,7 @@ namespace {
 using core::Index;
 using core::Result;
 using core::history::Subject;
+using core::model::Epochs;
 using core::server::Ask;
 using store::history::Late;
 using StatePtr = std::shared_ptr<const core::model::StateView>;
@@ -46,14 +48,21 @@ bool is_shown_of_the_past(const core::server::Query& query) {
   return query.ask != Ask::variable && query.ask != Ask::root_keys && query.ask != Ask::identity;
 }
 
-Result<Index> index_of(store::history::Past& past, const Moment& moment) {
+// Moments and answers have the indexes of the API; the past counts entries of the log.
+Result<Index> entry_of(store::history::Past& past, const Moment& moment, const Epochs& epochs) {
   if (moment.time) return past.index_at(*moment.time);
-  return moment.index.value_or(past.last());
+  if (!moment.index) return past.last();
+  if (const auto entry = epochs.entry_at(*moment.index); entry <= past.last()) return entry;
+  return core::Error{core::Errc::not_found, "there is no entry " + to_string(*moment.index) +
+                                                " yet: the log ends with " +
+                                                to_string(epochs.index_of(past.last()))};
 }
 
-// One who asks since a moment that is not kept wants all that is.
-Result<Index> first_after(store::history::Past& past, const std::optional<Moment>& since) {
-  const auto index = since ? index_of(past, *since) : Index{};
+// If `since` is older than the retained history, starts at the oldest entry.
+Result<Index> first_after(store::history::Past& past, const std::optional<Moment>& since,
+                          const Epochs& epochs) {
+  if (since && since->index) return std::min(epochs.entry_at(*since->index), past.last()).next();
+  const auto index = since ? entry_of(past, *since, epochs) : Index{};
   if (!index.ok() && index.error().code != core::Errc::not_found) return index;
   return index.ok() ? std::min(*index, past.last()).next() : Index{};
 }
@@ -76,24 +85,25 @@ std::string happenings_json(const core::history::Happenings& happenings) {
   return happenings.empty() ? "[]" : core::to_compact_json(happenings);
 }
 
-std::string changes_json(const store::history::Past& past, const core::history::Page& page) {
+std::string changes_json(const store::history::Past& past, core::history::Page page, const Epochs& epochs) {
+  for (auto& one : page.happenings) one.index = epochs.index_of(one.index);
   core::json::Writer w(true);
   core::JsonMembers(w)
       .raw("Changes", happenings_json(page.happenings))
-      .add("Older", page.older)
-      .add("Begins", past.shelf().begin());
+      .add("Older", epochs.index_of(page.older))
+      .add("Begins", epochs.index_of(past.shelf().begin()));
   return w.take();
 }
 
-Result<std::string> replay_json(store::history::Past& past, Index index, const Late& late,
-                                const std::optional<core::Digest>& stored) {
-  TRY(const auto replayed, store::history::replay_to(past, index, late));
+Result<std::string> replay_json(store::history::Past& past, Index entry, const Late& late,
+                                const std::optional<core::Digest>& stored, const Epochs& epochs) {
+  TRY(const auto replayed, store::history::replay_to(past, entry, late));
   core::json::Writer w;
   core::JsonMembers(w)
-      .add("Index", index)
+      .add("Index", epochs.index_of(entry))
       .add("LogDigest", to_hex(replayed.log))
       .add("StateDigest", to_hex(replayed.state))
-      .add("StoredDigest", stored ? to_hex(*stored) : std::string());
+      .add("StoredDigest", stored && replayed.comparable ? to_hex(*stored) : std::string());
   return w.take();
 }
 
@@ -114,11 +124,15 @@ class Historian final : public History {
   ~Historian() override { driver_.on_applied({}); }
 
   void locate(View view, Done done) override {
-    ask<std::string>(view, std::move(done), [](store::history::Past& past, Index at, const Late&) {
-      core::json::Writer w;
-      core::JsonMembers(w).add("Index", at).add("Begins", past.shelf().begin()).add("Ends", past.last());
-      return w.take();
-    });
+    ask<std::string>(view, std::move(done),
+                     [epochs = epochs()](store::history::Past& past, Index at, const Late&) {
+                       core::json::Writer w;
+                       core::JsonMembers(w)
+                           .add("Index", epochs.index_of(at))
+                           .add("Begins", epochs.index_of(past.shelf().begin()))
+                           .add("Ends", epochs.index_of(past.last()));
+                       return w.take();
+                     });
   }
 
   void query(View view, core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override {
@@ -146,25 +160,25 @@ class Historian final : public History {
   void changes(View view, Subject subject, std::optional<Moment> since, std::size_t count,
                Done done) override {
     ask<std::string>(view, std::move(done),
-                     [=, now = driver_.view()](store::history::Past& past, Index at,
-                                               const Late& late) -> Result<std::string> {
-                       TRY(const auto first, first_after(past, since));
+                     [=, now = driver_.view(), epochs = epochs()](store::history::Past& past, Index at,
+                                                                  const Late& late) -> Result<std::string> {
+                       TRY(const auto first, first_after(past, since, epochs));
                        TRY(const auto walk, past.happenings_from(first, late));
                        TRY(const auto page,
                            core::history::happenings_of(
                                walk, {with_node_named(subject, *now, view.sight), view.sight, at, count}));
-                       return changes_json(past, page);
+                       return changes_json(past, page, epochs);
                      });
   }
 
   void why(View view, Subject subject, Done done) override {
     ask<std::string>(view, std::move(done),
-                     [=, now = driver_.view()](store::history::Past& past, Index at,
-                                               const Late& late) -> Result<std::string> {
+                     [=, now = driver_.view(), epochs = epochs()](store::history::Past& past, Index at,
+                                                                  const Late& late) -> Result<std::string> {
                        TRY(const auto walk, past.happenings_from({}, late));
                        TRY(auto chain, core::history::why(walk, {with_node_named(subject, *now, view.sight),
                                                                  view.sight, at}));
-                       return changes_json(past, {std::move(chain), {}});
+                       return changes_json(past, {std::move(chain), {}}, epochs);
                      });
   }
 
@@ -172,10 +186,10 @@ class Historian final : public History {
   void difference(View view, Moment from, Done done) override {
     ask<std::string>(
         view, std::move(done),
-        [=, first = StatePtr(), since = Index()](store::history::Past& past, Index at,
-                                                 const Late& late) mutable -> Result<std::string> {
+        [=, first = StatePtr(), since = Index(), epochs = epochs()](
+            store::history::Past& past, Index at, const Late& late) mutable -> Result<std::string> {
           if (!first) {
-            TRY(since, index_of(past, from));
+            TRY(since, entry_of(past, from, epochs));
             TRY(auto* const replica, past.state_at(since, late));
             first = replica->machine().view();
           }
@@ -184,8 +198,8 @@ class Historian final : public History {
                                                          core::history::Detail::full);
           core::json::Writer w(true);
           core::JsonMembers(w)
-              .add("From", since)
-              .add("To", at)
+              .add("From", epochs.index_of(since))
+              .add("To", epochs.index_of(at))
               .raw("Changes", happenings_json(changes))
               .add("Truncated", changes.size() > core::history::kDifferencesMax);
           return w.take();
@@ -211,14 +225,16 @@ class Historian final : public History {
   }
 
   void replay(View view, Done done) override {
-    ask<std::string>(view, std::move(done), [](store::history::Past& past, Index at, const Late& late) {
-      return replay_json(past, at, late, std::nullopt);
-    });
+    ask<std::string>(view, std::move(done),
+                     [epochs = epochs()](store::history::Past& past, Index at, const Late& late) {
+                       return replay_json(past, at, late, std::nullopt, epochs);
+                     });
   }
 
   // The database may have entries that the thread learns of only with the next slice.
   void verify(Index after, Done done) override {
-    auto work = [after, database = driver_.state_path(), stored = std::optional<store::history::Stored>()](
+    auto work = [after = epochs().entry_at(after), epochs = epochs(), database = driver_.state_path(),
+                 stored = std::optional<store::history::Stored>()](
                     store::history::Past& past, Index, const Late& late) mutable -> Result<std::string> {
       if (!stored) {
         TRY(stored,
@@ -226,7 +242,7 @@ class Historian final : public History {
       }
       if (stored->index > past.last())
         return core::Error{core::Errc::timeout, "the log is still being applied"};
-      return replay_json(past, stored->index, late, stored->digest);
+      return replay_json(past, stored->index, late, stored->digest, epochs);
     };
     driver_.when_stored(lifetime_.guard([this, work, done = std::move(done)](const core::Status& written) {
       written.ok() ? ask<std::string>({.at = {}, .stale = true}, done, work) : done(written.error());
@@ -234,6 +250,8 @@ class Historian final : public History {
   }
 
  private:
+  Epochs epochs() const { return Epochs::of(*driver_.view()); }
+
   // `work` gets the same index in every slice, although the log grows meanwhile.
   template <class T>
   void ask(const View& view, net::uv::Done<T> done,
@@ -241,11 +259,12 @@ class Historian final : public History {
     const auto answer = std::make_shared<T>();  // written on the thread, and read when that is done
     when_current(
         view.stale,
-        [answer, moment = view.at, work = std::move(work)](store::history::Past& past,
-                                                           const Late& late) mutable -> core::Status {
-          TRY(const auto at, index_of(past, moment));
-          moment = {.index = at};
-          TRY(*answer, work(past, at, late));
+        [answer, moment = view.at, epochs = epochs(), at = std::optional<Index>(), work = std::move(work)](
+            store::history::Past& past, const Late& late) mutable -> core::Status {
+          if (!at) {
+            TRY(at, entry_of(past, moment, epochs));
+          }
+          TRY(*answer, work(past, *at, late));
           return core::ok_status();
         },
         [answer, done = std::move(done)](const core::Status& status) {

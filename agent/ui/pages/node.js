@@ -7,7 +7,7 @@ import {keyOf, Live} from '../live.js';
 import {badge, bar, events, facts, inShell, meter, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
 
-import {command, count, exactly, mhz, short, size, sum} from '../words.js';
+import {command, count, exactly, mhz, releaseOf, short, size, sum} from '../words.js';
 import {allocTable, inOrder} from './allocations.js';
 import {states} from './nodes.js';
 
@@ -129,6 +129,7 @@ function draw(live, {node, allocs = []}) {
       ['Pool', node.NodePool],
       ['Class', node.NodeClass],
       ['Version', node.Attributes?.['nomad.version']],
+      ['Release', releaseOf(node.Attributes?.['nomad.release'], node.Attributes?.['nomad.version'])],
       ['System', node.Attributes?.['os.name']],
       ['State', node.StatusDescription],
     ]),

@@ -18,7 +18,7 @@ export function states(node) {
 }
 
 export const Nodes = {
-  oninit: ({state}) => (state.live = new Live({nodes: '/v1/nodes'}, {topics: ['Node']})),
+  oninit: ({state}) => (state.live = new Live({nodes: '/v1/nodes?os=true'}, {topics: ['Node']})),
   onremove: ({state}) => state.live.stop(),
   view: ({state}) => once(
       state.live,
@@ -40,6 +40,7 @@ export const Nodes = {
                ['Datacenter', (node) => node.Datacenter],
                ['Pool', (node) => node.NodePool],
                ['Version', (node) => node.Version],
+               ['Release', (node) => node.Release],
              ],
            }),
            inShell('nomad', 'node', 'status'),

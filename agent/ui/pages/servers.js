@@ -5,7 +5,7 @@ import {kHealth} from '../api.js';
 import {Live} from '../live.js';
 import {badge, inShell, once, problem, title} from '../parts.js';
 import {Table} from '../table.js';
-import {count, hostPort} from '../words.js';
+import {count, hostPort, releaseOf} from '../words.js';
 
 // Nothing tells of changes among servers, and they are rare.
 const kEvery = 10000;
@@ -65,6 +65,7 @@ export const Servers = {
                ['Region', (one) => one.Tags.region],
                ['Datacenter', (one) => one.Tags.dc],
                ['Version', (one) => one.Tags.build],
+               ['Release', (one) => releaseOf(one.Tags.release, one.Tags.build)],
              ],
            }),
            inShell('nomad', 'server', 'members'),

@@ -43,9 +43,11 @@ class FakeGateway : public agent::Gateway {
   void save_state(bool, net::uv::Done<agent::SavedState> done) override {
     done(core::Error{core::Errc::no_leader, "No cluster leader"});
   }
-  void restore_state(core::Bytes snapshot, net::uv::Done<core::Index> done) override {
-    if (snapshot != "sound") return done(core::Error{core::Errc::rejected, "no trailer at the end"});
-    done(core::Index{9});
+  void restore_state(agent::ByteSource snapshot, net::uv::Done<core::Index> done) override {
+    snapshot([done](const core::Result<core::Bytes>& bytes) {
+      if (*bytes != "sound") return done(core::Error{core::Errc::rejected, "no trailer at the end"});
+      done(core::Index{9});
+    });
   }
 
   void read_log(core::Index from, net::uv::Done<agent::LogPage> done) override {

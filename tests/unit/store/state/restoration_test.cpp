@@ -4,6 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/base64.h"
+#include "core/model/cluster_level.h"
+#include "core/model/epochs.h"
 #include "store/env_posix.h"
 #include "store/snapshot/format.h"
 #include "store/state/image.h"
@@ -203,4 +205,55 @@ TEST_CASE("pieces make a whole only in order and of one restore", "[state][resto
     REQUIRE(s.state.commit().ok());
     CHECK(r.reader.get_integer("SELECT count(*) FROM restore_piece").value() == 0);
   }
+}
+
+TEST_CASE("a restore begins an epoch, in which everything is newer than what came before",
+          "[state][restore]") {
+  Reading old;
+  old.scene.done(kCluster);
+  auto periodic = test::JobBuilder("nightly").type("batch").group("g", 1).build();
+  periodic.periodic.emplace().spec = "@daily";
+  old.scene.done(JobRegistered{.job = periodic, .evals = {}});
+  const auto saved = save(old);
+
+  test::TempDir directory;
+  test::Fed fresh(directory / "state.db");
+  fresh.done(ClusterCreated{"c2", "global", {}, kLevel3});
+  send(fresh, saved);
+  const auto entry = fresh.done(use(saved));
+  const auto time = fresh.feed.log().back().time;
+  const auto index = fresh.view().index();
+  CHECK(index == first_index_of_epoch(old.scene.view().index().next(), time));
+  CHECK(Epochs::of(fresh.view()).index_of(entry) == index);
+  CHECK(cluster_level(fresh.view()) == kLevel3);
+  CHECK(fresh.view().job({"default", {"nightly"}})->launched == time);
+  CHECK_FALSE(store::PosixEnv().exists(directory / "state.db.restore").value());
+
+  SECTION("and so does the next") {
+    send(fresh, saved, "r2");
+    fresh.done(use(saved, "r2"));
+    CHECK(fresh.view().index() > index);
+    CHECK(Epochs::of(fresh.view()).list.size() == 2);
+  }
+  SECTION("the file has all of it before the next commit") {
+    const auto digest = fresh.digest();
+    auto other = StateMachine::open(directory / "other.db");
+    REQUIRE(other->advance(fresh.feed.log()).ok());
+    auto after_crash = StateMachine::open(directory / "other.db");
+    CHECK(*after_crash->digest() == digest);
+  }
+}
+
+TEST_CASE("a server that fails in the middle of a restore applies it again", "[state][restore]") {
+  Reading r;
+  r.scene.done(kCluster);
+  const auto saved = save(r);
+  r.scene.done(r.scene.placing(1));
+  send(r.scene, saved);
+  const auto entry = r.scene.done(use(saved));
+
+  const auto path = r.directory / "other.db";
+  REQUIRE(store::PosixEnv().make_directories(path + ".restore").ok());  // so the scratch file cannot be made
+  CHECK_FALSE(StateMachine::open(path)->apply(r.scene.feed.log()).ok());
+  CHECK(StateMachine::open(path)->applied().index == entry.prev());
 }
