@@ -2,8 +2,8 @@
 #include "core/filter/filter.h"
 
 #include <algorithm>
-#include <cstring>
 
+#include "core/base/text_search.h"
 #include "core/filter/budget.h"
 #include "core/filter/expression.h"
 #include "core/filter/text.h"
@@ -88,12 +88,11 @@ Result<bool> equal(const Match& match, Kind kind, const Datum* datum) {
   UNREACHABLE();
 }
 
-// Unlike std::string::find, memmem takes linear time.
 Result<bool> contains(const Match& match, const Datum& datum, Budget& budget) {
   if (datum.kind() == Kind::text) {
     const auto& text = datum.as<std::string>();
     TRY(budget.charge(text.size()));
-    return ::memmem(text.data(), text.size(), match.value.data(), match.value.size()) != nullptr;
+    return find_text(text, match.value) != text.npos;
   }
   if (datum.kind() != Kind::map && datum.kind() != Kind::list)
     return not_for_type("in/contains", match, datum);

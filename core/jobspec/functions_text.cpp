@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/ascii.h"
+#include "core/base/text_search.h"
 #include "core/jobspec/functions.h"
 #include "core/jobspec/letters.h"
 
@@ -71,7 +72,7 @@ Result<Value> split(Args args, const Outside&) {
     return Value(std::move(out));
   }
   std::size_t begin = 0;
-  for (auto end = text.find(separator); end != text.npos; end = text.find(separator, begin)) {
+  for (auto end = find_text(text, separator); end != text.npos; end = find_text(text, separator, begin)) {
     out.emplace_back(text.substr(begin, end - begin));
     begin = end + separator.size();
   }
@@ -86,7 +87,7 @@ Result<Value> replace(Args args, const Outside&) {
   if (from.empty()) return Value(text);
   std::string out;
   std::size_t begin = 0;
-  for (auto end = text.find(from); end != text.npos; end = text.find(from, begin)) {
+  for (auto end = find_text(text, from); end != text.npos; end = find_text(text, from, begin)) {
     TRY(within_growth(out.size() + (end - begin) + to.size()));
     out.append(text, begin, end - begin);
     out += to;

@@ -193,8 +193,8 @@ void Parser::stop(Range range, std::string summary, std::string detail) {
   stopped_ = true;
 }
 
-Parser::Nesting::Nesting(Parser& parser, Range range) : parser_(parser) {
-  within_ = ++parser.depth_ <= limits::kHclDepthMax;
+Parser::Nesting::Nesting(Parser& parser, Range range, std::size_t levels) : parser_(parser), levels_(levels) {
+  within_ = (parser.depth_ += levels) <= limits::kHclDepthMax;
   if (!within_)
     parser.stop(range, "Nested too deeply",
                 "The limit is " + std::to_string(limits::kHclDepthMax) + " levels.");
@@ -289,7 +289,9 @@ bool Parser::block(Body& body, Token type_token, std::string type) {
     stop(open, "Too many blocks", "The limit is " + std::to_string(limits::kHclBlocksMax) + ".");
     return false;
   }
-  Nesting nesting(*this, open);
+  // In a free-form block each label becomes a level of the value, so further labels count as nesting.
+  const auto levels = std::max<std::size_t>(block.labels.size(), 1);
+  Nesting nesting(*this, open, levels);
   if (!nesting) return false;
   block.body = body_until(TokenKind::close_brace);
   body.blocks.push_back(std::move(block));

@@ -90,12 +90,13 @@ class Parser {
   // Limits the recursion of the parser.
   class Nesting {
    public:
-    Nesting(Parser& parser, Range range);
-    ~Nesting() { --parser_.depth_; }
+    Nesting(Parser& parser, Range range, std::size_t levels = 1);
+    ~Nesting() { parser_.depth_ -= levels_; }
     explicit operator bool() const { return within_; }
 
    private:
     Parser& parser_;
+    std::size_t levels_;
     bool within_;
   };
   // Sets whether newlines are ignored, until it is destroyed.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/integer.h"
+#include "core/base/text_search.h"
 #include "core/template/function.h"
 #include "core/template/print.h"
 #include "core/template/quote.h"
@@ -130,9 +131,9 @@ Result<Value> split_to_map(Args args, Context& context) {
   TRY(context.charge(8 * text.size()));
   Value::Map out;
   for (std::size_t begin = 0; begin < text.size();) {
-    const auto end = std::min(between.empty() ? text.npos : text.find(between, begin), text.size());
+    const auto end = std::min(between.empty() ? text.npos : find_text(text, between, begin), text.size());
     const auto item = text.substr(begin, end - begin);
-    const auto middle = assigns.empty() ? item.npos : item.find(assigns);
+    const auto middle = assigns.empty() ? item.npos : find_text(item, assigns);
     out.insert_or_assign(
         item.substr(0, middle),
         Value(middle == item.npos ? std::string() : item.substr(middle + assigns.size())).held());

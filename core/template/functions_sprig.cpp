@@ -7,6 +7,7 @@
 #include "core/base/digest.h"
 #include "core/base/integer.h"
 #include "core/base/limits.h"
+#include "core/base/text_search.h"
 #include "core/jobspec/letters.h"
 #include "core/template/borrowed.h"
 #include "core/template/encode.h"
@@ -48,7 +49,7 @@ Result<Value> has_prefix(Args args, Context&) {
 }
 Result<Value> has_suffix(Args args, Context&) { return Value(text_at(args, 1).ends_with(text_at(args, 0))); }
 Result<Value> has_part(Args args, Context&) {
-  return Value(text_at(args, 1).find(text_at(args, 0)) != std::string::npos);
+  return Value(find_text(text_at(args, 1), text_at(args, 0)) != std::string::npos);
 }
 
 template <char mark>
@@ -201,7 +202,7 @@ Result<Value> split_list(Args args, Context& context) {
   TRY(context.charge(8 * text.size()));
   std::vector<std::string> out;
   for (std::size_t begin = 0; begin <= text.size();) {
-    const auto end = std::min(separator.empty() ? begin + 1 : text.find(separator, begin), text.size());
+    const auto end = std::min(separator.empty() ? begin + 1 : find_text(text, separator, begin), text.size());
     out.push_back(text.substr(begin, end - begin));
     begin = std::max(end + separator.size(), begin + 1);
     if (end == text.size()) break;

@@ -5,6 +5,7 @@
 #include "core/base/base64.h"
 #include "core/base/digest.h"
 #include "core/base/limits.h"
+#include "core/base/text_search.h"
 #include "core/jobspec/letters.h"
 #include "core/template/borrowed.h"
 #include "core/template/function.h"
@@ -51,7 +52,7 @@ Result<Value> split(Args args, Context& context) {
   std::vector<std::string> out;
   TRY(context.charge(8 * text.size()));
   while (!text.empty() || !out.empty()) {
-    const auto end = separator.empty() ? std::min<std::size_t>(1, text.size()) : text.find(separator);
+    const auto end = separator.empty() ? std::min<std::size_t>(1, text.size()) : find_text(text, separator);
     out.emplace_back(text.substr(0, end));
     if (end == text.npos || (separator.empty() && end >= text.size())) break;
     text.remove_prefix(end + separator.size());
@@ -75,7 +76,7 @@ Result<Value> replace_all(Args args, Context&) {
   std::string out;
   std::size_t at = 0;
   while (at <= text.size() && out.size() <= limits::kTemplateBytesMax) {
-    const auto found = text.find(from, at);
+    const auto found = find_text(text, from, at);
     if (found == text.npos) break;
     out.append(text, at, found - at).append(to);
     at = found + from.size();

@@ -151,3 +151,35 @@ TEST_CASE("values in quotes have Go's escapes, and numbers their bases") {
   CHECK(test::chosen_by(R"(Priority == "0x32")") == "a1");
   CHECK(test::chosen_by(R"(Priority == "99999999999999999999")") == "error");
 }
+
+TEST_CASE("a filter that would take long is refused before it searches", "[filter]") {
+  auto thing = test::things().front();
+  thing.name = std::string(4'000'000, 'a');
+  const auto costly = Filter::parse("Name matches `[ab]*a[ab]{1000}c`");
+  REQUIRE(costly.ok());
+  const auto refused = costly->matches(thing);
+  REQUIRE(!refused.ok());
+  CHECK_THAT(refused.error().detail, Catch::Contains("limit of work"));
+  CHECK(Filter::parse("Name matches `^a`")->matches(thing).value());
+}
+
+TEST_CASE("the length of a list alone does not use up a filter's budget", "[filter]") {
+  const auto thing = test::things().front();
+  const auto filter = Filter::parse("Status == dead or Name matches `^web-[a-z]+$`", 2'000'000);
+  REQUIRE(filter.ok());
+  int matched = 0;
+  for (int i = 0; i < 20'000; ++i) matched += filter->matches(thing).ok() ? 1 : 0;
+  CHECK(matched == 20'000);
+}
+
+TEST_CASE("patterns beyond the first few are compiled when they are used, within the budget", "[filter]") {
+  const auto terms = [](int count) {
+    std::string out;
+    for (int i = 0; i < count; ++i) out += "Name matches `^x" + std::to_string(i) + "` or ";
+    return out;
+  };
+  CHECK(test::chosen_by(terms(100) + "Name matches `night`") == "b2");
+  CHECK(Filter::parse(terms(100) + "Name matches `(`").ok());
+  CHECK_THAT(why_not(terms(100) + "Name matches `(`"), Catch::Contains("missing closing )"));
+  CHECK_THAT(why_not(terms(2000) + "Name == x"), Catch::Contains("limit of work"));
+}

@@ -93,6 +93,24 @@ TEST_CASE("constructs that invite quadratic work are read in time", "[jobspec][h
   CHECK(!refusal(text).empty());
 }
 
+TEST_CASE("the labels of a block count as nesting", "[jobspec][hostile]") {
+  const auto in_config = [](const std::string& text) {
+    return "job \"j\" {\n task \"t\" {\n config {\n" + text + "\n}\n}\n}";
+  };
+  CHECK(mentions(refusal(in_config("b " + repeat("a ", 100000) + "{}")), "too deeply"));
+  CHECK(mentions(refusal(in_config(repeat("b " + repeat("a ", 100) + "{\n", 100) + repeat("}\n", 100))),
+                 "too deeply"));
+}
+
+// Each of these took minutes while its time was quadratic.
+TEST_CASE("long references and searches take linear time", "[jobspec][hostile]") {
+  const auto reference = "x" + repeat(".a", 1'000'000);
+  CHECK(evaluated(reference).size() >= reference.size());
+  const auto text = repeat("a", 2'000'000), part = repeat("a", 1'000'000) + "b";
+  CHECK(evaluated("replace(\"" + text + "\", \"" + part + "\", \"\")").size() == text.size());
+  CHECK(evaluated("split(\"" + part + "\", \"" + text + "\")[0]").size() == text.size());
+}
+
 TEST_CASE("damaged files are refused or read, never worse", "[jobspec][hostile]") {
   const std::uint64_t seed = GENERATE(1, 2, 3, 4);
   CAPTURE(seed);
