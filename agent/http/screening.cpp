@@ -10,6 +10,7 @@
 #include "core/base/limits.h"
 #include "core/base/utf8.h"
 #include "core/model/acl.h"
+#include "core/model/children.h"
 #include "core/model/later.h"
 #include "core/model/warnings.h"
 #include "core/sched/rule_faults.h"
@@ -54,7 +55,7 @@ Output try_job(const Arguments& arguments) {
   core::model::warnings(*job);
   start_faults(*job);
   core::model::canonicalize(*job, "global");
-  core::sched::job_faults(*job);
+  if (core::sched::job_faults(*job).empty()) core::model::next_launch(*job, {});
   core::sched::affinity_faults(*job);
   core::to_compact_json(*job);
   return std::string();

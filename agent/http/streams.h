@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Resources for answers that take long: one thread that reads from disks for all of them, one that
-// compresses, processes for what callers send, and connections that began as HTTP requests and now speak
+// Resources for answers that take long: one thread that reads from disks for all of them, some that
+// compress, processes for what callers send, and connections that began as HTTP requests and now speak
 // another protocol.
 #pragma once
 
@@ -25,7 +25,7 @@ struct Streams {
   explicit Streams(net::uv::Loop& on)
       : loop(on),
         worker(on, {.name = "files"}),
-        compressor(on, {.name = "gzip"}),
+        compressor(on, {.name = "gzip", .threads = 4}),
         parsers(on, {.name = "parse", .holds = "job files"}),
         checkers(on, {.name = "check", .holds = "large requests", .waiting_max = 252}) {}
   net::uv::Loop& loop;

@@ -3,15 +3,18 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "core/model/validation.h"
 
 namespace core::model {
 namespace {
 
-void add_once(std::vector<std::string>& to, const std::vector<std::string>& more) {
-  for (const auto& text : more)
-    if (std::find(to.begin(), to.end(), text) == to.end()) to.push_back(text);
+// Keeps the order of the first occurrences.
+std::vector<std::string> without_repeats(std::vector<std::string> texts) {
+  std::set<std::string> seen;
+  std::erase_if(texts, [&](const std::string& text) { return !seen.insert(text).second; });
+  return texts;
 }
 
 // "a -> b -> a", from what led to each job.
@@ -48,17 +51,15 @@ Result<Awaited> read_awaited(std::string_view text) {
 }
 
 std::vector<std::string> awaited_by(const Job& job, const TaskGroup& group) {
-  std::vector<std::string> out;
-  add_once(out, job.after);
-  add_once(out, group.after);
-  return out;
+  auto out = job.after;
+  out.insert(out.end(), group.after.begin(), group.after.end());
+  return without_repeats(std::move(out));
 }
 
 std::vector<std::string> awaited_by(const Job& job) {
-  std::vector<std::string> out;
-  add_once(out, job.after);
-  for (const auto& group : job.groups) add_once(out, group.after);
-  return out;
+  auto out = job.after;
+  for (const auto& group : job.groups) out.insert(out.end(), group.after.begin(), group.after.end());
+  return without_repeats(std::move(out));
 }
 
 void check_after(const std::vector<std::string>& after, Faults& faults) {
@@ -74,9 +75,10 @@ Status check_order(const Job& job, const std::function<JobPtr(const JobKey&)>& f
       if (const auto awaited = read_awaited(text); awaited.ok())
         if (reached_from.try_emplace(awaited->job, from.id).second) open.push_back(awaited->job);
   };
+  const std::set<std::string_view> of_job(job.after.begin(), job.after.end());
   for (const auto& text : awaited_by(job)) {
     TRY(const auto awaited, read_awaited(text));
-    const bool may_follow = job.parameterized && std::count(job.after.begin(), job.after.end(), text) > 0;
+    const bool may_follow = job.parameterized && of_job.contains(text);
     if (awaited.job != job.id) TRY(check_possible(awaited, find({job.ns, awaited.job}), may_follow));
   }
   follow(job);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <set>
 
 #include "core/base/base64.h"
 #include "core/cron/expression.h"
@@ -41,12 +42,11 @@ Status check_payload(const Job& parent, const Dispatch& dispatch) {
 }
 
 Status check_meta_keys(const Parameterized& wanted, const std::map<std::string, std::string>& given) {
-  const auto has = [](const std::vector<std::string>& keys, const std::string& key) {
-    return std::find(keys.begin(), keys.end(), key) != keys.end();
-  };
+  std::set<std::string_view> permitted(wanted.meta_required.begin(), wanted.meta_required.end());
+  permitted.insert(wanted.meta_optional.begin(), wanted.meta_optional.end());
   std::vector<std::string> unknown, missing;
   for (const auto& [key, value] : given)
-    if (!has(wanted.meta_required, key) && !has(wanted.meta_optional, key)) unknown.push_back(key);
+    if (!permitted.contains(key)) unknown.push_back(key);
   if (!unknown.empty())
     return Error{Errc::rejected, "Dispatch request included unpermitted metadata keys: " + listed(unknown)};
   for (const auto& key : wanted.meta_required)

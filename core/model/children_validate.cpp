@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Rules for periodic and parameterized jobs, and for the file with a dispatch's payload.
 #include <algorithm>
+#include <set>
 
 #include "core/cron/expression.h"
 #include "core/model/validation.h"
@@ -27,9 +28,9 @@ void check_periodic(const Periodic& periodic, Faults& faults) {
 void check_parameterized(const Parameterized& wanted, Faults& faults) {
   if (wanted.payload != "optional" && wanted.payload != "required" && wanted.payload != "forbidden")
     faults.add("Unknown payload requirement: " + quoted(wanted.payload));
+  const std::set<std::string_view> optional(wanted.meta_optional.begin(), wanted.meta_optional.end());
   for (const auto& key : wanted.meta_required)
-    if (std::find(wanted.meta_optional.begin(), wanted.meta_optional.end(), key) !=
-        wanted.meta_optional.end())
+    if (optional.contains(key))
       faults.add("Meta key " + quoted(key) + " can't be both required and optional");
 }
 

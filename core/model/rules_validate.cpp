@@ -3,6 +3,7 @@
 // and versions are not parsed here: see core/sched/rule_faults.h.
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "core/base/integer.h"
 
@@ -67,12 +68,11 @@ void check_affinity(const Affinity& a, Faults& faults) {
 void check_spread(const Spread& s, Faults& faults) {
   if (s.attribute.empty()) faults.add("Missing spread attribute");
   if (s.weight < 0 || s.weight > 100) faults.add("Spread stanza must have a positive weight from 0 to 100");
-  std::vector<std::string_view> seen;
+  std::set<std::string_view> seen;
   std::int64_t sum = 0;
   for (const auto& target : s.targets) {
-    if (std::find(seen.begin(), seen.end(), target.value) != seen.end())
+    if (!seen.insert(target.value).second)
       faults.add("Spread target value " + quoted(target.value) + " already defined");
-    seen.push_back(target.value);
     if (target.percent < 0 || target.percent > 100)
       return faults.add("Spread target percentage for value " + quoted(target.value) +
                         " must be between 0 and 100");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -139,7 +140,8 @@ class Statuses {
 
   Status collect(const std::optional<filter::Filter>& filter) {
     if (!wish_.jobs.empty()) {
-      for (const auto& key : wish_.jobs)
+      // Each once: a request could otherwise multiply the allocations of one job.
+      for (const auto& key : std::set(wish_.jobs.begin(), wish_.jobs.end()))
         if (const auto job = view_.job(key)) TRY(add(job, filter));
       return Unit{};
     }
