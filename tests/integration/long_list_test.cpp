@@ -43,6 +43,12 @@ TEST_CASE("a long list of allocations is the same in pieces, compressed, and rea
   CHECK(same([&] { return agent.get("/v1/allocations").body; }));
   CHECK(same([&] { return agent.get("/v1/allocations?filter=JobID%3D%3Dmany").body; }));
   CHECK(same([&] { return run({"curl", "-sS", "--compressed", agent.address() + "/v1/allocations"}).out; }));
+  const auto of_node = "/v1/node/" + node.id.text + "/allocations";
+  CHECK(await([&] {
+    const auto streamed = agent.get(of_node);
+    return streamed.headers.find("chunked") != std::string::npos &&
+           streamed.body == agent.get(of_node + "?per_page=5000").body;
+  }));
   CHECK(agent.get("/v1/allocations?filter=JobID%3D%3Dother").body == "[]");
   CHECK(agent.get("/v1/allocations?filter=Nope%3D%3D1").status == 400);
 }

@@ -102,3 +102,14 @@ TEST_CASE("a job file is parsed with the variables that come with it", "[http]")
   CHECK(answer.status == 200);
   CHECK(answer.body.text().find("\"Priority\":70") != std::string::npos);
 }
+
+TEST_CASE("a body that would decode to far more than its size is refused with the limit", "[agent][http]") {
+  HttpRig rig;
+  const std::string element = GENERATE("{}", "null");
+  std::string body = R"({"Jobs":[)" + element;
+  for (int i = 0; i < 65536; ++i) body += "," + element;
+  const auto refused = rig.put("/v1/jobs/statuses", body + "]}");
+  CHECK(refused.status == 413);
+  CHECK_THAT(std::string(refused.body.text()), Catch::Contains("limit of 65536 objects"));
+  CHECK(rig.gateway.queries.empty());
+}
