@@ -103,6 +103,11 @@ Status read_docker_config(PluginConfig& in, DockerSettings& out) {
   TRY(in.read("allow_caps", out.allow_caps));
   TRY(in.read("allow_runtimes", out.allow_runtimes));
   TRY(in.read_block("allowed_modes", [&](PluginConfig& modes) { return read_modes(modes, out); }));
+  TRY(in.read("allowed_devices", out.allowed_devices));
+  for (const auto& device : out.allowed_devices)
+    if ((device != "*" && !device.starts_with('/')) || device.find('*') < device.size() - 1)
+      return in.refuse("allowed_devices",
+                       core::quoted(device) + " is no absolute path, with at most a * at its end");
   TRY(in.read("pids_limit", out.pids_limit));
   TRY(in.read("pull_activity_timeout", out.pull_activity_timeout));
   TRY(in.read("image_pull_timeout", out.image_pull_timeout));

@@ -24,7 +24,8 @@ struct DockerSettings {
                       "setpcap",     "setuid", "sys_chroot"};
   Texts allow_runtimes = {"runc", "nvidia"};
   Texts allowed_pid_modes, allowed_ipc_modes, allowed_userns_modes, allowed_uts_modes;  // with * for anything
-  std::int64_t pids_limit = 0;                                                          // 0: none
+  Texts allowed_devices = {"*"};  // paths on the node; * at the end matches anything
+  std::int64_t pids_limit = 0;    // 0: none
   core::Duration pull_activity_timeout = std::chrono::minutes(2),
                  image_pull_timeout = std::chrono::minutes(5);
 

@@ -83,9 +83,33 @@ Status check_names(const TextMap& options, const Option& option, const Names& kn
   return core::ok_status();
 }
 
+// A mode that is not listed in the block is forbidden, as in the block of the docker plugin.
+Status read_host_modes(PluginConfig& config, IsolationSettings& out) {
+  const auto read_one = [](PluginConfig& modes, std::string_view key, bool& host) -> Status {
+    Texts allowed;
+    TRY(modes.read(key, allowed));
+    for (const auto& mode : allowed)
+      if (mode != "host" && mode != "private")
+        return modes.refuse(key, "must list \"private\" or \"host\", got " + core::quoted(mode));
+    host = std::find(allowed.begin(), allowed.end(), "host") != allowed.end();
+    return core::ok_status();
+  };
+  const auto read_modes = [&](PluginConfig& modes) -> Status {
+    TRY(read_one(modes, "pid", out.host_pids));
+    return read_one(modes, "ipc", out.host_ipc);
+  };
+  TRY(config.read_block("allowed_modes", read_modes));
+  if (!out.private_pids && !out.host_pids)
+    return config.refuse("default_pid_mode", "\"host\" is not in allowed_modes");
+  if (!out.private_ipc && !out.host_ipc)
+    return config.refuse("default_ipc_mode", "\"host\" is not in allowed_modes");
+  return core::ok_status();
+}
+
 Status read_isolation(PluginConfig& config, IsolationSettings& out) {
   TRY(config.read_mode("default_pid_mode", out.private_pids));
   TRY(config.read_mode("default_ipc_mode", out.private_ipc));
+  TRY(read_host_modes(config, out));
   TRY(config.read("allow_caps", out.allowed_capabilities));
   return config.finish();
 }
@@ -107,6 +131,7 @@ Status read_plugin_config(const Plugin& plugin, DriverSettings& out) {
   if (plugin.name == "java") return read_isolation(config, out.java);
   if (plugin.name == "qemu") {
     TRY(config.read("image_paths", out.image_paths));
+    TRY(read_host_modes(config, out.qemu));
     return config.finish();
   }
   if (plugin.name == "docker") return read_docker_config(config, out.docker);

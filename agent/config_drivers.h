@@ -19,7 +19,8 @@ struct Choice {   // by name; denied wins over allowed
 // For drivers whose tasks have a root directory of their own.
 struct IsolationSettings {
   bool private_pids = true, private_ipc = true;
-  Texts allowed_capabilities;  // empty: the default set
+  bool host_pids = true, host_ipc = true;  // whether a task may ask for these namespaces of the host
+  Texts allowed_capabilities;              // empty: the default set
 };
 
 struct DriverSettings {
@@ -27,7 +28,7 @@ struct DriverSettings {
   Texts denied_users;     // no task may run as these users...
   Texts checked_drivers;  // ...with these drivers
   bool raw_exec = false, raw_exec_no_cgroups = false, mock_driver = false;
-  IsolationSettings exec, java;
+  IsolationSettings exec, java, qemu;
   Texts image_paths;  // qemu: directories with images, beside those of the task
   DockerSettings docker, podman;
 

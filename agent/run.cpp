@@ -15,6 +15,7 @@
 #include "agent/client/executor/executor.h"
 #include "agent/config_addresses.h"
 #include "agent/config_notes.h"
+#include "agent/foreign_data.h"
 #include "agent/heap.h"
 #include "agent/log_outlets.h"
 #include "agent/log_sink.h"
@@ -305,6 +306,8 @@ int run_with(const config::Flags& flags, const Console& console) {
     console.err("==> " + config.error().detail);
     return 1;
   }
+  if (const auto own = refuse_foreign_data(*config); !own.ok())
+    return console.err("==> " + own.error().detail), 1;
   const auto loaded = *config;
   if (const auto fit = normalize_addresses(*config); !fit.ok())
     return console.err("==> " + fit.error().detail), 1;

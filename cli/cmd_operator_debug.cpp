@@ -13,6 +13,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/without_secrets.h"
 #include "core/base/log.h"
 
 namespace cli {
@@ -59,7 +60,7 @@ class Bundle {
       : call_(call), archive_(std::move(archive)), folder_(std::move(folder)) {}
 
   core::Status add(const std::string& name, std::string_view content) {
-    return archive_.add(folder_ + "/" + name, content, call_.context.now());
+    return archive_.add(folder_ + "/" + name, without_secrets(content), call_.context.now());
   }
   // What the agent refuses is in the bundle as well: its answer says why.
   template <std::size_t size>

@@ -43,7 +43,7 @@ std::string target_of(int directory, const std::string& name) {
 Status list_inside(const Descriptor& directory, const std::string& path, int depth,
                    std::vector<DataEntry>& out) {
   if (depth > kDepthMax) return Error{Errc::too_large, path + " is nested too deeply"};
-  for (const auto& name : posix::list("/proc/self/fd/" + std::to_string(directory.number()))) {
+  for (const auto& name : paths::list(directory.number())) {
     struct stat info {};
     if (::fstatat(directory.number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0) continue;
     if (!S_ISDIR(info.st_mode) && !S_ISREG(info.st_mode) && !S_ISLNK(info.st_mode)) continue;
@@ -52,8 +52,7 @@ Status list_inside(const Descriptor& directory, const std::string& path, int dep
     out.push_back(entry_of(path + "/" + name, info));
     if (S_ISLNK(info.st_mode)) out.back().target = target_of(directory.number(), name);
     if (!S_ISDIR(info.st_mode)) continue;
-    TRY(const auto inside,
-        posix::open_beneath(directory.number(), name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
+    TRY(const auto inside, paths::find_directory(directory.number(), name));
     TRY(list_inside(inside, path + "/" + name, depth + 1, out));
   }
   return core::ok_status();
@@ -67,19 +66,18 @@ Result<DataPlace> place_of(const AllocDir& dir, const std::string& path) {
   const auto slash = path.rfind('/');
   if (slash == std::string::npos || slash + 1 == path.size())
     return Error{Errc::invalid, "no place for " + path};
-  TRY(const auto root, posix::open_directory(dir.path()));
+  TRY(const auto root, paths::open_root(dir.path()));
   DataPlace place;
   place.name = path.substr(slash + 1);
   if (place.name == "." || place.name == "..") return Error{Errc::invalid, "no place for " + path};
-  TRY(place.parent, posix::open_beneath(root.number(), path.substr(0, slash), O_RDONLY | O_DIRECTORY));
+  TRY(place.parent, paths::find_directory(root.number(), path.substr(0, slash)));
   return place;
 }
 
 Status own(int fd, const DataEntry& entry) {
-  if (::geteuid() == 0 && ::fchown(fd, entry.uid, entry.gid) != 0)
-    return posix::failure("chown " + entry.path);
-  if (::fchmod(fd, entry.mode & 07777) != 0) return posix::failure("chmod " + entry.path);
-  return core::ok_status();
+  paths::Owner owner{.mode = entry.mode, .uid = {}, .gid = {}};
+  if (::geteuid() == 0) owner.uid = entry.uid, owner.gid = entry.gid;
+  return paths::set_owner(fd, owner, entry.path);
 }
 
 }  // namespace
@@ -100,17 +98,17 @@ bool is_data(const std::vector<std::string>& roots, std::string_view path) {
 
 Result<DataList> list_data(const AllocDir& dir, const std::vector<std::string>& roots) {
   DataList list;
-  TRY(const auto alloc, posix::open_directory(dir.path()));
+  TRY(const auto alloc, paths::open_root(dir.path()));
   for (const auto& root : roots) {
-    const auto directory = posix::open_beneath(alloc.number(), root, O_RDONLY | O_DIRECTORY);
+    const auto directory = paths::find_directory(alloc.number(), root);
     if (directory.ok()) TRY(list_inside(*directory, root, 0, list.entries));
   }
   return list;
 }
 
 Result<core::Bytes> read_data(const AllocDir& dir, const std::string& path, std::uint64_t offset) {
-  TRY(const auto root, posix::open_directory(dir.path()));
-  TRY(const auto file, posix::open_beneath(root.number(), path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+  TRY(const auto root, paths::open_root(dir.path()));
+  TRY(const auto file, paths::open_file(root.number(), path, O_RDONLY));
   core::Bytes piece(kDataPieceBytes, '\0');
   const auto n = ::pread(file.number(), piece.data(), piece.size(), static_cast<off_t>(offset));
   if (n < 0) return posix::failure("read " + path);
@@ -129,14 +127,14 @@ Status make_data(const AllocDir& dir, const DataEntry& entry) {
   const bool directory = S_ISDIR(entry.mode);
   if (directory && ::mkdirat(parent, place.name.c_str(), 0700) != 0)
     return posix::failure("mkdir " + entry.path);
-  const int flags = directory ? O_RDONLY | O_DIRECTORY : O_WRONLY | O_CREAT | O_EXCL;
-  TRY(const auto made, posix::open_beneath(parent, place.name, flags | O_NOFOLLOW, directory ? 0 : 0600));
+  TRY(const auto made,
+      directory ? paths::find_directory(parent, place.name) : paths::create_file(parent, place.name, 0600));
   return own(made.number(), entry);
 }
 
 Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t offset, core::ByteView piece) {
-  TRY(const auto root, posix::open_directory(dir.path()));
-  TRY(const auto file, posix::open_beneath(root.number(), path, O_WRONLY | O_NOFOLLOW));
+  TRY(const auto root, paths::open_root(dir.path()));
+  TRY(const auto file, paths::open_file(root.number(), path, O_WRONLY));
   while (!piece.empty()) {
     const auto n = ::pwrite(file.number(), piece.data(), piece.size(), static_cast<off_t>(offset));
     if (n < 0 && errno == EINTR) continue;

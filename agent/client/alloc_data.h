@@ -49,7 +49,7 @@ bool is_data(const std::vector<std::string>& roots, std::string_view path);
 // Lists directories, files and symbolic links. Sockets and devices are skipped.
 core::Result<DataList> list_data(const AllocDir& dir, const std::vector<std::string>& roots);
 core::Result<core::Bytes> read_data(const AllocDir& dir, const std::string& path, std::uint64_t offset);
-// Creates a directory, a link, or an empty file.
+// Creates a directory, a link, or an empty file. A file loses its set-user-id and set-group-id bits.
 core::Status make_data(const AllocDir& dir, const DataEntry& entry);
 core::Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t offset,
                         core::ByteView piece);

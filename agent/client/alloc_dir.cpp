@@ -9,11 +9,14 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 
 #include "agent/client/drivers/users.h"
 #include "agent/client/executor/posix.h"
 #include "agent/client/host_mounts.h"
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/mounts.h"
+#include "agent/client/paths/remove_tree.h"
+#include "agent/client/pinned_mounts.h"
 
 namespace agent::client {
 namespace {
@@ -35,17 +38,14 @@ std::optional<Identity> task_owner() {
   return nobody.ok() ? std::optional(std::move(*nobody)) : std::nullopt;
 }
 
-Status make_open(int root, const std::string& path, unsigned mode, const std::optional<Identity>& owner) {
-  const bool existed = posix::open_beneath(root, path, O_PATH).ok();
-  TRY(posix::make_beneath(root, path, 0777));
-  TRY(const auto directory, posix::open_beneath(root, path, O_RDONLY | O_DIRECTORY));
+Status make_open(int root, const std::string& path, unsigned mode, const std::optional<Identity>& user) {
+  paths::Owner owner{.mode = mode, .uid = {}, .gid = {}};
+  if (user) owner.uid = user->uid, owner.gid = user->gid;
+  TRY(const auto directory, paths::make_directory(root, path, owner));
   // It was closed while the task's secrets are in it (identities/secrets_dir.h).
-  if (struct stat info{}; existed && ::fstat(directory.number(), &info) == 0 && (info.st_mode & 0777) == 0700)
+  if (struct stat info{}; ::fstat(directory.number(), &info) == 0 && (info.st_mode & 0777) == 0700)
     return core::ok_status();
-  if (::fchmod(directory.number(), mode) != 0) return posix::failure("chmod " + path);
-  if (owner && ::fchown(directory.number(), owner->uid, owner->gid) != 0)
-    return posix::failure("chown " + path);
-  return core::ok_status();
+  return paths::set_owner(directory.number(), owner, path);
 }
 
 bool others_may_list(const std::string& directory) {
@@ -53,18 +53,15 @@ bool others_may_list(const std::string& directory) {
   return ::stat(directory.c_str(), &info) == 0 && (info.st_mode & (S_IRGRP | S_IROTH)) != 0;
 }
 
-bool is_mount_point(int root, const std::string& path) {
-  struct stat inside {
-  }, outside{};
-  const auto directory = posix::open_beneath(root, path, O_PATH);
-  return directory.ok() && ::fstat(directory->number(), &inside) == 0 && ::fstat(root, &outside) == 0 &&
-         inside.st_dev != outside.st_dev;
+bool has_secrets_mounted(int alloc, const std::string& task) {
+  const auto directory = paths::find_directory(alloc, task);
+  return directory.ok() && paths::is_mount_point(directory->number(), "secrets");
 }
 
 // Mounts a tmpfs for secrets, so that they are not written to disk. Most containers do not allow mounts;
 // there they are stored on disk.
 Status mount_secrets(int alloc, const std::string& path) {
-  if (::geteuid() != 0 || is_mount_point(alloc, path)) return core::ok_status();
+  if (::geteuid() != 0) return core::ok_status();
   const auto mounted = mount_memory(alloc, path, MS_NOEXEC | MS_NOSUID | MS_NODEV, kSecretsOptions);
   return !mounted.ok() && mounted.error().code == Errc::permission ? core::ok_status() : mounted;
 }
@@ -85,17 +82,49 @@ FileInfo info_of(std::string name, const struct stat& info) {
           core::WallTime{info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec}};
 }
 
-// Whether the path is "<task>/secrets" or below it, in any spelling.
-bool is_secret(std::string_view path) {
-  std::vector<std::string_view> parts;
-  while (!path.empty()) {
-    const auto part = path.substr(0, path.find('/'));
-    path.remove_prefix(std::min(path.size(), part.size() + 1));
-    if (part.empty() || part == ".") continue;
-    if (part == "..") return false;  // leads out of the directory or nowhere; refused elsewhere
-    parts.push_back(part);
-  }
-  return parts.size() >= 2 && parts[1] == "secrets";
+// Whether the file is "<task>/secrets" or below it.
+bool is_secret(int alloc, int file) {
+  const auto root = paths::real_path(alloc), path = paths::real_path(file);
+  if (!root.ok() || !path.ok() || !path->starts_with(*root)) return true;
+  const auto slash = path->find('/', root->size() + 1);
+  return slash != std::string::npos && (path->substr(slash) + "/").starts_with("/secrets/");
+}
+
+// A path that does not resolve is judged by its nearest parent that does, so that answers do not tell which
+// secrets exist.
+bool leads_to_secrets(int alloc, std::string path) {
+  for (; path != "." && path != "/"; path = paths::split_last(path).first)
+    if (const auto found = paths::find(alloc, path); found.ok()) return is_secret(alloc, found->number());
+  return false;
+}
+
+// If a task has replaced the directory by something else, that is left where it is.
+Status move_data(int root, const std::string& from, const std::string& to, const char* name) {
+  const auto source = paths::find_directory(root, from);
+  if (!source.ok() || !paths::find_directory(source->number(), name).ok()) return core::ok_status();
+  TRY(const auto target, paths::find_directory(root, to));
+  TRY(paths::remove_tree(target.number(), name));
+  if (::renameat(source->number(), name, target.number(), name) != 0)
+    return posix::failure("move " + from + "/" + name);
+  return core::ok_status();
+}
+
+// Root in a container can leave set-user-id programs and device files, which other users of the node could
+// use. Where mounts are not allowed, there are no containers either.
+Status disarm(const std::string& path) {
+  const auto armed = [&] {
+    struct statvfs mount {};
+    return ::statvfs(path.c_str(), &mount) != 0 || (~mount.f_flag & (ST_NOSUID | ST_NODEV)) != 0;
+  };
+  if (::geteuid() != 0 || !armed()) return core::ok_status();
+  const auto mounted = in_host_mounts(
+      [&]() -> Status {
+        TRY(const auto directory, paths::open_root(path));
+        TRY(paths::bind(directory.number(), directory.number(), {}, path));
+        return core::ok_status();
+      },
+      [&] { return !armed(); });
+  return !mounted.ok() && mounted.error().code == Errc::permission ? core::ok_status() : mounted;
 }
 
 }  // namespace
@@ -109,12 +138,13 @@ TaskDirs AllocDir::dirs_of(const std::string& task) const {
   return {shared, own, own + "/local", own + "/secrets", shared + "/logs", control_ + "/" + task};
 }
 
-Status AllocDir::build(const std::vector<std::string>& tasks) const {
+Status AllocDir::build(const std::vector<std::string>& tasks, Guests guests) const {
   const auto root = path_.substr(0, path_.rfind('/'));
   TRY(posix::make_directories(root, 0755));
   TRY(posix::make_directories(path_, others_may_list(root) ? 0755 : 0700));
   TRY(posix::make_directories(control_, 0700));
-  TRY(const auto alloc, posix::open_directory(path_));
+  if (guests.containers && (guests.other_users || others_may_list(path_))) TRY(disarm(path_));
+  TRY(const auto alloc, paths::open_root(path_));
   const auto owner = task_owner();
   for (const char* name : {"alloc", "alloc/data", "alloc/logs", "alloc/tmp"}) {
     TRY(make_open(alloc.number(), name, 0777, owner));
@@ -133,71 +163,69 @@ Status AllocDir::build_task(int alloc, const std::string& task, const std::optio
   TRY(make_open(alloc, task + "/local", 0777, owner));
   TRY(make_open(alloc, task + "/tmp", 01777, owner));
   // If an earlier agent has mounted it already, its owner is set.
-  if (!is_mount_point(alloc, task + "/secrets")) TRY(make_open(alloc, task + "/secrets", 0777, owner));
+  if (has_secrets_mounted(alloc, task)) return core::ok_status();
+  TRY(make_open(alloc, task + "/secrets", 0777, owner));
   return mount_secrets(alloc, task + "/secrets");
 }
 
 Status AllocDir::inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const {
-  TRY(inherit_one(previous, kShared, "data"));
-  for (const auto& task : tasks) TRY(inherit_one(previous, task, "local"));
+  const auto [above, to] = paths::split_last(path_);
+  const auto from = paths::split_last(previous.path_).second;
+  TRY(const auto root, paths::without_mounts(above));
+  TRY(move_data(root.number(), from + "/" + kShared, to + "/" + kShared, "data"));
+  for (const auto& task : tasks) TRY(move_data(root.number(), from + "/" + task, to + "/" + task, "local"));
   return core::ok_status();
 }
 
 Status AllocDir::clear_data(const std::vector<std::string>& tasks) const {
-  TRY(remove_tree(path_ + "/" + kShared + "/data"));
-  for (const auto& task : tasks) TRY(remove_tree(path_ + "/" + task + "/local"));
+  const auto clear = [&](const std::string& parent, const char* name) -> Status {
+    TRY(const auto directory, paths::find_directory({path_, parent}));
+    return paths::remove_tree(directory.number(), name);
+  };
+  TRY(clear(kShared, "data"));
+  for (const auto& task : tasks) TRY(clear(task, "local"));
   return build(tasks);
 }
 
-// If a task has replaced the directory by something else, that is left where it is.
-Status AllocDir::inherit_one(const AllocDir& previous, const std::string& parent, const char* name) const {
-  const auto old_root = posix::open_directory(previous.path_);
-  if (!old_root.ok()) return core::ok_status();
-  const auto from = posix::open_beneath(old_root->number(), parent, O_RDONLY | O_DIRECTORY);
-  struct stat info {};
-  if (!from.ok() || ::fstatat(from->number(), name, &info, AT_SYMLINK_NOFOLLOW) != 0 ||
-      !S_ISDIR(info.st_mode))
-    return core::ok_status();
-  TRY(const auto root, posix::open_directory(path_));
-  TRY(const auto to, posix::open_beneath(root.number(), parent, O_RDONLY | O_DIRECTORY));
-  TRY(remove_tree(path_ + "/" + parent + "/" + name));
-  if (::renameat(from->number(), name, to.number(), name) != 0)
-    return posix::failure("move " + previous.path_ + "/" + parent + "/" + name);
+Status AllocDir::unmount() const {
+  const auto [above, name] = paths::split_last(path_);
+  const auto root = paths::open_root(above);
+  if (!root.ok()) return root.error().code == Errc::not_found ? core::ok_status() : Status(root.error());
+  TRY(paths::unmount(root->number(), name));
+  const auto alloc = paths::find_directory(root->number(), name);
+  if (!alloc.ok()) return core::ok_status();
+  for (const auto& task : paths::list(alloc->number()))
+    if (const auto directory = paths::find_directory(alloc->number(), task); directory.ok())
+      TRY(paths::unmount(directory->number(), "secrets"));
   return core::ok_status();
 }
 
 Status AllocDir::destroy() const {
-  const auto alloc = posix::open_directory(path_);
-  if (alloc.ok()) {
-    for (const auto& task : posix::list(path_))
-      if (is_mount_point(alloc->number(), task + "/secrets") &&
-          ::umount2((path_ + "/" + task + "/secrets").c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) != 0)
-        return posix::failure("unmount " + path_ + "/" + task + "/secrets");
-  } else if (alloc.error().code != Errc::not_found) {
-    return alloc.error();
-  }
-  TRY(remove_tree(path_));
-  return remove_tree(control_);
+  TRY(remove_pins(path_));
+  TRY(unmount());
+  TRY(paths::remove_tree(path_));
+  return paths::remove_tree(control_);
 }
 
 // ---- for people ----------------------------------------------------------------------------------
 
-Result<Descriptor> AllocDir::beneath(std::string_view path, int flags) const {
-  if (is_secret(path)) return Error{Errc::denied, "Reading secret file prohibited: " + std::string(path)};
-  TRY(const auto root, posix::open_directory(path_));
-  // openat2(2) refuses meaningless flags. With O_PATH the file is not really opened, so these would have no
-  // meaning.
-  const int opening = (flags & O_PATH) != 0 ? 0 : O_NONBLOCK | O_NOCTTY;
-  auto file = posix::open_beneath(root.number(), std::string(path), flags | O_NOFOLLOW | opening);
+Result<Descriptor> AllocDir::find(std::string_view path, paths::Links links) const {
+  TRY(const auto root, paths::open_root(path_));
+  auto file = paths::find(root.number(), std::string(path), links);
+  if (file.ok() ? is_secret(root.number(), file->number())
+                : path.size() < PATH_MAX && leads_to_secrets(root.number(), std::string(path)))
+    return Error{Errc::denied, "Reading secret file prohibited: " + std::string(path)};
   if (!file.ok() && file.error().code == Errc::invalid)
     return Error{Errc::denied, "Path escapes the alloc directory"};
   return file;
 }
 
 Result<std::vector<FileInfo>> AllocDir::list(std::string_view path) const {
-  TRY(const auto directory, beneath(path, O_RDONLY | O_DIRECTORY));
+  TRY(const auto directory, find(path, paths::Links::refuse));
+  if (struct stat info{}; ::fstat(directory.number(), &info) != 0 || !S_ISDIR(info.st_mode))
+    return Error{Errc::invalid, std::string(path) + " is not a directory"};
   std::vector<FileInfo> files;
-  for (const auto& name : posix::list("/proc/self/fd/" + std::to_string(directory.number()))) {
+  for (const auto& name : paths::list(directory.number())) {
     struct stat info {};
     if (::fstatat(directory.number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) == 0)
       files.push_back(info_of(name, info));
@@ -206,7 +234,7 @@ Result<std::vector<FileInfo>> AllocDir::list(std::string_view path) const {
 }
 
 Result<FileInfo> AllocDir::stat(std::string_view path) const {
-  TRY(const auto file, beneath(path, O_PATH));
+  TRY(const auto file, find(path, paths::Links::last));
   struct stat info {};
   if (::fstat(file.number(), &info) != 0) return posix::failure("stat " + std::string(path));
   const auto slash = path.find_last_not_of('/');
@@ -215,11 +243,8 @@ Result<FileInfo> AllocDir::stat(std::string_view path) const {
 }
 
 Result<Descriptor> AllocDir::open(std::string_view path) const {
-  TRY(auto file, beneath(path, O_RDONLY));
-  struct stat info {};
-  if (::fstat(file.number(), &info) != 0 || !S_ISREG(info.st_mode))
-    return Error{Errc::invalid, std::string(path) + " is not a regular file"};
-  return file;
+  TRY(const auto file, find(path, paths::Links::refuse));
+  return paths::open_found(file.number(), O_RDONLY, std::string(path));
 }
 
 Result<core::client::DiskMeasured> measure_disk(const std::string& path) {

@@ -30,14 +30,21 @@ struct FileInfo {
   core::WallTime modified;
 };
 
+// Who uses an allocation's directory.
+struct Guests {
+  bool containers = false;
+  bool other_users = false;  // of the node, outside of a root of their own
+};
+
 class AllocDir {
  public:
   // Creates no files yet. `control_root`: directory for the agent's own files about tasks, which tasks cannot
   // see.
   AllocDir(std::string root, std::string control_root, const core::AllocId& alloc);
 
-  // Creates the directory and those of the tasks. Parts that exist already are kept.
-  core::Status build(const std::vector<std::string>& tasks) const;
+  // Creates the directory and those of the tasks. Parts that exist already are kept. A directory that both
+  // containers and other users of the node can reach is mounted nosuid and nodev.
+  core::Status build(const std::vector<std::string>& tasks, Guests guests = {}) const;
   // Takes over alloc/data and <task>/local of a previous allocation on this node that has ended. Directories
   // that no longer exist there are skipped: an earlier call has moved them. REQUIRES: build().
   core::Status inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const;
@@ -56,9 +63,9 @@ class AllocDir {
   const std::string& path() const { return path_; }
 
  private:
-  core::Status inherit_one(const AllocDir& previous, const std::string& parent, const char* name) const;
+  core::Status unmount() const;
   core::Status build_task(int alloc, const std::string& task, const std::optional<Identity>& owner) const;
-  core::Result<net::uv::Descriptor> beneath(std::string_view path, int flags) const;
+  core::Result<net::uv::Descriptor> find(std::string_view path, paths::Links links) const;
 
   std::string path_;
   std::string control_;

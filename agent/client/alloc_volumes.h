@@ -15,6 +15,7 @@ namespace agent::client {
 struct MountedVolume {
   std::string path;  // on the node
   bool read_only = false;
+  std::string trusted = {};  // the beginning of `path` that no task can change
 };
 using MountedVolumes = std::map<std::string, MountedVolume>;  // as the group calls them
 

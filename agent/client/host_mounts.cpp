@@ -9,6 +9,7 @@
 
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/posix.h"
+#include "agent/client/paths/mounts.h"
 
 namespace agent::client {
 namespace {
@@ -42,7 +43,7 @@ struct MountPoint {
 
 // Device and inode of the directory. They change when something is mounted on it.
 core::Result<struct stat> identity(const MountPoint& place) {
-  TRY(const auto directory, posix::open_beneath(place.root, place.path, O_PATH | O_DIRECTORY));
+  TRY(const auto directory, paths::find_directory(place.root, place.path));
   struct stat info {};
   if (::fstat(directory.number(), &info) != 0) return posix::failure("stat " + place.path);
   return info;
@@ -51,26 +52,17 @@ core::Result<struct stat> identity(const MountPoint& place) {
 bool same(const struct stat& a, const struct stat& b) { return a.st_dev == b.st_dev && a.st_ino == b.st_ino; }
 
 Status mount_here(const MountPoint& place, unsigned long flags, const char* options) {
-  TRY(const auto directory, posix::open_beneath(place.root, place.path, O_PATH | O_DIRECTORY));
-  const auto target = "/proc/self/fd/" + std::to_string(directory.number());
-  if (::mount("nomad-secrets", target.c_str(), "tmpfs", flags, options) != 0)
-    return posix::failure("mount " + place.path);
-  return core::ok_status();
-}
-
-// The absolute path of the directory.
-std::string absolute(const MountPoint& place) {
-  char text[4096];
-  const auto n = ::readlink(("/proc/self/fd/" + std::to_string(place.root)).c_str(), text, sizeof text);
-  return (n > 0 ? std::string(text, static_cast<std::size_t>(n)) : "") + "/" + place.path;
+  TRY(const auto directory, paths::find_directory(place.root, place.path));
+  return paths::mount_new(directory.number(), "nomad-secrets", "tmpfs", flags, options, place.path);
 }
 
 // Returns false if the mount did not propagate to our namespace; then it must be made there instead.
 core::Result<bool> mount_on_host(const MountPoint& place, unsigned long flags, const char* options) {
-  const auto path = absolute(place);
+  TRY(const auto root_path, paths::real_path(place.root));
+  const auto path = root_path + "/" + place.path;
   TRY(const auto before, identity(place));
   TRY(on_host([&]() -> Status {
-    TRY(const auto root, posix::open_directory("/"));
+    TRY(const auto root, paths::open_root("/"));
     const MountPoint there{root.number(), path};
     TRY(const auto found, identity(there));
     // If the agent is in a container that shares the host's process list, the path may be another directory
@@ -82,8 +74,9 @@ core::Result<bool> mount_on_host(const MountPoint& place, unsigned long flags, c
   if (!same(before, after)) return true;
   // The mount did not propagate to our namespace, so remove it.
   TRY(on_host([&]() -> Status {
-    if (::umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) != 0) return posix::failure("unmount " + path);
-    return core::ok_status();
+    const auto [above, name] = paths::split_last(path);
+    TRY(const auto parent, paths::find_exact(above));
+    return paths::unmount(parent.number(), name);
   }));
   return false;
 }

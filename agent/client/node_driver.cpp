@@ -323,10 +323,10 @@ void NodeDriver::tell_exit(cc::TaskExited exited) {
   const auto placed = alloc(exited.task.alloc);
   if (!placed || exited.result.exit_code != 0 || !may_have_result(*placed)) return tell(std::move(exited));
   const auto submitted = disk_.submit(
-      [exited, local = directory(placed->id).dirs_of(exited.task.task).local,
+      [exited, dirs = directory(placed->id).dirs_of(exited.task.task),
        now = loop_.wall()]() -> core::Result<cc::TaskExited> {
         auto out = exited;
-        out.passed_on = read_result(local, now);
+        out.passed_on = read_result(dirs.place(dirs.local), now);
         return out;
       },
       lifetime_.guard(

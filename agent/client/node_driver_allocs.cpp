@@ -18,8 +18,13 @@ AllocDir NodeDriver::directory(const core::AllocId& id) const {
 void NodeDriver::on(cc::PrepareAlloc& action) {
   std::vector<std::string> tasks;
   const auto* group = action.alloc->job->group(action.alloc->task_group);
+  Guests guests;
   if (group != nullptr)
-    for (const auto& task : group->tasks) tasks.push_back(task.name);
+    for (const auto& task : group->tasks) {
+      tasks.push_back(task.name);
+      guests.containers |= task.driver == "docker" || task.driver == "podman";
+      guests.other_users |= task.driver == "raw_exec" && !task.user.empty();
+    }
   const auto& before = *action.alloc->previous_allocation;
   const bool here = action.inherits && client_.alloc(before) != nullptr;
   const bool elsewhere = action.inherits && !here && group->ephemeral_disk->migrate;
@@ -29,8 +34,8 @@ void NodeDriver::on(cc::PrepareAlloc& action) {
   });
   const auto submitted = disk_.submit(
       [directory = this->directory(action.alloc->id), previous = this->directory(before),
-       alloc = action.alloc, tasks, here]() -> core::Status {
-        TRY(directory.build(tasks));
+       alloc = action.alloc, tasks, guests, here]() -> core::Status {
+        TRY(directory.build(tasks, guests));
         if (here) TRY(directory.inherit(previous, tasks));
         return put_payload(directory, *alloc);
       },

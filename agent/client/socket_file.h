@@ -17,9 +17,8 @@ namespace agent::client {
 class SocketFile {
  public:
   // Replaces a file of this name, which an earlier agent has left. `owner`: who may connect.
-  static core::Result<SocketFile> open(net::uv::Loop& loop, const std::string& directory,
-                                       const std::string& name, const Owner& owner,
-                                       net::uv::UnixListener::OnConnection on_connection);
+  static core::Result<SocketFile> open(net::uv::Loop& loop, const Place& directory, const std::string& name,
+                                       const Owner& owner, net::uv::UnixListener::OnConnection on_connection);
 
  private:
   SocketFile(net::uv::Descriptor directory, net::uv::UnixListener listener)

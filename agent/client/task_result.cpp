@@ -14,8 +14,8 @@ constexpr const char* kFile = "result.env";
 // It is stored in the log and in the state, with each report of the allocation.
 constexpr std::size_t kBytesMax = 4096;
 
-core::Result<std::map<std::string, std::string>> values_in(const std::string& local_dir) {
-  TRY(const auto text, read_from({.root = local_dir, .path = kFile}));
+core::Result<std::map<std::string, std::string>> values_in(const paths::Place& local) {
+  TRY(const auto text, read_from({.root = local.root, .path = local.path + "/" + kFile}));
   if (text.size() > kBytesMax)
     return core::invalid("it has more than " + std::to_string(kBytesMax) + " bytes");
   return parse_env_file(text);
@@ -27,8 +27,8 @@ bool may_have_result(const core::model::Allocation& alloc) {
   return alloc.job && !alloc.job->parent_id.empty() && alloc.job->ends();
 }
 
-std::optional<core::model::TaskEvent> read_result(const std::string& local_dir, core::WallTime now) {
-  const auto values = values_in(local_dir);
+std::optional<core::model::TaskEvent> read_result(const paths::Place& local, core::WallTime now) {
+  const auto values = values_in(local);
   if (!values.ok() && values.error().code == core::Errc::not_found) return std::nullopt;
   if (!values.ok())
     return core::client::events::remark(

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/client/paths/beneath.h"
 #include "core/model/alloc.h"
 
 namespace agent::client {
@@ -15,6 +16,6 @@ bool may_have_result(const core::model::Allocation& alloc);
 
 // The task event that holds the result, or says why the file is of no use; nullopt if there is no file.
 // Blocking; call on a worker.
-std::optional<core::model::TaskEvent> read_result(const std::string& local_dir, core::WallTime now);
+std::optional<core::model::TaskEvent> read_result(const paths::Place& local, core::WallTime now);
 
 }  // namespace agent::client

@@ -67,7 +67,7 @@ void TaskSockets::look_at(const core::AllocId& id) {
 core::Status TaskSockets::open(const core::client::TaskId& id, const core::model::Task& task,
                                const TaskDirs& dirs) {
   if (sockets_.contains(id)) return core::ok_status();
-  TRY(auto socket, SocketFile::open(loop_, dirs.secrets, kApiSocket, socket_owner(task),
+  TRY(auto socket, SocketFile::open(loop_, dirs.place(dirs.secrets), kApiSocket, socket_owner(task),
                                     [this, alloc = id.alloc](net::uv::Stream stream) {
                                       if (answer_) answer_(alloc, std::move(stream));
                                     }));

@@ -16,6 +16,7 @@
 #include "agent/addresses/host.h"
 #include "agent/client/host_use.h"
 #include "core/base/fields.h"
+#include "core/base/url_login.h"
 
 namespace agent::http {
 namespace {
@@ -70,8 +71,9 @@ std::map<std::string, std::string> shown_environment() {
     const std::string_view text(*entry);
     const auto equals = std::min(text.find('='), text.size());
     const auto name = text.substr(0, equals);
-    out[std::string(name)] =
-        is_harmless(name) ? text.substr(std::min(equals + 1, text.size())) : "<redacted>";
+    out[std::string(name)] = is_harmless(name)
+                                 ? core::without_logins(text.substr(std::min(equals + 1, text.size())))
+                                 : "<redacted>";
   }
   return out;
 }

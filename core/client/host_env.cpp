@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "core/base/url_login.h"
+
 namespace core::client {
 namespace {
 
@@ -46,6 +48,11 @@ constexpr string_view kCredentialWords[] = {
 constexpr string_view kCredentials[] = {
     "PGPASSWORD", "PGPASSFILE", "KRB5CCNAME", "XAUTHORITY", "DBUS_SESSION_BUS_ADDRESS", "GPG_AGENT_INFO"};
 
+// The agent's own tokens, which no list of an operator lets through.
+constexpr string_view kAgentsTokens[] = {"CONSUL_HTTP_TOKEN", "CONSUL_HTTP_TOKEN_FILE",
+                                         "CONSUL_HTTP_AUTH",  "CONSUL_TOKEN",
+                                         "VAULT_TOKEN",       "ATLAS_TOKEN"};
+
 template <std::size_t N>
 bool among(const string_view (&list)[N], string_view word) {
   return std::find(std::begin(list), std::end(list), word) != std::end(list);
@@ -79,9 +86,10 @@ std::map<std::string, std::string> host_env(const char* const* environment,
     const auto equals = entry.find('=');
     if (equals == string_view::npos) continue;
     const auto name = entry.substr(0, equals);
-    if (concerns_the_agent(name) || (denied ? denied->contains(std::string(name)) : names_a_credential(name)))
-      continue;
-    out.emplace(name, entry.substr(equals + 1));
+    const auto value = entry.substr(equals + 1);
+    const bool withheld = denied ? denied->contains(std::string(name))
+                                 : names_a_credential(name) || without_logins(value) != value;
+    if (!withheld && !concerns_the_agent(name) && !among(kAgentsTokens, name)) out.emplace(name, value);
   }
   return out;
 }

@@ -17,7 +17,8 @@ bool concerns_the_agent(std::string_view name);
 bool names_a_credential(std::string_view name);
 
 // `environment`: "KEY=value", ended by null, as environ(7). `denied`: names that an operator withholds
-// instead of what names_a_credential().
+// instead of what names_a_credential() and values with a login in a URL. The agent's tokens for Consul and
+// Vault are always withheld.
 std::map<std::string, std::string> host_env(const char* const* environment,
                                             const std::optional<std::set<std::string>>& denied);
 

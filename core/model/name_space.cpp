@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/json.h"
 #include "core/model/pool_settings.h"
 
 namespace core::model {
@@ -27,6 +28,23 @@ bool lists(const Names& names, const std::string& name) {
 void note_barred(const std::string& used, const Names& enabled, const Names& disabled, Names& barred) {
   const bool may = !lists(disabled, used) && (enabled.empty() || lists(enabled, used));
   if (!may && !lists(barred, used)) barred.push_back(used);
+}
+
+// A container's network_mode replaces the network of its group. Another container's network, or a mode that
+// only the node can fill in, may be the host's. The engine's other networks are barred only by name.
+void note_container_mode(const Task& task, const NamespaceCapabilities& rules, Names& barred) {
+  const auto given = task.config.find("network_mode");
+  if ((task.driver != "docker" && task.driver != "podman") || given == task.config.end()) return;
+  const auto document = json::parse(given->second.text);
+  if (!document.ok() || document->root().kind() != json::Kind::string) return;  // the driver refuses it
+  const std::string mode(document->root().string());
+  const bool open = mode.find("${") != std::string::npos;
+  const bool of_host = mode == "host" || mode.starts_with("container:") || mode.starts_with("ns:") || open;
+  Names found;
+  if (of_host) note_barred("host", rules.enabled_network_modes, rules.disabled_network_modes, found);
+  note_barred(mode == "default" ? "bridge" : mode, {}, rules.disabled_network_modes, found);
+  if ((!found.empty() || (open && !rules.disabled_network_modes.empty())) && !lists(barred, mode))
+    barred.push_back(mode);
 }
 
 // An error with Nomad's text if the job uses something that the namespace does not allow.
@@ -63,16 +81,19 @@ Status check_place(const Job& job, const std::optional<Namespace>& ns) {
                  "job " + quoted(job.id.text) + " is in nonexistent namespace " + quoted(job.ns)};
   if (!ns || !ns->capabilities) return Unit{};
   const auto& rules = ns->capabilities;
-  Names drivers, modes;
+  Names drivers, modes, container_modes;
   for (const auto& group : job.groups) {
-    for (const auto& task : group.tasks)
+    for (const auto& task : group.tasks) {
       note_barred(task.driver, rules->enabled_drivers, rules->disabled_drivers, drivers);
+      note_container_mode(task, *rules, container_modes);
+    }
     for (const auto& network : group.networks)
       note_barred(network.mode.empty() ? "host" : network.mode, rules->enabled_network_modes,
                   rules->disabled_network_modes, modes);
   }
   TRY(refuse_barred(drivers, "task driver", job.ns));
-  return refuse_barred(modes, "group network mode", job.ns);
+  TRY(refuse_barred(modes, "group network mode", job.ns));
+  return refuse_barred(container_modes, "task network_mode", job.ns);
 }
 
 Namespace default_namespace() {

@@ -2,6 +2,7 @@
 #include "core/model/warnings.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "core/model/connect.h"
 #include "core/model/service.h"
@@ -109,6 +110,8 @@ void check_task(const Task& task, const Job& job, const Notes& notes) {
             "scaling has no effect by itself: it is for a program that reads /v1/scaling/policies");
   notes.add(!task.kind.empty() && !task.kind.starts_with("connect-proxy:"), "kind has no effect");
   for (const auto& wanted : task.templates) {
+    notes.add((std::strtoul(wanted.perms.c_str(), nullptr, 8) & 06000) != 0,
+              "template perms: the set-user-id and set-group-id bits have no effect");
     notes.add(wanted.vault_grace != Duration{}, "template vault_grace has no effect");
     notes.add(wanted.change_script && wanted.change_mode != "script",
               "template change_script has no effect without change_mode = \"script\"");

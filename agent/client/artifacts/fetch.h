@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Fetches one artifact and puts it into its destination.
+// Fetches one artifact into a work directory, from which deliver.h takes it.
 #pragma once
 
 #include <string>
@@ -10,15 +10,20 @@
 
 namespace agent::client {
 
+// What fetch() leaves in the work directory: one of these directories.
+inline constexpr const char* kFetchedTree = "content";  // an archive, a repository or a directory
+inline constexpr const char* kFetchedFile = "single";   // one file
+
 struct FetchPlace {
-  int base = -1;            // directory that contains the destination
-  std::string work;         // absolute path of an empty directory on the same file system
-  std::string destination;  // relative to the base
-  int local = -1;           // for a source on this node: the open file or directory
+  int work = -1;          // an empty directory
+  std::string work_path;  // its absolute path
+  int local = -1;         // for a source on this node: the file or directory
 };
 
-// Call in the directory `work`, after all rights except the task's were dropped. Errc::unavailable, timeout,
-// io and no_space: a retry may succeed.
+bool is_on_node(const core::model::ArtifactSource& source);
+
+// Call after all rights were dropped; it changes the working directory. Errc::unavailable, timeout, io and
+// no_space: a retry may succeed.
 core::Status fetch(const core::model::Artifact& artifact, const core::model::ArtifactSource& source,
                    const FetchPlace& place, const FetchLimits& limits);
 

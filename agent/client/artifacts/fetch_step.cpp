@@ -9,9 +9,11 @@
 #include <set>
 #include <utility>
 
+#include "agent/client/artifacts/fetch.h"
 #include "agent/client/drivers/users.h"
 #include "agent/client/executor/posix.h"
 #include "core/base/digest.h"
+#include "core/base/url_login.h"
 #include "core/client/task_events.h"
 #include "core/model/artifact_source.h"
 #include "net/uv/pipe.h"
@@ -47,6 +49,14 @@ core::model::Artifact replaced(const core::model::Artifact& artifact, const core
   return out;
 }
 
+// Files of the node are read by a user that owns nothing: as nobody, the process could read what other tasks
+// have written. Downloads need a user with an entry, for ssh.
+Result<Identity> fetcher_of(const core::model::ArtifactSource& source) {
+  constexpr std::uint32_t kStranger = 65529;  // Debian reserves the number
+  if (is_on_node(source)) return Identity{kStranger, kStranger, {}};
+  return find_user("nobody");
+}
+
 // The owner of the fetched files.
 Result<std::optional<Identity>> owner_of(const TaskSpec& spec, const core::model::Artifact& artifact) {
   if (::geteuid() != 0) return std::optional<Identity>();
@@ -76,7 +86,8 @@ std::string mark_of(const core::model::Artifact& artifact) {
   return core::to_hex(core::digest({core::to_json(artifact)}));
 }
 
-SetupFailure failure_of(const std::string& why, bool again, core::WallTime at) {
+SetupFailure failure_of(const std::string& text, bool again, core::WallTime at) {
+  const auto why = core::without_logins(text);
   return {.error = {Errc::unavailable, why},
           .recoverable = again,
           .event = core::client::events::artifact_failed(why, at)};
@@ -131,9 +142,15 @@ class FetchStep final : public SetupStep {
                        .hidden = options_.hidden,
                        .uid = {},
                        .gid = {},
+                       .owner_uid = {},
+                       .owner_gid = {},
                        .limits = limits_for(source.getter, options_.limits)};
       if (options_.isolate) order.isolated_root = control_dir_ + "/root";
-      if (owner) order.uid = owner->uid, order.gid = owner->gid;
+      if (owner) {
+        TRY(const auto fetcher, fetcher_of(source));
+        order.uid = fetcher.uid, order.gid = fetcher.gid;
+        order.owner_uid = owner->uid, order.owner_gid = owner->gid;
+      }
       orders_.push_back({std::move(order), std::move(mark), source.file_name()});
     }
     return core::ok_status();

@@ -17,7 +17,9 @@
 #include "agent/client/artifacts/authorities.h"
 #include "agent/client/artifacts/http.h"
 #include "agent/client/executor/posix.h"
+#include "agent/client/paths/beneath.h"
 #include "core/base/base64.h"
+#include "core/base/url_login.h"
 
 namespace agent::client {
 namespace {
@@ -58,6 +60,12 @@ std::string reason(std::string_view text) {
   return why.empty() ? last : why;
 }
 
+// Git would take the first "@" for the end of the login.
+std::string encoded(std::string text) {
+  for (auto at = text.find('@'); at != std::string::npos; at = text.find('@', at)) text.replace(at, 1, "%40");
+  return text;
+}
+
 class Git {
  public:
   Git(std::string home, bool insecure) : home_(std::move(home)) {
@@ -91,6 +99,26 @@ class Git {
     }
     environment_.push_back("GIT_SSH_COMMAND=" + ssh);
     return core::ok_status();
+  }
+
+  // Returns the URL without its login: every user of the node can read the arguments of git and its helpers.
+  // Git gets the login from a credential helper instead, for that host only.
+  Result<std::string> take_login(const std::string& url) {
+    const auto login = core::split_login(url);
+    if (login.url == url) return url;
+    if (!url.starts_with("http://") && !url.starts_with("https://")) {
+      if (login.password.empty()) return url;  // ssh needs the user's name
+      return Error{Errc::invalid,
+                   "only http and https take a password in the URL; ssh takes the option sshkey"};
+    }
+    const auto host = login.url.substr(0, login.url.find('/', login.url.find("://") + 3));
+    environment_.insert(environment_.end(),
+                        {"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=credential." + host + ".helper",
+                         "GIT_CONFIG_VALUE_0=store --file='" + home_ + "/login'"});
+    TRY(write("login", std::string(host).insert(host.find("://") + 3,
+                                                encoded(login.user) + ":" + encoded(login.password) + "@") +
+                           "\n"));
+    return login.url;
   }
 
   Status run(std::vector<std::string> args) {
@@ -140,7 +168,8 @@ class Git {
   }
 
   Status write(const std::string& name, std::string_view text) const {
-    return posix::replace_file(home_, name, text, false);
+    TRY(const auto home, paths::open_root(home_));
+    return paths::replace_file(home.number(), name, text, {.mode = 0600, .uid = {}, .gid = {}});
   }
 
   std::string home_;
@@ -163,11 +192,12 @@ Status clone(const core::model::ArtifactSource& source, const std::string& name,
     return Error{Errc::invalid, "depth " + core::quoted(depth) + " is no number"};
   Git git(home, insecure);
   TRY(git.prepare(source.option("sshkey")));
+  TRY(const auto url, git.take_login(source.url));
   std::vector<std::string> args = {"clone", "--quiet"};
   const bool shallow = !depth.empty() && depth != "0";
   if (shallow) args.insert(args.end(), {"--depth", depth});
   if (shallow && !ref.empty()) args.insert(args.end(), {"--branch", ref});
-  args.insert(args.end(), {"--", source.url, name});
+  args.insert(args.end(), {"--", url, name});
   TRY(git.run(args));
   if (!shallow && !ref.empty()) TRY(git.run({"-C", name, "checkout", "--quiet", ref, "--"}));
   return git.run({"-C", name, "submodule", "--quiet", "update", "--init", "--recursive"});

@@ -13,9 +13,6 @@
 
 namespace agent::client {
 
-inline constexpr const char* kTaskRoot = "/task";     // the task's directory in an isolated process
-inline constexpr const char* kSharedRoot = "/alloc";  // the group's shared directory there
-
 struct FetchLimits {
   core::Duration time = std::chrono::minutes(30);  // for each artifact; 0: no limit
   std::uint64_t bytes = 100'000'000'000;           // downloaded or copied
@@ -36,7 +33,8 @@ struct FetchOrder {
   std::string task_dir, shared_dir;       // paths on the host
   std::string isolated_root;              // empty directory for the process's root; empty: no isolation
   std::vector<std::string> hidden;        // files below these directories cannot be artifacts
-  std::optional<std::uint32_t> uid, gid;  // the user to run as
+  std::optional<std::uint32_t> uid, gid;  // the user that fetches; never one that the job chose
+  std::optional<std::uint32_t> owner_uid, owner_gid;  // of the fetched files
   FetchLimits limits;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -47,6 +45,8 @@ struct FetchOrder {
     visit("Hidden", &FetchOrder::hidden);
     visit("UID", &FetchOrder::uid);
     visit("GID", &FetchOrder::gid);
+    visit("OwnerUID", &FetchOrder::owner_uid);
+    visit("OwnerGID", &FetchOrder::owner_gid);
     visit("Limits", &FetchOrder::limits);
   }
 };

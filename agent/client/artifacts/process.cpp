@@ -12,18 +12,19 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
-#include <climits>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 
 #include "agent/client/artifacts/authorities.h"
+#include "agent/client/artifacts/deliver.h"
 #include "agent/client/artifacts/fetch.h"
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/posix.h"
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/node_file.h"
+#include "agent/client/paths/remove_tree.h"
 
 namespace agent::client {
 namespace {
@@ -35,7 +36,8 @@ using core::Status;
 using core::model::Getter;
 using posix::Descriptor;
 
-constexpr const char* kWork = "/tmp/.artifact";
+constexpr const char* kWork = ".artifact";        // in the directory tmp
+constexpr const char* kWorkInRoot = "/artifact";  // the same in the isolated root
 // Directories that the process needs for programs, libraries, name resolution and certificates.
 constexpr const char* kSystem[] = {
     "/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf", "/run/systemd/resolve", "/sbin", "/usr"};
@@ -57,26 +59,24 @@ bool is_below(const std::string& path, const std::string& directory) {
   return (path + "/").starts_with(directory + "/");
 }
 
-// Opens a path on this node with the rights of the task's user. Directories of the agent and of other tasks
-// are refused.
-Result<Descriptor> open_local(const std::string& path, const FetchOrder& order) {
+// Finds a path on this node with the rights of the fetching user. Files and directories of the agent and of
+// other tasks are refused.
+Result<Descriptor> find_local(const std::string& path, const FetchOrder& order) {
   if (order.uid) {
     if (::setgroups(0, nullptr) != 0) return posix::failure("setgroups");
     ::setfsgid(*order.gid);
     ::setfsuid(*order.uid);
   }
-  Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY));
-  const auto opened = file.number() < 0 ? Status(posix::failure("open " + path)) : core::ok_status();
+  auto file = paths::find_on_node(path);
   if (order.uid) {
     ::setfsuid(0);
     ::setfsgid(0);
   }
-  TRY(opened);
-  char real[PATH_MAX] = "";
-  if (::readlink(("/proc/self/fd/" + std::to_string(file.number())).c_str(), real, sizeof real - 1) < 0)
-    return posix::failure("readlink");
+  if (!file.ok()) return file;
   for (const auto& hidden : order.hidden)
-    if (is_below(real, hidden) || is_below(hidden, real))
+    if (const auto own = paths::find({hidden, ""});
+        own.ok() &&
+        (paths::is_inside(file->number(), own->number()) || paths::is_inside(own->number(), file->number())))
       return Error{Errc::denied, path + " is the agent's own"};
   return file;
 }
@@ -88,92 +88,99 @@ class Worker {
 
   Status run() {
     TRY(const auto source, core::model::parse_artifact_source(artifact_.source, artifact_.options));
-    const bool shared = is_below(artifact_.destination, order_.shared_dir);
-    base_ = shared ? order_.shared_dir : order_.task_dir;
-    if (!is_below(artifact_.destination, base_))
+    const auto& within =
+        is_below(artifact_.destination, order_.shared_dir) ? order_.shared_dir : order_.task_dir;
+    if (!is_below(artifact_.destination, within))
       return Error{Errc::denied, "its destination is outside of the task's directory"};
-    TRY(remove_tree(base_ + kWork));
-    TRY(make_work());
+    const auto [alloc, name] = paths::split_last(within);
+    TRY(const auto base, paths::find_directory({alloc, name}));
+    TRY(const auto tmp, paths::make_directory(base.number(), "tmp", {.mode = 01777, .uid = {}, .gid = {}}));
+    TRY(paths::remove_tree(tmp.number(), kWork));
+    TRY(const auto work,
+        paths::make_directory(tmp.number(), kWork, {.mode = 0700, .uid = order_.uid, .gid = order_.gid}));
+    auto done = fetch_in_time(source, work.number());
+    if (done.ok()) {
+      const auto destination = paths::place_below(within, artifact_.destination).path;
+      done = deliver({.work = work.number(),
+                      .part = source.subdir,
+                      .mode = artifact_.mode,
+                      .base = base.number(),
+                      .destination = destination},
+                     order_);
+    }
+    (void)paths::remove_tree(tmp.number(), kWork);
+    if (!order_.isolated_root.empty()) (void)paths::remove_tree(order_.isolated_root);
+    return done;
+  }
+
+ private:
+  Status fetch_in_time(const core::model::ArtifactSource& source, int work) const {
     const auto begun = std::chrono::steady_clock::now();
-    const auto done = in_child([&]() -> Status { return work(source, shared); });
-    (void)remove_tree(base_ + kWork);
-    if (!order_.isolated_root.empty()) (void)remove_tree(order_.isolated_root);
+    const auto done = in_child([&] { return fetch_without_rights(source, work); });
     const bool limited = order_.limits.time > core::Duration::zero();
     if (!done.ok() && limited && std::chrono::steady_clock::now() - begun >= order_.limits.time)
       return Error{Errc::timeout, "it was not there within " + core::format_duration(order_.limits.time)};
     return done;
   }
 
- private:
-  Status make_work() const {
-    TRY(const auto base, posix::open_directory(base_));
-    TRY(posix::make_beneath(base.number(), kWork, 0700));
-    TRY(const auto work, posix::open_beneath(base.number(), kWork, O_RDONLY | O_DIRECTORY));
-    if (order_.uid && ::fchown(work.number(), *order_.uid, *order_.gid) != 0) return posix::failure("chown");
-    return core::ok_status();
-  }
-
   // Runs in the child process.
-  Status work(const core::model::ArtifactSource& source, bool shared) {
+  Status fetch_without_rights(const core::model::ArtifactSource& source, int work) const {
     const int parent = ::getppid();
-    FetchPlace place;
-    place.destination =
-        artifact_.destination.substr(std::min(base_.size() + 1, artifact_.destination.size()));
-    if (place.destination.empty()) place.destination = ".";
-    Descriptor local(-1);
-    const bool on_node = source.url.starts_with('/') || source.url.starts_with("file://");
-    const auto path = source.url.starts_with("file://") ? source.url.substr(7) : source.url;
-    if (on_node) {
-      TRY(local, open_local(path, order_));
+    FetchPlace place{.work = work, .work_path = {}, .local = -1};
+    TRY(place.work_path, paths::real_path(work));
+    Descriptor local(-1), work_inside(-1);
+    std::vector<Bind> binds;
+    if (is_on_node(source)) {
+      const auto path = source.url.starts_with("file://") ? source.url.substr(7) : source.url;
+      TRY(local, find_local(path, order_));
+      place.local = local.number();
+      if (source.getter == Getter::git) {
+        TRY(const auto repository, paths::real_path(local.number()));
+        binds.push_back({.from = repository, .to = path, .exact = true, .devices = false});
+      }
     }
-    place.local = local.number();
     if (!order_.isolated_root.empty()) {
-      TRY(enter(source.getter == Getter::git && on_node ? path : ""));
-      base_ = shared ? kSharedRoot : kTaskRoot;
+      binds.push_back(
+          {.from = place.work_path, .to = kWorkInRoot, .read_only = false, .exact = true, .devices = false});
+      TRY(enter(binds));
+      TRY(work_inside, paths::open_root(kWorkInRoot));
+      place.work = work_inside.number();
+      place.work_path = kWorkInRoot;
     }
-    place.work = base_ + kWork;
-    TRY(const auto base, posix::open_directory(base_));
-    place.base = base.number();
-    TRY(const auto work, posix::open_beneath(place.base, kWork, O_RDONLY | O_DIRECTORY));
-    if (::fchdir(work.number()) != 0) return posix::failure("chdir");
     TRY(give_up_rights(parent));
     return fetch(artifact_, source, place, order_.limits);
   }
 
   // Certificate authorities and a repository on this node must be visible in the isolated root under their
   // own paths.
-  Status enter(const std::string& repository) const {
-    Isolation isolation{.root = order_.isolated_root, .binds = {}};
+  Status enter(const std::vector<Bind>& more) const {
+    Isolation isolation;
+    TRY(posix::make_directories(order_.isolated_root, 0755));
+    TRY(isolation.root, paths::exact_path({order_.isolated_root, ""}));
     for (const char* each : kSystem) isolation.binds.push_back({each, each, true});
-    isolation.binds.push_back({order_.task_dir, kTaskRoot, false});
-    isolation.binds.push_back({order_.shared_dir, kSharedRoot, false});
     for (const char* variable : {kAuthorityDirectory, kAuthorityFile}) {
       const auto path = authorities(variable);
       const auto has_it = [&](const Bind& bind) { return is_below(path, bind.to); };
-      char real[PATH_MAX] = "";
-      if (std::none_of(isolation.binds.begin(), isolation.binds.end(), has_it) &&
-          ::realpath(path.c_str(), real) != nullptr)
-        isolation.binds.push_back({real, path, true});
+      const auto real = paths::exact_path({path, ""});
+      if (std::none_of(isolation.binds.begin(), isolation.binds.end(), has_it) && real.ok())
+        isolation.binds.push_back({*real, path, true});
     }
-    if (!repository.empty()) isolation.binds.push_back({repository, repository, true});
-    TRY(posix::make_directories(isolation.root, 0755));
+    isolation.binds.insert(isolation.binds.end(), more.begin(), more.end());
     return enter_root(isolation);
   }
 
   Status give_up_rights(int parent) const {
     if (::geteuid() == 0) TRY(bound_capabilities(0));
     if (order_.uid) TRY(become({*order_.uid, *order_.gid, {}}));
-    if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return posix::failure("give up new rights");
+    TRY(forbid_new_privileges());
     ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
     if (::getppid() != parent) return Error{Errc::unavailable, "it is not wanted any more"};
-    ::umask(022);
     ::alarm(static_cast<unsigned>(std::chrono::ceil<std::chrono::seconds>(order_.limits.time).count()));
     return core::ok_status();
   }
 
   const FetchOrder& order_;
   const core::model::Artifact& artifact_;
-  std::string base_;
 };
 
 bool passing(Errc code) {
@@ -194,6 +201,7 @@ int artifacts_main() {
   ::signal(SIGPIPE, SIG_IGN);
   shed_privileged_treatment();
   leave_keyring();
+  ::umask(022);
   const auto order = read_order();
   if (!order.ok()) {
     std::fputs("nomad artifacts is started by the agent, not by hand\n", stderr);

@@ -2,8 +2,8 @@
 // `nomad artifacts`: the process that fetches a task's artifacts. The agent writes a FetchOrder to its stdin
 // and reads one FetchWord per line from its stdout.
 //
-// For each artifact it forks a child that drops all rights and does the work. Afterwards the child's
-// directory is removed:
+// For each artifact it forks a child that drops all rights and fetches it. Then it moves the result to
+// the destination, and removes the child's directory:
 //   <task>/tmp/.artifact   for downloading and unpacking, on the file system of the destination
 #pragma once
 

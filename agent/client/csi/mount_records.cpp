@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/csi/mount_records.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <cstdio>
 
 #include "agent/client/executor/posix.h"
+#include "agent/client/paths/beneath.h"
 
 namespace agent::client::csi {
 namespace {
@@ -16,6 +18,14 @@ std::string parent_of(const std::string& path) { return path.substr(0, path.rfin
 
 std::string folder_of(const Places& places, const MountRecord& record) {
   return places.records() + "/" + file_name(record.alloc.text);
+}
+
+// `or_file`: the target of a block device is a file.
+bool remove_empty(const paths::Place& place, bool or_file) {
+  const auto [above, name] = paths::split_last(place.path);
+  const auto parent = paths::find_directory({place.root, above});
+  return parent.ok() && (::unlinkat(parent->number(), name.c_str(), AT_REMOVEDIR) == 0 ||
+                         (or_file && ::unlinkat(parent->number(), name.c_str(), 0) == 0));
 }
 
 }  // namespace
@@ -33,8 +43,15 @@ std::string staging_of(const Places& places, const MountRecord& record) {
 // pass through them.
 core::Status put_record(const Places& places, const MountRecord& record) {
   if (record.claimed()) {
-    TRY(posix::make_directories(parent_of(target_of(places, record)), kPassable));
-    if (record.staged_first) TRY(posix::make_directories(staging_of(places, record), kPassable));
+    const auto mounts = places.mounts_of(record.plugin_id);
+    TRY(posix::make_directories(mounts, kPassable));
+    TRY(const auto root, paths::open_root(mounts));  // the plugin's task can change what is below
+    const paths::Owner passable{.mode = kPassable, .uid = {}, .gid = {}};
+    TRY(paths::make_directory(
+        root.number(), parent_of(target_path(record.alloc.text, record.volume_id, record.use)), passable));
+    if (record.staged_first)
+      TRY(paths::make_directory(root.number(), staging_path(record.ns, record.volume_id, record.use),
+                                passable));
   }
   const auto folder = folder_of(places, record);
   TRY(posix::make_directories(folder, kOnlyAgent));
@@ -44,12 +61,13 @@ core::Status put_record(const Places& places, const MountRecord& record) {
 // Removes only empty directories: if something is still mounted, its data must not be deleted.
 core::Status remove_record(const Places& places, const MountRecord& record, bool last) {
   if (record.claimed()) {
-    const auto target = target_of(places, record);
-    (void)std::remove(target.c_str());
-    for (auto above = parent_of(target); above.size() > places.mounts_of(record.plugin_id).size();
-         above = parent_of(above))
-      if (::rmdir(above.c_str()) != 0) break;
-    if (record.staged_first && last) (void)::rmdir(staging_of(places, record).c_str());
+    const auto mounts = places.mounts_of(record.plugin_id);
+    auto path = target_path(record.alloc.text, record.volume_id, record.use);
+    (void)remove_empty({mounts, path}, true);
+    while ((path = paths::split_last(path).first) != "." && remove_empty({mounts, path}, false)) {
+    }
+    if (record.staged_first && last)
+      (void)remove_empty({mounts, staging_path(record.ns, record.volume_id, record.use)}, false);
   }
   const auto folder = folder_of(places, record), file = folder + "/" + file_name(record.name);
   if (::unlink(file.c_str()) != 0 && posix::exists(file)) return posix::failure("remove " + file);

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "agent/client/executor/posix.h"
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/remove_tree.h"
 
 namespace agent::client::csi {
 namespace {
@@ -151,7 +151,7 @@ void PluginRole::clean_up() {
   on_disk(
       [known = std::move(known), all = places_.plugins()]() -> core::Status {
         for (const auto& name : posix::list(all))
-          if (!known.contains(all + "/" + name)) TRY(remove_tree(all + "/" + name));
+          if (!known.contains(all + "/" + name)) TRY(paths::remove_tree(all + "/" + name));
         return core::ok_status();
       },
       [](const core::Status&) {});
@@ -171,7 +171,7 @@ void PluginRole::look_at(const core::AllocId& id) {
   if (!here) {
     if (const auto over = directories_.extract(id))
       for (const auto& directory : over.mapped())
-        on_disk([directory] { return remove_tree(directory); }, [](const core::Status&) {});
+        on_disk([directory] { return paths::remove_tree(directory); }, [](const core::Status&) {});
     return;
   }
   for (auto& [task, config] : plugins_in(runner->second.alloc()))

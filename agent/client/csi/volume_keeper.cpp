@@ -336,7 +336,7 @@ void VolumeKeeper::answer_waiting(const core::AllocId& alloc, std::optional<core
     if (!there && !error) return;
     if (!there) continue;
     const auto& record = mount->second->steps.record();
-    volumes[name] = {target_of(places_, record), record.read_only};
+    volumes[name] = {target_of(places_, record), record.read_only, places_.mounts_of(record.plugin_id)};
   }
   const auto tell = std::move(found->second.done);
   waiting_.erase(found);

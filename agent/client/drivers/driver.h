@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/client/paths/beneath.h"
 #include "core/base/bytes.h"
 #include "core/client/env.h"
 #include "core/client/io.h"
@@ -22,13 +23,18 @@
 
 namespace agent::client {
 
-// Absolute paths on the host.
+// Absolute paths on the host. Tasks can replace all but `control`, so these are opened through place().
 struct TaskDirs {
   std::string shared;  // alloc/, shared by all tasks of the group
   std::string task;
   std::string local, secrets;
   std::string logs;
   std::string control;  // for the agent only; the task cannot reach it
+
+  // The allocation's directory, which contains the others.
+  std::string alloc() const { return task.substr(0, task.rfind('/')); }
+  // REQUIRES: `path` begins with alloc().
+  paths::Place place(const std::string& path) const { return paths::place_below(alloc(), path); }
 };
 
 // A directory of the host that is mounted in the task.
@@ -36,6 +42,9 @@ struct TaskVolume {
   std::string from, to;  // path on the host, path in the task
   bool read_only = false;
   std::string propagation = "private";
+  std::string trusted = {};  // the beginning of `from` that no task can change; empty: all of it
+
+  paths::Place place() const { return paths::place_below(trusted.empty() ? from : trusted, from); }
 };
 
 // The task's network settings.

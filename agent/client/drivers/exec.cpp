@@ -4,8 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <climits>
-#include <cstdlib>
 
 #include "agent/client/drivers/capabilities.h"
 #include "agent/client/drivers/option_names.h"
@@ -25,17 +23,31 @@ constexpr const char* kChroot[] = {
 constexpr const char* kUser = "nobody";
 
 // The option is "private" or "host"; empty is the same as not given.
-Result<bool> is_private(const TaskConfig& config, const std::string& key, bool fallback) {
+Result<bool> is_private(const TaskConfig& config, const std::string& key, bool fallback, bool may_share) {
   TRY(const auto mode, config.text(key));
   if (mode.empty()) return fallback;
+  if (mode == "host" && !may_share)
+    return Error{Errc::denied, key + " = \"host\" is not allowed on this node (allowed_modes)"};
   if (mode == "private" || mode == "host") return mode == "private";
   return Error{Errc::invalid, key + " must be \"private\" or \"host\", got \"" + mode + "\""};
 }
 
 // The path may be a symbolic link on some systems.
-std::string real_path(const char* path) {
-  char real[PATH_MAX] = "";
-  return ::realpath(path, real) == nullptr ? path : real;
+std::string system_path(const std::string& path) {
+  const auto real = paths::exact_path({path, ""});
+  return real.ok() ? *real : path;
+}
+
+// Adds mounts that cover `file` wherever the directories of the host show it.
+void cover(const std::string& file, const std::map<std::string, std::string>& shown, std::vector<Bind>& out) {
+  const auto real = paths::exact_path({file, ""});
+  if (!real.ok()) return;
+  for (const auto& [from, to] : shown) {
+    const auto [above, name] = paths::split_last(from);
+    const auto directory = paths::exact_path({above, name});  // a link is not mounted
+    if (directory.ok() && real->starts_with(*directory + "/"))
+      out.push_back({"/dev/null", to + real->substr(directory->size()), true});
+  }
 }
 
 CgroupLimits limits_of(const core::model::Resources& resources) {
@@ -79,17 +91,23 @@ core::model::DriverInfo Exec::fingerprint() {
 Result<Isolation> Exec::isolation_of(const TaskSpec& spec) const {
   const TaskConfig config(*spec.task, spec.env);
   Isolation isolation;
-  isolation.root = spec.dirs.task;
+  TRY(isolation.root, paths::exact_path(spec.dirs.place(spec.dirs.task)));
   for (const auto& [from, to] : options_.chroot_env) isolation.binds.push_back({from, to, true});
-  isolation.binds.push_back({spec.dirs.shared, "/alloc", false});
+  for (const auto& file : options_.hidden) cover(file, options_.chroot_env, isolation.binds);
+  TRY(const auto shared, paths::exact_path(spec.dirs.place(spec.dirs.shared)));
+  isolation.binds.push_back(
+      {.from = shared, .to = "/alloc", .read_only = false, .exact = true, .devices = false});
   if (!spec.network.resolver_file.empty())
-    isolation.binds.push_back({spec.network.resolver_file, real_path("/etc/resolv.conf"), true});
+    isolation.binds.push_back({spec.network.resolver_file, system_path("/etc/resolv.conf"), true});
   if (!spec.network.hosts_file.empty())
     isolation.binds.push_back({spec.network.hosts_file, "/etc/hosts", true});
-  for (const auto& volume : spec.volumes)
-    isolation.binds.push_back({volume.from, volume.to, volume.read_only});
-  TRY(isolation.private_pids, is_private(config, "pid_mode", options_.private_pids));
-  TRY(isolation.private_ipc, is_private(config, "ipc_mode", options_.private_ipc));
+  for (const auto& volume : spec.volumes) {
+    const auto from = paths::exact_path(volume.place(), paths::Links::follow);
+    if (!from.ok()) return core::within("volume at " + volume.to, from.error());
+    isolation.binds.push_back({.from = *from, .to = volume.to, .read_only = volume.read_only, .exact = true});
+  }
+  TRY(isolation.private_pids, is_private(config, "pid_mode", options_.private_pids, options_.host_pids));
+  TRY(isolation.private_ipc, is_private(config, "ipc_mode", options_.private_ipc, options_.host_ipc));
   TRY(const auto add, config.words("cap_add"));
   TRY(const auto drop, config.words("cap_drop"));
   TRY(isolation.capabilities, capability_set(options_.allowed_capabilities, add, drop));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/client/drivers/launcher.h"
 #include "agent/client/executor/inside.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
@@ -22,8 +23,7 @@ net::uv::ProcessOptions options_of(std::int32_t task, const std::string& cgroup,
       .file = "/proc/self/exe",
       .args = {"nomad", "executor", kInside, std::to_string(task), cgroup, std::to_string(seconds)}};
   out.args.insert(out.args.end(), command.words.begin(), command.words.end());
-  out.env.emplace();
-  for (const auto& [name, value] : command.env) out.env->push_back(name + "=" + value);
+  out.env = inside_environment(command.env);
   out.stdio = {-1, output, output};
   return out;
 }

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/client/drivers/launcher.h"
 #include "agent/client/executor/attended.h"
 #include "agent/client/executor/inside.h"
 #include "core/base/limits.h"
@@ -26,8 +27,7 @@ net::uv::ProcessOptions session_options(std::int32_t task, const std::string& cg
   out.args.insert(out.args.end(), command.words.begin(), command.words.end());
   auto env = command.env;
   if (terminal) env.try_emplace("TERM", "xterm");
-  out.env.emplace();
-  for (const auto& [name, value] : env) out.env->push_back(name + "=" + value);
+  out.env = inside_environment(env);
   return out;
 }
 

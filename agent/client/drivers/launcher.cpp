@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "agent/client/executor/executor.h"
+#include "agent/client/executor/inside.h"
 #include "agent/client/executor/posix.h"
 #include "agent/open_files.h"
 
@@ -29,15 +30,6 @@ using net::uv::Descriptor;
 namespace {
 
 constexpr int kTrialMs = 30'000;  // a mount that hangs must not prevent the agent's start
-
-// The agent's environment contains credentials, and supervisors run for a long time. So they get only the
-// variables that are needed to load the program.
-std::vector<std::string> loader_environment() {
-  std::vector<std::string> out;
-  for (char** entry = environ; *entry != nullptr; ++entry)
-    if (std::string_view(*entry).starts_with("LD_")) out.emplace_back(*entry);
-  return out;
-}
 
 std::vector<char*> to_vector(std::vector<std::string>& words) {
   std::vector<char*> out;
@@ -64,6 +56,19 @@ Result<std::string> read_all(const Descriptor& from) {
 }
 
 }  // namespace
+
+std::vector<std::string> loader_environment() {
+  std::vector<std::string> out;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (std::string_view(*entry).starts_with("LD_")) out.emplace_back(*entry);
+  return out;
+}
+
+std::vector<std::string> inside_environment(const std::map<std::string, std::string>& variables) {
+  auto out = loader_environment();
+  for (const auto& [name, value] : variables) out.push_back(kForCommand + name + "=" + value);
+  return out;
+}
 
 Launcher::Launcher(net::uv::Loop& loop, Options options, core::Logger logger)
     : loop_(loop), options_(std::move(options)), log_(std::move(logger)) {}

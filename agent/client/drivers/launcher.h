@@ -2,6 +2,7 @@
 // Starts `nomad executor` when the first task starts, and again if it has died.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,12 @@
 #include "net/uv/process.h"
 
 namespace agent::client {
+
+// The agent's environment contains credentials, and supervisors run for a long time. So they get only the
+// variables that are needed to load the program.
+std::vector<std::string> loader_environment();
+// The environment of `nomad executor inside`, whose command is to have these variables.
+std::vector<std::string> inside_environment(const std::map<std::string, std::string>& variables);
 
 class Launcher {
  public:

@@ -18,9 +18,8 @@ namespace agent::client {
 
 class PowerButton final : public RunningTask {
  public:
-  // `monitor`: name of the monitor's socket in `directory`.
-  PowerButton(net::uv::Loop& loop, std::string directory, std::string monitor,
-              std::unique_ptr<RunningTask> machine);
+  // `monitor`: the monitor's socket.
+  PowerButton(net::uv::Loop& loop, paths::Place monitor, std::unique_ptr<RunningTask> machine);
 
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override { return machine_->signal(signal); }
@@ -34,7 +33,7 @@ class PowerButton final : public RunningTask {
 
  private:
   net::uv::Loop& loop_;
-  std::string directory_, monitor_;
+  paths::Place monitor_;
   std::unique_ptr<RunningTask> machine_;
   int signal_ = 0;
   net::uv::Descriptor open_{-1};

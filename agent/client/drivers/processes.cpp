@@ -65,6 +65,7 @@ core::Result<Launch> launch_of(const TaskSpec& spec, Program program) {
   launch.args = std::move(program.args);
   for (const auto& [name, value] : spec.env.variables()) launch.env.push_back(name + "=" + value);
   TRY(whole(launch));
+  launch.alloc_dir = spec.dirs.alloc();
   launch.task_dir = spec.dirs.task;
   const TaskConfig config(*spec.task, spec.env);
   TRY(launch.work_dir, config.text("work_dir"));
@@ -94,7 +95,7 @@ core::Result<Launch> launch_of(const TaskSpec& spec, Program program) {
 core::Status check_user(const TaskSpec& spec, const std::vector<std::string>& denied) {
   const auto name = spec.env.replace(spec.task->user);
   if (name.empty() || denied.empty()) return core::ok_status();
-  const auto asked = find_user(name);
+  const auto asked = find_user(name.substr(0, name.find(':')));  // containers take "user:group"
   for (const auto& user : denied) {
     const auto known = find_user(user);
     if (user == name || (asked.ok() && known.ok() && asked->uid == known->uid))

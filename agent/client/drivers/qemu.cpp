@@ -86,7 +86,8 @@ core::model::DriverInfo Qemu::fingerprint() {
   return info;
 }
 
-// Paths in the task's own root are always allowed.
+// Paths in the task's own root are always allowed. The guard is that root, in which the emulator resolves the
+// path as the task's user; this check only gives a clearer error.
 core::Status Qemu::check_image(const std::string& path) const {
   const auto below = [&](const std::string& directory) {
     return path.starts_with(directory + "/") && (path + "/").find("/../") == std::string::npos;
@@ -161,7 +162,8 @@ core::Status Qemu::adapt(const TaskSpec& spec, Launch& launch) const {
 std::unique_ptr<RunningTask> Qemu::with_button(const TaskSpec& spec, std::unique_ptr<RunningTask> machine) {
   const auto graceful = TaskConfig(*spec.task, spec.env).boolean("graceful_shutdown", false);
   if (!graceful.ok() || !*graceful) return machine;
-  return std::make_unique<PowerButton>(loop(), spec.dirs.task, kMonitor, std::move(machine));
+  return std::make_unique<PowerButton>(loop(), spec.dirs.place(spec.dirs.task + "/" + kMonitor),
+                                       std::move(machine));
 }
 
 std::unique_ptr<RunningTask> Qemu::start(TaskSpec spec, Tell tell) {

@@ -10,7 +10,7 @@
 namespace agent::client {
 
 // Errc::not_found if there is no such user. A number is accepted without an entry; the group then has the
-// same number.
+// same number, unless the host has a group of that number: then it is nogroup.
 core::Result<Identity> find_user(const std::string& name);
 
 }  // namespace agent::client

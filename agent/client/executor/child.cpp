@@ -13,6 +13,8 @@
 
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
+#include "agent/client/paths/beneath.h"
+#include "agent/client/paths/node_file.h"
 
 namespace agent::client {
 namespace {
@@ -36,6 +38,26 @@ void check(int report, const Status& status) {
 bool is_file(const std::string& path) {
   struct stat info {};
   return ::stat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode);
+}
+
+// A file with several names may be another user's.
+void make_executable(const std::string& path, const std::vector<std::string>& own) {
+  const auto file = paths::find_on_node(path);
+  struct stat info {};
+  if (!file.ok() || ::fstat(file->number(), &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink != 1 ||
+      (info.st_mode & 0555) == 0555)
+    return;
+  for (const auto& each : own)
+    if (const auto directory = paths::open_root(each);
+        directory.ok() && paths::is_inside(file->number(), directory->number()) &&
+        paths::on_same_mount(file->number(), directory->number()))
+      (void)paths::set_owner(file->number(), {.mode = info.st_mode | 0555, .uid = {}, .gid = {}}, path);
+}
+
+Status enter_own(const Launch& launch, const std::string& path) {
+  TRY(const auto directory, paths::find(paths::place_below(launch.alloc_dir, path), paths::Links::follow));
+  if (::fchdir(directory.number()) != 0) return posix::failure("chdir " + path);
+  return core::ok_status();
 }
 
 // Lets the kernel kill this process when its parent dies.
@@ -76,12 +98,21 @@ std::vector<char*> to_vector(const std::vector<std::string>& words, const std::s
 
 [[noreturn]] void execute(const Launch& launch, int report, int parent) {
   const auto& directory = launch.work_dir.empty() ? launch.task_dir : launch.work_dir;
-  if (::chdir(directory.c_str()) != 0) give_up(report, posix::failure("chdir " + directory));
-  const auto command = find_command(launch.command, launch.task_dir, path_of(launch));
-  if (!command.ok()) give_up(report, command.error());
-  ::umask(launch.isolation ? 0 : 022);
+  // The task's user may be unable to pass the directories above its own. Any other directory it must be able
+  // to enter itself.
+  const bool entered =
+      !launch.isolation && directory.starts_with(launch.alloc_dir + "/") && enter_own(launch, directory).ok();
+  const auto own = launch.isolation ? std::vector<std::string>{"/", "/alloc"} : std::vector{launch.alloc_dir};
+  auto command = find_command(launch.command, launch.task_dir, path_of(launch), own);
+  ::umask(022);
   if (launch.isolation) check(report, bound_capabilities(launch.isolation->capabilities));
+  if (launch.isolation) check(report, forbid_new_privileges());
   if (launch.user) check(report, become(*launch.user));
+  if (!entered && ::chdir(directory.c_str()) != 0) give_up(report, posix::failure("chdir " + directory));
+  // What is not in the task's directory is searched as the task's user, from its working directory.
+  if (!command.ok() || !command->starts_with(launch.task_dir + "/"))
+    command = find_command(launch.command, launch.task_dir, path_of(launch), {});
+  if (!command.ok()) give_up(report, command.error());
   die_with_parent(report);                  // changing the user has reset it
   if (::getppid() != parent) ::_exit(127);  // the parent has died already
   reset_signals();
@@ -111,11 +142,10 @@ std::vector<char*> to_vector(const std::vector<std::string>& words, const std::s
 }  // namespace
 
 Result<std::string> find_command(const std::string& command, const std::string& task_dir,
-                                 std::string_view path) {
+                                 std::string_view path, const std::vector<std::string>& own) {
   for (const auto& candidate : {task_dir + "/local/" + command, task_dir + "/" + command}) {
-    struct stat info {};
-    if (!is_file(candidate) || ::stat(candidate.c_str(), &info) != 0) continue;
-    if ((info.st_mode & 0555) != 0555) ::chmod(candidate.c_str(), (info.st_mode & 07777) | 0555);
+    if (!is_file(candidate)) continue;
+    make_executable(candidate, own);
     return candidate;
   }
   if (command.find('/') != std::string::npos) {

@@ -26,8 +26,9 @@ struct ChildPipes {  // all closed on exec
                               int supervisor);
 
 // Finds a command: in the task's directory (local/ first, then the directory itself), as an absolute path, or
-// in `path`, which has the format of $PATH. A file in the task's directory is made executable.
+// in `path`, which has the format of $PATH. A file in the task's directory is made executable if it
+// resolves to a file in one of the directories `own`, and not in a volume that is mounted there.
 core::Result<std::string> find_command(const std::string& command, const std::string& task_dir,
-                                       std::string_view path);
+                                       std::string_view path, const std::vector<std::string>& own);
 
 }  // namespace agent::client

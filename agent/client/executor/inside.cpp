@@ -12,6 +12,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <optional>
 #include <vector>
 
@@ -76,12 +77,24 @@ Result<Rights> rights_of(std::int32_t pid) {
 }
 
 // The pid of the task itself: for an isolated task, `pid` is the parent process that runs our code.
-std::int32_t task_of(std::int32_t pid) {
+// Without a child it has no task any more; its own rights are root's, and must not be taken for the task's.
+Result<std::int32_t> task_of(std::int32_t pid) {
   const auto name = posix::read_file(proc(pid, "comm"));
-  if (!name.ok() || *name != "nomad-executor\n") return pid;
+  if (name.ok() && *name != "nomad-executor\n") return pid;
   const auto children = posix::read_file(proc(pid, "task/" + std::to_string(pid) + "/children"));
-  if (!children.ok()) return pid;
-  return core::parse_integer<std::int32_t>(children->substr(0, children->find(' '))).value_or(pid);
+  const auto child = children.ok()
+                         ? core::parse_integer<std::int32_t>(children->substr(0, children->find(' ')))
+                         : std::nullopt;
+  if (!child) return core::Error{core::Errc::not_found, "the task has ended"};
+  return *child;
+}
+
+std::vector<char*> command_environment() {
+  std::vector<char*> out;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (std::string_view(*entry).starts_with(kForCommand)) out.push_back(*entry + std::strlen(kForCommand));
+  out.push_back(nullptr);
+  return out;
 }
 
 bool same_file(const std::string& a, const std::string& b) {
@@ -131,7 +144,8 @@ Status enter(std::int32_t pid) {
   const bool root = ::geteuid() == 0;
   if (root)
     if (const auto bound = bound_capabilities(rights.capabilities); !bound.ok()) fail(bound.error());
-  if (rights.no_new) ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  if (rights.no_new)
+    if (const auto forbidden = forbid_new_privileges(); !forbidden.ok()) fail(forbidden.error());
   if (root)
     if (const auto user = become(rights.user); !user.ok()) fail(user.error());
   ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
@@ -139,8 +153,12 @@ Status enter(std::int32_t pid) {
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::umask(022);
+  auto variables = command_environment();
+  environ = variables.data();
   const char* const path = std::getenv("PATH");
-  const auto found = find_command(command[0], ".", path == nullptr ? "/usr/local/bin:/usr/bin:/bin" : path);
+  const auto found = find_command(command[0], ".", path == nullptr ? "/usr/local/bin:/usr/bin:/bin" : path,
+                                  {".", "..", "/alloc"});
   if (!found.ok()) fail(found.error());
   ::execve(found->c_str(), command, environ);
   fail(posix::failure("exec " + *found));
@@ -174,14 +192,15 @@ int run_inside(int argc, char** argv) {
     return kNotStarted;
   }
   const auto task = task_of(*pid);
+  if (!task.ok()) fail(task.error());
   const Descriptor life(attended ? open_life(*pid) : -1);  // before entering the task's PID namespace
-  const auto rights = rights_of(task);
+  const auto rights = rights_of(*task);
   if (!rights.ok()) fail(rights.error());
   if (const std::string group = argv[2]; !group.empty())
     if (const auto joined = Cgroup(find_cgroup_tree(), group).join(); !joined.ok()) fail(joined.error());
   shed_privileged_treatment();
   leave_keyring();
-  if (const auto entered = enter(task); !entered.ok()) fail(entered.error());
+  if (const auto entered = enter(*task); !entered.ok()) fail(entered.error());
   sigset_t child_ends;
   ::sigemptyset(&child_ends);
   ::sigaddset(&child_ends, SIGCHLD);

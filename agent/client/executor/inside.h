@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 // `nomad executor inside PID CGROUP SECONDS COMMAND [ARG...]`: runs a command as if the task had started it:
 // in its namespaces, root, directory and control group, as its user and with its capabilities. The
-// environment is that of this process. The command's remaining processes are killed when it ends, or after
+// command's remaining processes are killed when it ends, or after
 // SECONDS. For a session, SECONDS is "pipes" or "terminal" (see attended.h).
+//
+// This process starts with the agent's rights, so the job's variables must not be in its environment: the
+// dynamic linker would obey LD_PRELOAD. They are passed with the prefix kForCommand, which is removed for the
+// command.
 #pragma once
 
 namespace agent::client {
@@ -10,6 +14,7 @@ namespace agent::client {
 inline constexpr const char* kInside = "inside";
 inline constexpr const char* kPipes = "pipes";
 inline constexpr const char* kTerminal = "terminal";
+inline constexpr const char* kForCommand = "TASK_";
 inline constexpr int kTimedOut = 124;  // exit codes of this process; others are the command's
 inline constexpr int kNotStarted = 127;
 

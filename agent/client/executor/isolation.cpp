@@ -12,10 +12,12 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <vector>
 
 #include "agent/client/executor/posix.h"
+#include "agent/client/paths/mounts.h"
 
 namespace agent::client {
 namespace {
@@ -24,73 +26,56 @@ using core::Status;
 using posix::Descriptor;
 using posix::failure;
 
-// A path to the file that a descriptor has open, even if its original path now leads elsewhere.
-std::string magic(const Descriptor& fd) { return "/proc/self/fd/" + std::to_string(fd.number()); }
+constexpr std::uint32_t kOwnGroupsFrom = 0x7000'0000;  // a range that neither Debian nor systemd gives out
 
-Status mount_on(const Descriptor& target, const char* from, const char* type, unsigned long flags,
-                const char* options, const std::string& what) {
-  if (::mount(from, magic(target).c_str(), type, flags, options) != 0) return failure("mount " + what);
+Status make_mount_point(int root, const std::string& path, bool directory) {
+  const paths::Owner passable{.mode = 0755, .uid = {}, .gid = {}};
+  TRY(paths::make_directory(root, directory ? path : paths::split_last(path).first, passable));
+  if (!directory && !paths::find(root, path, paths::Links::last).ok())
+    TRY(paths::create_file(root, path, 0644));
   return core::ok_status();
 }
 
-// Flags of a bind mount take effect only with a remount. Flags that the host has set must be kept, so more
-// are tried.
-Status make_read_only(int root, const std::string& path) {
-  TRY(const auto mounted, posix::open_beneath(root, path, O_PATH));
-  for (const unsigned long extra : {0UL, static_cast<unsigned long>(MS_NOSUID | MS_NODEV),
-                                    static_cast<unsigned long>(MS_NOSUID | MS_NODEV | MS_NOEXEC)})
-    if (::mount(nullptr, magic(mounted).c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | extra,
-                nullptr) == 0)
-      return core::ok_status();
-  return failure("remount " + path);
-}
-
-Status make_file(int root, const std::string& path) {
-  const auto slash = path.rfind('/');
-  if (slash != std::string::npos && slash > 0) {
-    TRY(posix::make_beneath(root, path.substr(0, slash), 0755));
-  }
-  TRY(posix::open_beneath(root, path, O_CREAT | O_RDONLY | O_NOFOLLOW | O_NONBLOCK, 0644));
+Status link_again(int root, int link, const std::string& path) {
+  char target[4096];
+  const auto n = ::readlinkat(link, "", target, sizeof target - 1);
+  if (n < 0) return failure("readlink " + path);
+  target[n] = '\0';
+  const auto [above, name] = paths::split_last(path);
+  TRY(const auto parent, paths::make_directory(root, above, {.mode = 0755, .uid = {}, .gid = {}}));
+  if (::symlinkat(target, parent.number(), name.c_str()) != 0 && errno != EEXIST)
+    return failure("symlink " + path);
   return core::ok_status();
 }
 
-// A link is created again, a directory or file is bind-mounted, and what does not exist on the host is
-// skipped.
+core::Result<Descriptor> find_source(const Bind& bind) {
+  if (bind.exact) return paths::find_exact(bind.from);
+  const auto [above, name] = paths::split_last(bind.from);
+  return paths::find({above, name}, paths::Links::last);
+}
+
 Status bind(int root, const Bind& bind) {
+  const auto source = find_source(bind);
+  if (!source.ok()) return bind.exact ? Status(source.error()) : core::ok_status();
   struct stat info {};
-  if (::lstat(bind.from.c_str(), &info) != 0) return core::ok_status();
-  if (S_ISLNK(info.st_mode)) {
-    char target[4096];
-    const auto n = ::readlink(bind.from.c_str(), target, sizeof target - 1);
-    if (n < 0) return failure("readlink " + bind.from);
-    target[n] = '\0';
-    const auto slash = bind.to.rfind('/');
-    TRY(const auto parent, posix::make_beneath(root, bind.to.substr(0, slash), 0755));
-    if (::symlinkat(target, parent.number(), bind.to.c_str() + slash + 1) != 0 && errno != EEXIST)
-      return failure("symlink " + bind.to);
-    return core::ok_status();
-  }
-  if (S_ISDIR(info.st_mode)) {
-    TRY(posix::make_beneath(root, bind.to, 0755));
-  } else {
-    TRY(make_file(root, bind.to));
-  }
-  {
-    TRY(const auto target, posix::open_beneath(root, bind.to, O_PATH));
-    TRY(mount_on(target, bind.from.c_str(), nullptr, MS_BIND | MS_REC, nullptr, bind.to));
-  }
-  return bind.read_only ? make_read_only(root, bind.to) : core::ok_status();
+  if (::fstat(source->number(), &info) != 0) return failure("stat " + bind.from);
+  if (S_ISLNK(info.st_mode)) return link_again(root, source->number(), bind.to);
+  TRY(make_mount_point(root, bind.to, S_ISDIR(info.st_mode)));
+  TRY(const auto target, paths::find(root, bind.to));
+  TRY(paths::bind(source->number(), target.number(), {.read_only = bind.read_only, .devices = bind.devices},
+                  bind.to));
+  return core::ok_status();
 }
 
 Status mount_fresh(int root, const std::string& path, const char* type, unsigned long flags,
                    const char* options) {
-  TRY(const auto target, posix::make_beneath(root, path, 0755));
-  return mount_on(target, type, type, flags, options, path);
+  TRY(const auto target, paths::make_directory(root, path, {.mode = 0755, .uid = {}, .gid = {}}));
+  return paths::mount_new(target.number(), type, type, flags, options, path);
 }
 
 Status make_devices(int root) {
   TRY(mount_fresh(root, "/dev", "tmpfs", MS_NOSUID | MS_NOEXEC, "mode=755,size=64k"));
-  TRY(const auto dev, posix::open_beneath(root, "/dev", O_RDONLY | O_DIRECTORY));
+  TRY(const auto dev, paths::find_directory(root, "/dev"));
   const struct {
     const char* name;
     unsigned major, minor;
@@ -99,8 +84,8 @@ Status make_devices(int root) {
   for (const auto& device : devices) {
     if (::mknodat(dev.number(), device.name, S_IFCHR | 0666, ::makedev(device.major, device.minor)) != 0)
       return failure(std::string("mknod /dev/") + device.name);
-    if (::fchmodat(dev.number(), device.name, 0666, 0) != 0)
-      return failure(std::string("chmod /dev/") + device.name);
+    TRY(const auto made, paths::find(dev.number(), device.name));
+    TRY(paths::set_owner(made.number(), {.mode = 0666, .uid = {}, .gid = {}}, device.name));
   }
   const std::pair<const char*, const char*> links[] = {{"/proc/self/fd", "fd"},
                                                        {"/proc/self/fd/0", "stdin"},
@@ -120,13 +105,10 @@ Status make_devices(int root) {
 Status mount_proc(int root) {
   TRY(mount_fresh(root, "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr));
   for (const char* path : {"/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus"}) {
-    auto target = posix::open_beneath(root, path, O_PATH);
-    if (!target.ok()) continue;
-    TRY(mount_on(*target, magic(*target).c_str(), nullptr, MS_BIND, nullptr, path));
-    TRY(make_read_only(root, path));
+    const auto target = paths::find(root, path);
+    if (target.ok()) TRY(paths::bind(target->number(), target->number(), {.read_only = true}, path));
   }
-  if (auto memory = posix::open_beneath(root, "/proc/kcore", O_PATH); memory.ok())
-    TRY(mount_on(*memory, "/dev/null", nullptr, MS_BIND, nullptr, "/proc/kcore"));
+  if (paths::find(root, "/proc/kcore").ok()) TRY(bind(root, {"/dev/null", "/proc/kcore", false}));
   return core::ok_status();
 }
 
@@ -166,9 +148,8 @@ Status enter_root(const Isolation& isolation) {
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
     return failure("make mounts private");
   // pivot_root needs a mount point, so the directory is bound to itself, with everything mounted inside.
-  if (::mount(isolation.root.c_str(), isolation.root.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
-    return failure("bind " + isolation.root);
-  TRY(const auto root, posix::open_directory(isolation.root));
+  TRY(const auto directory, paths::find_exact(isolation.root));
+  TRY(const auto root, paths::bind(directory.number(), directory.number(), {}, isolation.root));
   const auto is_device = [](const Bind& item) { return item.to.starts_with("/dev/"); };
   for (const auto& item : isolation.binds)
     if (!is_device(item)) TRY(bind(root.number(), item));
@@ -190,7 +171,21 @@ Status bound_capabilities(std::uint64_t keep) {
   return core::ok_status();
 }
 
+Status forbid_new_privileges() {
+  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return failure("set no_new_privs");
+  return core::ok_status();
+}
+
+Identity with_own_group(Identity user, int unique) {
+  if (std::find(user.groups.begin(), user.groups.end(), user.gid) == user.groups.end())
+    user.groups.push_back(user.gid);
+  user.gid = kOwnGroupsFrom + static_cast<std::uint32_t>(unique);
+  return user;
+}
+
 Status become(const Identity& user) {
+  if (user.uid == UINT32_MAX || user.gid == UINT32_MAX)  // the kernel would leave this process root
+    return core::invalid(std::to_string(UINT32_MAX) + " is no user or group number");
   const std::vector<gid_t> groups(user.groups.begin(), user.groups.end());
   if (::setgroups(groups.size(), groups.data()) != 0) return failure("setgroups");
   if (::setresgid(user.gid, user.gid, user.gid) != 0) return failure("setgid " + std::to_string(user.gid));

@@ -3,9 +3,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <linux/openat2.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -44,44 +42,21 @@ Errc code_of(int number) {
   }
 }
 
-Status write_all(int fd, std::string_view text, const std::string& path) {
-  while (!text.empty()) {
-    const auto n = ::write(fd, text.data(), text.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return failure("write " + path);
-    text.remove_prefix(static_cast<std::size_t>(n));
-  }
-  return core::ok_status();
-}
-
-int openat2_beneath(int root, const char* path, int flags, unsigned mode) {
-  open_how how{};
-  how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
-  how.mode = mode;
-  how.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_MAGICLINKS;
-  // openat2(2) returns EAGAIN if a rename or mount anywhere on the host happened meanwhile; then it must be
-  // repeated. The number of attempts is limited, so that a task cannot block us by renaming files all the
-  // time.
-  constexpr int kAttempts = 128;
-  int opened = -1;
-  for (int attempt = 0; attempt < kAttempts; ++attempt) {
-    opened = static_cast<int>(::syscall(SYS_openat2, root, path, &how, sizeof how));
-    if (opened >= 0 || errno != EAGAIN) break;
-  }
-  return opened;
-}
-
-// Paths from users start with "/", which here means `root`.
-std::string relative(const std::string& path) {
-  const auto start = path.find_first_not_of('/');
-  return start == std::string::npos ? "." : path.substr(start);
-}
-
 }  // namespace
 
 Error failure(std::string_view what) {
   const int number = errno;
   return {code_of(number), std::string(what) + ": " + std::strerror(number)};
+}
+
+Status write_all(int file, std::string_view text, const std::string& shown) {
+  while (!text.empty()) {
+    const auto n = ::write(file, text.data(), text.size());
+    if (n < 0 && errno == EINTR) continue;
+    if (n < 0) return failure("write " + shown);
+    text.remove_prefix(static_cast<std::size_t>(n));
+  }
+  return core::ok_status();
 }
 
 Result<std::string> read_file(const std::string& path) {
@@ -153,29 +128,6 @@ std::vector<std::string> list(const std::string& directory) {
   ::closedir(stream);
   std::sort(names.begin(), names.end());
   return names;
-}
-
-Result<Descriptor> open_beneath(int root, const std::string& path, int flags, unsigned mode) {
-  Descriptor file(openat2_beneath(root, relative(path).c_str(), flags, mode));
-  if (file.number() < 0) return failure("open " + path);
-  return file;
-}
-
-Result<Descriptor> make_beneath(int root, const std::string& path, unsigned mode) {
-  Descriptor at(openat2_beneath(root, ".", O_PATH | O_DIRECTORY, 0));
-  if (at.number() < 0) return failure("open " + path);
-  const auto whole = relative(path);
-  for (std::size_t start = 0; start < whole.size();) {
-    const auto end = std::min(whole.find('/', start), whole.size());
-    const auto part = whole.substr(start, end - start);
-    start = end + 1;
-    if (part.empty() || part == ".") continue;
-    if (::mkdirat(at.number(), part.c_str(), mode) != 0 && errno != EEXIST) return failure("mkdir " + path);
-    Descriptor next(openat2_beneath(at.number(), part.c_str(), O_PATH | O_DIRECTORY, 0));
-    if (next.number() < 0) return failure("open " + path);
-    at = std::move(next);
-  }
-  return at;
 }
 
 std::string boot_id() {

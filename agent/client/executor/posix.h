@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Wrappers for the system calls that the client uses. They return errors as values, with the text "what:
-// reason" and a code. Blocking; for small files only.
+// reason" and a code. Blocking; for small files only. Paths must be the agent's or the system's: those
+// that a job or a task can influence are for paths/beneath.h.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,7 @@ using net::uv::Descriptor;
 // Makes an Error from errno. `what` names the call and its object, for example "mkdir /a/b".
 core::Error failure(std::string_view what);
 
+core::Status write_all(int file, std::string_view text, const std::string& shown);
 core::Result<std::string> read_file(const std::string& path);
 core::Status write_file(const std::string& path, std::string_view text);  // must exist: for /proc and cgroups
 // Replaces the file atomically. `durable`: also synced, so that it survives a power failure.
@@ -28,12 +30,6 @@ core::Result<Descriptor> open_directory(const std::string& path);
 core::Status make_directories(const std::string& path, unsigned mode);
 bool exists(const std::string& path);
 std::vector<std::string> list(const std::string& directory);  // names, sorted; empty if it cannot be read
-
-// Opens `path` below `root`; fails if it contains ".." that leads out, or symbolic links. `flags` as for
-// open(2).
-core::Result<Descriptor> open_beneath(int root, const std::string& path, int flags, unsigned mode = 0);
-// Creates the directory `path` below `root`, with its missing parents, and opens it.
-core::Result<Descriptor> make_beneath(int root, const std::string& path, unsigned mode);
 
 // The id of the machine's current boot, like "1a2b...".
 std::string boot_id();

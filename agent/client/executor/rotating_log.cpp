@@ -11,6 +11,8 @@
 #include <cstring>
 #include <set>
 
+#include "agent/client/paths/beneath.h"
+
 namespace agent::client {
 namespace {
 
@@ -24,7 +26,7 @@ char line_buffer[kLineBytes];
 // The numbers of the files <name>.<n> in the directory.
 std::set<std::uint64_t> indexes(int directory, const std::string& name) {
   std::set<std::uint64_t> found;
-  for (const auto& entry : posix::list("/proc/self/fd/" + std::to_string(directory))) {
+  for (const auto& entry : paths::list(directory)) {
     if (entry.size() <= name.size() + 1 || entry.compare(0, name.size(), name) != 0 ||
         entry[name.size()] != '.')
       continue;
@@ -51,14 +53,14 @@ RotatingLog::RotatingLog(posix::Descriptor directory, std::string name, Limits l
 bool RotatingLog::try_open(std::uint64_t index) {
   const auto name = name_ + "." + std::to_string(index);
   // Not O_APPEND, because splice() does not support it; there is no other writer.
-  posix::Descriptor file(::openat(directory_.number(), name.c_str(),
-                                  O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC, 0644));
+  auto opened = paths::create_file(directory_.number(), name, 0644);
+  if (!opened.ok()) opened = paths::open_file(directory_.number(), name, O_WRONLY);
+  if (!opened.ok()) return false;
+  auto file = std::move(*opened);
   struct stat info {};
-  if (file.number() < 0 || ::fstat(file.number(), &info) != 0) return false;
+  if (::fstat(file.number(), &info) != 0) return false;
   const auto size = static_cast<std::uint64_t>(info.st_size);
-  if (!S_ISREG(info.st_mode) || info.st_nlink != 1 || info.st_uid != ::geteuid() ||
-      size >= limits_.file_bytes)
-    return false;
+  if (info.st_nlink != 1 || info.st_uid != ::geteuid() || size >= limits_.file_bytes) return false;
   if (::lseek(file.number(), 0, SEEK_END) < 0) return false;
   file_ = std::move(file);
   index_ = index;

@@ -24,6 +24,7 @@
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/rotating_log.h"
 #include "agent/client/executor/wire.h"
+#include "agent/client/paths/beneath.h"
 
 namespace agent::client {
 namespace {
@@ -172,7 +173,7 @@ Result<PipePair> Supervisor::open_stream(const char* kind) {
     return nowhere;
   }
   TRY(auto pipe, make_pipe());
-  TRY(auto directory, posix::open_directory(launch_.logs_dir));
+  TRY(auto directory, paths::find_directory(paths::place_below(launch_.alloc_dir, launch_.logs_dir)));
   set_nonblocking(pipe.read.number());
   streams_.push_back(
       {std::move(pipe.read), RotatingLog(std::move(directory), launch_.log_name + "." + kind,
@@ -208,6 +209,8 @@ Status Supervisor::fork_task(PipePair out, PipePair err) {
   TRY(auto report, make_pipe());
   TRY(auto status, make_pipe());
   const int self = ::getpid();
+  if (launch_.isolation && !launch_.isolation->private_pids && launch_.user)
+    launch_.user = with_own_group(*launch_.user, self);
   child_ = ::fork();
   if (child_ < 0) return posix::failure("fork");
   if (child_ == 0) {

@@ -10,6 +10,7 @@
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/posix.h"
+#include "agent/client/paths/beneath.h"
 
 namespace agent::client {
 namespace {
@@ -30,7 +31,8 @@ Status mount_tmpfs() {
 
 Status take_root() {
   TRY(mount_tmpfs());
-  const Isolation isolation{.root = place(), .binds = {}};
+  TRY(const auto root, paths::exact_path({place(), ""}));
+  const Isolation isolation{.root = root, .binds = {}};
   TRY(separate_children(isolation));
   return in_child([&]() -> Status {
     TRY(enter_root(isolation));

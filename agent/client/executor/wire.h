@@ -39,17 +39,23 @@ struct Bind {
   std::string from;  // on the host
   std::string to;    // inside the task's root, "/bin"
   bool read_only = true;
+  // `from` must exist and have no link in it (paths::exact_path). Otherwise it is a path of the system: a
+  // link is created again, and what does not exist is skipped.
+  bool exact = false;
+  bool devices = true;  // device files in it can be opened
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("from", &Bind::from);
     visit("to", &Bind::to);
     visit("read_only", &Bind::read_only);
+    visit("exact", &Bind::exact);
+    visit("devices", &Bind::devices);
   }
 };
 
 // An isolated task has its own root directory, PID namespace and mounts.
 struct Isolation {
-  std::string root;  // directory on the host
+  std::string root;  // directory on the host, without links
   std::vector<Bind> binds;
   bool private_pids = true;
   bool private_ipc = true;
@@ -84,6 +90,7 @@ struct Launch {
   std::string command;            // see find_command()
   std::vector<std::string> args;  // without argv[0]
   std::vector<std::string> env;   // "KEY=value"
+  std::string alloc_dir;          // on the host; contains logs_dir, and task_dir unless isolated
   std::string task_dir;           // where commands are searched; "/" if isolated
   std::string work_dir;           // empty: task_dir
   std::string logs_dir;
@@ -119,6 +126,7 @@ struct Launch {
     visit("cores", &Launch::cores);
     visit("work_dir", &Launch::work_dir);
     visit("oom_score_adj", &Launch::oom_score_adj);
+    visit("alloc_dir", &Launch::alloc_dir);
   }
 };
 

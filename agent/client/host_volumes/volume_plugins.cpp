@@ -12,7 +12,7 @@
 
 #include "agent/client/executor/posix.h"
 #include "agent/client/networks/program.h"
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/remove_tree.h"
 #include "core/base/integer.h"
 
 namespace agent::client {
@@ -232,7 +232,7 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
 core::Status VolumePlugins::remove(const MadeVolume& volume) const {
   if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is no UUID");
   if (volume.plugin_id.empty()) return core::ok_status();
-  if (volume.plugin_id == kMkdir) return remove_tree(places_.volumes + "/" + volume.id);
+  if (volume.plugin_id == kMkdir) return paths::remove_tree(places_.volumes + "/" + volume.id);
   TRY(ask(volume, "delete"));
   return core::ok_status();
 }

@@ -1,45 +1,48 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/identities/secrets_dir.h"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "agent/client/drivers/users.h"
-#include "agent/client/executor/posix.h"
 
 namespace agent::client {
 namespace {
 
-bool others_may_enter(const std::string& directory) {
+// Empty if the directory cannot be examined.
+std::optional<struct stat> status_of(const std::string& directory) {
+  const auto found = paths::open_root(directory);
   struct stat info {};
-  return ::stat(directory.c_str(), &info) != 0 || (info.st_mode & (S_IXGRP | S_IXOTH)) != 0;
+  return found.ok() && ::fstat(found->number(), &info) == 0 ? std::optional(info) : std::nullopt;
+}
+
+bool others_may_enter(const std::string& directory) {
+  const auto info = status_of(directory);
+  return !info || (info->st_mode & (S_IXGRP | S_IXOTH)) != 0;
 }
 
 // `user`: empty for the agent's own.
-core::Status reserve_for(const std::string& user, const std::string& task_dir, const std::string& path) {
-  TRY(const auto root, posix::open_directory(task_dir));
-  TRY(const auto directory, posix::open_beneath(root.number(), path, O_RDONLY | O_DIRECTORY));
-  if (::fchmod(directory.number(), 0700) != 0) return posix::failure("chmod " + path);
-  if (::geteuid() != 0) return core::ok_status();
-  // If there is no such user, the driver says so.
-  const auto found = find_user(user.empty() ? "0" : user);
-  if (::fchown(directory.number(), found.ok() ? found->uid : 0, found.ok() ? found->gid : 0) != 0)
-    return posix::failure("chown " + path);
-  return core::ok_status();
+core::Status reserve_for(const std::string& user, const paths::Place& place) {
+  TRY(const auto directory, paths::find_directory(place));
+  paths::Owner owner{.mode = 0700, .uid = {}, .gid = {}};
+  if (::geteuid() == 0) {
+    const auto found = find_user(user.empty() ? "0" : user);  // if there is no such user, the driver says so
+    owner.uid = found.ok() ? found->uid : 0;
+    owner.gid = found.ok() ? found->gid : 0;
+  }
+  return paths::set_owner(directory.number(), owner, place.path);
 }
 
 core::Status close_secrets_of(const TaskSpec& spec) {
   // The user of a container is not known here. Its engine mounts the secrets, so the directory around them
   // can be closed.
   if (spec.task->driver == "docker" || spec.task->driver == "podman")
-    return reserve_for("", spec.dirs.task, ".");
+    return reserve_for("", spec.dirs.place(spec.dirs.task));
   const auto user = spec.env.replace(spec.task->user);
-  return reserve_for(user.empty() && spec.own_root ? "nobody" : user, spec.dirs.task, "secrets");
+  return reserve_for(user.empty() && spec.own_root ? "nobody" : user, spec.dirs.place(spec.dirs.secrets));
 }
 
 // Such a task reaches its directories by their paths on the host, without the agent's rights.
@@ -53,12 +56,12 @@ bool group_has_other_user(const TaskSpec& spec) {
 }
 
 core::Status prepare(const TaskSpec& spec, const std::string& root) {
-  const std::string alloc = std::filesystem::path(spec.dirs.task).parent_path();
+  const auto alloc = spec.dirs.alloc();
   const bool opens = group_has_other_user(spec);
   if (opens || (others_may_enter(root) && others_may_enter(alloc))) TRY(close_secrets_of(spec));
-  if (opens && !others_may_enter(alloc) && ::chmod(alloc.c_str(), 0711) != 0)
-    return posix::failure("chmod " + alloc);
-  return core::ok_status();
+  if (!opens || others_may_enter(alloc)) return core::ok_status();
+  TRY(const auto directory, paths::open_root(alloc));
+  return paths::set_owner(directory.number(), {.mode = 0711, .uid = {}, .gid = {}}, alloc);
 }
 
 // The directory, `root` or one above it, that the task's user may not enter; empty if there is none.
@@ -66,9 +69,8 @@ std::string barrier(const TaskSpec& spec, const std::string& root) {
   if (!runs_as_other_user(*spec.task)) return {};
   const auto user = find_user(spec.env.replace(spec.task->user));
   if (!user.ok() || user->uid == 0) return {};
-  for (std::filesystem::path path = root; path.has_relative_path(); path = path.parent_path())
-    if (struct stat info{};
-        !others_may_enter(path) && ::stat(path.c_str(), &info) == 0 && info.st_uid != user->uid)
+  for (auto path = root; path != "/" && path != "."; path = paths::split_last(path).first)
+    if (const auto info = status_of(path); info && !others_may_enter(path) && info->st_uid != user->uid)
       return path;
   return {};
 }

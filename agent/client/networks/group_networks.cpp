@@ -11,7 +11,7 @@
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/networks/resolver.h"
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/remove_tree.h"
 #include "core/model/host_networks.h"
 
 namespace agent::client {
@@ -225,7 +225,7 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
 // firewall rule that remained could send traffic for another allocation's port to a wrong address.
 Status GroupNetworks::take_down(const core::AllocId& alloc) const {
   const auto record = read(alloc);
-  if (!record.ok()) return remove_tree(directory(alloc));
+  if (!record.ok()) return paths::remove_tree(directory(alloc));
   Status removed = core::ok_status();
   for (int tries = 0; tries < kTries; ++tries) {
     removed = cni_.remove(record->plugins(), record->who, record->result);
@@ -233,7 +233,7 @@ Status GroupNetworks::take_down(const core::AllocId& alloc) const {
   }
   TRY(removed);
   TRY(remove_name_space(record->who.name_space));
-  return remove_tree(directory(alloc));
+  return paths::remove_tree(directory(alloc));
 }
 
 Status GroupNetworks::take_down_but(const std::set<core::AllocId>& allocs) const {

@@ -53,7 +53,8 @@ void MeshSockets::look_at(const core::AllocId& alloc) {
 
 void MeshSockets::open(const core::AllocId& alloc, const char* name, const std::string& consul,
                        std::uint16_t port, Sockets& out) {
-  const auto directory = node_.directory(alloc).dirs_of("").shared + "/" + kGrpcDirectory;
+  const auto dirs = node_.directory(alloc).dirs_of("");
+  const auto directory = dirs.place(dirs.shared + "/" + kGrpcDirectory);
   auto where = net::uv::parse_host_port(consul, port);
   auto socket = where.ok() ? SocketRelay::open(loop_, directory, name, *where)
                            : core::Result<std::unique_ptr<SocketRelay>>(where.error());

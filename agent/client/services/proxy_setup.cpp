@@ -2,7 +2,6 @@
 #include "agent/client/services/proxy_setup.h"
 
 #include <signal.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -10,8 +9,8 @@
 #include <optional>
 #include <utility>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/services/mesh.h"
+#include "agent/client/templates/place.h"
 #include "core/client/task_events.h"
 #include "core/model/connect.h"
 #include "net/uv/pipe.h"
@@ -27,6 +26,7 @@ using core::Status;
 
 constexpr const char* kBootstrap = "envoy_bootstrap.json";
 constexpr const char* kUsualImage = "docker.io/envoyproxy/envoy:v${NOMAD_envoy_version}";
+constexpr const char* kTokenVariable = "CONSUL_HTTP_TOKEN";
 constexpr int kAdminPort = 19000;  // for the first proxy of a group
 
 // Sets defaults for what the node's `meta` does not contain.
@@ -74,10 +74,14 @@ class ProxySetup final : public SetupStep {
       : loop_(loop),
         options_(options),
         outlets_(std::move(outlets)),
-        secrets_(spec.dirs.secrets),
+        bootstrap_(spec.dirs.place(spec.dirs.secrets + "/" + kBootstrap)),
+        proxy_(spec.id),
+        service_(spec.env.replace(service.name)),
         until_(loop.now() + options.patience),
         again_(loop, [this] { ask(); }) {
     const auto known = know_defaults(spec.env);
+    if (const auto own = spec.task->env.find(kTokenVariable); own != spec.task->env.end())
+      token_ = spec.env.replace(own->second);
     const auto id =
         instance_id(service, {.alloc = *spec.alloc,
                               .task = "",
@@ -103,7 +107,25 @@ class ProxySetup final : public SetupStep {
   }
 
  private:
+  void on_token(const core::Result<std::string>& token) {
+    if (!token.ok() && token.error().code != Errc::denied) {
+      if (loop_.now() + options_.between < until_) return again_.arm(loop_.now() + options_.between);
+      return finish(core::within("Consul has created no token for the service's proxy", token.error()), true);
+    }
+    if (!token.ok())
+      outlets_.tell(
+          "Consul Connect",
+          "The proxy has no token: the agent's token needs acl:write to create one, or sidecar_task "
+          "must set CONSUL_HTTP_TOKEN in its env");
+    token_ = token.ok() ? *token : "";
+    ask();
+  }
+
   void ask() {
+    if (!token_ && options_.tokens != nullptr)
+      return options_.tokens->get(
+          proxy_, service_,
+          lifetime_.guard([this](const core::Result<std::string>& token) { on_token(token); }));
     out_.clear();
     errors_.clear();
     open_ = 3;
@@ -125,6 +147,7 @@ class ProxySetup final : public SetupStep {
     process.file = options_.program;
     process.args = command_;
     process.env = options_.environment;
+    if (token_ && !token_->empty()) process.env->push_back(std::string(kTokenVariable) + "=" + *token_);
     process.cwd = "/";
     process.stdio = {-1, out.theirs.number(), errors.theirs.number()};
     process.detached = true;  // it must not get signals from a terminal
@@ -156,9 +179,7 @@ class ProxySetup final : public SetupStep {
 
   // Envoy runs as another user, which must be able to read the file.
   void write() {
-    auto written = posix::replace_file(secrets_, kBootstrap, out_, false);
-    const auto path = secrets_ + "/" + kBootstrap;
-    if (written.ok() && ::chmod(path.c_str(), 0644) != 0) written = posix::failure("chmod " + path);
+    const auto written = write_to(bootstrap_, out_, {.mode = 0644, .uid = {}, .gid = {}});
     if (!written.ok()) return finish(written.error(), true);
     const auto done = outlets_.done;
     done(std::nullopt);
@@ -174,7 +195,10 @@ class ProxySetup final : public SetupStep {
   net::uv::Loop& loop_;
   const ProxySetupOptions& options_;
   SetupOutlets outlets_;
-  std::string secrets_;
+  paths::Place bootstrap_;
+  core::client::TaskId proxy_;
+  std::string service_;
+  std::optional<std::string> token_;  // unset until it is known
   std::vector<std::string> command_;
   core::Instant until_;
   core::Bytes out_, errors_;
@@ -204,7 +228,6 @@ ProxySetupOptions proxy_setup_options(const config::Consul& consul) {
   const auto add = [&](const char* name, const std::string& value) {
     if (!value.empty()) out.environment.push_back(std::string(name) + "=" + value);
   };
-  add("CONSUL_HTTP_TOKEN", consul.token.text);
   add("CONSUL_HTTP_AUTH", consul.auth.text);
   add("CONSUL_NAMESPACE", consul.ns);
   add("CONSUL_CACERT", consul.ca_file);

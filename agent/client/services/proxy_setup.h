@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/client/services/proxy_tokens.h"
 #include "agent/client/task_start.h"
 #include "agent/config_services.h"
 
@@ -20,7 +21,8 @@ inline constexpr const char* kHttpSocket = "consul_http.sock";  // the same for 
 struct ProxySetupOptions {
   std::string program = "consul";
   std::string address;                   // address of Consul's HTTP API
-  std::vector<std::string> environment;  // "KEY=value" for the program; may contain a token
+  std::vector<std::string> environment;  // "KEY=value" for the program; never a token
+  ProxyTokens* tokens = nullptr;         // null if the agent has no token; must outlive the step
   core::Duration patience = std::chrono::seconds(60), between = std::chrono::seconds(1);
 };
 ProxySetupOptions proxy_setup_options(const config::Consul& consul);

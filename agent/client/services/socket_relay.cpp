@@ -64,7 +64,7 @@ SocketRelay::SocketRelay(net::uv::Loop& loop, net::uv::HostPort to) : loop_(loop
 SocketRelay::~SocketRelay() = default;
 
 core::Result<std::unique_ptr<SocketRelay>> SocketRelay::open(net::uv::Loop& loop,
-                                                             const std::string& directory,
+                                                             const paths::Place& directory,
                                                              const std::string& name, net::uv::HostPort to) {
   std::unique_ptr<SocketRelay> relay(new SocketRelay(loop, std::move(to)));
   TRY(auto socket,

@@ -20,7 +20,7 @@ namespace agent::client::services {
 class SocketRelay {
  public:
   // Every user who can reach the file may connect. A socket left by an earlier agent is replaced.
-  static core::Result<std::unique_ptr<SocketRelay>> open(net::uv::Loop& loop, const std::string& directory,
+  static core::Result<std::unique_ptr<SocketRelay>> open(net::uv::Loop& loop, const paths::Place& directory,
                                                          const std::string& name, net::uv::HostPort to);
   ~SocketRelay();
 

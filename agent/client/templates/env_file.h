@@ -9,8 +9,10 @@
 
 namespace agent::client {
 
-// Comments, empty lines and a leading "export" are allowed. 'text' is used as it is; in "text" the escapes
-// \n, \t, \", \\ and \$ are replaced. Errors name the line, and quote nothing of it: it may be secret.
+// Comments, empty lines and a leading "export" are allowed. 'text' is used as it is, and so is a backslash
+// outside of quotes. "text" takes the escapes of JSON, \$ and \'; another is an error. A # begins a comment,
+// except in quotes or directly after unquoted text. Errors name the line, and quote nothing of it: it may be
+// secret.
 core::Result<std::map<std::string, std::string>> parse_env_file(std::string_view text);
 
 }  // namespace agent::client

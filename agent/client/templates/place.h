@@ -11,24 +11,19 @@
 
 namespace agent::client {
 
-struct Place {
-  std::string root;  // one of the two directories
-  std::string path;  // relative to the root
-};
+using paths::Owner;
+using paths::Place;
+
 // Accepts "local/app.conf", "../alloc/data/x", "/secrets/key", or an absolute path below either directory.
-// Errc::denied for all other paths.
+// Errc::denied for all other paths. The root of the result is the allocation's directory.
 core::Result<Place> place_of(std::string_view path, const TaskDirs& dirs);
 
 // Does not follow symbolic links, because the task could have created them.
 core::Result<std::string> read_from(const Place& place);
 core::Result<core::WallTime> written_at(const Place& place);
 
-struct Owner {
-  unsigned mode = 0644;
-  std::optional<std::int64_t> uid, gid;
-};
 // Writes the file atomically and creates missing directories. Returns true if the text changed. Mode and
-// owner are set in any case.
+// owner are set in any case, but no set-user-id or set-group-id bit.
 core::Result<bool> write_to(const Place& place, std::string_view text, const Owner& owner);
 
 }  // namespace agent::client

@@ -5,7 +5,6 @@
 
 #include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/task_config.h"
-#include "agent/client/executor/posix.h"
 #include "core/base/fields.h"
 #include "core/base/integer.h"
 
@@ -157,7 +156,7 @@ Status say_limits(Writer& w, const Making& making) {
 // ---- rights --------------------------------------------------------------------------------------
 
 // The file in "seccomp=FILE" is read here, because the engine may run on another machine.
-Result<Texts> security_options(const Options& options) {
+Result<Texts> security_options(const Options& options, const TaskDirs& dirs) {
   Texts out;
   for (const auto& option : options.security_options) {
     const auto split = option.find_first_of("=:");
@@ -166,10 +165,8 @@ Result<Texts> security_options(const Options& options) {
       out.push_back(option);
       continue;
     }
-    TRY(const auto text, posix::read_file(value));
-    const auto profile = core::json::parse(text);
-    if (!profile.ok()) return core::within("security_opt: " + value, profile.error());
-    out.push_back("seccomp=" + profile->root().text());
+    TRY(const auto profile, seccomp_profile(value, dirs));
+    out.push_back("seccomp=" + profile);
   }
   return out;
 }
@@ -177,7 +174,7 @@ Result<Texts> security_options(const Options& options) {
 Status say_rights(Writer& w, const Making& making) {
   const auto& options = making.options;
   TRY(const auto caps, capabilities(options, making.settings));
-  TRY(const auto security, security_options(options));
+  TRY(const auto security, security_options(options, making.spec.dirs));
   say(w, "Privileged", options.privileged);
   say(w, "CapAdd", caps.add);
   say(w, "CapDrop", caps.drop);
@@ -198,8 +195,9 @@ Status say_rights(Writer& w, const Making& making) {
   w.key("Devices");
   w.begin_array();
   for (const auto& device : options.devices) {
+    TRY(const auto path, device_path(device.host_path, making.settings));
     w.begin_object();
-    say(w, "PathOnHost", device.host_path);
+    say(w, "PathOnHost", path);
     say(w, "PathInContainer", device.container_path);
     say(w, "CgroupPermissions", device.permissions);
     w.end_object();
@@ -210,12 +208,29 @@ Status say_rights(Writer& w, const Making& making) {
 
 // ---- files ---------------------------------------------------------------------------------------
 
+// `options`: as the job gives them. With `volumes` a job may mount any path, so nothing is checked.
+Result<std::string> source_of(const Making& making, const std::string& path, const std::string& options,
+                              bool create) {
+  if (making.settings.volumes) return path_on_node(path, making.spec.dirs);
+  TRY(auto exact, own_source(path, making.spec.dirs, create));
+  const bool propagates =
+      options.find("shared") != std::string::npos || options.find("slave") != std::string::npos;
+  return making.pins.add(std::move(exact), {.propagates = propagates});
+}
+
 Result<Texts> binds_of(const Making& making) {
   const auto& dirs = making.spec.dirs;
   const auto label = making.settings.selinux_label.empty() ? "" : "," + making.settings.selinux_label;
+  Texts out;
   // Log files are written by the agent, so the task sees them read-only.
-  Texts out = {dirs.shared + ":/alloc:rw" + label, dirs.logs + ":/alloc/logs:ro" + label,
-               dirs.local + ":/local:rw" + label, dirs.secrets + ":/secrets:rw" + label};
+  for (const auto& [from, to] : {std::pair{&dirs.shared, ":/alloc:rw"},
+                                 {&dirs.logs, ":/alloc/logs:ro"},
+                                 {&dirs.local, ":/local:rw"},
+                                 {&dirs.secrets, ":/secrets:rw"}}) {
+    auto exact = paths::exact_path(dirs.place(*from));
+    if (!exact.ok()) return core::within("a directory of the task was replaced", exact.error());
+    out.push_back(making.pins.add(std::move(*exact), {}) + to + label);
+  }
   const auto& network = making.spec.network;
   if (!making.joins.empty() && !network.resolver_file.empty())
     out.push_back(network.resolver_file + ":/etc/resolv.conf:ro" + label);
@@ -225,7 +240,7 @@ Result<Texts> binds_of(const Making& making) {
     const auto colon = volume.find(':');
     auto source = volume.substr(0, colon), rest = volume.substr(colon);
     if (making.options.volume_driver.empty()) {
-      TRY(source, mount_source(source, dirs, making.settings.volumes));
+      TRY(source, source_of(making, source, rest.substr(std::min(rest.find(':', 1), rest.size())), true));
     }
     // In "/data:/data:rw:rprivate" options may be separated by colons too.
     if (const auto options = rest.find(':', 1); options != std::string::npos)
@@ -255,7 +270,7 @@ void say_volume(Writer& w, const Mount& mount) {
 Status say_mount(Writer& w, const Making& making, const Mount& mount) {
   auto source = mount.source;
   if (mount.type == "bind") {
-    TRY(source, mount_source(source, making.spec.dirs, making.settings.volumes));
+    TRY(source, source_of(making, source, mount.propagation, false));
   }
   w.begin_object();
   say(w, "Type", mount.type);
@@ -280,12 +295,22 @@ Status say_mount(Writer& w, const Making& making, const Mount& mount) {
   return core::ok_status();
 }
 
-// Host volumes are configured by the operator, so their paths need no check.
-void say_host_volume(Writer& w, const TaskVolume& volume) {
+// A volume is pinned if a task can change a part of its path, or to make the mounts below it read-only too,
+// which engines do not.
+Status say_host_volume(Writer& w, const Making& making, const TaskVolume& volume) {
+  auto source = volume.from;
+  const bool propagates = volume.propagation == "host-to-task" || volume.propagation == "bidirectional";
+  if (!volume.place().path.empty() || (volume.read_only && !propagates)) {
+    auto exact = paths::exact_path(volume.place(), paths::Links::follow);
+    if (!exact.ok()) return core::within("volume at " + volume.to, exact.error());
+    source = making.pins.add(
+        std::move(*exact),
+        {.read_only = volume.read_only, .set_user_id = true, .devices = true, .propagates = propagates});
+  }
   w.begin_object();
   say(w, "Type", std::string("bind"));
   say(w, "Target", volume.to);
-  say(w, "Source", volume.from);
+  say(w, "Source", source);
   say(w, "ReadOnly", volume.read_only);
   w.key("BindOptions");
   w.begin_object();
@@ -295,6 +320,7 @@ void say_host_volume(Writer& w, const TaskVolume& volume) {
                                                           : "rprivate"));
   w.end_object();
   w.end_object();
+  return core::ok_status();
 }
 
 Status say_files(Writer& w, const Making& making) {
@@ -310,7 +336,7 @@ Status say_files(Writer& w, const Making& making) {
   if (making.options.mounts.empty() && making.spec.volumes.empty()) return core::ok_status();
   w.key("Mounts");
   w.begin_array();
-  for (const auto& volume : making.spec.volumes) say_host_volume(w, volume);
+  for (const auto& volume : making.spec.volumes) TRY(say_host_volume(w, making, volume));
   for (const auto& mount : making.options.mounts) TRY(say_mount(w, making, mount));
   w.end_array();
   return core::ok_status();

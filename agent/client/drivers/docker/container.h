@@ -6,6 +6,7 @@
 
 #include "agent/client/drivers/docker/options.h"
 #include "agent/client/drivers/driver.h"
+#include "agent/client/pinned_mounts.h"
 #include "agent/config_docker.h"
 
 namespace agent::client::docker {
@@ -21,6 +22,7 @@ struct Making {
   const std::string& image;  // its name, which `docker ps` shows
   std::string joins = {};    // network mode for joining the group's network; empty: as the task's options say
   bool podman = false;
+  Pins& pins;  // gets the sources that must be mounted before the container is created
 };
 
 // Checks files that the task mounts. Errc::denied: the node does not allow an option. Errc::invalid: an

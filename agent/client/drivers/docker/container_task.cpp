@@ -4,16 +4,17 @@
 #include <signal.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "agent/client/drivers/docker/container.h"
 #include "agent/client/drivers/docker/container_end.h"
 #include "agent/client/drivers/docker/container_session.h"
 #include "agent/client/drivers/docker/engine_trouble.h"
+#include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/docker/use.h"
 #include "agent/client/drivers/session_run.h"
 #include "agent/client/executor/posix.h"
+#include "agent/client/templates/place.h"
 
 namespace agent::client::docker {
 namespace {
@@ -109,9 +110,15 @@ std::unique_ptr<RunningTask> ContainerTask::start(Hub& hub, TaskSpec spec, Optio
 void ContainerTask::fetch_image() {
   const auto name = parse_image_name(options_.image);
   if (!name.ok()) return fail(name.error());
+  std::shared_ptr<paths::Descriptor> archive;
+  if (!options_.load.empty()) {
+    auto opened = open_archive(options_.load, spec_.dirs);
+    if (!opened.ok()) return fail(opened.error());
+    archive = std::make_shared<paths::Descriptor>(std::move(*opened));
+  }
   ticket_ = hub_.images.get(
       {.name = *name,
-       .archive = options_.load.empty() ? "" : spec_.dirs.local + "/" + options_.load,
+       .archive = std::move(archive),
        .force_pull = options_.force_pull,
        .timeout = options_.image_pull_timeout > core::Duration::zero() ? options_.image_pull_timeout
                                                                        : hub_.settings.image_pull_timeout,
@@ -143,7 +150,7 @@ void ContainerTask::on_no_image(const Error& error) {
 core::Status ContainerTask::add_hosts() {
   auto& file = spec_.network.hosts_file;
   if (options_.extra_hosts.empty() || file.empty()) return core::ok_status();
-  TRY(auto text, posix::read_file(file));
+  TRY(auto text, read_from({file, ""}));
   for (const auto& host : options_.extra_hosts) {
     const auto colon = host.find(':');
     if (colon == std::string::npos)
@@ -151,10 +158,9 @@ core::Status ContainerTask::add_hosts() {
     text += host.substr(colon + 1) + " " + host.substr(0, colon) + "\n";
   }
   TRY(posix::make_directories(spec_.dirs.control, 0700));
-  TRY(posix::replace_file(spec_.dirs.control, "hosts", text, false));
+  // The container's user must be able to read it.
+  TRY(write_to({spec_.dirs.control, "hosts"}, text, {.mode = 0644, .uid = {}, .gid = {}}));
   file = spec_.dirs.control + "/hosts";
-  std::error_code failed;  // the container's user must be able to read it
-  std::filesystem::permissions(file, std::filesystem::perms(0644), failed);
   return core::ok_status();
 }
 
@@ -180,16 +186,32 @@ void ContainerTask::join_group() {
 }
 
 void ContainerTask::create() {
+  Pins pins(spec_.dirs.alloc(), spec_.id.task);
   auto body = create_body({.spec = spec_,
                            .options = options_,
                            .settings = hub_.settings,
                            .image = image_.name,
                            .joins = joins_,
-                           .podman = hub_.podman});
+                           .podman = hub_.podman,
+                           .pins = pins});
   if (!body.ok()) return fail(body.error());
+  const auto pinned = [this, body = std::move(*body)](const core::Status& mounted) {
+    mounted.ok() ? send_creation(body) : fail(mounted.error());
+  };
+  const auto submitted = hub_.files.submit([pins] { return pins.mount(); }, lifetime_.guard(pinned));
+  if (!submitted.ok()) fail(submitted.error());
+}
+
+// What cannot be released now is released with the allocation's directory.
+void ContainerTask::release_pins() {
+  (void)hub_.files.submit([pins = Pins(spec_.dirs.alloc(), spec_.id.task)] { return pins.release(); },
+                          [](const core::Status&) {});
+}
+
+void ContainerTask::send_creation(std::string body) {
   ask({.method = Method::post,
        .target = "/containers/create?name=" + container_name(spec_.id),
-       .body = std::move(*body)},
+       .body = std::move(body)},
       [this](const Answer& answer) {
         if (!answer.ok() && answer.error().code == Errc::conflict) return on_name_taken();
         if (!answer.ok())
@@ -224,6 +246,7 @@ void ContainerTask::begin() {
 }
 
 void ContainerTask::fail(const Error& error) {
+  release_pins();
   over_ = true;
   say(cc::TaskStartFailed{spec_.id, spec_.run, error, error.code == Errc::invalid, may_help_again(error)});
 }
@@ -301,6 +324,7 @@ void ContainerTask::on_exited(const Inspection& found) {
 
 void ContainerTask::on_running(const Inspection& found) {
   const bool first = !std::exchange(running_, true);
+  if (first) release_pins();
   engine_left_ = false;
   pid_ = found.state.pid;
   stop_signal_ = found.config.stop_signal;
@@ -311,7 +335,7 @@ void ContainerTask::on_running(const Inspection& found) {
         hub_.loop, hub_.engine, hub_.files,
         LogStream::Options{
             .container = id_,
-            .directory = spec_.dirs.logs,
+            .directory = spec_.dirs.place(spec_.dirs.logs),
             .task = spec_.task->name,
             .limits = {static_cast<std::uint64_t>(std::max<std::int64_t>(limits.max_file_size_mb, 1)) << 20,
                        static_cast<std::uint32_t>(std::max<std::int64_t>(limits.max_files, 1))},
@@ -440,6 +464,7 @@ void ContainerTask::give_up_start() {
   id_ = container_name(spec_.id);  // it may have been created meanwhile
   after({}, [this] {
     remove([this] {
+      release_pins();
       say(cc::TaskStartFailed{spec_.id, spec_.run, Error{Errc::unavailable, "its start was given up"}, false,
                               false});
     });

@@ -69,6 +69,8 @@ class ContainerTask final : public RunningTask {
   core::Status add_hosts();
   void join_group();
   void create();
+  void send_creation(std::string body);
+  void release_pins();
   void on_name_taken();
   void begin();
   void fail(const core::Error& error);

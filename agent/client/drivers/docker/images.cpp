@@ -2,8 +2,10 @@
 #include "agent/client/drivers/docker/images.h"
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
+
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "core/base/fields.h"
 #include "net/http/target.h"
@@ -30,7 +32,7 @@ struct ImageFound {
 };
 
 std::string key_of(const Images::Wanted& wanted) {
-  return wanted.archive.empty() ? wanted.name.text() : wanted.archive;
+  return wanted.archive ? "archive " + std::to_string(wanted.archive->number()) : wanted.name.text();
 }
 
 std::string image_path(const std::string& name) { return "/images/" + net::http::percent_encode(name, true); }
@@ -45,7 +47,7 @@ Images::Ticket Images::get(Wanted wanted, Say say, net::uv::Done<Found> done) {
   if (!first) return ticket;
   it->second.wanted = std::move(wanted);
   const auto& pull = it->second.wanted;
-  if (!pull.archive.empty())
+  if (pull.archive)
     load(key);
   else if (pull.force_pull || pull.name.tag == "latest")
     log_in(key);
@@ -99,19 +101,14 @@ void Images::log_in(const std::string& key) {
 
 void Images::load(const std::string& key) {
   auto& pull = pulls_.at(key);
-  const auto file = std::make_shared<std::ifstream>(pull.wanted.archive, std::ios::binary | std::ios::ate);
-  if (!*file)
-    return loop_.defer(lifetime_.guard([this, key] {
-      if (pulls_.contains(key))
-        finish(key, Error{Errc::not_found, "there is no archive " + pulls_.at(key).wanted.archive});
-    }));
   for (const auto& waiter : pull.waiters) waiter.say("Loading image " + pull.wanted.name.text());
-  const auto size = static_cast<std::size_t>(file->tellg());
-  file->seekg(0);
+  const auto file = pull.wanted.archive;
+  struct stat info {};
+  const auto size = static_cast<std::size_t>(::fstat(file->number(), &info) == 0 ? info.st_size : 0);
   const auto more = [file] {
     core::Bytes piece(kPieceBytes, '\0');
-    file->read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    piece.resize(static_cast<std::size_t>(file->gcount()));
+    const auto n = ::read(file->number(), piece.data(), piece.size());
+    piece.resize(static_cast<std::size_t>(std::max<ssize_t>(n, 0)));
     return piece;
   };
   net::http::Headers headers;
@@ -219,9 +216,9 @@ void Images::finish(const std::string& key, const Result<Found>& result) {
     if (result.ok())
       waiter.done(result);
     else
-      waiter.done(core::within("Failed to " + std::string(pull.wanted.archive.empty() ? "pull " : "load ") +
-                                   pull.wanted.name.text(),
-                               result.error()));
+      waiter.done(core::within(
+          "Failed to " + std::string(pull.wanted.archive ? "load " : "pull ") + pull.wanted.name.text(),
+          result.error()));
   }
 }
 

@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@
 #include "agent/config_docker.h"
 #include "core/base/log.h"
 #include "net/uv/lifetime.h"
+#include "net/uv/pipe.h"
 #include "net/uv/timer.h"
 
 namespace agent::client::docker {
@@ -28,7 +30,7 @@ class Images {
  public:
   struct Wanted {
     ImageName name;
-    std::string archive;  // file on this host to load the image from
+    std::shared_ptr<net::uv::Descriptor> archive;  // open file to load the image from; may be null
     bool force_pull = false;
     core::Duration timeout{};
     std::optional<Login> login;  // from the task's configuration

@@ -5,10 +5,10 @@
 
 namespace agent::client::docker {
 
-core::Result<LogFiles> LogFiles::open(const std::string& directory, const std::string& task,
+core::Result<LogFiles> LogFiles::open(const paths::Place& directory, const std::string& task,
                                       RotatingLog::Limits limits, bool terminal, bool goes_on) {
-  TRY(auto for_out, posix::open_directory(directory));
-  TRY(auto for_err, posix::open_directory(directory));
+  TRY(auto for_out, paths::find_directory(directory));
+  TRY(auto for_err, paths::find_directory(directory));
   One out{RotatingLog(std::move(for_out), task + ".stdout", limits)};
   One err{RotatingLog(std::move(for_err), task + ".stderr", limits)};
   const auto written = std::max(out.log.time(), err.log.time());  // later output was not written

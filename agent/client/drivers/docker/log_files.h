@@ -11,7 +11,7 @@ namespace agent::client::docker {
 class LogFiles {
  public:
   // `goes_on`: the container existed before. Output that is already in the files is not written again.
-  static core::Result<LogFiles> open(const std::string& directory, const std::string& task,
+  static core::Result<LogFiles> open(const paths::Place& directory, const std::string& task,
                                      RotatingLog::Limits limits, bool terminal, bool goes_on);
 
   void take(core::ByteView bytes);

@@ -21,7 +21,9 @@ namespace agent::client::docker {
 class LogStream {
  public:
   struct Options {
-    std::string container, directory, task;
+    std::string container;
+    paths::Place directory;
+    std::string task;
     RotatingLog::Limits limits;
     bool terminal = false, goes_on = false;
   };

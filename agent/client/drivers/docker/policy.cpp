@@ -2,7 +2,11 @@
 #include "agent/client/drivers/docker/policy.h"
 
 #include <algorithm>
-#include <filesystem>
+
+#include <fcntl.h>
+
+#include "agent/client/paths/node_file.h"
+#include "core/base/json.h"
 
 namespace agent::client::docker {
 namespace {
@@ -49,8 +53,11 @@ Status check_mode(std::string_view option, const std::string& mode, const Texts&
                                  " is not allowed on this node (allowed_modes, allow_privileged)"};
 }
 
-bool is_below(const std::filesystem::path& path, const std::filesystem::path& root) {
-  return std::mismatch(root.begin(), root.end(), path.begin(), path.end()).first == root.end();
+constexpr std::size_t kProfileBytesMax = 1 << 20;
+
+bool is_in(int file, const paths::Place& place) {
+  const auto directory = paths::find_directory(place);
+  return directory.ok() && paths::is_inside(file, directory->number());
 }
 
 }  // namespace
@@ -95,8 +102,7 @@ core::Result<Capabilities> capabilities(const Options& options, const config::Do
   return out;
 }
 
-core::Result<std::string> mount_source(const std::string& path, const TaskDirs& dirs, bool volumes) {
-  namespace fs = std::filesystem;
+std::string path_on_node(const std::string& path, const TaskDirs& dirs) {
   const auto own = [&](const char* inside, const std::string& outside) -> std::string {
     const std::string prefix(inside);
     if (path != prefix && !path.starts_with(prefix + "/")) return "";
@@ -106,13 +112,64 @@ core::Result<std::string> mount_source(const std::string& path, const TaskDirs& 
   if (source.empty()) source = own("/local", dirs.local);
   if (source.empty()) source = own("/secrets", dirs.secrets);
   if (source.empty()) source = path.starts_with('/') ? path : dirs.task + "/" + path;
-  if (volumes) return fs::path(source).lexically_normal().string();
-  std::error_code failed;
-  const auto root = fs::canonical(fs::path(dirs.task).parent_path(), failed);
-  const auto resolved = failed ? fs::path() : fs::weakly_canonical(source, failed);
-  if (failed || !is_below(resolved, root))
+  return source;
+}
+
+core::Result<std::string> own_source(const std::string& path, const TaskDirs& dirs, bool create) {
+  auto existing = path_on_node(path, dirs);
+  std::string missing;
+  auto found = paths::find_on_node(existing);
+  while (!found.ok() && found.error().code == Errc::not_found && existing != "/" && existing != ".") {
+    auto [above, name] = paths::split_last(existing);
+    missing = "/" + name + missing;
+    existing = std::move(above);
+    found = paths::find_on_node(existing);
+  }
+  if (!found.ok() || !is_in(found->number(), {dirs.alloc(), "."}))
     return Error{Errc::denied, "volumes are not enabled; cannot mount host path: " + path};
-  return resolved.string();
+  if (missing.empty()) return paths::real_path(found->number());
+  if (!create) return core::invalid("bind source path does not exist: " + path);
+  TRY(const auto made, paths::make_directory(found->number(), missing, {.mode = 0755, .uid = {}, .gid = {}}));
+  return paths::real_path(made.number());
+}
+
+core::Result<std::string> device_path(const std::string& path, const config::DockerSettings& settings) {
+  if (contains(settings.allowed_devices, "*")) return path;
+  const auto resolved = [](const std::string& given) -> core::Result<std::string> {
+    TRY(const auto found, paths::find_on_node(given));
+    return paths::real_path(found.number());
+  };
+  auto allowed = settings.allowed_devices;
+  for (auto& pattern : allowed)
+    if (auto real = resolved(pattern); real.ok()) pattern = std::move(*real);
+  if (const auto real = resolved(path); path.starts_with('/') && real.ok() && matches(allowed, *real))
+    return real;
+  return Error{Errc::denied,
+               "device " + core::quoted(path) + " is not allowed on this node (allowed_devices)"};
+}
+
+core::Result<std::string> seccomp_profile(const std::string& path, const TaskDirs& dirs) {
+  const auto profile = [&]() -> core::Result<std::string> {
+    TRY(const auto found, paths::find_on_node(path_on_node(path, dirs)));
+    TRY(const auto file, paths::open_found(found.number(), O_RDONLY, path));
+    TRY(const auto text, paths::read_all(file.number(), kProfileBytesMax, path));
+    TRY(const auto document, core::json::parse(text));
+    if (document.root().kind() != core::json::Kind::object || !document.root().find("defaultAction").present)
+      return core::invalid("no profile");
+    return document.root().text();
+  }();
+  if (profile.ok()) return profile;
+  return core::invalid("security_opt: " + core::quoted(path) +
+                       " is no seccomp profile: a JSON file with \"defaultAction\"");
+}
+
+core::Result<paths::Descriptor> open_archive(const std::string& path, const TaskDirs& dirs) {
+  const auto found = paths::find_on_node(dirs.local + "/" + path);
+  if (!found.ok() ||
+      !(is_in(found->number(), dirs.place(dirs.task)) || is_in(found->number(), dirs.place(dirs.shared))))
+    return Error{Errc::not_found,
+                 "load: there is no archive " + core::quoted(path) + " in the task's directories"};
+  return paths::open_found(found->number(), O_RDONLY, "load: " + core::quoted(path));
 }
 
 }  // namespace agent::client::docker

@@ -7,7 +7,6 @@
 
 #include <fstream>
 
-#include "agent/client/remove_tree.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;

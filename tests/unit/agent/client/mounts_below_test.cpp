@@ -9,7 +9,7 @@
 #include <iostream>
 
 #include "agent/client/executor/posix.h"
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/remove_tree.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client;
@@ -28,10 +28,10 @@ TEST_CASE("What is mounted in a directory outlives it, also if it is of the same
   CHECK(is_mounted(where));
   CHECK_FALSE(is_mounted(tree));
   CHECK(mounts_below(tree).size() == 1);
-  CHECK_FALSE(remove_tree(tree).ok());
+  CHECK_FALSE(paths::remove_tree(tree).ok());
   CHECK(posix::exists(storage + "/data"));
   CHECK(detach_mounts(tree));
   CHECK_FALSE(is_mounted(where));
-  CHECK(remove_tree(tree).ok());
+  CHECK(paths::remove_tree(tree).ok());
   CHECK(posix::exists(storage + "/data"));
 }

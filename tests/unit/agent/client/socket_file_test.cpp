@@ -40,9 +40,9 @@ TEST_CASE("HTTP is spoken through a socket whose path is longer than the kernel 
     responder.send(net::http::Response::text(200, request.path));
   });
   {
-    const auto socket = SocketFile::open(t.loop, deep, "api.sock", kForAll, [&](net::uv::Stream stream) {
-      server.serve(std::move(stream), {.ip = "a task", .port = 0});
-    });
+    const auto socket = SocketFile::open(
+        t.loop, {deep, "."}, "api.sock", kForAll,
+        [&](net::uv::Stream stream) { server.serve(std::move(stream), {.ip = "a task", .port = 0}); });
     REQUIRE(socket.ok());
     CHECK(mode_of(deep + "/api.sock") == (S_IFSOCK | 0666));
     net::http::Client client(t.loop);
@@ -68,7 +68,7 @@ TEST_CASE("a socket replaces what an earlier agent or a task has left, and follo
   REQUIRE(::mknod(precious.c_str(), S_IFREG | 0600, 0) == 0);
   REQUIRE(::symlink(precious.c_str(), (dir / "api.sock").c_str()) == 0);
   const auto open = [&] {
-    return SocketFile::open(t.loop, dir.path(), "api.sock", kForAll, [](const net::uv::Stream&) {});
+    return SocketFile::open(t.loop, {dir.path(), "."}, "api.sock", kForAll, [](const net::uv::Stream&) {});
   };
   const auto socket = open();
   REQUIRE(socket.ok());

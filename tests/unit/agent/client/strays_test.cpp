@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <csignal>
 
-#include "agent/client/remove_tree.h"
+#include "agent/client/paths/remove_tree.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -31,7 +31,7 @@ struct StrayRig : Rig {
 TEST_CASE("a task whose control directory was deleted is ended", "[client][orphans]") {
   StrayRig rig;
   const auto task = rig.start();
-  REQUIRE(remove_tree(rig.dir / "client").ok());
+  REQUIRE(paths::remove_tree(rig.dir / "client").ok());
 
   SECTION("also when its allocation is known: it cannot be reached any more") {
     end_strays(rig.control, rig.dir / "allocs", {{rig.alloc_id}}, rig.log);

@@ -41,7 +41,7 @@ TEST_CASE("what goes into a relay's socket comes out at its address, and back", 
   Server server(t.loop);
   REQUIRE(::mknod((dir / "way").c_str(), S_IFSOCK | 0600, 0) == 0);  // a killed agent left its own
   const auto relay =
-      SocketRelay::open(t.loop, dir.path(), "way", {"127.0.0.1", server.listener.local().port});
+      SocketRelay::open(t.loop, {dir.path(), "."}, "way", {"127.0.0.1", server.listener.local().port});
   REQUIRE(relay.ok());
   const core::Bytes much(3 << 20, 'x');
   core::Bytes back;
@@ -63,7 +63,7 @@ TEST_CASE("a relay to a closed port ends its connections", "[services][relay]") 
   TempDir dir;
   std::uint16_t nobody = 0;
   { nobody = Server(t.loop).listener.local().port; }
-  const auto relay = SocketRelay::open(t.loop, dir.path(), "way", {"127.0.0.1", nobody});
+  const auto relay = SocketRelay::open(t.loop, {dir.path(), "."}, "way", {"127.0.0.1", nobody});
   REQUIRE(relay.ok());
   std::optional<Stream> ours;
   net::uv::UnixConnect connect(t.loop, dir / "way", [&](core::Result<Stream> stream) {

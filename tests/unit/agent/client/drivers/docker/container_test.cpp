@@ -17,8 +17,13 @@ struct ContainerRig : Rig {
   agent::config::DockerSettings settings;
   core::Result<std::string> body() {
     const auto spec = this->spec();
-    return create_body(
-        {.spec = spec, .options = options, .settings = settings, .image = "busy:1", .podman = false});
+    Pins pins(spec.dirs.alloc(), "main");
+    return create_body({.spec = spec,
+                        .options = options,
+                        .settings = settings,
+                        .image = "busy:1",
+                        .podman = false,
+                        .pins = pins});
   }
   // "HostConfig.Memory" of the body, as JSON.
   std::string said(const std::string& path) {

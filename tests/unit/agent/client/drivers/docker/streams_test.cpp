@@ -47,7 +47,7 @@ TEST_CASE("output is taken apart wherever it was cut", "[driver][docker]") {
 TEST_CASE("an agent that comes later writes what was not written, and nothing twice", "[driver][docker]") {
   test::TempDir dir;
   const auto open = [&](bool goes_on) {
-    return std::move(LogFiles::open(dir.path(), "t", {}, false, goes_on)).value();
+    return std::move(LogFiles::open({dir.path(), "."}, "t", {}, false, goes_on)).value();
   };
   open(false).take(frame(1, kFirst + "one\n") + frame(2, kFirst + "bad\n"));
   auto later = open(true);

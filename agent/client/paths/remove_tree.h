@@ -8,9 +8,11 @@
 
 #include "core/base/result.h"
 
-namespace agent::client {
+namespace agent::client::paths {
 
-// No error if it does not exist.
+// Removes the entry `name` of the directory. No error if it does not exist.
+core::Status remove_tree(int directory, const std::string& name);
+// The same for a path whose parent is trusted.
 core::Status remove_tree(const std::string& path);
 
-}  // namespace agent::client
+}  // namespace agent::client::paths

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/artifacts/deliver.h"
+
+#include <sys/stat.h>
+
+#include "agent/client/artifacts/fetch.h"
+#include "agent/client/artifacts/place.h"
+#include "agent/client/executor/posix.h"
+#include "agent/client/paths/beneath.h"
+
+namespace agent::client {
+namespace {
+
+using core::Errc;
+using core::Error;
+using core::Status;
+
+// Only what the fetching user owns: tasks can put other files into the work directory.
+Status give_to_owner(int directory, const FetchOrder& order) {
+  for (const auto& name : paths::list(directory)) {
+    TRY(const auto entry, paths::find(directory, name, paths::Links::last));
+    struct stat info {};
+    if (::fstat(entry.number(), &info) != 0) return posix::failure("stat " + name);
+    if (S_ISDIR(info.st_mode)) TRY(give_to_owner(entry.number(), order));
+    if (info.st_uid != order.uid) continue;
+    TRY(paths::set_owner(entry.number(),
+                         {.mode = info.st_mode, .uid = order.owner_uid, .gid = order.owner_gid}, name));
+  }
+  return core::ok_status();
+}
+
+core::Result<paths::Descriptor> make_destination(int base, const std::string& path, const FetchOrder& order) {
+  return paths::make_directory(base, path, {.mode = 0755, .uid = order.owner_uid, .gid = order.owner_gid});
+}
+
+// In mode "file" the destination is the path of the file itself.
+Status deliver_file(int from, const std::string& name, const Fetched& what, const FetchOrder& order) {
+  if (what.mode == "dir")
+    return core::invalid(
+        "it is a single file, and mode \"dir\" wants an archive, a directory or a repository");
+  const auto [parent, new_name] =
+      paths::split_last(what.mode == "file" ? what.destination : what.destination + "/");
+  TRY(const auto target, make_destination(what.base, parent, order));
+  return move_entry(from, name, target.number(), new_name.empty() ? name : new_name);
+}
+
+}  // namespace
+
+Status deliver(const Fetched& what, const FetchOrder& order) {
+  const bool is_file = paths::find_directory(what.work, kFetchedFile).ok();
+  TRY(auto content, paths::find_directory(what.work, is_file ? kFetchedFile : kFetchedTree));
+  if (order.uid != order.owner_uid) TRY(give_to_owner(content.number(), order));
+  if (!what.part.empty()) {
+    if (!paths::find(content.number(), what.part).ok())
+      return Error{Errc::not_found, "there is no " + core::quoted(what.part) + " in it"};
+    auto directory = paths::find_directory(content.number(), what.part);
+    if (!directory.ok()) {
+      const auto [above, name] = paths::split_last(what.part);
+      TRY(const auto parent, paths::find_directory(content.number(), above));
+      return deliver_file(parent.number(), name, what, order);
+    }
+    content = std::move(*directory);
+  }
+  if (is_file || what.mode == "file") {
+    const auto names = paths::list(content.number());
+    if (names.size() != 1 || paths::find_directory(content.number(), names.front()).ok())
+      return core::invalid("it is no single file, which mode \"file\" wants");
+    return deliver_file(content.number(), names.front(), what, order);
+  }
+  TRY(const auto target, make_destination(what.base, what.destination, order));
+  return move_all(content.number(), target.number());
+}
+
+}  // namespace agent::client
