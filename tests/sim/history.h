@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tests/sim/faults.h"
+#include "tests/sim/isolation.h"
 #include "tests/sim/lockers.h"
 #include "tests/sim/setup.h"
 #include "tests/sim/watchers.h"
@@ -51,6 +52,7 @@ class History {
   Faults faults_;
   Lockers lockers_;
   Watchers watchers_;
+  std::optional<Isolation> isolation_;
 };
 
 }  // namespace sim
