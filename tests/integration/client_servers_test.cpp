@@ -113,3 +113,22 @@ TEST_CASE("SIGHUP turns a client to other servers without a restart", "[integrat
   CHECK(client.running());
   CHECK(client.log().find("only a restart applies it") == std::string::npos);
 }
+
+TEST_CASE("a client whose server hangs moves to another one, with its watch",
+          "[integration][servers][client]") {
+  Servers servers("  min_heartbeat_ttl = \"1s\"\n");
+  REQUIRE(servers.leader() >= 0);
+  Clients clients(servers, 1);
+  REQUIRE(ready(servers[0], 1));
+  // The server in use is the first of the client's list.
+  const auto listed = clients[0].get("/v1/agent/servers").body;
+  int used = 0;
+  while (used < 2 && listed.find(rpc_of(servers.ports()[static_cast<std::size_t>(used)])) != 2) ++used;
+  auto& other = servers[(used + 1) % 3];
+  servers[used].signal(SIGSTOP);
+  CHECK(await([&] { return other.put("/v1/jobs", api_job("after", "exit 0")).status == 200; }));
+  CHECK(await([&] { return client_status(other, "after") == "complete"; }));
+  CHECK(clients[0].get("/v1/nodes").status == 200);
+  CHECK(ready(other, 1));
+  servers[used].signal(SIGCONT);
+}

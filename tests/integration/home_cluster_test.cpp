@@ -78,6 +78,44 @@ TEST_CASE("a client does nothing for another cluster that listens where its serv
   CHECK(await([] { return task_pid("stays-marker") == 0 && task_pid("foreign-marker") == 0; }));
 }
 
+TEST_CASE("a client leaves its tasks alone until its cluster is restored into new servers",
+          "[integration][client][home]") {
+  Directory data[4], files;
+  const auto ports = free_ports();
+  const auto backup = files.path() + "/backup.snap";
+  // New nodes may join the empty cluster first, which then keeps its own id.
+  const bool newcomer = GENERATE(false, true);
+  auto own = lone(data[0], ports);
+  Agent client({.arguments = {}, .config = client_of(ports), .data_dir = data[1].path(), .ports = {}});
+  own.start();
+  client.start();
+  REQUIRE(ready(own));
+  REQUIRE(own.put("/v1/jobs", api_job("stays", "sleep 600")).status == 200);
+  REQUIRE(await([&] { return client_status(own, "stays") == "running" && task_pid("stays-marker") != 0; }));
+  const auto task = task_pid("stays-marker");
+  REQUIRE(own.cli({"operator", "snapshot", "save", backup}).code == 0);
+  end(own);
+
+  // The client meets the first new server before that has a cluster.
+  const std::vector<Ports> listed{ports, free_ports()};
+  const auto config =
+      server_config(listed, 2, "  min_heartbeat_ttl = \"1s\"\n") + (newcomer ? client_of(ports) : "");
+  Agent first({.arguments = {}, .config = config, .data_dir = data[2].path(), .ports = ports});
+  Agent second(
+      {.arguments = {}, .config = server_config(listed, 2), .data_dir = data[3].path(), .ports = listed[1]});
+  first.start();
+  REQUIRE(client.says("belongs to no cluster yet"));
+  second.start();
+  REQUIRE(client.says("a server of another cluster is refused"));
+  if (newcomer) REQUIRE(ready(first));
+  CHECK(task_pid("stays-marker") == task);
+
+  REQUIRE(first.cli({"operator", "snapshot", "restore", backup}).code == 0);
+  CHECK(await([&] { return client.get("/v1/job/stays").status == 200; }, std::chrono::seconds(40)));
+  CHECK(task_pid("stays-marker") == task);
+  ::kill(task, SIGKILL);
+}
+
 TEST_CASE("a client stays with its servers when it is told of some that are none of its own",
           "[integration][client][home]") {
   Directory data[3];

@@ -77,6 +77,7 @@ TEST_CASE("the servers' health tells how many may fail, and that one did", "[int
   REQUIRE(await([&] { return health().status == 200; }));
   CHECK(member(health().body, "FailureTolerance") == "1");
   CHECK(has(follower.cli({"operator", "autopilot", "health"}).out, "Healthy          = true"));
+  CHECK(await([&] { return follower.get("/v1/operator/autopilot/health?stale=true").status == 200; }));
   servers.kill((leader + 2) % 3);
   REQUIRE(await([&] { return health().status == 429; }));
   CHECK(member(health().body, "FailureTolerance") == "0");

@@ -65,3 +65,35 @@ TEST_CASE("an agent that speaks plain HTTP does without unusable certificates", 
   config.tls.http = true;
   CHECK_FALSE(agent::load_certificates(config).ok());
 }
+
+TEST_CASE("an agent whose certificate does not allow its role does not start", "[agent][tls]") {
+  const Authority authority;
+  const auto files =
+      authority.sign({.name = "client.global.nomad", .names = {"client.global.nomad"}, .days = 2});
+  agent::config::Config config;
+  config.region = "global";
+  config.tls.rpc = true;
+  config.tls.verify_server_hostname = GENERATE(false, true);
+  config.tls.ca_file = authority.ca_file();
+  config.tls.cert_file = files.certificate;
+  config.tls.key_file = files.key;
+  CHECK(agent::load_rpc_tls(config).value().required());
+  config.server.enabled = true;
+  const auto refused = agent::load_rpc_tls(config);
+  REQUIRE_FALSE(refused.ok());
+  CHECK(refused.error().detail == "tls: " + files.certificate +
+                                      ": not the certificate of a server: x509: certificate is valid for "
+                                      "client.global.nomad, not server.global.nomad");
+}
+
+TEST_CASE("TLS settings that do less than they seem to are warned of", "[agent][tls]") {
+  agent::config::Tls tls;
+  CHECK(agent::tls_warnings(tls).empty());
+  tls.cert_file = "a.pem";
+  CHECK(agent::tls_warnings(tls).size() == 1);
+  tls.rpc = tls.verify_server_hostname = true;
+  CHECK(agent::tls_warnings(tls).empty());
+  tls.rpc_upgrade_mode = true;
+  tls.verify_server_hostname = false;
+  CHECK(agent::tls_warnings(tls).size() == 2);
+}

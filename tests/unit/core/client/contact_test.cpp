@@ -93,3 +93,20 @@ TEST_CASE("the watch of assignments begins with registration and is taken up aga
   node.run(1s);
   CHECK(node.take<Watch>());
 }
+
+TEST_CASE("heartbeats go on while the registration of a changed node fails", "[client]") {
+  Node node;
+  node.join();
+  node.feed(NodeChanged{});
+  node.run(5s);
+  REQUIRE(node.take<Register>());
+  node.feed(RegisterFailed{{core::Errc::busy, "too many writes are waiting to be committed"}});
+  REQUIRE(node.take<Heartbeat>());
+  node.feed(HeartbeatAnswered{10s});
+  node.run(10s);
+  CHECK_FALSE(node.take<Register>());
+  REQUIRE(node.take<Heartbeat>());
+  node.feed(HeartbeatAnswered{20s});
+  node.run(20s);
+  CHECK(node.take<Register>());
+}

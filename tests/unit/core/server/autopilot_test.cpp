@@ -45,6 +45,12 @@ class Cluster {
     silent_.insert(name);
   }
   void forget(const std::string& name) { gossip_.erase({name}); }
+  // Gossip has long called it failed, though it answers until now.
+  void slander(const std::string& name) {
+    gossip_[{name}] = {.lives = false, .since = now_ - 1h};
+    silent_.insert(name);
+    core::server::doubt_gossip(gossip_, report_, kStart);
+  }
   Autopilot::Advice look(Duration later) {
     now_ += later;
     for (auto& peer : report_.peers)
@@ -187,4 +193,12 @@ TEST_CASE("autopilot settings without effect, or without sense, are refused by n
   settings = {};
   settings.stabilization_time = -1s;
   CHECK(check(settings).error().detail.starts_with("ServerStabilizationTime "));
+}
+
+TEST_CASE("forged gossip does not shorten the time that a silent server has to return", "[autopilot]") {
+  Cluster cluster("bc");
+  (void)cluster.look(0s);
+  cluster.slander("b");
+  CHECK(cluster.look(2s).take_out.empty());
+  CHECK(cluster.look(9s).take_out == Ids{{"b"}});
 }

@@ -185,3 +185,13 @@ TEST_CASE("jobs for every node are known until the state has them", "[server][pr
   proposals.abandon(replies);
   CHECK(known() == 0);
 }
+
+TEST_CASE("a node's status can change when no other write is taken", "[server][proposals]") {
+  Proposals proposals;
+  const auto add = [&](core::model::Event event) {
+    return proposals.add(std::move(event), {1}, {.ticket = 0, .answer = {}, .lease = {}}).ok();
+  };
+  for (std::size_t i = 0; i < core::limits::kProposalsInFlightMax; ++i) add(core::model::EvalsUpdated{});
+  CHECK_FALSE(add(core::model::EvalsUpdated{}));
+  CHECK(add(core::model::NodeStatusChanged{}));
+}

@@ -234,3 +234,29 @@ TEST_CASE("connections over the cap of their address are closed", "[rpc][server]
   CHECK(rpc.server->connections() == 1);
   CHECK(rpc.call(RpcLoopback::kEcho, "").ok());
 }
+
+TEST_CASE("requests that may be repeated follow the caller to another server", "[rpc][pool]") {
+  RpcLoopback rpc;
+  net::rpc::Dispatcher answers;
+  answers.on_request(RpcLoopback::kKeep, net::rpc::kAnyone, [](Inbound in) { in.reply.ok("moved"); });
+  net::rpc::Server spare(rpc.t.loop, answers, {.hello = {net::rpc::Role::server, "c", "s2", "1"}});
+  const auto second = *spare.listen(support::kLoopback);
+  const auto write = rpc.pool->request({rpc.address}, RpcLoopback::kKeep, "", {}, [](const auto&) {});
+  rpc.on_kept = [&] {
+    if (rpc.kept.size() == 2) rpc.pool->move_calls_to(second);
+  };
+  CHECK(rpc.call(RpcLoopback::kKeep, "", {.repeatable = true}).value() == "moved");
+  CHECK(rpc.pool->running_at(write) == rpc.address);
+}
+
+TEST_CASE("a reserved method gets through when all other places are taken", "[rpc][pool]") {
+  RpcLoopback rpc;
+  auto options = rpc.pool_options();
+  options.reserved = {RpcLoopback::kEcho};
+  rpc.pool.emplace(rpc.t.loop, options, core::Rng(1));
+  REQUIRE(rpc.call(RpcLoopback::kEcho, "").ok());
+  for (std::size_t i = 0; i < core::limits::kRpcInFlightMax; ++i)
+    rpc.pool->request({rpc.address}, RpcLoopback::kKeep, "", {}, [](const auto&) {});
+  CHECK(rpc.call(RpcLoopback::kKeep, "").error().code == Errc::busy);
+  CHECK(rpc.call(RpcLoopback::kEcho, "").ok());
+}
