@@ -8,6 +8,7 @@
 #include <fstream>
 #include <utility>
 
+#include "agent/acl_probe.h"
 #include "agent/config_audit.h"
 #include "agent/http/audit.h"
 #include "agent/http/other_node.h"
@@ -169,6 +170,9 @@ core::Status Agent::start_http() {
                                                .compat = compat_of(config_.compat),
                                                .extra_headers = {}});
   api_->acl = config_.acl.enabled;
+  if (!server_)
+    acl_probe_ = std::make_unique<AclProbe>(loop_, gateway, config_.client.state_dir, log_.named("acl"));
+  api_->cluster_acl = server_ ? &server_->acl() : acl_probe_.get();
   api_->self.authority = config::authority_of(config_);
   api_->web_pages = config_.ui.enabled.value_or(true);
   const auto& search = config_.server.search;

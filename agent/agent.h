@@ -92,6 +92,7 @@ class Agent {
   std::shared_ptr<AuditFile> audit_;
   std::unique_ptr<server::ServerRole> server_;
   std::unique_ptr<client::ClientRole> client_;
+  std::unique_ptr<ClusterAcl> acl_probe_;  // null: there is a server here
   std::unique_ptr<http::Streams> streams_;
   std::unique_ptr<http::OwnNode> own_node_;
   std::unique_ptr<http::EventHub> events_;    // null: no server here, or events are disabled

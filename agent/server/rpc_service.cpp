@@ -35,7 +35,7 @@ core::Result<T> decode_body(core::ByteView body) {
 void RpcService::call(std::uint16_t method, core::ByteView body,
                       std::shared_ptr<cs::Cancellation> cancellation, Done done) {
   driver_.meters().rpc_requests.add();
-  if (guarded_ && cs::caller_of(method) == cs::Caller::none)
+  if (acl_.enforced() && cs::caller_of(method) == cs::Caller::none)
     return done(Error{Errc::denied, "Permission denied"});
   if (method == cs::kMethodOf<cs::Query>) return query(body, std::move(cancellation), std::move(done));
   if (method == cs::kMethodOf<cs::FetchAllocs>) return fetch(body, std::move(done));
@@ -48,12 +48,12 @@ void RpcService::call(std::uint16_t method, core::ByteView body,
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());
   // The leader cannot check this secret: operators drain nodes without it.
-  if (const auto* drain = command->get_if<cs::DrainNode>(); drain != nullptr && guarded_)
+  if (const auto* drain = command->get_if<cs::DrainNode>(); drain != nullptr && acl_.enforced())
     if (const auto known = authenticate(drain->node, drain->secret_id); !known.ok())
       return done(known.error());
   // With ACLs, client agents pass requests on whole, and what a node says of who asked is not believed.
   core::model::Origin origin;
-  if (!guarded_) origin.address = core::model::origin_in(body).address;
+  if (!acl_.enforced()) origin.address = core::model::origin_in(body).address;
   if (!origin.empty() && !net::uv::is_ip(origin.address)) origin = {};
   const bool of_node =
       method == cs::kMethodOf<cs::RegisterNode> || method == cs::kMethodOf<cs::UpdateNodeStatus>;
@@ -69,7 +69,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body,
 
 // A task's rights are looked at last, because they may change while a query blocks.
 core::Result<std::string> RpcService::shown_of(const cs::Query& asked, const std::string* whole) {
-  if (guarded_ && cs::asks_for_variables(asked)) {
+  if (acl_.enforced() && cs::asks_for_variables(asked)) {
     const auto task = identities_.of_task(asked.task);
     if (asked.ask == cs::Ask::variables)
       return core::acl::listable_variables(task->rights, whole != nullptr ? *whole : "[]");
@@ -77,7 +77,7 @@ core::Result<std::string> RpcService::shown_of(const cs::Query& asked, const std
       return Error{Errc::denied, "Permission denied"};
   }
   if (whole == nullptr) return std::string();
-  return guarded_ ? cs::answer_for_node(asked, *whole) : *whole;
+  return acl_.enforced() ? cs::answer_for_node(asked, *whole) : *whole;
 }
 
 void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> cancellation, Done done) {
@@ -95,7 +95,8 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
                               });
   if (asked->ask == cs::Ask::record || asked->ask == cs::Ask::records)
     return done(Error{Errc::denied, "Permission denied"});
-  if (const auto may = guarded_ ? cs::check_query(*driver_.view(), *asked) : core::ok_status(); !may.ok())
+  if (const auto may = acl_.enforced() ? cs::check_query(*driver_.view(), *asked) : core::ok_status();
+      !may.ok())
     return done(may.error());
   asked->cancellation = std::move(cancellation);
   queries_.ask(*asked, [this, asked = *asked, done = std::move(done)](core::Result<cs::QueryAnswer> answer) {

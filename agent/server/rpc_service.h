@@ -18,6 +18,7 @@
 #include <memory>
 #include <string_view>
 
+#include "agent/gateway_acl.h"
 #include "agent/server/csi_desk.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
@@ -35,16 +36,16 @@ class RpcService {
  public:
   using Done = net::uv::Done<core::Bytes>;
 
-  // All outlive this. `guarded` (ACLs are enabled): core/server/rpc_rights.h says who is served.
+  // All outlive this. While `acl` is enforced, core/server/rpc_rights.h says who is served.
   RpcService(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder, Queries& queries,
-             Identities& identities, bool guarded, Secrets& secrets, VaultTokens& vault,
+             Identities& identities, const ClusterAcl& acl, Secrets& secrets, VaultTokens& vault,
              core::server::IdentitySettings tokens)
       : loop_(loop),
         driver_(driver),
         forwarder_(forwarder),
         queries_(queries),
         identities_(identities),
-        guarded_(guarded),
+        acl_(acl),
         secrets_(secrets),
         vault_(vault),
         tokens_(std::move(tokens)),
@@ -102,7 +103,7 @@ class RpcService {
   Forwarder& forwarder_;
   Queries& queries_;
   Identities& identities_;
-  bool guarded_;
+  const ClusterAcl& acl_;
   Secrets& secrets_;
   VaultTokens& vault_;
   core::server::IdentitySettings tokens_;

@@ -178,12 +178,14 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
   sql_ = std::make_unique<SqlQueries>(loop_, *driver_, *queries_);
   history_ = make_historian(loop_, env_, *driver_, *queries_, history, logger.named("history"));
   identities_ = std::make_unique<Identities>(loop_, *driver_, *queries_, *secrets_);
+  acl_ = std::make_unique<AclEnforcement>(loop_, *driver_, *forwarder_, *queries_, config.acl.enabled,
+                                          logger.named("acl"));
   job_gauges_ = std::make_unique<JobGauges>(loop_, metrics, *queries_,
                                             !config.telemetry.disable_dispatched_job_summary_metrics);
   TRY(auto vault, vault::Api::open(loop_, config.vault));
   vault_ = std::make_unique<VaultTokens>(loop_, std::move(vault), logger.named("vault"));
-  service_ = std::make_unique<RpcService>(loop_, *driver_, *forwarder_, *queries_, *identities_,
-                                          config.acl.enabled, *secrets_, *vault_, identity_settings(config));
+  service_ = std::make_unique<RpcService>(loop_, *driver_, *forwarder_, *queries_, *identities_, *acl_,
+                                          *secrets_, *vault_, identity_settings(config));
   archives_ = std::make_unique<Archives>(
       loop_, env_, *driver_, *forwarder_, *queries_,
       Archives::Options{.directory = config.server.data_dir + "/archives", .region = config.region},

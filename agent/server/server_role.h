@@ -22,6 +22,7 @@
 #include "agent/server/cluster/regions.h"
 #include "agent/server/cluster/replication.h"
 #include "agent/server/forwarder.h"
+#include "agent/server/keys/acl_enforcement.h"
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/keyrings.h"
 #include "agent/server/local_gateway.h"
@@ -73,6 +74,7 @@ class ServerRole {
   void leave(std::function<void()> done);
 
   Gateway& gateway() { return *gateway_; }
+  ClusterAcl& acl() { return *acl_; }
   core::server::EventRing& events() { return driver_->events(); }
   void on_events(std::function<void()> tell) { driver_->on_events(std::move(tell)); }
   const GossipHost& gossip() const { return *gossip_; }
@@ -166,6 +168,7 @@ class ServerRole {
   std::unique_ptr<SqlQueries> sql_;
   std::unique_ptr<History> history_;
   std::unique_ptr<Identities> identities_;
+  std::unique_ptr<AclEnforcement> acl_;
   std::unique_ptr<JobGauges> job_gauges_;
   std::unique_ptr<VaultTokens> vault_;
   std::unique_ptr<RpcService> service_;
