@@ -42,11 +42,16 @@ Row sql_cells(core::json::Value values) {
   return row;
 }
 
-// RFC 4180. NULL is an empty field, an empty text is "".
+// RFC 4180. NULL is an empty field, an empty text is "". Spreadsheets run a text that begins like a formula,
+// so that gets an apostrophe in front.
 std::string csv_field(core::json::Value value) {
   if (value.is_null()) return "";
-  const auto text = sql_text(value);
-  if (!text.empty() && text.find_first_of(",\"\r\n") == text.npos) return text;
+  auto text = sql_text(value);
+  const auto first = text.find_first_not_of(' ');
+  if (value.kind() == core::json::Kind::string && first != text.npos &&
+      std::string_view("=+-@\t\r\n").find(text[first]) != text.npos)
+    text.insert(0, "'");
+  if (!text.empty() && text.find_first_of(",;\t\"\r\n") == text.npos) return text;
   std::string out = "\"";
   for (const char c : text) out.append(c == '"' ? 2 : 1, c);
   return out + "\"";

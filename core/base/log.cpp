@@ -4,6 +4,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdint>
+#include <cstdio>
+
+#include "core/base/utf8.h"
 
 namespace core {
 namespace {
@@ -14,25 +18,38 @@ bool needs_quotes(std::string_view value) {
   return value.empty() || value.find_first_of(" \t\n\r\"=") != std::string_view::npos;
 }
 
+// C0 and C1 controls and DEL; separators of lines and paragraphs; marks that change the direction of text.
+bool is_control(std::uint32_t c) {
+  return c < 0x20 || (c >= 0x7f && c < 0xa0) || c == 0x200e || c == 0x200f || (c >= 0x2028 && c <= 0x202e) ||
+         (c >= 0x2066 && c <= 0x2069);
+}
+
+// Users choose much of what is logged. Escapes whatever could end a line or command a terminal.
+void append_text(std::string& out, std::string_view text, bool in_quotes) {
+  for (std::size_t at = 0, size = 0; at < text.size(); at += std::max<std::size_t>(size, 1)) {
+    size = utf8::character_size(text, at);
+    std::uint32_t code = static_cast<unsigned char>(text[at]);
+    if (size > 1) code &= 0xffU >> (size + 1);
+    for (std::size_t i = 1; i < size; ++i)
+      code = code << 6 | (static_cast<unsigned char>(text[at + i]) & 0x3fU);
+    if (code == '\n' || code == '\r' || code == '\t') {
+      out += code == '\n' ? "\\n" : code == '\r' ? "\\r" : "\\t";
+    } else if (size == 0 || is_control(code)) {
+      char escape[16];
+      std::snprintf(escape, sizeof escape, size > 1 ? "\\u%04x" : "\\x%02x", code);
+      out += escape;
+    } else {
+      if (in_quotes && (code == '"' || code == '\\')) out += '\\';
+      out += text.substr(at, size);
+    }
+  }
+}
+
 void append_value(std::string& out, std::string_view value) {
-  if (!needs_quotes(value)) {
-    out += value;
-    return;
-  }
-  out += '"';
-  for (const char c : value) {
-    if (c == '\n')
-      out += "\\n";
-    else if (c == '\r')
-      out += "\\r";
-    else if (c == '\t')
-      out += "\\t";
-    else if (c == '"')
-      out += "\\\"";
-    else
-      out += c;
-  }
-  out += '"';
+  const bool in_quotes = needs_quotes(value);
+  if (in_quotes) out += '"';
+  append_text(out, value, in_quotes);
+  if (in_quotes) out += '"';
 }
 
 }  // namespace
@@ -55,7 +72,8 @@ Logger Logger::named(std::string_view subsystem) const {
 }
 
 void Logger::write(Level level, std::string_view sentence, std::initializer_list<Pair> pairs) const {
-  std::string text = subsystem_ + ": " + std::string(sentence);
+  std::string text = subsystem_ + ": ";
+  append_text(text, sentence, false);
   const char* separator = ": ";
   for (const auto& pair : pairs) {
     text += separator;
