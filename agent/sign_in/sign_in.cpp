@@ -24,6 +24,10 @@ using Members = std::map<std::string, core::json::Raw>;
 
 // The claims of the token, and what the provider says besides. The token is signed, so it says who this is.
 core::Result<std::string> merged(const std::string& token_claims, const std::string& user_claims) {
+  TRY(const auto document, core::json::parse(user_claims));
+  if (const auto name = repeated_name(document.root()))
+    return core::Error{core::Errc::denied,
+                       "the provider's user info has the claim " + core::quoted(*name) + " twice"};
   TRY(auto claims, core::from_json<Members>(token_claims));
   TRY(auto more, core::from_json<Members>(user_claims));
   if (more["sub"] != claims["sub"])
@@ -127,6 +131,7 @@ void SignIn::complete(const Method& method, std::string client_secret, Return ba
         auto demands = demands_of(config);
         demands.issuers = {task.provider->issuer};
         demands.audiences.push_back({config.client_id});
+        demands.id_token = true;
         demands.nonce = back.request.nonce;
         TRY(auto claims, verified_claims(tokens.id_token, task.provider->keys, demands, task.now));
         if (config.disable_user_info || task.provider->user_info_url.empty() || tokens.access_token.empty())

@@ -2,6 +2,7 @@
 #include "agent/sign_in/tokens.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/acl/sign_in.h"
 #include "core/base/fields.h"
@@ -103,6 +104,7 @@ core::Status check_times(Value claims, const Demands& demands, WallTime now) {
   TRY(auto end, time_in(claims, "exp"));
   const auto begin = std::max(issued, not_before);
   if (!begin.set() && !end.set()) return denied("it does not say when it is valid");
+  if (!end.set() && demands.id_token) return denied("it does not say when it expires");
   if (!end.set()) end = begin + leeway_of(demands.expiration_leeway, kLeeway);
   const auto skew = leeway_of(demands.clock_skew, kSkew);
   if (end + skew <= now) return denied("it expired at " + core::format_rfc3339(end));
@@ -113,7 +115,12 @@ core::Status check_times(Value claims, const Demands& demands, WallTime now) {
 
 core::Status check_claims(Value claims, const Demands& demands, WallTime now) {
   if (claims.kind() != Kind::object) return denied("it has no claims");
+  if (const auto name = repeated_name(claims))
+    return denied("it has the claim " + core::quoted(*name) + " twice");
   TRY(check_times(claims, demands, now));
+  const auto subject = claim_of(claims, "sub");
+  if (demands.id_token && (!subject || subject->kind() != Kind::string || subject->string().empty()))
+    return denied("it does not say whom it is about");
   const auto issuer = texts_in(claims, "iss");
   if (!demands.issuers.empty() && (issuer.size() != 1 || !holds(demands.issuers, issuer.front())))
     return denied(issuer.empty()
@@ -160,6 +167,17 @@ Demands demands_of(const core::model::AuthConfig& config) {
   return out;
 }
 
+std::optional<std::string> repeated_name(Value claims) {
+  const bool object = claims.kind() == Kind::object;
+  if (!object && claims.kind() != Kind::array) return std::nullopt;
+  std::set<std::string_view> names;
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    if (object && !names.insert(claims.name(i)).second) return std::string(claims.name(i));
+    if (auto inner = repeated_name(object ? claims.member(i) : claims.element(i))) return inner;
+  }
+  return std::nullopt;
+}
+
 bool has_signer(std::string_view token, const SigningKeys& keys) {
   const auto parts = net::secure::jwt_parts(token);
   const auto header = core::from_json<Header>(parts ? parts->header : "");
@@ -172,6 +190,8 @@ core::Result<std::string> verified_claims(std::string_view token, const SigningK
   auto parts = net::secure::jwt_parts(token);
   const auto header = core::from_json<Header>(parts ? parts->header : "");
   if (!header.ok()) return denied("it is no signed JSON Web Token");
+  if (const auto name = repeated_name(core::json::parse(parts->header)->root()))
+    return denied("its header has " + core::quoted(*name) + " twice");
   const auto& algorithms = demands.algorithms.empty() ? Texts{"RS256"} : demands.algorithms;
   if (!holds(algorithms, header->algorithm))
     return denied("it is signed with " + core::quoted(header->algorithm) + ", and the auth method allows " +

@@ -2,6 +2,7 @@
 // Verifies tokens (JWT) of other systems: who signed them, when, where and for whom they are valid.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,12 +28,15 @@ struct Demands {
   std::vector<std::vector<std::string>> audiences = {};  // the token must be for one of each
   std::string nonce = {};                                // empty: any
   core::Duration expiration_leeway{}, not_before_leeway{}, clock_skew{};
+  bool id_token = false;  // of OpenID Connect, which must have `exp` and `sub`
 };
 // Those of the method, which hold for tokens of both types.
 Demands demands_of(const core::model::AuthConfig& config);
 
 // Whether one of the keys may be the one with which the token is signed. True for what is no token.
 bool has_signer(std::string_view token, const SigningKeys& keys);
+// A name that an object in `claims` has twice, at any depth. Parsers differ in which of the two they take.
+std::optional<std::string> repeated_name(core::json::Value claims);
 // The claims, as JSON. Errc::denied says in one sentence why the token is not accepted.
 core::Result<std::string> verified_claims(std::string_view token, const SigningKeys& keys,
                                           const Demands& demands, core::WallTime now);
