@@ -90,13 +90,13 @@ void read_secrets(const Call& call, const VolumeName& volume, std::function<void
       });
 }
 
-void add_secrets(const Call& call, const VolumeName& volume, Secrets secrets, Next then) {
-  if (secrets.empty()) return then();
-  read_secrets(call, volume, [=](Secrets stored) {
-    auto all = secrets;
-    all.merge(stored);
-    keep_secrets(call, volume, std::move(all), then);
-  });
+void restore_secrets(const Call& call, const VolumeName& volume, Secrets before, Next then) {
+  if (before.empty()) return forget_secrets(call, volume, std::move(then));
+  core::server::SetVariable command;
+  command.variable = {volume.ns, core::model::csi_secrets_path(volume.id)};
+  command.items = std::move(before);
+  call.submit(std::move(command),
+              [then = std::move(then)](const core::Result<core::server::Answer>&) { then(); });
 }
 
 void forget_secrets(const Call& call, const VolumeName& volume, Next then) {

@@ -26,9 +26,9 @@ core::Instant patience(const Call& call);
 // Official clients send secrets in a header where there is no body: "k=v,k=v".
 core::Result<Secrets> secrets_in_header(const Call& call);
 void keep_secrets(const Call& call, const VolumeName& volume, Secrets secrets, Next then);
-// As keep_secrets(), but those that are stored and not given stay.
-void add_secrets(const Call& call, const VolumeName& volume, Secrets secrets, Next then);
 void read_secrets(const Call& call, const VolumeName& volume, std::function<void(Secrets)> then);
+// Puts back what read_secrets() gave before a request that has failed. Calls `then` in any case.
+void restore_secrets(const Call& call, const VolumeName& volume, Secrets before, Next then);
 void forget_secrets(const Call& call, const VolumeName& volume, Next then);
 
 // A request about a plugin's storage, with the plugin and the page that the query names.

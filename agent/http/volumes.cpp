@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 // Volumes of storage plugins (CSI), and the plugins. A request that needs the controller is answered once the
 // controller has finished or failed.
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "agent/http/controller_requests.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/base/integer.h"
+#include "core/model/csi_rules.h"
 #include "core/model/variable.h"
 #include "core/server/csi_work.h"
 #include "core/server/view_answers.h"
@@ -74,9 +77,52 @@ void await_controller(const Call& call, const std::string& ns, const std::string
   });
 }
 
+// What a request finds of a volume before it changes anything.
+struct VolumeBefore {
+  std::optional<model::CsiVolume> stored;
+  Secrets secrets;
+  bool has_controller = false;  // the plugin has a healthy one
+};
+struct Controllers {
+  std::int64_t healthy = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ControllersHealthy", &Controllers::healthy);
+  }
+};
+
+// `plugin`: empty for that of the stored volume. A failure is answered to the client.
+void read_before(const Call& call, const VolumeName& volume, const std::string& plugin,
+                 const std::function<void(VolumeBefore)>& then) {
+  const auto with_volume = [=](const std::optional<model::CsiVolume>& stored) {
+    core::server::Query query;
+    query.ask = Ask::csi_plugin;
+    query.id = plugin.empty() && stored ? stored->plugin_id : plugin;
+    call.gateway().query(std::move(query), [=](const core::Result<QueryAnswer>& found) {
+      if (!found.ok()) return call.fail(found.error());
+      const auto controllers = core::from_json<Controllers>(found->json ? *found->json : "{}");
+      const bool healthy = controllers.ok() && controllers->healthy > 0;
+      read_secrets(call, volume, [=](Secrets secrets) { then({stored, std::move(secrets), healthy}); });
+    });
+  };
+  core::server::Query query;
+  query.ask = Ask::record;
+  query.kind = model::RecordKind::csi_volume;
+  query.id = model::csi_key(volume.ns, volume.id).name;
+  call.gateway().query(std::move(query), [call, with_volume](const core::Result<QueryAnswer>& found) {
+    if (!found.ok()) return call.fail(found.error());
+    if (!found->json) return with_volume(std::nullopt);
+    const auto stored = core::from_json<model::CsiVolume>(*found->json);
+    stored.ok() ? with_volume(*stored) : call.fail(stored.error());
+  });
+}
+
 // ---- register and create -------------------------------------------------------------------------
 
 // Registers or creates volumes one after the other, and stops at the first failure.
+//
+// A volume that is refused stays as it was. The secrets of an existing one are replaced only once the leader
+// has accepted it, unless its controller needs them to validate it; if that refuses, they are put back.
 class Enrolment : public std::enable_shared_from_this<Enrolment> {
  public:
   Enrolment(const Call& call, std::vector<VolumeBody> volumes, bool create)
@@ -84,22 +130,29 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
 
   void next() {
     if (at_ == volumes_.size()) return finish();
-    const auto self = shared_from_this();
-    core::server::Query query;
-    query.ask = Ask::csi_volume;
-    query.ns = volumes_[at_].ns;
-    query.id = volumes_[at_].id;
-    call_.gateway().query(std::move(query), [self](const core::Result<QueryAnswer>& before) {
-      if (!before.ok()) return self->call_.fail(before.error());
-      self->known_ = before->json != nullptr;
-      auto& volume = self->volumes_[self->at_];
-      auto secrets = std::exchange(volume.secrets, {});
-      self->brought_secrets_ = !secrets.empty();
-      keep_secrets(self->call_, {volume.ns, volume.id}, std::move(secrets), [self] { self->enrol(); });
+    read_before(call_, name(), volumes_[at_].plugin_id, [self = shared_from_this()](VolumeBefore before) {
+      self->before_ = std::move(before);
+      self->secrets_replaced_ = false;
+      self->needs_secrets_first() ? self->replace_secrets([self] { self->enrol(); }) : self->enrol();
     });
   }
 
  private:
+  VolumeName name() const { return {volumes_[at_].ns, volumes_[at_].id}; }
+
+  bool needs_secrets_first() const {
+    const auto& stored = before_.stored;
+    if (!stored) return true;
+    return before_.has_controller &&
+           (create_ ? stored->state == model::CsiVolumeState::failed : stored->claims.empty());
+  }
+
+  void replace_secrets(Next then) {
+    auto secrets = std::exchange(volumes_[at_].secrets, {});
+    secrets_replaced_ = secrets_replaced_ || !secrets.empty();
+    keep_secrets(call_, name(), std::move(secrets), std::move(then));
+  }
+
   void enrol() {
     const auto self = shared_from_this();
     core::server::ChangeCsiVolume command;
@@ -108,10 +161,14 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
     call_.submit(std::move(command), [self](const core::Result<core::server::Answer>& done) {
       if (!done.ok()) return self->give_up(done.error(), false);
       self->index_ = done->index;
-      const auto& volume = self->volumes_[self->at_];
-      await_controller(self->call_, volume.ns, volume.id, patience(self->call_), {},
-                       [self](const core::Result<QueryAnswer>& settled) { self->settled(settled); });
+      self->replace_secrets([self] {
+        self->await([self](const core::Result<QueryAnswer>& settled) { self->settled(settled); });
+      });
     });
+  }
+
+  void await(Settled then) {
+    await_controller(call_, name().ns, name().id, patience(call_), {}, std::move(then));
   }
 
   void settled(const core::Result<QueryAnswer>& answer) {
@@ -125,22 +182,24 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
     next();
   }
 
-  // If the volume did not exist before, removes it and the secrets that came with it again.
+  // `stored`: the leader has accepted the volume, and its controller has not.
   void give_up(const Error& why, bool stored) {
     const auto self = shared_from_this();
-    if (known_) return call_.fail(why);
-    const auto& volume = volumes_[at_];
-    const auto forget = [self, why] {
-      if (!self->brought_secrets_) return self->call_.fail(why);
-      const auto& gone = self->volumes_[self->at_];
-      forget_secrets(self->call_, {gone.ns, gone.id}, [self, why] { self->call_.fail(why); });
-    };
-    if (!stored) return forget();
+    const auto fail = [self, why] { self->call_.fail(why); };
+    const auto undo = [self, stored, fail] { stored ? self->restore_volume(fail) : fail(); };
+    secrets_replaced_ ? restore_secrets(call_, name(), before_.secrets, undo) : undo();
+  }
+
+  void restore_volume(const Next& then) {
+    const auto& stored = before_.stored;
+    if (stored && stored->state == model::CsiVolumeState::failed) return then();
     core::server::ChangeCsiVolume command;
-    command.wish = CsiWish::deregister;
-    command.volume.ns = volume.ns;
-    command.volume.id = volume.id;
-    call_.submit(std::move(command), [forget](const core::Result<core::server::Answer>&) { forget(); });
+    command.wish = stored ? CsiWish::enroll : CsiWish::deregister;
+    command.volume = stored.value_or(volumes_[at_]);
+    call_.submit(std::move(command),
+                 [self = shared_from_this(), then](const core::Result<core::server::Answer>&) {
+                   self->await([then](const core::Result<QueryAnswer>&) { then(); });
+                 });
   }
 
   void finish() {
@@ -154,8 +213,8 @@ class Enrolment : public std::enable_shared_from_this<Enrolment> {
   std::vector<VolumeBody> volumes_;
   bool create_;
   std::size_t at_ = 0;
-  bool known_ = false;            // the current volume existed before
-  bool brought_secrets_ = false;  // the request has secrets for it
+  VolumeBefore before_;  // of the current volume
+  bool secrets_replaced_ = false;
   core::Index index_;
   std::vector<std::string> made_;
 };
@@ -191,6 +250,32 @@ core::server::ChangeCsiVolume wish_for(const Call& call, CsiWish wish) {
   command.volume.ns = call.ns();
   command.volume.id = call.id();
   return command;
+}
+
+// `refuse` answers the client if the volume is not deleted.
+void remove_from_storage(const Call& call, const std::function<void(const Error&)>& refuse) {
+  call.submit(wish_for(call, CsiWish::remove), [call,
+                                                refuse](const core::Result<core::server::Answer>& asked) {
+    if (!asked.ok()) return refuse(asked.error());
+    await_controller(
+        call, call.ns(), call.id(), patience(call), {},
+        [call, refuse, index = asked->index](const core::Result<QueryAnswer>& settled) {
+          if (!settled.ok()) return call.fail(settled.error());
+          if (!settled->json)
+            return forget_secrets(call, {call.ns(), call.id()}, [call, index] { call.ok_empty(index); });
+          const auto now = core::from_json<Progress>(*settled->json);
+          refuse({Errc::rejected, "volume " + call.id() +
+                                      " was not deleted: " + (now.ok() ? now->failure : now.error().detail)});
+        });
+  });
+}
+
+// Whether the leader would ask the controller to delete it.
+bool is_deletable(const VolumeBefore& before) {
+  const auto& stored = before.stored;
+  return stored && before.has_controller && stored->state != model::CsiVolumeState::creating &&
+         std::all_of(stored->claims.begin(), stored->claims.end(),
+                     [](const auto& claim) { return claim.second.state == model::CsiClaimState::failed; });
 }
 
 // There are only plugins of type "csi". For "host" the list is empty.
@@ -236,27 +321,21 @@ void deregister_volume(const Call& call) {
   });
 }
 
+// The request's secrets are added to the stored ones only while the controller works.
 void delete_volume(const Call& call) {
-  auto secrets = secrets_in_header(call);
-  if (!secrets.ok()) return call.fail(secrets.error());
-  const auto wish = wish_for(call, CsiWish::remove);
-  const bool brought_secrets = !secrets->empty();
+  const auto given = secrets_in_header(call);
+  if (!given.ok()) return call.fail(given.error());
+  const auto refuse = [call](const Error& why) { call.fail(why); };
+  if (given->empty()) return remove_from_storage(call, refuse);
   const VolumeName volume{call.ns(), call.id()};
-  add_secrets(call, volume, std::move(*secrets), [call, wish, brought_secrets] {
-    call.submit(wish, [call, brought_secrets](const core::Result<core::server::Answer>& asked) {
-      if (!asked.ok() && asked.error().code == Errc::not_found && brought_secrets)
-        return forget_secrets(call, {call.ns(), call.id()}, [call, why = asked.error()] { call.fail(why); });
-      if (!asked.ok()) return call.fail(asked.error());
-      await_controller(
-          call, call.ns(), call.id(), patience(call), {},
-          [call, index = asked->index](const core::Result<QueryAnswer>& settled) {
-            if (!settled.ok()) return call.fail(settled.error());
-            if (!settled->json)
-              return forget_secrets(call, {call.ns(), call.id()}, [call, index] { call.ok_empty(index); });
-            const auto now = core::from_json<Progress>(*settled->json);
-            call.fail(500, "volume " + call.id() +
-                               " was not deleted: " + (now.ok() ? now->failure : now.error().detail));
-          });
+  read_before(call, volume, "", [call, volume, refuse, given = *given](const VolumeBefore& before) {
+    if (!is_deletable(before)) return remove_from_storage(call, refuse);
+    auto all = given;
+    all.insert(before.secrets.begin(), before.secrets.end());
+    keep_secrets(call, volume, std::move(all), [call, volume, stored = before.secrets] {
+      remove_from_storage(call, [call, volume, stored](const Error& why) {
+        restore_secrets(call, volume, stored, [call, why] { call.fail(why); });
+      });
     });
   });
 }
