@@ -104,7 +104,11 @@ core::Result<int> simulate(Call& call) {
   show_changes(call, result, Becomes::replaced, "Replaced on their nodes");
   show_changes(call, result, Becomes::stopped, "Stopped");
   show_gaps(call, result);
-  if (result.allocs.empty() && result.unplaced.empty()) call.out("Nothing would change");
+  const auto omitted = answer.root().find("Omitted");
+  if (omitted.present && omitted.value.text() != "0")
+    call.out("Changes in namespaces that this token may not read are not shown: " + omitted.value.text());
+  else if (result.allocs.empty() && result.unplaced.empty())
+    call.out("Nothing would change");
   const bool lacks = std::any_of(result.unplaced.begin(), result.unplaced.end(),
                                  [](const auto& gap) { return gap.waits_for.empty(); });
   return lacks ? kUnplaced : 0;

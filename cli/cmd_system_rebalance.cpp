@@ -18,7 +18,12 @@ core::Result<int> rebalance(Call& call) {
   TRY(const auto reply, apply ? call.put(kFailing, kPath, "", max) : call.get(kFailing, kPath, max));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto proposed, call.shown<core::server::ProposedMoves>(kFailing, reply.body.root()));
-  if (proposed.moves.empty()) return call.out("No move would help"), 0;
+  const auto omitted = reply.body.root().find("Omitted");
+  const bool partial = omitted.present && omitted.value.text() != "0";
+  if (partial)
+    call.out("Moves in namespaces that this token may not read are not shown: " + omitted.value.text());
+  if (proposed.moves.empty() && !partial) call.out("No move would help");
+  if (proposed.moves.empty()) return 0;
   std::vector<Row> rows{{"Allocation", "Name", "From", "To", "Reason"}};
   for (const auto& move : proposed.moves)
     rows.push_back({call.id(move.alloc.text), move.name, move.from_name, move.to_name, move.why});
