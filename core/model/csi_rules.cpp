@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/stored_record.h"
 
 namespace core::model {
 namespace {
@@ -48,7 +49,7 @@ Record to_record(const CsiVolume& volume) {
           .modify_index = {}};
 }
 
-CsiVolume csi_volume(const Record& record) { return from_record<CsiVolume>(record); }
+CsiVolume csi_volume(const Record& record) { return volume_or_failed<CsiVolume>(record); }
 
 CsiVolumePtr find_csi_volume(const StateView& view, std::string_view ns, std::string_view id) {
   const auto record = view.record(csi_key(ns, id));

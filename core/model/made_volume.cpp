@@ -5,6 +5,7 @@
 
 #include "core/base/digest.h"
 #include "core/base/limits.h"
+#include "core/model/stored_record.h"
 
 namespace core::model {
 namespace {
@@ -72,13 +73,13 @@ Record to_record(const MadeVolume& volume) {
 std::optional<MadeVolume> find_made_volume(const StateView& view, std::string_view ns, std::string_view id) {
   const auto record = view.record(made_volume_key(ns, id));
   if (!record) return std::nullopt;
-  return from_record<MadeVolume>(*record);
+  return volume_or_failed<MadeVolume>(*record);
 }
 
 void each_made_volume(const StateView& view,
                       const std::function<void(const MadeVolume&, const RecordPtr&)>& visit) {
   view.each_record(RecordKind::host_volume,
-                   [&](const RecordPtr& record) { visit(from_record<MadeVolume>(*record), record); });
+                   [&](const RecordPtr& record) { visit(volume_or_failed<MadeVolume>(*record), record); });
 }
 
 RecordKey volume_claim_key(std::string_view ns, std::string_view id) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/stored_record.h"
+
 namespace core::model {
 namespace {
 
@@ -51,7 +53,9 @@ Result<NamespacePools> pools_of(const Namespace& ns) {
 PoolScheduling scheduling_of(const StateView& view, const std::string& pool) {
   const auto record = is_built_in_pool(pool) ? nullptr : view.record({RecordKind::node_pool, pool});
   if (!record) return {};
-  const auto stored = scheduling_of(from_record<NodePool>(*record));
+  // Jobs for a pool that cannot be read are refused; those that exist keep being placed.
+  const auto decoded = decode_record<NodePool>(*record);
+  const auto stored = decoded.ok() ? scheduling_of(*decoded) : decoded.error();
   return stored.ok() ? *stored : PoolScheduling{};
 }
 

@@ -82,11 +82,5 @@ Record to_record(T value) {
           .create_index = {},
           .modify_index = {}};
 }
-// T{} if the text does not decode, which only happens in a state that was edited by hand.
-template <class T>
-T from_record(const Record& record) {
-  auto decoded = from_json<T>(record.doc.text);
-  return decoded.ok() ? std::move(decoded).value() : T{};
-}
 
 }  // namespace core::model

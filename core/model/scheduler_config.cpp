@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/model/stored_record.h"
+
 namespace core::model {
 
 bool PreemptionConfig::allows(std::string_view job_type) const {
@@ -38,7 +40,12 @@ Record to_record(const SchedulerConfig& config) {
 
 SchedulerConfig scheduler_config(const StateView& view, const SchedulerConfig& unset) {
   const auto stored = view.record(kSchedulerRecord);
-  return stored ? from_record<SchedulerConfig>(*stored) : unset;
+  if (!stored) return unset;
+  if (auto decoded = decode_record<SchedulerConfig>(*stored); decoded.ok()) return std::move(*decoded);
+  // The record may have forbidden this. A management token can still submit jobs, and set it anew.
+  auto restricted = unset;
+  restricted.reject_job_registration = true;
+  return restricted;
 }
 
 }  // namespace core::model

@@ -17,4 +17,19 @@ Result<T> decode_record(const Record& record) {
                                   " cannot be read: " + decoded.error().detail};
 }
 
+// For volumes, whose records are named "NAMESPACE/ID". One that does not decode has failed, with the error as
+// its reason: no job gets it, and lists show it to the operator.
+template <class Volume>
+Volume volume_or_failed(const Record& record) {
+  auto decoded = decode_record<Volume>(record);
+  if (decoded.ok()) return std::move(*decoded);
+  Volume failed;
+  const auto slash = record.name.find('/');
+  failed.ns = record.name.substr(0, slash);
+  failed.name = failed.id = record.name.substr(slash + 1);
+  failed.state = decltype(failed.state)::failed;
+  failed.failure = decoded.error().detail;
+  return failed;
+}
+
 }  // namespace core::model

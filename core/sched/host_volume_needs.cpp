@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/made_volume.h"
+#include "core/model/stored_record.h"
 
 namespace core::sched {
 namespace {
@@ -29,8 +30,11 @@ HostVolumeNeeds::HostVolumeNeeds(const model::StateView& view, const model::Job&
     need.wish.source = model::volume_source_of(wish, name);
     if (!wish.sticky.value_or(false)) continue;
     const auto id = model::volume_claim_id(ns_, name, need.wish.source);
-    if (const auto claim = view.record(model::volume_claim_key(ns_, id)))
-      need.claimed = model::from_record<model::VolumeClaim>(*claim).volume_id;
+    const auto record = view.record(model::volume_claim_key(ns_, id));
+    if (!record) continue;
+    // No volume has the claim's own name as its id, so a claim that cannot be read places nothing.
+    const auto claim = model::decode_record<model::VolumeClaim>(*record);
+    need.claimed = claim.ok() ? claim->volume_id : record->name;
   }
 }
 

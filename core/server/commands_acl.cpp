@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/stored_record.h"
 #include "core/server/commands_records.h"
 
 namespace core::server {
@@ -28,10 +29,10 @@ Error bad(std::string_view what, const std::string& why) {
 Status complete(AclLink& link, const Setting& s) {
   bool found = false;
   s.view.each_record(RecordKind::acl_role, [&](const model::RecordPtr& record) {
-    const auto role = model::from_record<AclRole>(*record);
-    if (found || (link.id.empty() ? role.name != link.name : role.id != link.id)) return;
+    const auto role = model::decode_record<AclRole>(*record);
+    if (found || !role.ok() || (link.id.empty() ? role->name != link.name : role->id != link.id)) return;
     found = true;
-    link = {.id = role.id, .name = role.name};
+    link = {.id = role->id, .name = role->name};
   });
   if (found) return Unit{};
   return invalid("cannot find role " + (link.id.empty() ? link.name : link.id));
@@ -76,8 +77,8 @@ Status check_tasks(const model::Workload& tasks) {
 // The record of a token's secret is removed together with the token.
 void add_secrets(const std::string& accessor, const Setting& s, std::vector<model::RecordKey>& removed) {
   s.view.each_record(RecordKind::acl_secret, [&](const model::RecordPtr& record) {
-    if (model::from_record<model::AclSecret>(*record).accessor_id == accessor)
-      removed.push_back(key(*record));
+    const auto secret = model::decode_record<model::AclSecret>(*record);
+    if (secret.ok() && secret->accessor_id == accessor) removed.push_back(key(*record));
   });
 }
 
@@ -93,7 +94,7 @@ Result<model::Record> checked_token(const model::Record& given, const Setting& s
     TRY(set_expiration(token, s.now, s.token_lifetimes));
     return model::to_record(std::move(token));
   }
-  const auto before = model::from_record<AclToken>(*stored);
+  TRY(const auto before, model::decode_record<AclToken>(*stored));
   if (before.global != token.global) return invalid("cannot toggle global mode of " + token.accessor_id);
   const bool other_end =
       (token.expiration_time.at.set() && token.expiration_time != before.expiration_time) ||
@@ -126,8 +127,8 @@ Result<model::Record> checked_role(const model::Record& given, const Setting& s)
       return invalid("cannot find policy " + policy.name);
   bool taken = false;
   s.view.each_record(RecordKind::acl_role, [&](const model::RecordPtr& record) {
-    const auto other = model::from_record<AclRole>(*record);
-    taken = taken || (other.name == role.name && other.id != role.id);
+    const auto other = model::decode_record<AclRole>(*record);
+    taken = taken || (other.ok() && other->name == role.name && other->id != role.id);
   });
   if (taken) return invalid("role with name " + role.name + " already exists");
   return model::to_record(std::move(role));
@@ -143,7 +144,9 @@ Status remove_token(const std::string& accessor, const Setting& s, std::vector<m
 void forget_expired(const Setting& s, std::vector<model::RecordKey>& removed) {
   std::vector<std::string> expired;
   s.view.each_record(RecordKind::acl_token, [&](const model::RecordPtr& record) {
-    const auto end = model::from_record<AclToken>(*record).expiration_time.at;
+    const auto token = model::decode_record<AclToken>(*record);
+    if (!token.ok()) return;
+    const auto end = token->expiration_time.at;
     if (end.set() && end + kExpiredKept < s.now && expired.size() < kForgottenAtOnce)
       expired.push_back(record->name);
   });
@@ -153,8 +156,9 @@ void forget_expired(const Setting& s, std::vector<model::RecordKey>& removed) {
   }
   s.view.each_record(RecordKind::acl_secret, [&](const model::RecordPtr& record) {
     if (!record->name.starts_with(model::kOneTimePrefix)) return;
-    const auto end = model::from_record<model::AclOneTime>(*record).expires_at.at;
-    if (end.set() && end < s.now) removed.push_back(key(*record));
+    const auto token = model::decode_record<model::AclOneTime>(*record);
+    if (!token.ok() || (token->expires_at.at.set() && token->expires_at.at < s.now))
+      removed.push_back(key(*record));
   });
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/stored_record.h"
 #include "core/server/commands.h"
 #include "core/server/csi_work.h"
 
@@ -121,8 +122,8 @@ Result<Prepared> list_storage(const ChangeCsiVolume& command, const Setting& s) 
   TRY(check_controller(plugin));
   CsiVolumesChanged event;
   s.view.each_record(model::RecordKind::csi_listing, [&](const model::RecordPtr& record) {
-    if (s.now - model::from_record<CsiListing>(*record).asked > kListingKept)
-      event.listings_done.push_back(key(*record));
+    const auto listing = model::decode_record<CsiListing>(*record);
+    if (!listing.ok() || s.now - listing->asked > kListingKept) event.listings_done.push_back(key(*record));
   });
   CsiListing wish;
   wish.verb = command.verb;
@@ -194,7 +195,7 @@ std::optional<CsiVerb> pending(const CsiVolume& volume, const CsiWorkName& work)
 }
 
 Result<Prepared> report_listing(ReportCsiWork& report, const model::Record& record) {
-  auto listing = model::from_record<CsiListing>(record);
+  TRY(auto listing, model::decode_record<CsiListing>(record));
   listing.done = true;
   listing.error = report.error.substr(0, kFailureBytesMax);
   listing.volumes = std::move(report.volumes);
@@ -284,8 +285,9 @@ Result<Prepared> prepare(ReportCsiWork&& command, Setting& s) {
   const auto record =
       s.view.record({list ? model::RecordKind::csi_listing : model::RecordKind::csi_volume, work->record});
   if (!record) return Prepared(Answer{});
-  const auto plugin =
-      list ? model::from_record<CsiListing>(*record).plugin_id : model::csi_volume(*record).plugin_id;
+  TRY(const auto listing,
+      list ? model::decode_record<CsiListing>(*record) : Result<CsiListing>(CsiListing{}));
+  const auto plugin = list ? listing.plugin_id : model::csi_volume(*record).plugin_id;
   if (!node->csi_controllers->contains(plugin))
     return Error{Errc::denied, "this node has no controller of CSI plugin " + plugin};
   if (list) return report_listing(command, *record);

@@ -5,6 +5,7 @@
 
 #include "core/base/integer.h"
 #include "core/model/node_pool.h"
+#include "core/model/stored_record.h"
 #include "core/sched/constraint.h"
 #include "core/server/commands.h"
 
@@ -139,7 +140,7 @@ Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
 // The volume stays where it is. Its plugin is asked to make it again, with the new capacity and parameters.
 Result<Prepared> change(MadeVolume wanted, Setting& s) {
   TRY(const auto record, known_made_volume(wanted, s));
-  const auto stored = model::from_record<MadeVolume>(*record);
+  const auto stored = model::volume_or_failed<MadeVolume>(*record);
   if (stored.state != MadeVolumeState::ready)
     return Error{Errc::rejected, "volume " + stored.id + " is " + std::string(to_word(stored.state)) +
                                      ", and cannot be changed now"};
@@ -169,7 +170,7 @@ Result<Prepared> change(MadeVolume wanted, Setting& s) {
 // Whether allocations use it depends on the order of the log: the state machine checks that.
 Result<Prepared> remove_made(const ChangeHostVolume& command, const Setting& s) {
   TRY(const auto record, known_made_volume(command.volume, s));
-  auto volume = model::from_record<MadeVolume>(*record);
+  auto volume = model::volume_or_failed<MadeVolume>(*record);
   const auto node = s.view.node(volume.node);
   const bool there = node && !node->away();
   if (!there && !command.force && volume.state != MadeVolumeState::failed)
@@ -214,7 +215,7 @@ FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& n
   view.each_record(model::RecordKind::host_volume, [&](const model::RecordPtr& record) {
     // Every node asks after every change of a record: the volumes of others are not even parsed.
     if (record->doc.text.find(named) == std::string::npos) return;
-    auto volume = model::from_record<MadeVolume>(*record);
+    auto volume = model::volume_or_failed<MadeVolume>(*record);
     if (volume.node != node) return;
     out.stamp += volume.id + "@" + to_string(record->modify_index) + " ";
     out.volumes.push_back({std::move(volume), record->modify_index});
@@ -242,7 +243,7 @@ Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
   const auto record = s.view.record(model::made_volume_key(command.ns, command.id));
   if (!record || record->modify_index != command.change) return Prepared(Answer{});
-  auto volume = model::from_record<MadeVolume>(*record);
+  auto volume = model::volume_or_failed<MadeVolume>(*record);
   if (volume.node != node->id) return Error{Errc::denied, "volume " + command.id + " is not on this node"};
   const bool pending = volume.state == MadeVolumeState::pending;
   if (!pending && volume.state != MadeVolumeState::deleting) return Prepared(Answer{});

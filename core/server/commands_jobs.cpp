@@ -5,6 +5,7 @@
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
 #include "core/model/scheduler_config.h"
+#include "core/model/stored_record.h"
 #include "core/sched/pools.h"
 #include "core/sched/rule_faults.h"
 #include "core/server/commands.h"
@@ -29,7 +30,7 @@ Status settle_place(model::Job& job, const model::StateView& view) {
   std::optional<model::Namespace> ns;
   model::NamespacePools pools;
   if (const auto record = view.record({model::RecordKind::name_space, job.ns})) {
-    ns = model::from_record<model::Namespace>(*record);
+    TRY(ns, model::decode_record<model::Namespace>(*record));
     if (auto stored = model::pools_of(*ns); stored.ok()) pools = std::move(*stored);
   }
   TRY(model::check_place(job, ns));
@@ -37,7 +38,9 @@ Status settle_place(model::Job& job, const model::StateView& view) {
   if (!sched::may_use_pool(pools, job.node_pool))
     return Error{Errc::rejected, "used node pool " + quoted(job.node_pool) + " is not allowed in namespace " +
                                      quoted(job.ns)};
-  return model::check_pool(job, view.record({model::RecordKind::node_pool, job.node_pool}));
+  const auto pool = view.record({model::RecordKind::node_pool, job.node_pool});
+  if (pool) TRY(model::decode_record<model::NodePool>(*pool));
+  return model::check_pool(job, pool);
 }
 
 // A job of which others may wait, also if its registration is still in flight.
@@ -99,6 +102,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   TRY(check_job(job));
   const auto stored = s.view.job(model::key(job));
   if (stored) TRY(model::check_update(*stored, job));
+  if (stored) job.parent_id = stored->parent_id;  // a child that is registered again stays one
   TRY(settle_place(job, s.view));
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
   job.consul_token.clear();

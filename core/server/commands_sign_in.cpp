@@ -3,6 +3,7 @@
 // in Nomad, what a change leaves out of the required members stays as it was.
 #include "core/filter/filter.h"
 #include "core/model/auth_method.h"
+#include "core/model/stored_record.h"
 #include "core/server/commands_records.h"
 
 namespace core::server {
@@ -35,8 +36,9 @@ void keep_unsaid(BindingRule& rule, const BindingRule& before) {
 Status check_only_default(const AuthMethod& method, const Setting& s) {
   std::string other;
   s.view.each_record(RecordKind::acl_auth_method, [&](const model::RecordPtr& record) {
-    const auto stored = model::from_record<AuthMethod>(*record);
-    if (stored.is_default && stored.type == method.type && stored.name != method.name) other = stored.name;
+    const auto stored = model::decode_record<AuthMethod>(*record);
+    if (stored.ok() && stored->is_default && stored->type == method.type && stored->name != method.name)
+      other = stored->name;
   });
   if (other.empty()) return ok_status();
   return invalid("default method for type " + method.type + " already exists: " + other);
@@ -47,8 +49,10 @@ Status check_only_default(const AuthMethod& method, const Setting& s) {
 Result<model::Record> checked_auth_method(const model::Record& given, const Setting& s) {
   TRY(auto method, from_json<AuthMethod>(given.doc.text));
   method.create_time.at = method.modify_time.at = s.now;
-  if (const auto stored = s.view.record({RecordKind::acl_auth_method, method.name}))
-    keep_unsaid(method, model::from_record<AuthMethod>(*stored));
+  if (const auto stored = s.view.record({RecordKind::acl_auth_method, method.name})) {
+    TRY(const auto before, model::decode_record<AuthMethod>(*stored));
+    keep_unsaid(method, before);
+  }
   if (const auto fits = model::validate(method); !fits.ok())
     return within("auth method 0 invalid", fits.error());
   if (method.is_default) TRY(check_only_default(method, s));
@@ -58,8 +62,10 @@ Result<model::Record> checked_auth_method(const model::Record& given, const Sett
 Result<model::Record> checked_binding_rule(const model::Record& given, const Setting& s) {
   TRY(auto rule, from_json<BindingRule>(given.doc.text));
   rule.create_time.at = rule.modify_time.at = s.now;
-  if (const auto stored = s.view.record({RecordKind::acl_binding_rule, rule.id}))
-    keep_unsaid(rule, model::from_record<BindingRule>(*stored));
+  if (const auto stored = s.view.record({RecordKind::acl_binding_rule, rule.id})) {
+    TRY(const auto before, model::decode_record<BindingRule>(*stored));
+    keep_unsaid(rule, before);
+  }
   if (const auto fits = model::validate(rule); !fits.ok())
     return within("binding rule 0 invalid", fits.error());
   if (!rule.selector.empty())
@@ -74,7 +80,8 @@ Status remove_auth_method(const std::string& name, const Setting& s, std::vector
   if (!s.view.record({RecordKind::acl_auth_method, name}))
     return Error{Errc::not_found, "ACL auth-method not found"};
   s.view.each_record(RecordKind::acl_binding_rule, [&](const model::RecordPtr& record) {
-    if (model::from_record<BindingRule>(*record).method == name) removed.push_back(key(*record));
+    const auto rule = model::decode_record<BindingRule>(*record);
+    if (rule.ok() && rule->method == name) removed.push_back(key(*record));
   });
   return ok_status();
 }

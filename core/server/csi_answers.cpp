@@ -6,6 +6,7 @@
 
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
+#include "core/model/stored_record.h"
 #include "core/server/csi_work.h"
 #include "core/server/list_page.h"
 #include "core/server/view_answers.h"
@@ -286,7 +287,8 @@ Result<QueryAnswer> csi_plugin_read(const model::StateView& view, const Query& q
 
 Result<QueryAnswer> csi_listing(const model::StateView& view, const Query& query) {
   const auto record = view.record({model::RecordKind::csi_listing, query.id});
-  const auto listing = record ? model::from_record<CsiListing>(*record) : CsiListing{};
+  if (!record) return no_csi_answer(view.records_index());
+  TRY(const auto listing, model::decode_record<CsiListing>(*record));
   if (!listing.done) return no_csi_answer(view.records_index());
   return csi_answer(to_json(listing), view.records_index());
 }

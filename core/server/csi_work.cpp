@@ -5,6 +5,8 @@
 #include <map>
 #include <set>
 
+#include "core/model/stored_record.h"
+
 namespace core::server {
 namespace {
 
@@ -109,8 +111,8 @@ std::vector<CsiWork> csi_work(const model::StateView& view, const NodeId& node) 
     if (is_ours(volume.plugin_id)) out.add(volume, record->name);
   });
   view.each_record(model::RecordKind::csi_listing, [&](const model::RecordPtr& record) {
-    const auto listing = model::from_record<CsiListing>(*record);
-    if (!listing.done && is_ours(listing.plugin_id)) out.add(listing, record->name);
+    const auto listing = model::decode_record<CsiListing>(*record);
+    if (listing.ok() && !listing->done && is_ours(listing->plugin_id)) out.add(*listing, record->name);
   });
   return out.take();
 }

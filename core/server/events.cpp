@@ -7,6 +7,7 @@
 #include "core/model/auth_method.h"
 #include "core/model/csi_rules.h"
 #include "core/model/event.h"
+#include "core/model/stored_record.h"
 
 namespace core::server {
 namespace {
@@ -138,9 +139,11 @@ class Teller {
            ",\"ModifyIndex\":" + to_string(record.modify_index) + "}";
     std::vector<std::string> more_keys;
     if (record.kind == RecordKind::acl_binding_rule)
-      more_keys.push_back(model::from_record<model::BindingRule>(record).method);
+      if (const auto rule = model::decode_record<model::BindingRule>(record); rule.ok())
+        more_keys.push_back(rule->method);
     if (record.kind == RecordKind::acl_role)
-      more_keys.push_back(model::from_record<model::AclRole>(record).name);
+      if (const auto role = model::decode_record<model::AclRole>(record); role.ok())
+        more_keys.push_back(role->name);
     const auto member = record.kind == RecordKind::acl_auth_method ? "AuthMethod" : topic;
     add(topic, type, record.name, "", std::move(more_keys), "{\"" + std::string(member) + "\":" + doc + "}");
   }
@@ -158,7 +161,7 @@ class Teller {
   }
 
   void made_volume(const model::Record& record, std::string_view type) {
-    auto volume = model::from_record<model::MadeVolume>(record);
+    auto volume = model::volume_or_failed<model::MadeVolume>(record);
     volume.before = {};
     add("HostVolume", type, volume.id, volume.ns, {volume.id, volume.name, volume.plugin_id},
         "{\"Volume\":" + to_json(volume) + "}");

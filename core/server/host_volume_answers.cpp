@@ -8,6 +8,7 @@
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
 #include "core/model/made_volume.h"
+#include "core/model/stored_record.h"
 
 namespace core::server {
 namespace {
@@ -66,8 +67,13 @@ Result<QueryAnswer> page_of(model::RecordKind kind, const model::StateView& view
   std::vector<std::pair<T, model::RecordPtr>> chosen;
   Status status = Unit{};
   view.each_record(kind, [&](const model::RecordPtr& record) {
-    auto value = model::from_record<T>(*record);
-    if (!status.ok() || (query.ns != "*" && value.ns != query.ns) || !is(value)) return;
+    if (!status.ok() || (query.ns != "*" && !record->name.starts_with(query.ns + "/"))) return;
+    auto decoded = model::decode_record<T>(*record);
+    if constexpr (std::is_same_v<T, MadeVolume>)
+      if (!decoded.ok()) decoded = model::volume_or_failed<T>(*record);
+    if (!decoded.ok()) status = decoded.error();
+    if (!decoded.ok() || !is(*decoded)) return;
+    auto& value = *decoded;
     const auto wanted = filter ? filter->matches(value) : Result<bool>(true);
     if (!wanted.ok())
       status = wanted.error();
@@ -122,7 +128,7 @@ Result<QueryAnswer> host_volume_read(const model::StateView& view, const Query& 
     none.index = std::max(view.records_index(), Index{1});
     return none;
   }
-  const auto volume = model::from_record<MadeVolume>(*record);
+  const auto volume = model::volume_or_failed<MadeVolume>(*record);
   json::Writer w;
   {
     JsonMembers out(w);

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/stored_record.h"
+
 namespace core::server {
 
 std::string watch_id(const model::JobKey& job) { return job.ns + "\n" + job.id.text; }
@@ -69,7 +71,7 @@ struct Touch {
       add(Topic::job_allocs, id);
     }
     if (r.kind == model::RecordKind::host_volume)
-      add(Topic::assignment, model::from_record<model::MadeVolume>(r).node.text);
+      add(Topic::assignment, model::volume_or_failed<model::MadeVolume>(r).node.text);
   }
   void service(const model::ServiceRegistration& s) const {
     add(Topic::services);

@@ -9,6 +9,7 @@
 #include "core/model/acl.h"
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
+#include "core/model/stored_record.h"
 
 namespace core::server {
 namespace {
@@ -39,11 +40,14 @@ std::vector<model::Record> replicated_records(const model::StateView& view) {
   std::set<std::string> global;
   const auto is_shared = [&](const model::Record& record) {
     if (record.kind == RecordKind::node_pool) return !model::is_built_in_pool(record.name);
-    if (record.kind == RecordKind::acl_token)
-      return model::from_record<model::AclToken>(record).global && global.insert(record.name).second;
+    if (record.kind == RecordKind::acl_token) {
+      const auto token = model::decode_record<model::AclToken>(record);
+      return token.ok() && token->global && global.insert(record.name).second;
+    }
     if (record.kind != RecordKind::acl_secret) return true;
-    return !record.name.starts_with(model::kOneTimePrefix) &&
-           global.contains(model::from_record<model::AclSecret>(record).accessor_id);
+    if (record.name.starts_with(model::kOneTimePrefix)) return false;
+    const auto secret = model::decode_record<model::AclSecret>(record);
+    return secret.ok() && global.contains(secret->accessor_id);
   };
   for (const auto kind : kReplicatedKinds)
     view.each_record(kind, [&](const model::RecordPtr& record) {

@@ -2,6 +2,7 @@
 // Host volumes that are made by command. What depends on the order of the log is decided here: whether a name
 // is free on the node, and whether a volume is in use.
 #include "core/model/made_volume.h"
+#include "core/model/stored_record.h"
 #include "store/state/apply.h"
 
 namespace store::state {
@@ -25,7 +26,7 @@ Status check_no_users(const MadeVolume& volume, const Draft& draft) {
 
 Status check_name_is_free(const MadeVolume& volume, const Draft& draft) {
   const bool taken = draft.any_record(RecordKind::host_volume, [&](const model::Record& record) {
-    const auto other = model::from_record<MadeVolume>(record);
+    const auto other = model::volume_or_failed<MadeVolume>(record);
     return other.node == volume.node && other.name == volume.name && other.id != volume.id;
   });
   if (!taken) return core::ok_status();
@@ -76,7 +77,8 @@ void put_made(MadeVolume volume, Draft& draft) {
 void remove_claims(Draft& draft, const std::function<bool(const model::VolumeClaim&)>& is) {
   std::vector<model::RecordKey> gone;
   draft.any_record(RecordKind::host_volume_claim, [&](const model::Record& record) {
-    if (is(model::from_record<model::VolumeClaim>(record))) gone.push_back(key(record));
+    const auto claim = model::decode_record<model::VolumeClaim>(record);
+    if (claim.ok() && is(*claim)) gone.push_back(key(record));
     return false;
   });
   for (const auto& claim : gone)
@@ -94,7 +96,7 @@ Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied) {
     const auto stored = draft.record(removed);
     if (!stored) continue;
     if (removed.kind == RecordKind::host_volume) {
-      const auto volume = model::from_record<MadeVolume>(*stored);
+      const auto volume = model::volume_or_failed<MadeVolume>(*stored);
       withdraw(volume, draft);
       remove_claims(draft, [&](const auto& claim) { return claim.volume_id == volume.id; });
     }

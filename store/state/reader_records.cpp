@@ -7,6 +7,7 @@
 #include "core/model/auth_method.h"
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
+#include "core/model/stored_record.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
 
@@ -17,7 +18,8 @@ using model::RecordKind;
 
 template <class T>
 Result<bool> chooses_as(const Chosen& chosen, const model::Record& record) {
-  return chosen.has(model::from_record<T>(record));
+  TRY(const auto value, model::decode_record<T>(record));
+  return chosen.has(value);
 }
 
 Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/server/cluster/server_tags.h"
+#include "core/model/stored_record.h"
 
 namespace agent::server {
 namespace {
@@ -113,7 +114,10 @@ core::server::AutopilotReport Autopilot::report() const {
   core::server::AutopilotReport out;
   out.settings = configured_;
   if (const auto record = driver_.view()->record(core::server::kAutopilotRecord)) {
-    out.settings = core::model::from_record<core::server::AutopilotSettings>(*record);
+    if (auto stored = core::model::decode_record<core::server::AutopilotSettings>(*record); stored.ok())
+      out.settings = std::move(*stored);
+    else
+      out.settings.cleanup_dead_servers = false;  // the record may have forbidden it
     out.create_index = record->create_index;
     out.modify_index = record->modify_index;
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/model/event.h"
+#include "core/model/stored_record.h"
 #include "tests/support/builders.h"
 #include "tests/unit/agent/http/rig.h"
 
@@ -95,7 +96,7 @@ TEST_CASE("the scheduler's settings are read and set as Nomad's clients do", "[h
   const auto& change = rig.gateway.commands[0].as<cs::ChangeRecords>().change;
   REQUIRE(change.only_if.size() == 1);
   CHECK(change.only_if[0].modify_index == core::Index{7});
-  const auto config = core::model::from_record<core::model::SchedulerConfig>(change.records.at(0));
+  const auto config = core::model::decode_record<core::model::SchedulerConfig>(change.records.at(0)).value();
   CHECK(config.pause_eval_broker);
   CHECK_FALSE(config.preemption.system);  // not given: off, as in Nomad
 

@@ -4,6 +4,7 @@
 
 #include "core/model/acl.h"
 #include "core/model/auth_method.h"
+#include "core/model/stored_record.h"
 #include "core/server/commands.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
@@ -73,7 +74,7 @@ TEST_CASE("a token gets its times from the server", "[server][acl]") {
   Chancery c;
   auto token = some_token();
   token.expiration_ttl = "1h";
-  const auto stored = from_record<AclToken>(c.written(to_record(token)).records.front());
+  const auto stored = decode_record<AclToken>(c.written(to_record(token)).records.front()).value();
   CHECK(stored.create_time.at == c.setting.now);
   CHECK(stored.expiration_time.at == c.setting.now + 1h);
   CHECK(stored.hash.size() > 40);
@@ -106,7 +107,7 @@ TEST_CASE("a token keeps its times when it changes", "[server][acl]") {
   c.setting.now = c.setting.now + 5min;
   auto changed = some_token();
   changed.name = "Ada";
-  const auto stored = from_record<AclToken>(c.written(to_record(changed)).records.front());
+  const auto stored = decode_record<AclToken>(c.written(to_record(changed)).records.front()).value();
   CHECK(stored.create_time.at == c.setting.now + -5min);
   changed.global = true;
   CHECK_THAT(c.refused(to_record(changed)), Catch::Contains("cannot toggle global mode"));
@@ -163,7 +164,7 @@ TEST_CASE("there is one default auth method of each type, and a change may leave
   AuthMethod change;
   change.name = "ci";
   change.max_token_ttl.value = 2h;
-  const auto stored = from_record<AuthMethod>(c.written(to_record(change)).records.front());
+  const auto stored = decode_record<AuthMethod>(c.written(to_record(change)).records.front()).value();
   CHECK(stored.config->jwks_url == "https://id.example/keys");
   CHECK(stored.max_token_ttl.value == 2h);
   CHECK_FALSE(stored.is_default);

@@ -3,6 +3,7 @@
 // machine does.
 #include <catch2/catch.hpp>
 
+#include "core/model/stored_record.h"
 #include "core/server/commands.h"
 #include "core/server/csi_work.h"
 #include "core/server/view_answers.h"
@@ -262,7 +263,7 @@ TEST_CASE("a controller lists what its storage has", "[server][csi]") {
   CHECK(s.work().empty());
   const auto record = s.fed.view().record({RecordKind::csi_listing, "question-1"});
   REQUIRE(record);
-  CHECK(from_record<server::CsiListing>(*record).volumes.at(0).external_id == "vol-1");
+  CHECK(decode_record<server::CsiListing>(*record).value().volumes.at(0).external_id == "vol-1");
   list.wish = CsiWish::forget_list;
   s.done(list);
   CHECK(s.fed.view().record({RecordKind::csi_listing, "question-1"}) == nullptr);

@@ -3,6 +3,7 @@
 // the state machine does.
 #include <catch2/catch.hpp>
 
+#include "core/model/stored_record.h"
 #include "core/server/commands.h"
 #include "core/server/host_volume_answers.h"
 #include "tests/support/csi_scene.h"
@@ -288,7 +289,7 @@ TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volume
   const auto claim_key = volume_claim_key("default", volume_claim_id("default", alloc->name, "data"));
   const auto record = s.fed.view().record(claim_key);
   REQUIRE(record);
-  const auto claim = from_record<VolumeClaim>(*record);
+  const auto claim = decode_record<VolumeClaim>(*record).value();
   CHECK(claim.volume_id == s.volume()->id);
   CHECK(claim.alloc == alloc->id);
   s.end(alloc);

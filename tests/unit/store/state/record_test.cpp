@@ -2,6 +2,7 @@
 // What operators set by name: namespaces and node pools.
 #include "core/model/name_space.h"
 #include "core/model/node_pool.h"
+#include "core/model/stored_record.h"
 #include "tests/unit/store/state/reading.h"
 
 using namespace core::model;
@@ -122,7 +123,7 @@ TEST_CASE("records are there after a restart", "[state][records]") {
   REQUIRE(again.ok());
   const auto apps = again->view()->record({RecordKind::name_space, "apps"});
   REQUIRE(apps != nullptr);
-  CHECK(from_record<Namespace>(*apps).description == "kept");
+  CHECK(decode_record<Namespace>(*apps).value().description == "kept");
   std::size_t pools = 0;
   again->view()->each_record(RecordKind::node_pool, [&](const RecordPtr&) { ++pools; });
   CHECK(pools == 3);
