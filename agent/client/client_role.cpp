@@ -369,6 +369,11 @@ void ClientRole::pass_on(const net::http::Request& request, const net::http::Res
                          net::relay::Hooks hooks) {
   auto servers = link_->servers();
   if (servers.empty()) return hooks.on_failed({core::Errc::unavailable, "no servers"});
+  // A server without a leader answers with 500, like one that refuses a request for many other reasons.
+  hooks.on_head = [this, then = std::move(hooks.on_head)](net::http::Response& head) {
+    if (head.status == 500) link_->search();
+    if (then) then(head);
+  };
   net::relay::ask(link_->pool(), core::server::kHttpRequest, std::move(servers), request, responder,
                   std::move(hooks));
 }

@@ -72,6 +72,9 @@ class ServerLink {
   // Sets who gets the tunnels that servers open to this node. REQUIRES: called once.
   using OnTunnel = std::function<void(net::uv::Stream, const net::uv::Address& server)>;
   void on_tunnel(OnTunnel serve);
+  // Checks that the server in use reaches a leader, and moves to another one if it does not. For failures that
+  // RPC does not show as such.
+  void search();
   // Marks this node down, for a graceful shutdown.
   void mark_down(net::uv::Done<core::Unit> done);
 
@@ -96,7 +99,6 @@ class ServerLink {
   void call(const Request& request, net::uv::Done<core::Bytes> done);
   template <class Request>
   void report_life(const Request& request, net::uv::Done<core::server::Answer> done);
-  void search();
   void settle(const net::uv::Address& server);
   void on(const core::client::Register& request);
   void on(const core::client::Heartbeat& request);
