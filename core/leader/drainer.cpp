@@ -192,8 +192,10 @@ void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocP
 // which a timer is set.
 bool Drainer::waits_for_verdict(const model::Allocation& alloc, Instant now, WallTime wall) {
   if (!model::awaits_verdict(alloc)) return false;
-  const auto left =
-      model::migrate_of(alloc).healthy_deadline - std::max(wall - alloc.create_time, Duration{});
+  auto since = alloc.create_time;  // or the end of its wait for its predecessor, as on its client
+  for (const auto& [task, state] : alloc.task_states.unpack())
+    if (state.restarts == 0) since = std::max(since, state.started_at.at);
+  const auto left = model::migrate_of(alloc).healthy_deadline - std::max(wall - since, Duration{});
   if (left <= Duration::zero()) return false;
   verdicts_due_.set({alloc.job_key(), alloc.id}, now + std::min<Duration>(left, 24h));
   return true;
