@@ -7,11 +7,13 @@
 #include <csignal>
 #include <cstdlib>
 #include <string>
+#include <vector>
 
 #include "agent/run.h"
 #include "cli/autocomplete.h"
 #include "cli/command.h"
 #include "cli/complete.h"
+#include "cli/secret_arguments.h"
 #include "cli/terminal.h"
 
 namespace {
@@ -53,7 +55,8 @@ int main(int argc, char** argv) {
   const std::string_view first = argc == 2 ? argv[1] : "";
   if (first == "-autocomplete-install" || first == "-autocomplete-uninstall")
     return teach_shells(terminal, first == "-autocomplete-install");
-  return terminal.end(
-      cli::dispatch({.ui = terminal, .env = environment, .now = wall_clock, .columns = terminal.columns()},
-                    {argv + 1, argv + argc}));
+  const std::vector<std::string> arguments(argv + 1, argv + argc);
+  cli::hide_secret_arguments(argc, argv);
+  return terminal.end(cli::dispatch(
+      {.ui = terminal, .env = environment, .now = wall_clock, .columns = terminal.columns()}, arguments));
 }

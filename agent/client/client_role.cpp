@@ -29,6 +29,7 @@
 #include "agent/client/strays.h"
 #include "agent/client/volumes.h"
 #include "agent/config_keys.h"
+#include "agent/discovery/consul_options.h"
 #include "core/base/integer.h"
 #include "core/base/version.h"
 #include "core/model/advertised.h"
@@ -129,11 +130,15 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
                          .denied_users = settings.denied_users_of(driver),
                          .private_pids = own.private_pids,
                          .private_ipc = own.private_ipc,
-                         .allowed_capabilities = own.allowed_capabilities};
+                         .allowed_capabilities = own.allowed_capabilities,
+                         .host_pids = own.host_pids,
+                         .host_ipc = own.host_ipc,
+                         .hidden = config.files};
   };
   drivers.push_back(std::make_unique<Exec>(loop_, *launcher_, isolation("exec", settings.exec)));
   drivers.push_back(std::make_unique<Java>(loop_, *launcher_, isolation("java", settings.java)));
-  drivers.push_back(std::make_unique<Qemu>(loop_, *launcher_, isolation("qemu", {}), settings.image_paths));
+  drivers.push_back(
+      std::make_unique<Qemu>(loop_, *launcher_, isolation("qemu", settings.qemu), settings.image_paths));
   drivers.push_back(std::make_unique<Mock>(
       loop_, Mock::Options{.enabled = settings.mock_driver || option(config, "driver.mock_driver.enable")}));
   drivers.push_back(std::make_unique<Docker>(loop_, Docker::docker(), settings.docker,
@@ -147,10 +152,19 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
 
 std::vector<MakeStep> ClientRole::make_steps(const config::Config& config) {
   std::vector<MakeStep> steps;
+  auto hidden = config.files;
+  hidden.insert(hidden.end(),
+                {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
+                 config.tls.key_file, config.consul.key_file, config.vault.key_file, config.log_file});
   steps.push_back(fetch_artifacts(loop_, {.limits = config.client.artifact,
-                                          .hidden = {config.client.state_dir, config.client.alloc_dir},
+                                          .hidden = std::move(hidden),
                                           .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()}));
-  steps.push_back(services::set_up_proxies(loop_, services::proxy_setup_options(config.consul)));
+  if (auto consul = discovery::consul_options(config.consul); consul.ok() && !config.consul.token.empty())
+    proxy_tokens_ = std::make_unique<services::ProxyTokens>(loop_, std::move(*consul),
+                                                            config.client.state_dir + "/consul_tokens", log_);
+  auto proxies = services::proxy_setup_options(config.consul);
+  proxies.tokens = proxy_tokens_.get();
+  steps.push_back(services::set_up_proxies(loop_, std::move(proxies)));
   return steps;
 }
 
@@ -334,7 +348,19 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
   driver_->begin();
+  if (proxy_tokens_) follow_proxies();
   made_volumes_->serve(*driver_);
+}
+
+void ClientRole::follow_proxies() {
+  const auto sweep = [this](const std::vector<core::AllocId>&) {
+    proxy_tokens_->sweep([this](const core::AllocId& alloc) {
+      const auto runner = driver_->runners().find(alloc);
+      return runner != driver_->runners().end() && !runner->second.done();
+    });
+  };
+  driver_->follow(sweep);
+  sweep({});
 }
 
 void ClientRole::make_gauges(const config::Config& config, core::metrics::Registry& metrics) {

@@ -22,6 +22,7 @@
 #include "agent/client/remote_gateway.h"
 #include "agent/client/server_link.h"
 #include "agent/client/services/mesh_sockets.h"
+#include "agent/client/services/proxy_tokens.h"
 #include "agent/client/services/service_role.h"
 #include "agent/client/task_counters.h"
 #include "agent/client/task_sockets.h"
@@ -98,6 +99,7 @@ class ClientRole {
                                             store::client_state::ClientDb& db, core::Rng& rng);
   std::vector<std::unique_ptr<Driver>> make_drivers(const config::Config& config);
   std::vector<MakeStep> make_steps(const config::Config& config);
+  void follow_proxies();
   core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
                        core::Rng rng);
   core::Status add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
@@ -124,6 +126,7 @@ class ClientRole {
   std::unique_ptr<TemplateRole> templates_;
   std::unique_ptr<csi::CsiRole> csi_;
   std::unique_ptr<HostVolumeRole> made_volumes_;
+  std::unique_ptr<services::ProxyTokens> proxy_tokens_;  // null if the agent has no token for Consul
   std::unique_ptr<NodeDriver> driver_;
   std::optional<config::DrainOnShutdown> drain_;
   std::vector<std::string> configured_;  // configured servers
