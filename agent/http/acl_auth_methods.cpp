@@ -5,6 +5,7 @@
 
 #include "agent/http/acl_answers.h"
 #include "agent/http/request_body.h"
+#include "core/filter/members.h"
 #include "core/model/auth_method.h"
 #include "net/secure/keys.h"
 #include "net/tls/context.h"
@@ -64,8 +65,15 @@ void keep_client_secret(const Call& call, const QueryAnswer& stored, const AuthM
 
 }  // namespace
 
+// The list is public, and the configuration of its methods is not.
 void list_auth_methods(const Call& call) {
-  list_stubs<core::model::AuthMethodStub>(call, RecordKind::acl_auth_method);
+  const auto list = [](const Call& allowed) {
+    list_stubs<core::model::AuthMethodStub>(allowed, RecordKind::acl_auth_method);
+  };
+  const auto filter = call.request().query.get("filter").value_or("");
+  if (core::filter::looks_only_at(filter, {"Name", "Type", "Default", "Hash", "CreateIndex", "ModifyIndex"}))
+    return list(call);
+  call.authorize(Right::management, "", list);
 }
 
 void get_auth_method(const Call& call) {

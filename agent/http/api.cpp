@@ -12,6 +12,7 @@
 #include "core/base/time.h"
 #include "core/base/utf8.h"
 #include "core/filter/filter.h"
+#include "core/filter/members.h"
 #include "net/http/zip.h"
 
 namespace agent::http {
@@ -143,6 +144,13 @@ bool in_namespaces(core::server::Ask ask) {
          ask != Ask::variable && ask != Ask::records && ask != Ask::record;
 }
 
+bool looks_only_at_job_stubs(std::string_view filter) {
+  return core::filter::looks_only_at(
+      filter, {"ID", "ParentID", "Name", "Namespace", "Datacenters", "NodePool", "Multiregion", "Type",
+               "Priority", "Periodic", "ParameterizedJob", "Stop", "Status", "StatusDescription", "Meta",
+               "CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime"});
+}
+
 // A filter for the namespaces in which the asker has the right.
 std::string seen_by(const Asker& asker, Right right, const std::vector<std::string>& namespaces) {
   std::string out;
@@ -156,7 +164,14 @@ std::string seen_by(const Asker& asker, Right right, const std::vector<std::stri
 
 core::Result<core::server::Query> Call::query(core::server::Ask ask, std::string id) const {
   TRY(auto query, query_from(request_, ask, std::move(id)));
-  narrow(query);
+  if (ask != core::server::Ask::jobs || asker_.free() || looks_only_at_job_stubs(query.filter)) {
+    narrow(query);
+  } else {
+    if (!may(asker_, Right::read_job, query.ns))
+      return Error{Errc::denied, "Permission denied: a filter on more than the list shows needs read-job"};
+    narrow(query);
+    known_as(asker_.identity, Right::read_job).narrow(query);
+  }
   end_with_client(responder_, query);
   return query;
 }

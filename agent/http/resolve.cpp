@@ -67,6 +67,7 @@ void by_beginning(const Call& call, Ask object, const Then& then) {
 
 void resolve(const Call& call, Ask object, Then then) {
   if (core::is_uuid(call.id())) return then(call);
+  if (object == Ask::node && !may(call.asker(), Right::node_read, "")) return then(call);
   auto exact = query_of(call, object);  // an operator may have configured a node id that is no UUID
   exact.id = call.id();
   call.gateway().query(std::move(exact),

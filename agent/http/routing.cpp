@@ -137,7 +137,9 @@ void carry_out(const Call& call, const Route& route) {
     return fail_without_id(call, route);
   // Reads and registrations say themselves that the job is missing or has another id.
   if (route.handle == deregister_job && may_name_action(call)) return unless_action(call, route);
-  if (const auto object = resolved(route.path))
+  // Nobody's token is looked at on a public route, so it must not complete ids.
+  const bool completes_ids = route.right != Right::none || !call.api().enforces_acl();
+  if (const auto object = resolved(route.path); object && completes_ids)
     return resolve(call, *object,
                    [&route, object](const Call& found) { with_object(found, route, *object); });
   screen_body(call, route.path,

@@ -2,6 +2,7 @@
 // What the RPC port of a server with ACLs answers, and that a client gets along with it.
 #include <catch2/catch.hpp>
 
+#include <csignal>
 #include <set>
 
 #include "core/server/methods.h"
@@ -109,8 +110,10 @@ TEST_CASE("with ACLs each RPC request is refused to all but its callers", "[inte
   CHECK(for_nodes ==
         std::set<std::string_view>{"alloc", "identity", "node", "public-keys", "service", "services"});
 
-  CHECK(caller.ask(of_node(cs::Ask::alloc, server.alloc)) ==
-        R"({"ID":")" + server.alloc + R"(","Namespace":"default","NodeID":")" + server.node + "\"}");
+  CHECK(
+      caller.ask(of_node(cs::Ask::alloc, server.alloc)) ==
+      R"({"ID":")" + server.alloc + R"(","Namespace":"default","NodeID":")" + server.node +
+          R"(","TaskGroup":"g","Job":{"TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Driver":"raw_exec"}]}]}})");
   CHECK_THAT(caller.ask(of_node(cs::Ask::node, server.node)),
              Catch::Contains("HTTPAddr") && !Catch::Contains("Attributes"));
   CHECK_THAT(caller.ask(of_node(cs::Ask::node, own.id.text)), Catch::Contains("DrainStrategy"));
@@ -142,6 +145,44 @@ TEST_CASE("with ACLs a client finds the files on other nodes, and shows no jobs 
   CHECK(client.get("/.well-known/jwks.json").status == 200);
   CHECK(await([&] { return unaware.get("/v1/jobs").status == 403; }));
   CHECK(unaware.get("/v1/job/private").status == 403);
+}
+
+TEST_CASE("agents enforce the ACLs of their cluster until a manager turns them off",
+          "[integration][access]") {
+  Directory server_data, client_data;
+  const std::string alone = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n";
+  Agent server({.arguments = {}, .config = kAcl + alone, .data_dir = server_data.path(), .ports = {}});
+  server.start();
+  const auto body = std::string(R"({"BootstrapSecret":")") + kManager + "\"}";
+  REQUIRE(await([&] { return server.put("/v1/acl/bootstrap", body).status == 200; }));
+  REQUIRE(server.says("ACLs are enforced by all agents"));
+  Agent client({.arguments = {}, .config = client_of(server), .data_dir = client_data.path(), .ports = {}});
+  client.start();
+  REQUIRE(client.says("the cluster enforces ACLs"));
+  CHECK(client.put("/v1/client/metadata", R"({"Meta":{"a":"b"}})").status == 403);
+  client.ask_with(kManager);
+  CHECK(client.get("/v1/agent/self").status == 200);
+  CHECK(client.get("/v1/jobs").status == 200);
+  CHECK(client.remove("/v1/acl/enforcement").status == 409);
+
+  // The client remembers it while no server can be asked.
+  client.ask_with("");
+  for (auto* agent : {&server, &client}) agent->signal(SIGTERM), agent->wait();
+  client.start();
+  REQUIRE(await([&] { return client.get("/v1/agent/health").status != 0; }));
+  CHECK(client.get("/v1/agent/self").status >= 400);
+
+  server.configure(alone);
+  server.start();
+  REQUIRE(server.says("although its configuration lacks acl.enabled"));
+  CHECK(server.get("/v1/jobs").status == 403);
+  CHECK(RpcCaller(server).send(cs::kMethodOf<cs::CollectGarbage>, "{}") == "Permission denied");
+  CHECK(server.remove("/v1/acl/enforcement").status == 403);
+  server.ask_with(kManager);
+  REQUIRE(server.remove("/v1/acl/enforcement").status == 200);
+  server.ask_with("");
+  CHECK(server.get("/v1/jobs").status == 200);
+  CHECK(await([&] { return client.get("/v1/agent/self").status == 200; }));
 }
 
 TEST_CASE("without ACLs a client passes on the requests that RPC does not offer", "[integration][rpc]") {

@@ -415,7 +415,7 @@ TEST_CASE("a search finds scaling policies and deployments but nothing that the 
   g.policy("lister",
            R"(namespace "default" { capabilities = ["list-jobs"] } namespace "other" { policy = "read" })");
   agent.ask_with(g.token("lister"));
-  CHECK(finds("lis", "listed") == "prefix fuzzy");
+  CHECK(finds("lis", "listed") == "");  // as in Nomad, searching for jobs takes read-job
   CHECK(finds("def", R"("namespaces":[)") == "prefix fuzzy");
   CHECK(finds(policy.substr(0, 8), policy) == "");
   CHECK(finds(deployment.substr(0, 8), deployment) == "");

@@ -266,3 +266,50 @@ job "db" {
   CHECK(agent.get("/v1/volumes?type=csi").body == "[]");
   CHECK(agent.get("/v1/vars").body == "[]");
 }
+
+TEST_CASE("a refused request leaves a volume and its secrets as they were", "[csi]") {
+  Directory data;
+  Agent agent({.arguments = {}, .config = kOneServer, .data_dir = data.path(), .ports = {}});
+  agent.start();
+  REQUIRE(await([&] { return agent.get("/v1/status/leader").body.size() > 2; }));
+  StorageNode node(agent);
+  const auto volume = [](const std::string& plugin, const std::string& id, const std::string& key) {
+    return R"({"Volumes":[{"ID":"data","PluginID":")" + plugin + R"(","ExternalID":")" + id +
+           R"(","Secrets":{"key":")" + key +
+           R"("},"RequestedCapabilities":[{"AccessMode":"single-node-writer","AttachmentMode":"file-system"}]}]})";
+  };
+  const auto serve = [&](const std::string& key, const std::string& error) {
+    const auto work = node.next_work();
+    CHECK(work.secrets.at("key") == key);
+    auto report = node.report(work);
+    report.error = error;
+    REQUIRE(node.ask(report).ok());
+  };
+  const auto put = [&](std::string body) {
+    return std::async(std::launch::async,
+                      [&agent, body] { return agent.put("/v1/volume/csi/data", body).status; });
+  };
+  auto registered = put(volume("disks", "vol-1", "live"));
+  serve("live", "");
+  REQUIRE(registered.get() == 200);
+  const std::string secrets = "/v1/var/nomad/volumes/data";
+  const auto before = agent.get(secrets).body;
+
+  CHECK(put(volume("absent", "vol-1", "wrong")).get() == 500);
+  CHECK(agent.put("/v1/volume/csi/data/create", volume("disks", "", "wrong")).body == "volume exists: data");
+  CHECK(agent.get(secrets).body == before);
+
+  auto refused = put(volume("disks", "vol-2", "wrong"));
+  serve("wrong", "no such disk");
+  serve("live", "");
+  CHECK(refused.get() == 500);
+  CHECK_THAT(agent.get("/v1/volume/csi/data").body,
+             Catch::Contains("vol-1") && Catch::Contains(R"("State":"ready")"));
+
+  auto deleted = std::async(std::launch::async, [&] {
+    return agent.cli({"volume", "delete", "-secret", "key=wrong", "data"}).code;
+  });
+  serve("wrong", "not allowed");
+  CHECK(deleted.get() == 1);
+  CHECK_THAT(agent.get(secrets).body, Catch::Contains(R"("key":"live")"));
+}

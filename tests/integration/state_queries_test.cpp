@@ -154,3 +154,9 @@ TEST_CASE("SQL statements are limited, and print a table or CSV or JSON from a s
              Contains("not a database"));
   CHECK_THAT(db.ask("SELECT 1", "-file=" + snapshot + ".none").err, Contains("unable to open"));
 }
+
+TEST_CASE("no text in CSV begins like a formula", "[integration][sql]") {
+  const Database db;
+  CHECK(db.ask("SELECT '=1+1' AS a, ' @x' AS b, -5 AS c, 'x;=1' AS d, 'a-b' AS \"+e\"").out ==
+        "a,b,c,d,'+e\n'=1+1,' @x,-5,\"x;=1\",a-b\n");
+}

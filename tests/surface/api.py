@@ -29,7 +29,7 @@ WEBSOCKET = {'Connection': 'Upgrade', 'Upgrade': 'websocket', 'Sec-WebSocket-Ver
 
 def read_routes():
     table = help_text('-routes')
-    rows = re.findall(r'^\| `(/\S+)` \| ([A-Z ]+) \| (\S+) \| (\w+) \|', table, re.M)
+    rows = re.findall(r'^\| `(/\S+)` \| ([A-Z ]+) \| ([^|]+) \| (\w+) \|', table, re.M)
     assert 0 < len(rows) == table.count('\n| `')
     return [Route(path, methods.split(), right, answerer, re.compile(re.sub(r':\w+', '(.+?)', path)))
             for path, methods, right, answerer in rows]
@@ -145,7 +145,7 @@ class Round:
             yield 'malformed body', 400, self.send(call, body='{"a')
         if route.right != 'none':
             yield 'unknown token', 403, self.send(call, token=ABSENT)
-        if route.right not in ('none', 'own'):
+        if route.right not in ('none', 'own', 'token'):
             yield 'token without rights', int(call.notes.get('forbidden', 403)), self.send(call, token=self.texts['STRANGER'])
         if ':' in route.path and call.notes.get('absent') != 'creates':
             name = route.pattern.fullmatch(call.target.partition('?')[0])[1]

@@ -18,20 +18,34 @@ constexpr core::Duration kReplicationWait = 1min;
 constexpr core::Duration kReplicationPause = 100ms, kReplicationRetry = 1s;
 
 // The records are read after the index, so they are at least as new.
+void if_manages(Identities& identities, const std::string& token, const net::rpc::Reply& reply,
+                std::function<void()> then) {
+  identities.identify(token, [reply,
+                              then = std::move(then)](const core::Result<core::acl::IdentityPtr>& who) {
+    if (!who.ok()) return reply.fail(core::within("acl.replication_token", who.error()));
+    if (!(*who)->rights.manages())
+      return reply.fail({core::Errc::denied, "acl.replication_token is no management token of that region"});
+    then();
+  });
+}
+
+// The token is checked again after the wait, which its own deletion ends.
 void answer_with_records(const FetchReplicated& asked, const net::rpc::Reply& reply, ServerDriver& driver,
-                         Queries& queries) {
+                         Queries& queries, Identities& identities) {
   core::server::Query changed;
   changed.ask = core::server::Ask::records;
   changed.kind = core::model::kBootstrapRecord.kind;  // the shortest list with the index of all records
   changed.min_index = asked.seen.value;
   changed.wait = asked.wait;
-  queries.ask(std::move(changed), [&driver, reply, digest = asked.digest](
-                                      const core::Result<core::server::QueryAnswer>& found) {
+  queries.ask(std::move(changed), [&driver, &identities, reply,
+                                   asked](const core::Result<core::server::QueryAnswer>& found) {
     if (!found.ok()) return reply.fail(found.error());
-    Replicated out{.index = found->index, .records = core::server::replicated_records(*driver.view())};
-    out.differs = core::server::digest_of_records(out.records) != digest;
-    if (!out.differs) out.records.clear();
-    reply.ok(core::to_json(out));
+    if_manages(identities, asked.token, reply, [&driver, reply, digest = asked.digest, index = found->index] {
+      Replicated out{.index = index, .records = core::server::replicated_records(*driver.view())};
+      out.differs = core::server::digest_of_records(out.records) != digest;
+      if (!out.differs) out.records.clear();
+      reply.ok(core::to_json(out));
+    });
   });
 }
 
@@ -43,13 +57,8 @@ void serve_replication(net::rpc::Dispatcher& dispatcher, ServerDriver& driver, Q
       core::server::kMethodOf<FetchReplicated>, net::rpc::kNeighbours, [&](const net::rpc::Inbound& inbound) {
         const auto asked = core::from_json<FetchReplicated>(inbound.body);
         if (!asked.ok()) return inbound.reply.fail(asked.error());
-        identities.identify(asked->token, [&, asked = *asked, reply = inbound.reply](
-                                              const core::Result<core::acl::IdentityPtr>& who) {
-          if (!who.ok()) return reply.fail(core::within("acl.replication_token", who.error()));
-          if (!(*who)->rights.manages())
-            return reply.fail(
-                {core::Errc::denied, "acl.replication_token is no management token of that region"});
-          answer_with_records(asked, reply, driver, queries);
+        if_manages(identities, asked->token, inbound.reply, [&, asked = *asked, reply = inbound.reply] {
+          answer_with_records(asked, reply, driver, queries, identities);
         });
       });
 }

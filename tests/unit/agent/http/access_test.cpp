@@ -6,6 +6,7 @@
 
 #include "agent/http/event_hub.h"
 #include "core/acl/policy.h"
+#include "core/filter/filter.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;
@@ -61,8 +62,9 @@ std::string any_path(const Route& route) {
 TEST_CASE("who shows no token is refused by every route that takes a right", "[http][acl]") {
   GuardedApi api;
   // Lists of what the asker may see, which is nothing.
-  const std::set<std::string_view> open_lists{"/v1/namespaces", "/v1/acl/policies", "/v1/acl/policy/self",
-                                              "/v1/node/pools", "/v1/vars",         "/v1/acl/token/self"};
+  const std::set<std::string_view> open_lists{"/v1/namespaces", "/v1/acl/policies", "/v1/acl/roles",
+                                              "/v1/node/pools", "/v1/vars",         "/v1/acl/token/self",
+                                              "/v1/search",     "/v1/search/fuzzy"};
   for (const auto& route : agent::http::all_routes()) {
     if (route.right == Right::none || open_lists.contains(route.path)) continue;
     for (const auto method : {Method::get, Method::put, Method::delete_}) {
@@ -177,7 +179,6 @@ TEST_CASE("what shows or replaces the whole state, or changes who votes, needs a
   api.gateway.people["all"] = person("all", R"(namespace "*" { policy = "write" } node { policy = "write" }
                                                operator { policy = "write" } agent { policy = "write" })");
   const std::pair<Method, const char*> requests[] = {
-      {Method::get, "/v1/operator/snapshot"},
       {Method::put, "/v1/operator/snapshot"},
       {Method::get, "/v1/operator/log"},
       {Method::put, "/v1/operator/sql"},
@@ -234,6 +235,101 @@ TEST_CASE("an event stream ends when its token expires", "[http][acl]") {
   CHECK(api.status("brief", Method::get, "/v1/event/stream?topic=Job") == 200);
   CHECK(loop.now() - begun >= std::chrono::milliseconds(200));
   CHECK(hub.listeners() == 0);
+}
+
+TEST_CASE("the filter of a list of variables selects those that the token may list", "[http][acl]") {
+  using core::acl::VariableAct;
+  auto who = std::make_shared<core::acl::Identity>();
+  if (GENERATE(false, true)) who->rights = core::acl::Rights::of_task({"shop", "web", "g", "t"});
+  who->rights.add(core::acl::parse_policy(R"(
+    namespace "shop" {
+      variables {
+        path "*" { capabilities = ["read"] }
+        path "private/open" { capabilities = ["list"] }
+        path "nomad/jobs/*" { capabilities = ["write"] }
+        path "nomad/jobs/web/g" { capabilities = ["deny"] }
+        path "a.*" { capabilities = ["deny"] }
+      }
+    }
+    namespace "*" { variables { path "private/*" { capabilities = ["deny"] } } }
+    namespace "b*" { variables { path "*y" { capabilities = ["list"] } } }
+    namespace "*k" { variables { path "k*" { capabilities = ["deny"] } } }
+  )")
+                      .value());
+  const auto filter =
+      core::filter::Filter::parse(agent::http::listable_variables_filter({.token = "t", .identity = who}))
+          .value();
+  std::size_t listed = 0;
+  for (const std::string ns : {"shop", "bank", "other"})
+    for (const std::string path :
+         {"app", "a.b", "key", "keys", "private/key", "private/open", "nomad/jobs", "nomad/jobs/web",
+          "nomad/jobs/web/g", "nomad/jobs/db", "nomad/auth-methods/my"}) {
+      CAPTURE(ns, path);
+      const bool selected = filter.matches(core::model::VariableMeta{.ns = ns, .path = path}).value();
+      CHECK(selected == who->rights.variable(ns, path, VariableAct::list));
+      listed += selected;
+    }
+  CHECK(listed >= 6);
+}
+
+TEST_CASE("nothing is learnt from filters or shortened ids that the token may not read", "[http][acl]") {
+  GuardedApi api;
+  api.gateway.people["lister"] = person("lister", R"(namespace "default" { capabilities = ["list-jobs"] })");
+  api.gateway.people["agent"] = person("agent", R"(agent { policy = "read" })");
+  api.gateway.answers[Ask::jobs] = api.gateway.answers[Ask::records] = "[]";
+  api.gateway.answers[Ask::allocs] = api.gateway.answers[Ask::nodes] = R"([{"ID":"b1"},{"ID":"b2"}])";
+  const std::string by_env = "/v1/jobs?filter=Stop==false+or+TaskGroups.0.Tasks.0.Env.KEY==a";
+  CHECK(api.status("lister", Method::get, "/v1/jobs?filter=Stop==false") == 200);
+  CHECK(api.status("lister", Method::get, by_env) == 403);
+  CHECK(api.status("reader", Method::get, by_env) == 200);
+  CHECK(api.status("", Method::get, "/v1/acl/auth-methods?filter=Name==a") == 200);
+  CHECK(api.status("", Method::get, "/v1/acl/auth-methods?filter=Config.OIDCClientID==a") == 403);
+  CHECK(api.status("boss", Method::get, "/v1/acl/auth-methods?filter=Config.OIDCClientID==a") == 200);
+  CHECK_THAT(std::string(api.ask("", Method::get, "/v1/client/allocation/b/snapshot").body.text()),
+             !Catch::Contains("b1"));
+  CHECK_THAT(std::string(api.ask("agent", Method::get, "/v1/agent/host?node_id=b").body.text()),
+             !Catch::Contains("b1"));
+}
+
+TEST_CASE("reverting needs the rights to volumes that submitting needs", "[http][acl]") {
+  GuardedApi api;
+  const std::string write = R"(namespace "default" { policy = "write" } )";
+  api.gateway.people["plain"] = person("plain", write);
+  api.gateway.people["reads"] = person("reads", write + R"(host_volume "keys" { policy = "read" })");
+  api.gateway.people["all"] =
+      person("all", write + R"(host_volume "keys" { policy = "write" } plugin { policy = "read" })");
+  const auto [type, mode, enough] = GENERATE(table<std::string, std::string, std::string>(
+      {{"host", "private", "reads"}, {"host", "bidirectional", "all"}, {"csi", "private", "all"}}));
+  const auto job =
+      R"({"ID":"web","ParentID":"other","Version":0,"JobModifyIndex":1,"TaskGroups":[{"Name":"g","Volumes":{"v":{"Type":")" +
+      type +
+      R"(","Source":"keys","ReadOnly":true}},"Tasks":[{"Name":"t","Driver":"docker","Config":{"image":"x"},"VolumeMounts":[{"Volume":"v","Destination":"/v","PropagationMode":")" +
+      mode + R"("}]}]}]})";
+  api.gateway.answers[Ask::job_versions] = R"([{"ID":"web","Version":1,"JobModifyIndex":2},)" + job + "]";
+  for (const std::string token : {"plain", "reads", "all"}) {
+    CAPTURE(type, mode, token);
+    const int expected = token == enough || token == "all" ? 200 : 403;
+    CHECK(api.status(token, Method::put, "/v1/job/web/revert", R"({"JobVersion":0})") == expected);
+    CHECK(api.status(token, Method::put, "/v1/jobs", R"({"Job":)" + job + "}") == expected);
+  }
+  CHECK(api.gateway.commands.back().as<cs::RegisterJob>().job.parent_id.empty());
+}
+
+TEST_CASE("a simulation shows and takes only what the token may read", "[http][acl]") {
+  GuardedApi api;
+  api.gateway.people["both"] =
+      person("both", R"(operator { policy = "read" } namespace "shop" { policy = "read" })");
+  api.gateway.answers[Ask::simulation] =
+      R"({"Allocs":[{"Job":{"Namespace":"shop"},"Name":"seen"},{"Job":{"Namespace":"bank"},"Name":"secret"}],
+                                             "Unplaced":[{"Job":{"Namespace":"bank"},"TaskGroup":"secret"}]})";
+  const auto simulate = [&](const std::string& body) {
+    return std::string(api.ask("both", Method::put, "/v1/operator/simulate", body).body.text());
+  };
+  CHECK_THAT(simulate(R"({"StopJobs":[{"Namespace":"shop"}]})"),
+             Catch::Contains("seen") && !Catch::Contains("secret") && Catch::Contains(R"("Omitted":2)"));
+  CHECK(simulate(R"({"StopJobs":[{"Namespace":"bank"}]})") == "Permission denied");
+  CHECK(simulate(R"({"DrainNodes":["a"]})") == "Permission denied");
+  CHECK(simulate(R"({"Jobs":[{"ID":"a","Namespace":"shop"}]})") == "Permission denied");
 }
 
 TEST_CASE("pages of other origins read the files of tasks only with a token or a whole id", "[http][acl]") {

@@ -119,6 +119,27 @@ TEST_CASE("a command beside a task that sees the node takes a right of its own, 
   CHECK(rig.asked.size() == 1);
 }
 
+TEST_CASE("an agent checks all rights to a command before it looks for the node", "[http][exec][acl]") {
+  ExecRig rig(false);
+  rig.api.acl = true;
+  auto who = std::make_shared<core::acl::Identity>();
+  who->rights.add(
+      core::acl::parse_policy(R"(namespace "default" { capabilities = ["alloc-exec"] })").value());
+  rig.gateway.people["one"] = who;
+  const auto outcome = [&](const std::string& token, const std::string& ns, const std::string& driver) {
+    rig.gateway.answers[Ask::alloc] =
+        R"({"ID":"a1","NodeID":"n2","TaskGroup":"g","Namespace":")" + ns +
+        R"(","Job":{"TaskGroups":[{"Name":"g","Tasks":[{"Name":"web","Driver":")" + driver + R"("}]}]}})";
+    rig.talk(std::string(kShell) + "&ws_handshake=true", {R"({"version":1,"auth_token":")" + token + "\"}"});
+    return rig.end.reason;
+  };
+  CHECK(outcome("one", "default", "docker") == "No path to node");
+  CHECK(outcome("", "default", "docker") == "ACL token not found");
+  CHECK(outcome("one", "bank", "docker") == "Permission denied");
+  CHECK(outcome("one", "default", "raw_exec") == "Permission denied");
+  CHECK(outcome(R"(one\r\nX: y)", "default", "docker") == "Permission denied");
+}
+
 TEST_CASE("an action runs the words that the job has for it", "[http][exec]") {
   ExecRig rig;
   const std::string path = "/v1/job/web/action?task=web&allocID=a1&action=";

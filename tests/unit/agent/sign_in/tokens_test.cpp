@@ -111,3 +111,16 @@ TEST_CASE("clocks may differ by the leeway of the method", "[sign-in]") {
   v.demands.not_before_leeway = 40s;
   CHECK(v.refusal_of(issued(-100)).empty());
 }
+
+TEST_CASE("an ID token needs exp and sub, and no token may repeat a claim", "[sign-in]") {
+  Verifier v;
+  CHECK(v.refusal_of(kValid + R"(,"sub":"ada","sub":"root")") == R"(it has the claim "sub" twice)");
+  CHECK(v.refusal_of(kValid + R"(,"a":[{"team":"x","t\u0065am":"y"}])") ==
+        R"(it has the claim "team" twice)");
+  v.demands.id_token = true;
+  CHECK(v.refusal_of(kValid + R"(,"sub":"ada")").empty());
+  for (const auto* subject : {"", R"(,"sub":"")", R"(,"sub":7)"})
+    CHECK(v.refusal_of(kValid + subject) == "it does not say whom it is about");
+  CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","iat":1800000000,"sub":"ada")") ==
+        "it does not say when it expires");
+}

@@ -98,6 +98,42 @@ TEST_CASE("a management token may everything, until it expires", "[acl]") {
   CHECK(who->expired(WallTime{1000}));
 }
 
+TEST_CASE("a token is refused if one of its records cannot be read", "[acl]") {
+  Register all;
+  all.policy("readers", R"(namespace "*" { policy = "read" })");
+  all.policy("limits", R"(namespace "bank" { policy = "deny" })");
+  auto token = client("a1", {"readers", "limits"});
+  token.roles = {{.id = "r1", .name = "team"}};
+  all.token(token, "d1");
+  REQUIRE(acl::look_up(all.state, "d1").ok());
+  const auto damage = [&](RecordKind kind, const char* name, const char* doc) {
+    all.put({.kind = kind, .name = name, .doc = {doc}, .create_index = {}, .modify_index = {}});
+  };
+  SECTION("the rules of a policy") { all.policy("limits", R"(namespace "bank" { policy = "never" })"); }
+  SECTION("a policy") { damage(RecordKind::acl_policy, "limits", R"({"Rules":7})"); }
+  SECTION("a role") { damage(RecordKind::acl_role, "r1", R"({"Policies":7})"); }
+  SECTION("the token") { damage(RecordKind::acl_token, "a1", R"({"Policies":7})"); }
+  const auto refused = acl::look_up(all.state, "d1");
+  REQUIRE_FALSE(refused.ok());
+  CHECK(refused.error().code == Errc::denied);
+  CHECK_THAT(refused.error().detail, Catch::Contains("cannot be read"));
+}
+
+TEST_CASE("a policy that cannot be read takes all rights from its tasks, and from no others", "[acl]") {
+  Register all;
+  all.put({.kind = RecordKind::acl_policy,
+           .name = "limits",
+           .doc = {R"({"JobACL":{"Namespace":"shop"},"Rules":7})"},
+           .create_index = {},
+           .modify_index = {}});
+  const auto reads_own = [&](const std::string& ns) {
+    return acl::identify(acl::look_up(all.state, Workload{ns, "web", "g", "t"}))
+        ->rights.variable(ns, "nomad/jobs/web", acl::VariableAct::read);
+  };
+  CHECK_FALSE(reads_own("shop"));
+  CHECK(reads_own("bank"));
+}
+
 TEST_CASE("a task has the policies that are attached to it, its group, its job or its namespace", "[acl]") {
   Register r;
   const auto attach = [&](const std::string& name, std::optional<Workload> tasks) {

@@ -22,7 +22,7 @@ TEST_CASE("who has no rule may nothing, and a manager everything", "[acl]") {
   const Rights nobody;
   CHECK_FALSE(nobody.may("default", ~Capabilities{0}));
   CHECK_FALSE(nobody.may_somewhere(kRead));
-  CHECK_FALSE(nobody.knows("default"));
+  CHECK_FALSE(nobody.has_variable_rule("*"));
   CHECK_FALSE(nobody.node(Level::read));
   CHECK_FALSE(nobody.variable("default", "a", VariableAct::list));
   const auto manager = Rights::management();
@@ -41,7 +41,7 @@ TEST_CASE("policies add up, and a denial takes everything away", "[acl]") {
   CHECK(rights_of(read, write).node(Level::write));
   const auto none = rights_of(write, deny, read);
   CHECK_FALSE(none.may("default", kRead));
-  CHECK_FALSE(none.knows("default"));
+  CHECK_FALSE(none.may("default", ~Capabilities{0}));
   CHECK_FALSE(none.node(Level::read));
   CHECK_FALSE(none.may_somewhere(kRead));
 }
@@ -78,7 +78,7 @@ TEST_CASE("of variables the path decides, and reading includes listing", "[acl]"
   CHECK(rights.variable("default", "mine/a", VariableAct::destroy));
   CHECK_FALSE(rights.variable("default", "mine/a", VariableAct::read));
   CHECK_FALSE(rights.variable("other", "team/a", VariableAct::read));
-  CHECK(rights.knows("default"));
+  CHECK(rights.has_variable_rule("default"));
   CHECK_FALSE(rights.may("default", kRead));
 }
 
@@ -94,4 +94,40 @@ TEST_CASE("pools and volumes are allowed by name", "[acl]") {
   CHECK(rights.volume("data", false));
   CHECK(rights.volume("logs", true));
   CHECK_FALSE(rights.volume("logs", false));
+}
+
+TEST_CASE("of equally close patterns the last in byte order applies", "[acl]") {
+  CHECK_FALSE(rights_of(R"(namespace "prod-*" { policy = "deny" } namespace "*-logs" { policy = "read" })")
+                  .may("prod-logs", kRead));
+  CHECK(rights_of(R"(namespace "prod-*" { policy = "read" } namespace "*-logs" { policy = "deny" })")
+            .may("prod-logs", kRead));
+  CHECK_FALSE(rights_of(R"(host_volume "d*" { policy = "deny" } host_volume "*b" { policy = "write" })")
+                  .volume("db", true));
+}
+
+TEST_CASE("the patterns of namespace and path count together", "[acl]") {
+  const auto rights = rights_of(R"(
+    namespace "shop" { variables { path "*" { capabilities = ["read"] } } }
+    namespace "*" {
+      variables {
+        path "private/*" { capabilities = ["deny"] }
+        path "shared/*" { capabilities = ["write"] }
+      }
+    }
+  )");
+  CHECK(rights.variable("shop", "app/key", VariableAct::read));
+  CHECK_FALSE(rights.variable("shop", "private/key", VariableAct::read));
+  CHECK(rights.variable("shop", "shared/key", VariableAct::write));
+  CHECK_FALSE(rights.variable("shop", "shared/key", VariableAct::read));
+}
+
+TEST_CASE("an operator block grants single capabilities", "[acl]") {
+  const auto* backup = R"(operator { capabilities = ["snapshot-save"] })";
+  CHECK(rights_of(backup).operators(OperatorAct::snapshot_save));
+  CHECK_FALSE(rights_of(backup).operators(OperatorAct::keyring_read));
+  CHECK_FALSE(rights_of(backup).operators(Level::read));
+  CHECK_FALSE(rights_of(backup, R"(operator { policy = "deny" })").operators(OperatorAct::snapshot_save));
+  CHECK(rights_of(R"(operator { policy = "read" })").operators(OperatorAct::keyring_read));
+  CHECK_FALSE(rights_of(R"(operator { policy = "read" })").operators(OperatorAct::snapshot_save));
+  CHECK_FALSE(parse_policy(R"(operator { capabilities = ["snapshot-restore"] })").ok());
 }
