@@ -2,11 +2,11 @@
 #include <algorithm>
 
 #include "agent/driver_faults.h"
+#include "agent/http/computations.h"
 #include "agent/http/job_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/integer.h"
-#include "core/model/diff.h"
 #include "core/model/job.h"
 #include "core/model/later.h"
 #include "core/model/warnings.h"
@@ -21,32 +21,31 @@ using core::Error;
 using core::server::Answer;
 namespace json = core::json;
 
-using Diffs = std::vector<core::model::JobDiff>;
+// What names a version of a job. The rest of it is not decoded on the event loop.
+struct VersionName {
+  struct Tag {
+    std::string name;
+    template <class Visit>
+    static void fields(Visit&& visit) {
+      visit("Name", &Tag::name);
+    }
+  };
+  std::uint64_t version = 0;
+  std::optional<Tag> tag;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Version", &VersionName::version);
+    visit("VersionTag", &VersionName::tag);
+  }
+};
 
-// What each version changed compared to the one before it. Versions are ordered from new to old.
-Diffs diffs_between(std::string_view json) {
-  Diffs out;
-  const auto read = core::from_json<std::vector<core::model::Job>>(json, {.bytes = json.size()});
-  const auto versions = read.ok() ? *read : std::vector<core::model::Job>();
-  for (std::size_t i = 0; i + 1 < versions.size(); ++i)
-    out.push_back(core::model::diff(&versions[i + 1], versions[i]));
-  return out;
-}
-
-// What each version changed compared to this one.
-Diffs diffs_from(const core::model::Job& base, const std::vector<core::model::Job>& versions) {
-  Diffs out;
-  for (const auto& version : versions) out.push_back(core::model::diff(&base, version));
-  return out;
-}
-
-std::string versions_answer(const core::server::QueryAnswer& answer, const Diffs& diffs) {
+std::string versions_answer(const core::server::QueryAnswer& answer, std::string_view diffs) {
   json::Writer w;
   w.begin_object();
   w.key("Versions");
   w.raw(*answer.json);
   w.key("Diffs");
-  core::encode(w, diffs);
+  w.raw(diffs);
   w.key("Index");
   w.uint64(answer.index.value);
   w.key("LastContact");
@@ -58,10 +57,7 @@ std::string versions_answer(const core::server::QueryAnswer& answer, const Diffs
 }
 
 std::string versions_without_diffs(const core::server::QueryAnswer& answer) {
-  return versions_answer(answer, {});
-}
-std::string versions_with_diffs(const core::server::QueryAnswer& answer) {
-  return versions_answer(answer, diffs_between(*answer.json));
+  return versions_answer(answer, "null");
 }
 
 core::Result<bool> flag(json::Value object, std::string_view name) {
@@ -302,21 +298,26 @@ void job_versions(const Call& call) {
   if (!version) return call.fail(400, "diff_version is not a version");
   if (!tag.empty() && !number.empty()) return call.fail(400, "diff_tag and diff_version exclude each other");
   constexpr auto kMissing = "job versions not found";
-  if (tag.empty() && number.empty())
-    return call.read(core::server::Ask::job_versions, call.id(), kMissing,
-                     *diffs ? versions_with_diffs : versions_without_diffs);
-  read_then<std::vector<core::model::Job>>(
+  const bool has_base = !tag.empty() || !number.empty();
+  if (!has_base && !*diffs)
+    return call.read(core::server::Ask::job_versions, call.id(), kMissing, versions_without_diffs);
+  read_then<std::vector<VersionName>>(
       call, core::server::Ask::job_versions, kMissing,
-      [call, tag = std::string(tag), given = !number.empty(), version = *version](
-          const std::vector<core::model::Job>& versions, const core::server::QueryAnswer& answer) {
-        const auto base = std::find_if(versions.begin(), versions.end(), [&](const core::model::Job& job) {
-          return given ? job.version == version : job.version_tag && job.version_tag->name == tag;
+      [call, has_base, tag = std::string(tag), version = *version](const std::vector<VersionName>& versions,
+                                                                   const core::server::QueryAnswer& answer) {
+        const auto base = std::find_if(versions.begin(), versions.end(), [&](const VersionName& one) {
+          return tag.empty() ? one.version == version : one.tag && one.tag->name == tag;
         });
-        if (base == versions.end())
+        if (has_base && base == versions.end())
           return call.fail(
-              404, given ? "job has no version " + std::to_string(version)
-                         : "tag " + core::quoted(tag) + " not found on job " + core::quoted(call.id()));
-        call.ok(versions_answer(answer, diffs_from(*base, versions)), answer);
+              404, tag.empty() ? "job has no version " + std::to_string(version)
+                               : "tag " + core::quoted(tag) + " not found on job " + core::quoted(call.id()));
+        const auto position = static_cast<std::size_t>(base - versions.begin());
+        diff_versions(call, *answer.json, has_base ? std::optional(position) : std::nullopt,
+                      [call, answer](const core::Result<std::string>& found) {
+                        found.ok() ? call.ok(versions_answer(answer, *found), answer)
+                                   : call.fail(found.error());
+                      });
       });
 }
 
