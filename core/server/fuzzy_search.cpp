@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/base/text_search.h"
 #include "core/server/view_answers.h"
 
 namespace core::server {
@@ -96,11 +97,10 @@ class Fuzzy {
   }
   void note(std::string_view context, const std::string& name, Scope scope) {
     if (!wants(context)) return;
-    const auto found = std::search(name.begin(), name.end(), text_.begin(), text_.end(),
-                                   [](char a, char b) { return small(a) == b; });
-    if (found != name.end())
-      add(context,
-          {.at = static_cast<std::size_t>(found - name.begin()), .id = name, .scope = std::move(scope)});
+    lowered_.resize(name.size());
+    std::transform(name.begin(), name.end(), lowered_.begin(), small);
+    if (const auto at = find_text(lowered_, text_); at < name.size())
+      add(context, {.at = at, .id = name, .scope = std::move(scope)});
   }
 
   // UUIDs are found by their beginning.
@@ -163,6 +163,7 @@ class Fuzzy {
   const model::StateView& view_;
   const FuzzyWish& wish_;
   std::string text_;
+  std::string lowered_;  // the name under comparison; a member, so that its memory is reused
   std::map<std::string, std::vector<Hit>> hits_;
 };
 
