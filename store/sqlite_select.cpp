@@ -280,6 +280,7 @@ core::Result<std::string> select_as_json(const std::string& path, std::string_vi
                                          const SelectOptions& options) {
   Selection selection(options);
   TRY(selection.open(path));
+  if (options.on_open) options.on_open();
   return selection.answer(sql);
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,6 +25,7 @@ struct SelectOptions {
   std::int32_t application_id = 0;  // that the file must have
   std::span<const SecretTable> secrets;
   std::size_t rows_max = 0, bytes_max = 0;  // of the answer; the second also limits each single value
+  std::function<void()> on_open = {};       // from then on the statement does not see changes of the file
 };
 
 // {"Columns": [NAME], "Rows": [[VALUE]], "Truncated": BOOL}, with blobs in hexadecimal. Truncated: there are

@@ -12,6 +12,7 @@
 #include <cstring>
 
 #include "net/isolate/channel.h"
+#include "net/isolate/started.h"
 
 namespace net::isolate {
 namespace {
@@ -103,6 +104,8 @@ void run_child(ChildLimits limits, const Closure& work) {
         core::invalid("the result exceeds the limit of " + std::to_string(kMessageBytesMax >> 20) + " MiB"));
   ::_exit(parent.send(result) ? 0 : 1);
 }
+
+void report_started() { channel_to_parent().send({.kind = Message::Kind::start}); }
 
 // The parent sends the arguments, then `start` with the limits and the function's name.
 int serve(std::span<const Function> functions) {

@@ -11,8 +11,11 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <memory>
+#include <utility>
 
 #include "net/isolate/channel.h"
+#include "net/isolate/started.h"
 #include "net/uv/pipe.h"
 
 namespace net::isolate {
@@ -23,7 +26,10 @@ using core::Error;
 
 class Supervisor {
  public:
-  explicit Supervisor(const Limits& limits) : limits_(limits) {}
+  explicit Supervisor(Limits limits) : limits_(std::move(limits)) {}
+  ~Supervisor() {
+    if (pid_ > 0) reap();
+  }
 
   core::Status prepare() {
     TRY(interruption());
@@ -81,12 +87,23 @@ class Supervisor {
     while (message && message->kind == Message::Kind::request)
       message = interruption().ok() && child.send(Message::of(service(message->body))) ? child.receive()
                                                                                        : std::nullopt;
-    const int status = reap();
-    if (message) return std::move(*message).output();
-    return failure(status);
+    return conclude(std::move(message));
+  }
+
+  // Nothing: the child has reported its start. Else it has ended before, with this result.
+  std::optional<Output> await_start() {
+    auto message = channel().receive();
+    if (message && message->kind == Message::Kind::start) return std::nullopt;
+    return conclude(std::move(message));
   }
 
  private:
+  Output conclude(std::optional<Message> last) {
+    const int status = reap();
+    if (last) return std::move(*last).output();
+    return failure(status);
+  }
+
   ChildLimits child_limits() const { return {limits_.processor_time.count(), limits_.memory_bytes}; }
   Channel channel() const {
     return Channel(channel_.number(), [this] { return !interruption().ok(); });
@@ -109,10 +126,11 @@ class Supervisor {
   }
 
   // The signal does not change the status of a child that is exiting already.
-  int reap() const {
-    ::kill(pid_, SIGKILL);
+  int reap() {
+    const pid_t pid = std::exchange(pid_, -1);
+    ::kill(pid, SIGKILL);
     int status = 0;
-    while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+    while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
     return status;
   }
@@ -140,7 +158,7 @@ class Supervisor {
                           (said.empty() ? "" : ": " + std::string(said.substr(0, said.find('\n'))))};
   }
 
-  const Limits& limits_;
+  const Limits limits_;
   uv::Descriptor channel_{-1}, their_channel_{-1}, stderr_{-1}, their_stderr_{-1};
   pid_t pid_ = -1;
 };
@@ -161,6 +179,16 @@ Output run_spawned(const Limits& limits, const std::string& program, std::string
   TRY(supervisor.spawn(program));
   supervisor.send_call(function, arguments);
   return supervisor.result({});
+}
+
+core::Result<Started> start_spawned(Limits limits, const std::string& program, std::string_view function,
+                                    const Arguments& arguments) {
+  const auto supervisor = std::make_shared<Supervisor>(std::move(limits));  // shared by copies of the result
+  TRY(supervisor->prepare());
+  TRY(supervisor->spawn(program));
+  supervisor->send_call(function, arguments);
+  if (auto early = supervisor->await_start()) return Started([output = std::move(*early)] { return output; });
+  return Started([supervisor] { return supervisor->result({}); });
 }
 
 }  // namespace net::isolate

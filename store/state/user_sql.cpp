@@ -28,12 +28,14 @@ UPDATE temp.record SET doc = json_remove(doc, '$.MountOptions.MountFlags') WHERE
 
 }  // namespace
 
-core::Result<std::string> answer_sql(const std::string& path, std::string_view sql) {
+core::Result<std::string> answer_sql(const std::string& path, std::string_view sql,
+                                     std::function<void()> on_open) {
   return select_as_json(path, sql,
                         {.application_id = kApplicationId,
                          .secrets = kSecretTables,
                          .rows_max = kSqlRowsMax,
-                         .bytes_max = kSqlBytesMax});
+                         .bytes_max = kSqlBytesMax,
+                         .on_open = std::move(on_open)});
 }
 
 }  // namespace store::state

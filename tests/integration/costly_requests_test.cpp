@@ -62,16 +62,20 @@ TEST_CASE("slow job files and statements hold up no other request, nor the agent
       "job \"j\" { name = regex_replace(\"" + std::string(1'000'000, 'a') + "\", \"a*b|a\", \"\") }";
   auto sql = dev.begin("PUT", "/v1/operator/sql?timeout=30s", kSlowSql);
   auto parse = dev.begin("PUT", "/v1/jobs/parse", with_text("JobHCL", slow_file));
+  const auto past = "/v1/operator/sql?at=" + std::to_string(dev.agent.get("/v1/nodes").index);
+  auto past_sql = dev.begin("PUT", past + "&timeout=30s", kSlowSql);
   std::string children;
   REQUIRE(await([&] {
     children = dev.children();
-    return std::count(children.begin(), children.end(), '\n') == 2;
+    return std::count(children.begin(), children.end(), '\n') == 3;
   }));
   CHECK(dev.agent.put("/v1/operator/sql", with_text("Query", "SELECT 1")).status == 200);
   CHECK(dev.agent.put("/v1/jobs/parse", with_text("JobHCL", sleeper("web"))).status == 200);
   CHECK(dev.agent.put("/v1/job/once/plan", api_job("once", "exit 0")).status == 200);
+  CHECK(dev.agent.put(past, with_text("Query", "SELECT 1")).status == 200);
   CHECK(dev.agent.get("/v1/jobs").status == 200);
   CHECK((sql.open() && sql.received().empty()));
+  CHECK((past_sql.open() && past_sql.received().empty()));
   dev.agent.signal(SIGTERM);
   CHECK(dev.agent.wait() == 0);
   CHECK(::kill(std::stoi(children), 0) != 0);

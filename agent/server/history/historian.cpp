@@ -8,7 +8,7 @@
 
 #include "agent/server/history/past_thread.h"
 #include "agent/server/queries/answer_from.h"
-#include "agent/server/queries/sql_queries.h"
+#include "agent/server/queries/sql_on_snapshot.h"
 #include "core/base/json_members.h"
 #include "core/history/difference.h"
 #include "core/history/why.h"
@@ -111,7 +111,8 @@ class Historian final : public History {
  public:
   Historian(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, Queries& queries,
             const HistoryOptions& options, core::Logger logger)
-      : driver_(driver),
+      : loop_(loop),
+        driver_(driver),
         queries_(queries),
         thread_(loop, env,
                 {.directory = options.directory,
@@ -147,14 +148,20 @@ class Historian final : public History {
                      });
   }
 
+  // The history's thread only starts the statement, so that a slow one holds up no other question.
   void sql(View view, std::string sql, core::Duration allowed, Done done) override {
-    ask<std::string>(view, std::move(done),
-                     [sql = std::move(sql), allowed](store::history::Past& past, Index at,
-                                                     const Late& late) -> Result<std::string> {
-                       TRY(auto* const replica, past.state_at(at, late));
-                       TRY(replica->database());
-                       return answer_sql_within(replica->path(), sql, allowed);
-                     });
+    using net::isolate::Started;
+    ask<Started>(
+        view,
+        [this, done](Result<Started> started) {
+          started.ok() ? await_sql(*started, done) : done(started.error());
+        },
+        [sql = std::move(sql), allowed, alive = std::weak_ptr(alive_)](store::history::Past& past, Index at,
+                                                                       const Late& late) -> Result<Started> {
+          TRY(auto* const replica, past.state_at(at, late));
+          TRY(replica->database());
+          return start_sql(replica->path(), sql, allowed, [alive] { return alive.expired(); });
+        });
   }
 
   void changes(View view, Subject subject, std::optional<Moment> since, std::size_t count,
@@ -280,9 +287,22 @@ class Historian final : public History {
     }));
   }
 
+  void await_sql(net::isolate::Started result, const Done& done) {
+    constexpr unsigned kStatementsMax = 8;
+    if (!statements_)
+      statements_.emplace(loop_, net::uv::Worker::Options{
+                                     .name = "sql", .queue_max = kStatementsMax, .threads = kStatementsMax});
+    if (!statements_->submit(std::move(result), done).ok())
+      done(core::Error{core::Errc::busy, "too many SQL statements about the past are running: the limit is " +
+                                             std::to_string(kStatementsMax) + "; try again later"});
+  }
+
+  net::uv::Loop& loop_;
   ServerDriver& driver_;
   Queries& queries_;
   PastThread thread_;
+  std::optional<net::uv::Worker> statements_;                     // waits for their results
+  std::shared_ptr<const char> alive_ = std::make_shared<char>();  // statements under way end with it
   net::uv::Lifetime lifetime_;
 };
 

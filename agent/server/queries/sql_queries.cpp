@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "agent/server/queries/sql_on_snapshot.h"
 #include "core/base/limits.h"
 #include "store/state/user_sql.h"
 
@@ -21,7 +22,10 @@ net::isolate::Limits sql_limits(core::Duration allowed) {
 }
 
 net::isolate::Output run_sql(const net::isolate::Arguments& arguments) {
-  auto rows = store::state::answer_sql(arguments.at(0), arguments.at(1));
+  const bool reports = arguments.size() > 2;  // for start_sql()
+  auto rows = store::state::answer_sql(arguments.at(0), arguments.at(1), [reports] {
+    if (reports) net::isolate::report_started();
+  });
   if (rows.ok() || rows.error().code != core::Errc::too_large) return rows;
   return core::invalid("the statement exceeded its limit of " +
                        std::to_string(kSqlMemoryBytes / core::limits::kMiB) + " MiB of memory");
@@ -41,6 +45,16 @@ core::Result<std::string> answer_sql_within(const std::string& path, const std::
                                             core::Duration allowed) {
   return timeout_as_invalid(net::isolate::run_spawned(sql_limits(allowed), net::isolate::kThisProgram,
                                                       kSqlFunction.name, {path, sql}));
+}
+
+core::Result<net::isolate::Started> start_sql(const std::string& path, const std::string& sql,
+                                              core::Duration allowed, std::function<bool()> abandoned) {
+  auto limits = sql_limits(allowed);
+  limits.abandoned = std::move(abandoned);
+  auto started = net::isolate::start_spawned(std::move(limits), net::isolate::kThisProgram, kSqlFunction.name,
+                                             {path, sql, "report"});
+  if (!started.ok()) return timeout_as_invalid(started.error()).error();
+  return net::isolate::Started([wait = std::move(*started)] { return timeout_as_invalid(wait()); });
 }
 
 void SqlQueries::ask(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {

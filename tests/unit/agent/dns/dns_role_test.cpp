@@ -238,3 +238,23 @@ TEST_CASE("the copy of the catalogue reads what has changed, and drops what is g
   CHECK(resolver.ask("web.service.nomad").answers == "web.service.nomad A 10.0.0.1\n");
   CHECK(resolver.ask("gone.service.nomad").answers.empty());
 }
+
+TEST_CASE("the watch of a service that is forgotten is cancelled", "[agent][dns]") {
+  support::TestLoop t;
+  Catalogue catalogue;
+  agent::dns::Directory directory(t.loop, catalogue);
+  const auto look_up = [&](int number) {
+    const auto name = "s" + std::to_string(10000 + number);
+    catalogue.services[name] = at("10.0.0.1");
+    directory.find("default", name, [](const auto&) {});
+  };
+  look_up(0);
+  bool dropped = false;
+  REQUIRE(catalogue.queries.back().min_index > 0);
+  catalogue.queries.back().cancellation->on_cancel(
+      [&](auto mode) { dropped = mode == core::server::Cancellation::Mode::drop; });
+  for (int i = 1; i < 1024; ++i) look_up(i);
+  CHECK(!dropped);
+  look_up(1024);
+  CHECK(dropped);
+}
