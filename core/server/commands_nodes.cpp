@@ -38,6 +38,14 @@ bool wants_replacement(const model::Allocation& alloc, const model::AllocClientU
   return over && !alloc.server_terminal() && alloc.next_allocation->empty() && !seen_to;
 }
 
+// Whether the report settles an allocation whose node was away. Its job is evaluated, which also cancels the
+// delayed evaluation that waits for the node.
+bool ends_absence(const model::Allocation& alloc, const model::AllocClientUpdate& update) {
+  if (alloc.terminal()) return false;
+  return alloc.client_status == model::ClientStatus::unknown ||
+         (!alloc.followup_eval->empty() && update.client_status == model::ClientStatus::complete);
+}
+
 // The jobs with allocations on the node that have not ended, in their current versions.
 std::map<model::JobKey, model::JobPtr> jobs_on(const NodeId& node, const Setting& s) {
   std::map<model::JobKey, model::JobPtr> jobs;
@@ -222,7 +230,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
     const auto& update = event.allocs.emplace_back(std::move(reported));
-    if (alloc->client_status == model::ClientStatus::unknown && !alloc->server_terminal())
+    if (ends_absence(*alloc, update))
       if (const auto job = s.view.job(alloc->job_key())) back.emplace(alloc->job_key(), job);
     if (!wants_replacement(*alloc, update)) continue;
     if (const auto job = s.view.job(alloc->job_key()); job && !job->stop)

@@ -43,6 +43,13 @@ void Draft::put_version(model::Job&& next, std::size_t evals_coming,
                     .children = {},
                     .create_index = index_,
                     .modify_index = index_};
+    // The children of a purged job run on, and the launches of this one must not overlap them.
+    if (next.periodic && next.periodic->prohibit_overlap && level() >= core::kLevel3)
+      any_job([&](const model::Job& child) {
+        if (child.ns == next.ns && child.parent_id == next.id.text && child.status != model::JobStatus::dead)
+          ++count_of(book.summary.children, child.status);
+        return false;
+      });
   }
   if (before) note_follower(*before, false);
   note_follower(next, true);

@@ -100,6 +100,13 @@ TEST_CASE("a launch is left out while another child is not over, if the job says
     CHECK(child(fed, id_at(at + 90s)));
     CHECK(fed.view().job(kBackup)->launched == at + 1min);
   }
+  SECTION("also after a purge of the job") {
+    fed.done(ClusterCreated{.cluster_id = "c", .region = "global", .scheduler = {}, .level = kLevel3});
+    fed.done(JobDeregistered{.job = kBackup, .purge = true, .evals = {}});
+    fed.done(registered(periodic_job(true)));
+    fed.done(launch(fed, at + 2min, 3));
+    CHECK_FALSE(child(fed, id_at(at + 2min)));
+  }
   SECTION("and the next comes once it is over") {
     auto eval = *fed.view().eval({test::uuid(1)});
     eval.status = EvalStatus::complete;
