@@ -100,6 +100,8 @@ class Consul {
     if (request.path.starts_with(catalog))
       return text(
           instances(request.path.substr(catalog.size()), std::string(request.query.get("tag").value_or(""))));
+    if (request.path.starts_with("/v1/acl/token"))
+      return text(R"({"AccessorID":"a-1","SecretID":"of-a-service"})");
     if (request.method != Method::put) return Response::empty(404);
     if (request.path == "/v1/agent/service/register") {
       auto service = core::from_json<Service>(request.body);

@@ -8,6 +8,7 @@ failed=0
 check() { if "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)); echo "failed: $*"; fi; }
 check sh tests/lint/includes.sh
 check sh tests/lint/banned.sh
+check sh tests/lint/paths.sh
 check python3 tests/lint/flags.py
 spdx() { ! grep -rL 'SPDX-License-Identifier' core store net agent cli tests --include='*.h' --include='*.cpp' --include='*.sh' | grep .; }
 check spdx

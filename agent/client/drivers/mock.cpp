@@ -10,7 +10,7 @@
 
 #include "agent/client/drivers/processes.h"
 #include "agent/client/drivers/task_config.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/executor/rotating_log.h"
 #include "core/base/fields.h"
 #include "net/uv/timer.h"
 
@@ -68,7 +68,7 @@ class MockTask final : public RunningTask {
         id_(spec.id),
         run_(spec.run),
         script_(std::move(script)),
-        logs_(spec.dirs.logs + "/" + spec.task->name),
+        logs_(spec.dirs.place(spec.dirs.logs)),
         tell_(std::move(tell)),
         output_(loop, [this] { print_again(); }),
         timer_(loop, [this] { next(); }) {}
@@ -143,10 +143,8 @@ class MockTask final : public RunningTask {
     for (const auto& [kind, text] :
          {std::pair<std::string, const std::string&>{"stdout", script_.out}, {"stderr", script_.err}}) {
       if (text.empty()) continue;
-      const auto path = logs_ + "." + kind + ".0";
-      const posix::Descriptor file(
-          ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0644));
-      if (file.number() >= 0) (void)!::write(file.number(), text.data(), text.size());
+      if (auto directory = paths::find_directory(logs_); directory.ok())
+        RotatingLog(std::move(*directory), id_.task + "." + kind, {}).append(text.data(), text.size());
     }
     if (script_.output_repeat > 0) output_.arm(loop_.now() + script_.output_every);
   }
@@ -160,7 +158,7 @@ class MockTask final : public RunningTask {
   cc::TaskId id_;
   std::uint64_t run_;
   Script script_;
-  std::string logs_;  // directory and base name of the log files
+  paths::Place logs_;
   Tell tell_;
   Stage stage_ = Stage::over;
   core::WallTime started_at_;

@@ -138,3 +138,16 @@ TEST_CASE("options and plugins that nothing acts on are named", "[agent][config]
   CHECK(notes("client { options { \"docker.endpoint\" = \"x\" \"docker.cleanup.image\" = \"true\" } }")
             .empty());
 }
+
+TEST_CASE("plugins can forbid the host's namespaces and devices", "[agent][config][drivers]") {
+  CHECK((settings("").exec.host_pids && settings("").exec.host_ipc));
+  const auto exec = settings(R"(plugin "exec" { config { allowed_modes { ipc = ["host"] } } })").exec;
+  CHECK((!exec.host_pids && exec.host_ipc));
+  CHECK_FALSE(settings(R"(plugin "java" { config { allowed_modes {} } })").java.host_ipc);
+  CHECK_FALSE(settings(R"(plugin "qemu" { config { allowed_modes { pid = [] } } })").qemu.host_pids);
+  CHECK(settings(R"(plugin "docker" { config { allowed_devices = [] } })").docker.allowed_devices.empty());
+  for (const char* text : {R"(plugin "exec" { config { allowed_modes { pid = ["hots"] } } })",
+                           R"(plugin "exec" { config { default_pid_mode = "host", allowed_modes {} } })",
+                           R"(plugin "docker" { config { allowed_devices = ["fuse"] } })"})
+    CHECK_FALSE(driver_settings(configured(text)).ok());
+}

@@ -7,6 +7,7 @@
 
 #include <fstream>
 
+#include "agent/client/alloc_data.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -141,7 +142,8 @@ TEST_CASE("no path leads out of an allocation's directory", "[alloc_dir]") {
 TEST_CASE("secrets are not for people, however the path is written", "[alloc_dir]") {
   DirRig rig;
   rig.write("web/secrets/key", "s3cret");
-  for (const char* path : {"web/secrets/key", "/web/secrets", "web//secrets/key", "./web/./secrets/key"}) {
+  for (const char* path : {"web/secrets/key", "/web/secrets", "web//secrets/key", "./web/./secrets/key",
+                           "web/local/../secrets/key", "db/../web/secrets", "db/../web/secrets/none"}) {
     CAPTURE(path);
     const auto opened = rig.dir.list(path);
     REQUIRE(!opened.ok());
@@ -179,4 +181,21 @@ TEST_CASE("an allocation takes over the data of the one before it, once, and not
   REQUIRE(next.clear_data({"web"}).ok());
   CHECK(posix::list(next.path() + "/alloc/data").empty());
   CHECK(next.destroy().ok());
+}
+
+TEST_CASE("data from another node brings no set-user-id program", "[alloc_dir]") {
+  DirRig rig;
+  DataEntry entry;
+  entry.path = "web/local/tool";
+  entry.mode = S_IFREG | 06755;
+  REQUIRE(make_data(rig.dir, entry).ok());
+  CHECK(mode_of(rig.dir.path() + "/web/local/tool") == 0755);
+}
+
+TEST_CASE("data is not cleared through a link in place of a directory", "[alloc_dir]") {
+  DirRig rig;
+  REQUIRE(::rename((rig.dir.path() + "/alloc").c_str(), (rig.root / "elsewhere").c_str()) == 0);
+  REQUIRE(::symlink((rig.root / "elsewhere").c_str(), (rig.dir.path() + "/alloc").c_str()) == 0);
+  CHECK_FALSE(rig.dir.clear_data({"web"}).ok());
+  CHECK(posix::exists(rig.root / "elsewhere/data"));
 }

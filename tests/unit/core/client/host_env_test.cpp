@@ -18,6 +18,7 @@ TEST_CASE("tasks get the host's settings, but neither the agent's own nor its cr
                                "NOMAD_TOKEN=t",
                                "SYSTEMD_EXEC_PID=7",
                                "CONSUL_HTTP_AUTH=agent:password",
+                               "DATABASE_URL=pg://agent:password@db/x",
                                "garbage",
                                nullptr};
   CHECK(host_env(environment, std::nullopt) ==
@@ -30,7 +31,8 @@ TEST_CASE("tasks get the host's settings, but neither the agent's own nor its cr
 }
 
 TEST_CASE("a list of an operator's counts instead of what looks like a credential", "[client][env]") {
-  const char* environment[] = {"MY_TOKEN=wanted", "INTERNAL=no", "INVOCATION_ID=x", nullptr};
+  const char* environment[] = {"MY_TOKEN=wanted",     "INTERNAL=no",   "INVOCATION_ID=x",
+                               "CONSUL_HTTP_TOKEN=a", "VAULT_TOKEN=b", nullptr};
   CHECK(host_env(environment, std::set<std::string>{"INTERNAL"}) ==
         std::map<std::string, std::string>{{"MY_TOKEN", "wanted"}});
 }

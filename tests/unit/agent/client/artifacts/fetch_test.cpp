@@ -10,6 +10,7 @@
 #include <map>
 
 #include "agent/client/artifacts/fetch_step.h"
+#include "core/base/base64.h"
 #include "core/base/digest.h"
 #include "net/http/server.h"
 #include "tests/unit/agent/client/rig.h"
@@ -56,6 +57,7 @@ struct FetchRig : Rig {
   std::map<std::string, std::string> pages;
   std::vector<net::http::Request> asked;
   int status = 200;
+  std::function<void(const net::http::Request&, net::http::Response&)> on_request;
   net::http::Server server;
   std::string url;
   FetchOptions options;
@@ -83,6 +85,7 @@ struct FetchRig : Rig {
     net::http::Response response;
     response.status = page == pages.end() ? 404 : status;
     if (page != pages.end()) response.body = page->second;
+    if (on_request) on_request(request, response);
     responder.send(std::move(response));
   }
   core::model::Artifact& want(const std::string& source, const std::string& destination = "local/") {
@@ -334,6 +337,59 @@ TEST_CASE("files of the node are copied, but for the agent's own", "[artifacts]"
     CHECK(rig.fetch().find("is the agent's own") != std::string::npos);
     CHECK_FALSE(rig.failure.recoverable);
   }
+}
+
+TEST_CASE("a file of the node must be world-readable, whatever user the job names", "[artifacts]") {
+  if (!is_root()) return void(std::cout << "skipped: changing the user needs root\n");
+  FetchRig rig;
+  command("cd " + rig.dir.path() +
+          " && mkdir -m 755 files && mkdir -m 700 closed && echo a > closed/open && " +
+          "echo a > files/root && echo a > files/task && chown nobody files/task && chmod 600 files/* && " +
+          "chmod 644 closed/open && ln -s " + rig.dir.path() + "/closed/open link");
+  rig.task.user = GENERATE("root", "nobody");
+  const std::string path = GENERATE("files/root", "files/task", "files", "closed/open", "link");
+  rig.want(rig.dir / path).chown = true;
+  CHECK_THAT(rig.fetch(), Catch::EndsWith("Permission denied"));
+  CHECK(posix::list(rig.dir / "main/local").empty());
+}
+
+TEST_CASE("with chown the task's user owns what was fetched, and the directories made for it",
+          "[artifacts]") {
+  if (!is_root()) return void(std::cout << "skipped: changing the user needs root\n");
+  FetchRig rig;
+  rig.task.user = "47110";
+  rig.pages["/x.tar"] =
+      Tar().add("bin/", '5', "").add("bin/tool", '0', "run").add("link", '2', "", "/etc/passwd").bytes();
+  rig.pages["/more"] = "";
+  rig.want(rig.url + "/x.tar", "local/app").chown = true;
+  rig.want(rig.url + "/more", "local/app/bin").chown = true;
+  REQUIRE(rig.fetch() == "");
+  for (const char* name : {"app", "app/bin", "app/bin/tool", "app/bin/more", "app/link"}) {
+    struct stat info {};
+    REQUIRE(::lstat((rig.dir / "main/local/" + name).c_str(), &info) == 0);
+    CHECK(info.st_uid == 47110);
+  }
+}
+
+TEST_CASE("the login of a repository reaches its server, but no event or command line", "[artifacts][git]") {
+  FetchRig rig;
+  bool shown = false;
+  rig.on_request = [&](const net::http::Request& request, net::http::Response& response) {
+    for (const auto& pid : posix::list("/proc"))
+      if (const auto line = posix::read_file("/proc/" + pid + "/cmdline"); line.ok())
+        shown |=
+            line->find("stork") != std::string::npos && line->find(rig.url.substr(7)) != std::string::npos;
+    if (request.headers.find("Authorization")) return;
+    response.status = 401;
+    response.headers.set("WWW-Authenticate", "Basic realm=\"git\"");
+  };
+  const auto [login, sent] = GENERATE(
+      table<std::string, std::string>({{"crane:stork%2F@1", "crane:stork/@1"}, {"stork", "stork:"}}));
+  rig.want("git::http://" + login + "@" + rig.url.substr(7) + "/repo.git");
+  CHECK_THAT(rig.fetch(), Catch::Contains("not found") && !Catch::Contains("stork"));
+  CHECK_FALSE(shown);
+  REQUIRE_FALSE(rig.asked.empty());
+  CHECK(rig.asked.back().headers.find("Authorization").value_or("") == "Basic " + core::to_base64(sent));
 }
 
 TEST_CASE("a fetch that is given up leaves no process behind", "[artifacts]") {

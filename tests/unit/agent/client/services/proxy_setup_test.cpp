@@ -7,7 +7,9 @@
 #include <sys/stat.h>
 
 #include "agent/client/executor/posix.h"
+#include "agent/discovery/consul_options.h"
 #include "core/model/connect.h"
+#include "net/http/server.h"
 #include "tests/support/builders.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
@@ -23,12 +25,12 @@ struct Proxy {
   TempDir dir;
   core::model::Node node;
   std::optional<SetupFailure> failure;
-  std::string image;
+  std::string image, told;
   services::ProxySetupOptions options;
 
   Proxy() {
     node.attributes = core::model::StringMap(std::map<std::string, std::string>{{"consul.envoy", "1.29.4"}});
-    options.environment = {"PATH=/usr/bin:/bin", "CONSUL_HTTP_TOKEN=sesame"};
+    options.environment = {"PATH=/usr/bin:/bin"};
     options.address = "127.0.0.1:8500";
     options.between = 10ms;
   }
@@ -66,14 +68,16 @@ struct Proxy {
                   .resources = {},
                   .env = std::move(env),
                   .dirs = {}};
+    spec.dirs.task = dir / "task";
     spec.dirs.secrets = dir.path();
     const auto make = services::set_up_proxies(t.loop, options);
-    const auto step = make(spec, {.tell = [](const std::string&, const std::string&) {},
-                                  .done =
-                                      [&](std::optional<SetupFailure> over) {
-                                        failure = std::move(over);
-                                        t.stop();
-                                      }});
+    const auto step =
+        make(spec, {.tell = [this](const std::string&, const std::string& text) { told += text; },
+                    .done =
+                        [&](std::optional<SetupFailure> over) {
+                          failure = std::move(over);
+                          t.stop();
+                        }});
     REQUIRE(step);
     t.run();
     image = spec.env.replace(
@@ -94,7 +98,7 @@ TEST_CASE("a proxy gets the configuration that consul makes for it, and the Envo
   proxy.set_up();
   REQUIRE_FALSE(proxy.failure);
   CHECK(proxy.file("envoy_bootstrap.json") ==
-        "sesame connect envoy -bootstrap -proxy-id _nomad-task-a1-group-web-page-80-sidecar-proxy -grpc-addr "
+        " connect envoy -bootstrap -proxy-id _nomad-task-a1-group-web-page-80-sidecar-proxy -grpc-addr "
         "unix:///alloc/tmp/consul_grpc.sock "
         "-http-addr 127.0.0.1:8500 -admin-bind 127.0.0.2:19000\n");
   CHECK(proxy.image == "docker.io/envoyproxy/envoy:v1.29.4 info 1");
@@ -144,4 +148,42 @@ TEST_CASE("the operator's choice of an image comes first", "[services][mesh]") {
   proxy.consul("echo '{}'\n");
   proxy.set_up();
   CHECK(proxy.image == "mine:1.29.4 debug 1");
+}
+
+TEST_CASE("a proxy has a token of its service until its allocation ends, and never the agent's",
+          "[services][mesh]") {
+  Proxy proxy;
+  proxy.consul("echo \"$CONSUL_HTTP_TOKEN\"\n");
+  const int status = GENERATE(200, 401, 403);
+  std::vector<net::http::Request> asked;
+  net::http::Server server(proxy.t.loop, [&](net::http::Request request, net::http::Responder responder) {
+    responder.send(net::http::Response::text(status, R"({"AccessorID":"a-1","SecretID":"of-the-service"})"));
+    if (request.method == net::http::Method::delete_) proxy.t.stop();
+    asked.push_back(std::move(request));
+  });
+  agent::config::Consul consul;
+  consul.address = net::uv::to_string(*server.listen(support::kLoopback));
+  consul.token.text = "of-the-agent";
+  consul.timeout = 20s;
+  proxy.options.environment = services::proxy_setup_options(consul).environment;
+  std::optional<services::ProxyTokens> tokens;
+  const auto restart = [&] {
+    proxy.options.tokens = &tokens.emplace(proxy.t.loop, *agent::discovery::consul_options(consul),
+                                           proxy.dir / "tokens", core::Logger());
+  };
+  restart();
+  proxy.set_up();
+  REQUIRE_FALSE(proxy.failure);
+  CHECK(proxy.file("envoy_bootstrap.json") == (status == 200 ? "of-the-service\n" : "\n"));
+  CHECK(proxy.told.starts_with("The proxy has no token") == (status == 403));
+  REQUIRE(asked.size() == 1);
+  CHECK_THAT(asked[0].body, Catch::Contains(R"("ServiceIdentities":[{"ServiceName":"page"}])"));
+  if (status != 200) return;
+  restart();
+  tokens->sweep([](const core::AllocId&) { return true; });
+  proxy.set_up();
+  CHECK(asked.size() == 1);
+  tokens->sweep([](const core::AllocId&) { return false; });
+  proxy.t.run();
+  CHECK(asked.back().path == "/v1/acl/token/a-1");
 }

@@ -35,7 +35,7 @@ struct Alloc {  // the directories of a task "web"
   }
   std::string place(const std::string& path) const {
     const auto found = place_of(path, dirs);
-    return found.ok() ? found->root.substr(root.path().size()) + ":" + found->path : "escapes";
+    return found.ok() ? found->root.substr(root.path().size()) + "/" + found->path : "escapes";
   }
 };
 
@@ -51,12 +51,12 @@ Template writing(const std::string& destination, const std::string& data) {
 TEST_CASE("a template writes to its task's directory and to the shared one, nowhere else",
           "[client][template]") {
   const Alloc alloc;
-  CHECK(alloc.place("local/app.conf") == "/a1/web:local/app.conf");
-  CHECK(alloc.place("/secrets/./key") == "/a1/web:secrets/key");
-  CHECK(alloc.place("../alloc/data/x") == "/a1/alloc:data/x");
-  CHECK(alloc.place("/alloc/data/x") == "/a1/alloc:data/x");
-  CHECK(alloc.place(alloc.dirs.local + "/x") == "/a1/web:local/x");
-  CHECK(alloc.place(alloc.dirs.shared + "/data/x") == "/a1/alloc:data/x");
+  CHECK(alloc.place("local/app.conf") == "/a1/web/local/app.conf");
+  CHECK(alloc.place("/secrets/./key") == "/a1/web/secrets/key");
+  CHECK(alloc.place("../alloc/data/x") == "/a1/alloc/data/x");
+  CHECK(alloc.place("/alloc/data/x") == "/a1/alloc/data/x");
+  CHECK(alloc.place(alloc.dirs.local + "/x") == "/a1/web/local/x");
+  CHECK(alloc.place(alloc.dirs.shared + "/data/x") == "/a1/alloc/data/x");
   for (const auto* path :
        {"", "..", "../other/x", "../../a2/web/x", "local/../../..", "../alloc", "/alloc/../../x"}) {
     CAPTURE(path);
@@ -107,6 +107,26 @@ TEST_CASE("environment files are read as people write them", "[client][template]
   CHECK(parse_env_file("A=1\nnonsense\n").error().detail == "line 2 is no KEY=value");
   CHECK(parse_env_file("A b=1").error().detail == "line 1 has no valid name before \"=\"");
   CHECK(parse_env_file("A=\"x").error().detail == "line 1: a quote is not closed");
+}
+
+TEST_CASE("what toJSON writes arrives unchanged in the environment", "[client][template]") {
+  const auto value = [](const std::string& text) {
+    const auto env = parse_env_file("A=" + text);
+    return env.ok() ? env->at("A") : env.error().detail;
+  };
+  CHECK(value(R"("a\u0026b\u003C\u00e9\u2028\ud83d\ude00")") == "a&b<\xC3\xA9\xE2\x80\xA8\xF0\x9F\x98\x80");
+  CHECK(value(R"("\"\\\/\b\f\n\r\t\$")") == "\"\\/\b\f\n\r\t$");
+  CHECK(value(R"(OFFICE\robot\\x\)") == R"(OFFICE\robot\\x\)");
+  CHECK(value(R"(" a # b "# said)") == " a # b ");
+  CHECK(value(R"("C:\Users")") ==
+        "line 1: a backslash between double quotes begins no escape; write two, or use single quotes");
+  CHECK(value(R"("\u12")") == "line 1: \\u is not followed by four hexadecimal digits");
+  CHECK(value(R"("\ud83d x")") == "line 1: \\u gives half of a surrogate pair");
+  CHECK(value(R"("\u0000")") == "line 1: a value holds a zero byte");
+  CHECK(value("1\rB=2") == "line 1 holds a carriage return; lines must end with a line feed");
+  CHECK(*parse_env_file("\xEF\xBB\xBF"
+                        "app/db.url=1\r\nexport =2\r\n") ==
+        std::map<std::string, std::string>{{"app/db.url", "1"}, {"export", "2"}});
 }
 
 TEST_CASE("all templates of a task are written, and say what they still need", "[client][template]") {
@@ -203,7 +223,7 @@ TEST_CASE("a rendered file gets the owner that its template names", "[client][te
       render_files({.templates = {wanted}, .dirs = alloc.dirs, .outside = {}, .denied = {}, .done = {}}, {});
   if (::geteuid() != 0) {
     REQUIRE_FALSE(out.ok());
-    CHECK_THAT(out.error().detail, Catch::Contains("chown local/x"));
+    CHECK_THAT(out.error().detail, Catch::Contains("local/x: chown"));
     return;
   }
   struct stat info {};

@@ -1,0 +1,38 @@
+#!/bin/sh
+# SPDX-License-Identifier: MPL-2.0
+# Paths that a job or a task can influence are resolved only in agent/client/paths. Elsewhere in the client no call
+# takes a path, except in the files listed here, and on lines that name the agent's control directory.
+bad=0
+client="agent/client agent/http/client_fs.cpp agent/http/client_snapshot.cpp agent/http/file_source.cpp agent/http/file_stream.cpp"
+
+# These use only paths of the system (/proc, /sys, /etc, /dev), of the operator, or below the client's state_dir.
+trusted='fingerprint[a-z_]*|host_use|process_use|mounts_below|orphans|strays|home_cluster'
+trusted="$trusted|executor/(posix|cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
+trusted="$trusted|drivers/supervised|drivers/docker/(logins|use|health|container_session)|services/proxy_tokens"
+
+# Single calls in files that also handle the paths of tasks, each as FILE:TEXT.
+allowed='alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(directory|::statvfs\(path)'     # alloc_dir and its entries
+allowed="$allowed|host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.*(\"/proc/|\"/dev/null\"|chdir\(\"/\"\)|read_file\(path\))"
+allowed="$allowed|executor/isolation.cpp:.*(::open\(file|::mount\(nullptr, \"/\"|umount2\(\"\.\"|chdir\(\"/\"\))"
+allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(candidate|::chdir\(directory)" # only looks, or as the task's user
+allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:|artifacts/process.cpp:.*isolated_root"
+allowed="$allowed|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
+allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"
+
+found() { grep -rnE "$1" $client --include='*.h' --include='*.cpp' | grep -vE '^[^:]+:[0-9]+: *//|^agent/client/paths/'; }
+
+calls='open|creat|opendir|fopen|l?stat|statv?fs|access|l?chown|chmod|mkdir|rmdir|unlink|rename|symlink|link|readlink|realpath'
+calls="$calls|truncate|mknod|mkfifo|chdir|mount|umount2?"
+wrappers='posix::(read_file|write_file|replace_file|open_directory|make_directories|exists|list)\('
+if found "(^|[^A-Za-z0-9_>])::($calls)\(|std::(remove|rename|fopen)\([^,]*c_str|$wrappers|std::filesystem|std::[io]?fstream" |
+  grep -vE "^agent/client/(($trusted)\.(cpp|h):|$allowed)|control(_dir)?_?\b"; then
+  echo "^ a task may be able to redirect this path: open it with agent/client/paths/beneath.h"; bad=1
+fi
+# These follow links in the directory of a task, or resolve paths by other rules.
+if found 'openat2?\(|SYS_openat2|fchmodat\(|::(open_tree|move_mount|linkat)\(|AT_FDCWD'; then
+  echo "^ only agent/client/paths resolves paths from descriptors"; bad=1
+fi
+if found 'dirs\.(shared|task|local|secrets|logs)\b' | grep -E "^agent/client/($trusted)\.(cpp|h):"; then
+  echo "^ this file is listed as one that uses no paths of tasks"; bad=1
+fi
+exit $bad
