@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "core/model/epochs.h"
 #include "core/sched/awaited.h"
 #include "store/history/past.h"
 #include "tests/sim/job_checkers.h"
@@ -42,11 +43,14 @@ std::string check_node(const core::model::Node& node, const core::model::StateVi
 }  // namespace
 
 std::string check_acknowledged(const core::model::StateView& state, const Workload& told) {
+  const auto restored = core::model::Epochs::of(state).current();  // what was written before it may be gone
   for (const auto& [id, known] : told.jobs()) {
+    if (known.registered < restored) continue;
     const auto job = state.job({"default", id});
     if (!job && known.may_be_gone()) continue;
     if (!job) return "acknowledged job " + id.text + " is gone";
-    if (job->create_index < known.purged) return "acknowledged purge of " + id.text + " is lost";
+    if (job->create_index < known.purged && known.purged > restored)
+      return "acknowledged purge of " + id.text + " is lost";
     if (job->job_modify_index > known.index) continue;  // changed later, by a write whose answer was lost
     if (job->stop != known.stopped)
       return std::string("acknowledged ") + (known.stopped ? "stop" : "registration") + " of " + id.text +

@@ -19,8 +19,9 @@ History::History(std::uint64_t seed, const Setup& setup)
       cluster_(world_, ledger_, options_),
       workload_(world_, ledger_, cluster_, options_),
       faults_(world_, cluster_, options_.faults),
-      lockers_(world_, cluster_),
-      watchers_(world_, ledger_, cluster_) {
+      lockers_(world_, ledger_, cluster_),
+      watchers_(world_, ledger_, cluster_),
+      backups_(world_, cluster_, workload_) {
   world_.set_talking(setup.talk);
   world_.say(to_string(options_));
 }
@@ -30,6 +31,7 @@ Outcome History::run() {
   workload_.start();
   lockers_.start();
   watchers_.start();
+  backups_.start();
   faults_.start(strikes_);
   world_.run_until(core::Instant{trouble_});
   faults_.stop();
@@ -37,6 +39,7 @@ Outcome History::run() {
   workload_.calm();
   lockers_.calm();
   watchers_.calm();
+  backups_.calm();
   ledger_.on_calm();
   world_.run_until(world_.now() + kCalm);
   wait_for_the_slow();

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "tests/sim/backups.h"
 #include "tests/sim/faults.h"
 #include "tests/sim/isolation.h"
 #include "tests/sim/lockers.h"
@@ -52,6 +53,7 @@ class History {
   Faults faults_;
   Lockers lockers_;
   Watchers watchers_;
+  Backups backups_;
   std::optional<Isolation> isolation_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "core/leader/launches.h"
 #include "core/model/chain.h"
+#include "core/model/epochs.h"
 #include "core/sched/changes.h"
 #include "core/sched/deploying.h"
 #include "core/sched/reschedule.h"
@@ -152,11 +153,13 @@ std::string check_chain(const core::model::Job& job, const core::model::StateVie
 }
 
 // Launches follow the schedule without gaps, unless so many were missed at once that only the last one was
-// made up for.
+// made up for. Launches between a snapshot and its restore are not made up for.
 std::string check_launches(const core::model::Job& job, const core::model::StateView& state) {
   std::set<core::WallTime> launches;
+  const auto restored = core::model::Epochs::of(state).current();
   for (const auto& child : children_of(job.id, state))
-    launches.insert({std::stoll(child->id.text.substr(child->id.text.rfind('-') + 1)) * 1'000'000'000});
+    if (child->create_index > restored)
+      launches.insert({std::stoll(child->id.text.substr(child->id.text.rfind('-') + 1)) * 1'000'000'000});
   const core::WallTime* before = nullptr;
   for (const auto& launch : launches) {
     const auto next = before != nullptr ? core::model::next_launch(job, *before) : std::nullopt;

@@ -26,7 +26,9 @@ void Ledger::on_committed(const core::ServerId& server, const std::vector<Entry>
       on_report(entry);
       continue;
     }
-    if (!first_.emplace(entry.request, entry.id.index).second) ++repeated_;
+    auto& same = committed_[entry.request];
+    if (!same.empty()) ++repeated_;
+    same.insert(entry.id.index);
   }
 }
 
@@ -41,18 +43,44 @@ void Ledger::on_report(const Entry& entry) {
     world_.fail("a client's " + name + " is at entry " + std::to_string(entry.id.index.value) + " again");
 }
 
+core::Index Ledger::first_of(const core::RequestId& request, core::Index entry) const {
+  core::Index begin;
+  for (const auto& epoch : epochs_.list)
+    if (epoch.entry <= entry) begin = epoch.entry;
+  const auto same = committed_.find(request);
+  if (same == committed_.end()) return {};
+  const auto first = same->second.lower_bound(begin);
+  return first == same->second.end() ? core::Index{} : *first;
+}
+
+void Ledger::on_restored(const core::server::AppliedEntry& applied) {
+  const auto entry = applied.id.index;
+  if (epochs_.list.empty() || epochs_.list.back().entry < entry) {
+    if (applied.index <= epochs_.index_of(entry))
+      world_.fail("the restore at entry " + to_string(entry) + " begins no epoch");
+    epochs_.begin({entry, applied.index, ""});
+  }
+  if (applied.index != epochs_.index_of(entry))
+    world_.fail("the restore at entry " + to_string(entry) + " gives servers different indexes");
+  restored_at_ = world_.now();
+}
+
 void Ledger::on_applied(const core::ServerId& server, const core::server::AppliedEntry& applied,
                         const std::vector<core::model::Change>& batch) {
   const auto index = applied.id.index;
+  if (applied.type == core::model::SnapshotRestored::kType && applied.outcome.ok() && !applied.repeats)
+    on_restored(applied);
   const auto& request = entries_.at(index.value - 1).request;
   if (!request.set()) return;
-  const auto first = first_.at(request);
+  const auto first = first_of(request, index);
   const auto where = "the request of entry " + std::to_string(first.value) + ", again at " +
                      std::to_string(index.value) + " on " + server.text;
   if ((first != index) != (applied.repeats != nullptr)) return world_.fail(where + ": taken for another");
-  if (applied.repeats && applied.repeats->index != first) world_.fail(where + ": the outcome is another's");
-  if (applied.repeats &&
-      std::any_of(batch.begin(), batch.end(), [&](const auto& change) { return change.index == index; }))
+  if (applied.repeats && applied.repeats->index != epochs_.index_of(first))
+    world_.fail(where + ": the outcome is another's");
+  if (applied.repeats && std::any_of(batch.begin(), batch.end(), [&](const auto& change) {
+        return change.index == epochs_.index_of(index);
+      }))
     world_.fail(where + ": happened again");
 }
 
@@ -61,12 +89,12 @@ void Ledger::on_leader(const core::ServerId& server, core::Term term) {
   if (!first && at->second != server) world_.fail("term " + std::to_string(term.value) + " has two leaders");
 }
 
-void Ledger::on_acknowledged(const core::RequestId& request, core::Index index) {
+void Ledger::on_acknowledged(const core::RequestId& request, core::Index answered) {
   ++acknowledged_;
+  const auto index = epochs_.entry_at(answered);
   seen_ = std::max(seen_, index);
-  const auto at = first_.find(request);
   const bool stands = request.set()
-                          ? at != first_.end() && at->second == index
+                          ? first_of(request, index) == index
                           : index.value <= entries_.size() && !entries_[index.value - 1].request.set();
   if (!stands)
     world_.fail("a write was acknowledged at entry " + std::to_string(index.value) +

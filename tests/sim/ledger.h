@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/model/epochs.h"
 #include "core/raft/types.h"
 #include "core/server/types.h"
 #include "tests/sim/world.h"
@@ -48,6 +49,8 @@ class Ledger {
   const std::vector<core::raft::Entry>& entries() const { return entries_; }
   std::uint64_t acknowledged() const { return acknowledged_; }
   std::uint64_t reads() const { return reads_; }
+  // When a server last applied the restore of a snapshot. What was promised before it no longer holds.
+  std::optional<core::Instant> restored_at() const { return restored_at_; }
   // Entries whose request was in the log already.
   std::uint64_t repeated() const { return repeated_; }
 
@@ -55,12 +58,17 @@ class Ledger {
   World& world_;
   std::vector<core::raft::Entry> entries_;
   std::map<core::Term, core::ServerId> leaders_;
-  std::map<core::RequestId, core::Index> first_;  // where each request was first committed
+  std::map<core::RequestId, std::set<core::Index>> committed_;  // the entries of each request
+  core::model::Epochs epochs_;
+  std::optional<core::Instant> restored_at_;
+  // The first entry of the request in the epoch of `entry`: a restore forgets all requests.
+  core::Index first_of(const core::RequestId& request, core::Index entry) const;
+  void on_restored(const core::server::AppliedEntry& applied);
   void on_report(const core::raft::Entry& entry);
 
   std::set<std::string> reports_;  // names of those that were committed
   std::uint64_t acknowledged_ = 0, repeated_ = 0, reads_ = 0;
-  core::Index seen_;  // the newest index in any answer
+  core::Index seen_;  // the newest entry in any answer
   std::optional<core::Instant> calm_since_;
 };
 

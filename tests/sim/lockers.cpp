@@ -18,8 +18,8 @@ const core::model::VariableKey kDoor{"default", "door"};
 
 }  // namespace
 
-Lockers::Lockers(World& world, Cluster& cluster)
-    : world_(world), cluster_(cluster), rng_(world.rng().fork()) {
+Lockers::Lockers(World& world, const Ledger& ledger, Cluster& cluster)
+    : world_(world), ledger_(ledger), cluster_(cluster), rng_(world.rng().fork()) {
   for (std::size_t i = 0; i < kLockers; ++i) lockers_.push_back({.name = "locker-" + std::to_string(i)});
 }
 
@@ -69,8 +69,11 @@ void Lockers::holds(std::size_t number, core::Instant since) {
   self.until = std::max(self.until, since + kLockTtl);
   if (self.until <= world_.now()) return;  // the answer came too late
   ++acquired_;
+  // A restore takes back the locks that were granted before it.
+  const auto restored = ledger_.restored_at();
   for (const auto& other : lockers_)
-    if (other.name != self.name && other.until > world_.now())
+    if (other.name != self.name && other.until > world_.now() &&
+        !(restored && std::min(self.until, other.until) <= *restored + kLockTtl))
       world_.fail(self.name + " holds the lock, and so does " + other.name);
 }
 

@@ -13,7 +13,7 @@ namespace sim {
 
 class Lockers {
  public:
-  Lockers(World& world, Cluster& cluster);
+  Lockers(World& world, const Ledger& ledger, Cluster& cluster);
 
   void start();
   // All faults have ended: the lock must be acquired again. They go on for a while, and then stop.
@@ -35,6 +35,7 @@ class Lockers {
   void submit(core::server::Command command, Node::AnswerDone done);
 
   World& world_;
+  const Ledger& ledger_;
   Cluster& cluster_;
   core::Rng rng_;
   std::vector<Locker> lockers_;

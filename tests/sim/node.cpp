@@ -123,6 +123,7 @@ void Node::die() {
   reading_.reset();
   reads_.clear();
   leader_.reset();
+  announced_.clear();
   led_ = false;
   dying_ = paused_ = false;
   held_.clear();
@@ -168,7 +169,15 @@ void Node::carry_out(core::server::Command command, core::RequestId id, AnswerDo
 }
 
 void Node::receive(const core::raft::Received& message) {
-  if (alive()) when_awake([this, message] { feed(core::server::RaftInput{message}); }, message.from.text);
+  if (!alive()) return;
+  when_awake(
+      [this, message] {
+        // Agents greet each other when a connection is made.
+        if (announced_.insert(message.from).second)
+          feed(core::server::ServerAnnounced{message.from, "", core::kOwnLevel});
+        feed(core::server::RaftInput{message});
+      },
+      message.from.text);
 }
 
 void Node::operate(core::raft::Input input) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -113,6 +114,8 @@ class Node {
   // A change that this server asks of itself. `done` as for submit().
   using ChangeDone = std::function<void(const core::Status&)>;
   void change_peers(core::raft::PeerChange change, ChangeDone done);
+  // The database of a snapshot of what this server has stored.
+  core::Result<core::Bytes> save_backup();
   // Runs `event` now, or after resume() if paused. Events with the same `source` keep their order.
   void when_awake(std::function<void()> event, const std::string& source = {});
   const core::server::Server& server() const { return *server_; }
@@ -265,6 +268,7 @@ class Node {
   std::unique_ptr<store::Connection> reader_;
   std::optional<core::ServerId> leader_;
   bool led_ = false;  // before the current step
+  std::set<core::ServerId> announced_;
   std::optional<core::Instant> woken_at_;
 };
 

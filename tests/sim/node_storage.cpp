@@ -132,6 +132,16 @@ void Node::tell_stored() {
   }
 }
 
+core::Result<core::Bytes> Node::save_backup() {
+  const auto path = name_ + "/backup.db";
+  static_cast<void>(disk_.remove(path));
+  TRY(auto reader, store::state::open_reader(name_ + "/state.db"));
+  TRY(store::state::write_image(reader, path));
+  TRY(const auto file, disk_.open(path, store::Open::read));
+  TRY(const auto size, file->size());
+  return file->read_exactly(0, size);
+}
+
 void Node::take_snapshot() {
   when_stored(server_->view()->index(), [this](const core::Status& stored) {
     if (!stored.ok()) return world_.say(name_ + " cannot make a snapshot: " + stored.error().detail);

@@ -195,6 +195,12 @@ void Workload::drain(std::size_t number) {
   });
 }
 
+void Workload::end_drains() {
+  for (std::size_t i = 0; i < options_.clients; ++i)
+    insist(core::server::DrainNode{
+        .node = core::NodeId{uuid("aaaaaaaa", i)}, .drain = std::nullopt, .mark_eligible = true});
+}
+
 void Workload::insist(const core::server::Command& command) {
   auto done = std::make_shared<bool>(false);
   submit(command, [done](const Answer&) { *done = true; });

@@ -23,6 +23,8 @@ class Workload {
   // be completed.
   void start();
   void calm() { users_ = false; }
+  // Makes every node eligible again.
+  void end_drains();
 
   // The last acknowledged write for a job, and its index.
   struct Known {
