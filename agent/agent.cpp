@@ -200,6 +200,12 @@ core::Status Agent::start_http() {
     return server && path == "/v1/operator/snapshot" ? core::limits::kSnapshotUploadBytesMax
                                                      : core::limits::kHttpBodyBytesMax;
   };
+  // A request for another region is passed on as one message, so it cannot be streamed.
+  options.limits.streams_body = [server = server_ != nullptr,
+                                 region = config_.region](const net::http::Request& head) {
+    const auto asked = head.query.get("region").value_or("");
+    return server && head.path == "/v1/operator/snapshot" && (asked.empty() || asked == region);
+  };
   options.request_timeout = config::limit_of(config_.limits.http_request_timeout);
   options.tls = certificates_.port;
   options.handshake_timeout = config::limit_of(config_.limits.https_handshake_timeout);
