@@ -81,7 +81,9 @@ config::Texts tls_warnings(const config::Tls& tls) {
   if (tls.http || tls.rpc) return out;
   if (tls.prefer_server_cipher_suites)
     out.push_back("tls.tls_prefer_server_cipher_suites has no effect without tls.http or tls.rpc");
-  if (tls.ca_file.empty() && !(tls.cert_file + tls.key_file + tls.min_version + tls.cipher_suites).empty())
+  const bool given = !(tls.cert_file + tls.key_file + tls.cipher_suites).empty() ||
+                     tls.min_version != config::defaults().tls.min_version;
+  if (given && tls.ca_file.empty())
     out.push_back("the tls block has no effect without tls.http or tls.rpc: nothing uses TLS");
   return out;
 }

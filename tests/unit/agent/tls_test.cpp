@@ -87,7 +87,7 @@ TEST_CASE("an agent whose certificate does not allow its role does not start", "
 }
 
 TEST_CASE("TLS settings that do less than they seem to are warned of", "[agent][tls]") {
-  agent::config::Tls tls;
+  auto tls = agent::config::defaults().tls;
   CHECK(agent::tls_warnings(tls).empty());
   tls.cert_file = "a.pem";
   CHECK(agent::tls_warnings(tls).size() == 1);
