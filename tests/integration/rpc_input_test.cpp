@@ -75,7 +75,8 @@ TEST_CASE("what is not our protocol is cut off, and said once however often it c
   };
   const auto [bytes, said] = GENERATE(values<Case>({
       {"GET /v1/jobs HTTP/1.1\r\nHost: x\r\n\r\n", "peer does not speak our protocol"},
-      {std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11), "peer does not speak our protocol"},
+      {std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11),
+       "peer speaks TLS, and tls.rpc is not set"},
       {std::string("NOMD\x63\x00\x00\x00", 8), "peer speaks frame version 99"},
       {std::string("NOMD\x01\x00\x01\x00", 8), "peer has a cluster key, we have none"},
   }));
