@@ -59,7 +59,7 @@ core::Status refuse_foreign_data(const config::Config& config) {
       return core::Error{core::Errc::conflict,
                          file +
                              " belongs to HashiCorp Nomad, whose data this program cannot read. Nothing was "
-                             "changed, and its tasks still run. Give this agent a data_dir of its own, and "
+                             "changed, and no task was stopped. Give this agent a data_dir of its own, and "
                              "submit the jobs to the new cluster."};
   return core::ok_status();
 }

@@ -87,7 +87,10 @@ std::string mark_of(const core::model::Artifact& artifact) {
 }
 
 SetupFailure failure_of(const std::string& text, bool again, core::WallTime at) {
-  const auto why = core::without_logins(text);
+  auto why = core::without_logins(text);
+  // The query of a source may hold a key or a token.
+  for (auto at = why.find('?'); at != std::string::npos; at = why.find('?', at + 1))
+    why.erase(at + 1, why.find_first_of(" '\"", at) - at - 1);
   return {.error = {Errc::unavailable, why},
           .recoverable = again,
           .event = core::client::events::artifact_failed(why, at)};

@@ -6,7 +6,6 @@
 #include <optional>
 #include <utility>
 
-#include "agent/client/drivers/launcher.h"
 #include "agent/client/executor/inside.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
@@ -16,14 +15,9 @@ namespace {
 
 constexpr std::size_t kOutputMax = 3 * 1024;
 
-net::uv::ProcessOptions options_of(std::int32_t task, const std::string& cgroup, const InsideCommand& command,
-                                   int output) {
+net::uv::ProcessOptions options_of(const TaskProcess& task, const InsideCommand& command, int output) {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(command.timeout).count();
-  net::uv::ProcessOptions out{
-      .file = "/proc/self/exe",
-      .args = {"nomad", "executor", kInside, std::to_string(task), cgroup, std::to_string(seconds)}};
-  out.args.insert(out.args.end(), command.words.begin(), command.words.end());
-  out.env = inside_environment(command.env);
+  auto out = inside_options(task, std::to_string(seconds), command.words, command.env);
   out.stdio = {-1, output, output};
   return out;
 }
@@ -47,13 +41,12 @@ struct InsideRun::State {
   }
 };
 
-core::Result<std::unique_ptr<CommandRun>> InsideRun::start(net::uv::Loop& loop, std::int32_t task,
-                                                           const std::string& cgroup,
+core::Result<std::unique_ptr<CommandRun>> InsideRun::start(net::uv::Loop& loop, const TaskProcess& task,
                                                            const InsideCommand& command,
                                                            std::function<void(CommandEnd)> done) {
   TRY(auto pipe, net::uv::pipe_from_child(loop));
   auto state = std::make_shared<State>();
-  TRY(auto process, net::uv::Process::spawn(loop, options_of(task, cgroup, command, pipe.theirs.number()),
+  TRY(auto process, net::uv::Process::spawn(loop, options_of(task, command, pipe.theirs.number()),
                                             [state](net::uv::ProcessExit exit) {
                                               state->exit = exit;
                                               state->process.reset();

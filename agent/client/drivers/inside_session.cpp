@@ -4,7 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "agent/client/drivers/launcher.h"
 #include "agent/client/executor/attended.h"
 #include "agent/client/executor/inside.h"
 #include "core/base/limits.h"
@@ -19,16 +18,11 @@ constexpr std::size_t kInputUnreadMax = 256 * core::limits::kKiB;
 constexpr core::Duration kLateOutput =
     std::chrono::seconds(1);  // after the command's end, for remaining processes that keep its streams open
 
-net::uv::ProcessOptions session_options(std::int32_t task, const std::string& cgroup,
-                                        const InsideCommand& command, bool terminal) {
-  net::uv::ProcessOptions out{
-      .file = "/proc/self/exe",
-      .args = {"nomad", "executor", kInside, std::to_string(task), cgroup, terminal ? kTerminal : kPipes}};
-  out.args.insert(out.args.end(), command.words.begin(), command.words.end());
+net::uv::ProcessOptions session_options(const TaskProcess& task, const InsideCommand& command,
+                                        bool terminal) {
   auto env = command.env;
   if (terminal) env.try_emplace("TERM", "xterm");
-  out.env = inside_environment(env);
-  return out;
+  return inside_options(task, terminal ? kTerminal : kPipes, command.words, env);
 }
 
 }  // namespace
@@ -75,15 +69,15 @@ struct InsideSession::State {
   }
 };
 
-core::Result<std::unique_ptr<CommandSession>> InsideSession::start(net::uv::Loop& loop, std::int32_t task,
-                                                                   const std::string& cgroup,
+core::Result<std::unique_ptr<CommandSession>> InsideSession::start(net::uv::Loop& loop,
+                                                                   const TaskProcess& task,
                                                                    const InsideCommand& command,
                                                                    bool terminal, SessionOutlets outlets) {
   TRY(auto input, net::uv::pipe_to_child(loop));
   TRY(auto output, net::uv::pipe_from_child(loop));
   TRY(auto errors, net::uv::pipe_from_child(loop));
   TRY(auto talk, net::uv::pipe_to_child(loop));
-  auto options = session_options(task, cgroup, command, terminal);
+  auto options = session_options(task, command, terminal);
   options.stdio = {input.theirs.number(), output.theirs.number(),
                    terminal ? output.theirs.number() : errors.theirs.number(), talk.theirs.number()};
   auto state = std::make_shared<State>(loop);

@@ -7,15 +7,14 @@
 #include <string>
 
 #include "agent/client/drivers/driver.h"
+#include "agent/client/drivers/launcher.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {
 
 class InsideSession final : public CommandSession {
  public:
-  // `cgroup`: the task's group, relative to "nomad/"; empty if it has none.
-  static core::Result<std::unique_ptr<CommandSession>> start(net::uv::Loop& loop, std::int32_t task,
-                                                             const std::string& cgroup,
+  static core::Result<std::unique_ptr<CommandSession>> start(net::uv::Loop& loop, const TaskProcess& task,
                                                              const InsideCommand& command, bool terminal,
                                                              SessionOutlets outlets);
   ~InsideSession() override;

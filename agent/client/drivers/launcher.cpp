@@ -31,6 +31,15 @@ namespace {
 
 constexpr int kTrialMs = 30'000;  // a mount that hangs must not prevent the agent's start
 
+// The agent's environment contains credentials, and supervisors run for a long time. So they get only the
+// variables that are needed to load the program.
+std::vector<std::string> loader_environment() {
+  std::vector<std::string> out;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (std::string_view(*entry).starts_with("LD_")) out.emplace_back(*entry);
+  return out;
+}
+
 std::vector<char*> to_vector(std::vector<std::string>& words) {
   std::vector<char*> out;
   for (auto& word : words) out.push_back(word.data());
@@ -57,16 +66,19 @@ Result<std::string> read_all(const Descriptor& from) {
 
 }  // namespace
 
-std::vector<std::string> loader_environment() {
-  std::vector<std::string> out;
-  for (char** entry = environ; *entry != nullptr; ++entry)
-    if (std::string_view(*entry).starts_with("LD_")) out.emplace_back(*entry);
-  return out;
-}
-
-std::vector<std::string> inside_environment(const std::map<std::string, std::string>& variables) {
-  auto out = loader_environment();
-  for (const auto& [name, value] : variables) out.push_back(kForCommand + name + "=" + value);
+net::uv::ProcessOptions inside_options(const TaskProcess& task, const std::string& how,
+                                       const std::vector<std::string>& words,
+                                       const std::map<std::string, std::string>& variables) {
+  net::uv::ProcessOptions out{
+      .file = "/proc/self/exe",
+      .args = {"nomad", "executor", kInside, std::to_string(task.pid), task.cgroup, how}};
+  out.args.insert(out.args.end(), words.begin(), words.end());
+  auto& env = out.env.emplace(loader_environment());
+  for (const auto& [name, value] : variables) env.push_back(kForCommand + name + "=" + value);
+  if (!task.user) return out;
+  env.push_back(std::string(kInsideUser) + "=" + std::to_string(task.user->uid) + " " +
+                std::to_string(task.user->gid));
+  for (const auto group : task.user->groups) env.back() += " " + std::to_string(group);
   return out;
 }
 

@@ -8,17 +8,22 @@
 #include <vector>
 
 #include "agent/client/executor/trial.h"
+#include "agent/client/executor/wire.h"
 #include "core/base/log.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
 
 namespace agent::client {
 
-// The agent's environment contains credentials, and supervisors run for a long time. So they get only the
-// variables that are needed to load the program.
-std::vector<std::string> loader_environment();
-// The environment of `nomad executor inside`, whose command is to have these variables.
-std::vector<std::string> inside_environment(const std::map<std::string, std::string>& variables);
+struct TaskProcess {
+  std::int32_t pid = 0;
+  std::string cgroup;            // relative to "nomad/"; empty if it has none
+  std::optional<Identity> user;  // unset: that of the process
+};
+// How to start `nomad executor inside` (executor/inside.h), without its streams. `how`: its SECONDS.
+net::uv::ProcessOptions inside_options(const TaskProcess& task, const std::string& how,
+                                       const std::vector<std::string>& words,
+                                       const std::map<std::string, std::string>& variables);
 
 class Launcher {
  public:

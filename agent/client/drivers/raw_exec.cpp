@@ -6,6 +6,7 @@
 #include "agent/client/drivers/option_names.h"
 #include "agent/client/drivers/processes.h"
 #include "agent/client/drivers/supervised.h"
+#include "agent/client/drivers/users.h"
 
 namespace agent::client {
 
@@ -50,12 +51,18 @@ std::unique_ptr<RunningTask> RawExec::start(TaskSpec spec, Tell tell) {
                   std::move(tell));
   launch->oom_score_adj = static_cast<std::int32_t>(*score);
   launch->cgroup = group_of(spec);
-  return Supervised::start(loop_, launcher_, spec.id, std::move(*launch), std::move(tell));
+  const auto user = launch->user;
+  auto task = Supervised::start(loop_, launcher_, spec.id, std::move(*launch), std::move(tell));
+  task->run_commands_as(user);
+  return task;
 }
 
 std::unique_ptr<RunningTask> RawExec::attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) {
-  return Supervised::attach(loop_, spec.id, spec.run, spec.dirs.control, group_of(spec), handle,
-                            std::move(tell));
+  auto task = Supervised::attach(loop_, spec.id, spec.run, spec.dirs.control, group_of(spec), handle,
+                                 std::move(tell));
+  if (const auto name = spec.env.replace(spec.task->user); !name.empty())
+    if (auto user = find_user(name); user.ok()) task->run_commands_as(std::move(*user));
+  return task;
 }
 
 }  // namespace agent::client

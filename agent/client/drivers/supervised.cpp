@@ -259,13 +259,13 @@ Status Supervised::signal(int signal) {
 core::Result<std::unique_ptr<CommandRun>> Supervised::run_inside(const InsideCommand& command,
                                                                  std::function<void(CommandEnd)> done) {
   if (over_ || pid_ == 0) return Error{Errc::not_found, "the task does not run"};
-  return InsideRun::start(loop_, pid_, cgroup_, command, std::move(done));
+  return InsideRun::start(loop_, {pid_, cgroup_, user_}, command, std::move(done));
 }
 
 core::Result<std::unique_ptr<CommandSession>> Supervised::open_inside(const InsideCommand& command,
                                                                       bool terminal, SessionOutlets outlets) {
   if (over_ || pid_ == 0) return Error{Errc::not_found, "the task does not run"};
-  return InsideSession::start(loop_, pid_, cgroup_, command, terminal, std::move(outlets));
+  return InsideSession::start(loop_, {pid_, cgroup_, user_}, command, terminal, std::move(outlets));
 }
 
 // Errors are ignored: without a cpuset group the task simply is not restricted.

@@ -30,6 +30,10 @@ class Supervised final : public RunningTask {
                                             std::string control_dir, std::string cgroup,
                                             const core::json::Raw& handle, Tell tell);
 
+  // Commands in the task run as this user, whichever its process has now: a set-user-id program such as sudo
+  // is root while it asks for a password.
+  void run_commands_as(std::optional<Identity> user) { user_ = std::move(user); }
+
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
   void confine(const std::string& cores) override;
@@ -66,6 +70,7 @@ class Supervised final : public RunningTask {
   bool running_ = false;   // the start was reported
   bool over_ = false;      // the end was reported
   std::int32_t pid_ = 0;
+  std::optional<Identity> user_;
   core::Bytes unread_;
   std::vector<core::Bytes> unsent_;  // messages sent once there is a connection
   std::unique_ptr<net::uv::Deferred> deferred_;

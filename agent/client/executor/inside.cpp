@@ -70,6 +70,13 @@ Result<Rights> rights_of(std::int32_t pid) {
   out.user.gid = core::parse_integer<std::uint32_t>(gid[0]).value_or(0);
   for (const auto& group : status_words(status, "Groups"))
     out.user.groups.push_back(core::parse_integer<std::uint32_t>(group).value_or(0));
+  if (const char* given = std::getenv(kInsideUser)) {
+    std::vector<std::uint32_t> numbers;
+    for (const auto& word : status_words(std::string("\nUser:") + given, "User"))
+      numbers.push_back(core::parse_integer<std::uint32_t>(word).value_or(UINT32_MAX));
+    if (numbers.size() < 2) return core::invalid(std::string(kInsideUser) + " names no user and group");
+    out.user = {numbers[0], numbers[1], {numbers.begin() + 2, numbers.end()}};
+  }
   out.capabilities = std::strtoull(bound[0].c_str(), nullptr, 16);
   const auto no_new = status_words(status, "NoNewPrivs");
   out.no_new = !no_new.empty() && no_new[0] == "1";

@@ -15,7 +15,8 @@ inline constexpr const char* kInside = "inside";
 inline constexpr const char* kPipes = "pipes";
 inline constexpr const char* kTerminal = "terminal";
 inline constexpr const char* kForCommand = "TASK_";
-inline constexpr int kTimedOut = 124;  // exit codes of this process; others are the command's
+inline constexpr const char* kInsideUser = "AS_USER";  // "UID GID GROUP...", instead of those of the process
+inline constexpr int kTimedOut = 124;                  // exit codes of this process; others are the command's
 inline constexpr int kNotStarted = 127;
 
 // `argv` starts with the word "inside".

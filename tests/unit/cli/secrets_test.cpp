@@ -4,7 +4,7 @@
 
 #include "cli/secret_arguments.h"
 #include "cli/without_secrets.h"
-#include "core/base/json.h"
+#include "core/base/json_text.h"
 
 TEST_CASE("secret flags are overwritten in the command line", "[cli][secrets]") {
   std::vector<std::string> words{

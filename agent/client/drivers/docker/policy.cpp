@@ -53,6 +53,22 @@ Status check_mode(std::string_view option, const std::string& mode, const Texts&
                                  " is not allowed on this node (allowed_modes, allow_privileged)"};
 }
 
+// Podman has options that write to any path of the node, or open the kernel's settings to the container.
+Status check_podman_options(const Options& options, const config::DockerSettings& settings) {
+  for (const auto& option : options.security_options)
+    if ((option.starts_with("unmask") || option.starts_with("systempaths")) && !settings.allow_privileged)
+      return Error{Errc::denied, "security_opt " + core::quoted(option) +
+                                     " is not allowed on this node (allow_privileged)"};
+  if (settings.volumes) return core::ok_status();
+  if (options.logging.config.contains("path"))
+    return Error{Errc::denied, "volumes are not enabled; cannot log to a path of the host"};
+  for (const auto& volume : options.volumes)
+    if (volume.find("upperdir=") != std::string::npos || volume.find("workdir=") != std::string::npos)
+      return Error{Errc::denied,
+                   "volumes are not enabled; cannot use the overlay directories of " + core::quoted(volume)};
+  return core::ok_status();
+}
+
 constexpr std::size_t kProfileBytesMax = 1 << 20;
 
 bool is_in(int file, const paths::Place& place) {
@@ -82,6 +98,7 @@ Status check_rights(const Options& options, const config::DockerSettings& settin
     if (mount.type == "volume" && !settings.volumes)
       return Error{Errc::denied,
                    "volumes are not enabled; cannot mount volume " + core::quoted(mount.source)};
+  TRY(check_podman_options(options, settings));
   return capabilities(options, settings).ok() ? core::ok_status()
                                               : Status(capabilities(options, settings).error());
 }

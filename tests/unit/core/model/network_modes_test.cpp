@@ -13,7 +13,7 @@ bool allows_mode(const NamespaceCapabilities& rules, const std::string& mode) {
   auto job = test::JobBuilder("shop").group("web").task("main").build();
   auto& task = job.groups[0].tasks[0];
   task.driver = "docker";
-  task.config["network_mode"] = {core::json::quoted(mode)};
+  task.config["network_mode"] = {core::to_json(mode)};
   auto ns = default_namespace();
   ns.capabilities = rules;
   return check_place(job, ns).ok();

@@ -81,7 +81,7 @@ TEST_CASE("only a command in the task's own directories is made executable", "[d
   rig.make("main/local/script", "#!/bin/sh\necho ran\n", 0600);
   REQUIRE(::symlink("/data/script", (rig.dir / "main/local/link").c_str()) == 0);
   const std::string command = GENERATE("script", "/data/script", "link");
-  rig.task.config = {{"command", {core::json::quoted(command)}}};
+  rig.task.config = {{"command", {core::to_json(command)}}};
   CHECK_THAT(rig.outcome({{.from = rig.dir / "disk", .to = "/data"}}),
              Catch::EndsWith(command == "script" ? "ran\n" : "Permission denied"));
 }
@@ -196,6 +196,28 @@ TEST_CASE("the job's variables reach a command in a task, but not the process th
   while (!end) rig.t.run();
   CHECK(end->output == "kept\nnobody\n0022\n");
   for (const auto& name : posix::list(rig.dir / "control")) CHECK_FALSE(name.starts_with("linker"));
+  task->kill(SIGKILL, 1s);
+  rig.await<cc::TaskExited>();
+}
+
+TEST_CASE("a command in a raw_exec task has the job's user, also while the task is root",
+          "[driver][confine]") {
+  if (!is_root()) return void(std::cout << "skipped: changing the user needs root\n");
+  Rig rig;
+  RawExec driver(rig.t.loop, rig.launcher, {.enabled = true});
+  rig.shell("exec sleep 1000");
+  auto task = driver.start(rig.spec(), rig.tell());
+  const auto handle = rig.await<cc::TaskStarted>().handle;
+  rig.task.user = "nobody";
+  task.reset();
+  task = driver.attach(rig.spec(), handle, rig.tell());
+  rig.await<cc::TaskAttached>();
+  std::optional<CommandEnd> end;
+  const auto run = task->run_inside({.words = {"id", "-un"}, .env = {}, .timeout = 20s},
+                                    [&](CommandEnd ended) { end = std::move(ended), rig.t.stop(); });
+  REQUIRE(run.ok());
+  while (!end) rig.t.run();
+  CHECK(end->output == "nobody\n");
   task->kill(SIGKILL, 1s);
   rig.await<cc::TaskExited>();
 }

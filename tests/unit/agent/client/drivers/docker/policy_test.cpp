@@ -86,3 +86,14 @@ TEST_CASE("a device must resolve to one that the operator allows", "[driver][doc
   settings.allowed_devices = {};
   CHECK_FALSE(device_path("/dev/null", settings).ok());
 }
+
+TEST_CASE("options of Podman that reach the node need the operator's consent", "[driver][docker][confine]") {
+  Options options;
+  SECTION("a log file") { options.logging = {"k8s-file", {{"path", "/etc/x"}}}; }
+  SECTION("an overlay") { options.volumes = {"local:/x:O,upperdir=/etc,workdir=/tmp"}; }
+  SECTION("the kernel's settings") { options.security_options = {"unmask=ALL"}; }
+  agent::config::DockerSettings settings;
+  CHECK_FALSE(check_rights(options, settings).ok());
+  settings.volumes = settings.allow_privileged = true;
+  CHECK(check_rights(options, settings).ok());
+}
