@@ -146,10 +146,7 @@ void stream(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   const auto follow = bool_parameter(call.request(), "follow", true);
   if (!follow.ok()) return call.fail(follow.error());
   stream_file(call, own.loop, own.files, file_source(own.node.directory(alloc->id), std::move(path), *wanted),
-              {.follow = *follow,
-               .plain = false,
-               .head = Response::json({}),
-               .entitled = having(Right::read_fs, alloc->ns)});
+              {.follow = *follow, .plain = false, .head = Response::json({})});
 }
 
 void logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
@@ -164,10 +161,7 @@ void logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   if (!plain.ok()) return call.fail(plain.error());
   if (!own.node.task_states(alloc->id).contains(task))
     return call.fail(400, "unknown task name \"" + task + "\"");
-  StreamOptions options{.follow = *follow,
-                        .plain = *plain,
-                        .head = Response::json({}),
-                        .entitled = having(Right::read_logs, alloc->ns)};
+  StreamOptions options{.follow = *follow, .plain = *plain, .head = Response::json({})};
   if (*plain) options.head = untrusted_bytes();
   stream_file(call, own.loop, own.files, log_source(own.node.directory(alloc->id), task, type, *wanted),
               std::move(options));

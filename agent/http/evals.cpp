@@ -149,6 +149,10 @@ void evaluation(const Call& call) {
 }
 
 void count_evaluations(const Call& call) {
+  // A count of 0 would hide that the asker may count in no namespace that exists.
+  if (!call.asker().free() && call.ns() == "*" &&
+      call.names_with(core::model::RecordKind::name_space, call.right()).empty())
+    return call.fail(403, "Permission denied");
   auto query = call.query(Ask::evals, "");
   if (!query.ok()) return call.fail(query.error());
   call.read(std::move(*query), "", [](const QueryAnswer& answer) {

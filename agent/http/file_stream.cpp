@@ -34,8 +34,6 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
       self->timer_.disarm();
       if (!self->reading_) self->close();
     });
-    if (options_.follow && options_.entitled)
-      token_ = TokenWatch::start(call_.api(), call_.asker(), options_.entitled, [this] { denied_ = true; });
     read();
   }
 
@@ -56,7 +54,6 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
   // False: the stream is over.
   bool go_on(core::Result<Batch> batch) {
     if (options_.follow && call_.responder().gone()) return false;
-    if (denied_) batch = core::Error{core::Errc::denied, "Permission denied"};
     if (!batch.ok()) {
       started_ ? call_.responder().finish() : call_.fail(batch.error());
       return false;
@@ -111,8 +108,6 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
   std::optional<core::Instant> beat_at_;
   bool started_ = false;
   bool reading_ = false;
-  bool denied_ = false;  // then what is read next is not sent any more
-  std::unique_ptr<TokenWatch> token_;
 };
 
 }  // namespace

@@ -11,7 +11,6 @@
 
 #include "agent/http/api.h"
 #include "agent/http/file_source.h"
-#include "agent/http/token_watch.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"
 
@@ -21,7 +20,6 @@ struct StreamOptions {
   bool follow = false;  // wait for more at the end
   bool plain = false;   // send only the bytes, without frames
   net::http::Response head;
-  Entitled entitled = {};  // the stream ends when the asker's token fails this; unset: never
 };
 
 // Answers the call: with the source's error if there is nothing to read, else with the stream.

@@ -204,7 +204,7 @@ void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Enti
     // The other agent gets the time to end the connection itself, since it can tell the client why.
     auto& cut = spliced->cut.emplace(streams.loop, drop);
     spliced->token = TokenWatch::start(
-        api, asker, entitled, [&streams, &cut] { cut.arm(streams.loop.now() + streams.token_interval / 2); });
+        api, asker, entitled, [&streams, &cut] { cut.arm(streams.loop.now() + streams.token_interval); });
   });
 }
 

@@ -175,7 +175,11 @@ void search(const Call& call) {
                                                 .index = {},
                                                 .failed = {}});
   search->waiting = 1;  // so that answers that come at once do not end it early
-  std::erase_if(wanted, [&](const Context& c) { return !may_search(call.asker(), c.name, call.ns()); });
+  std::erase_if(wanted, [&](const Context& c) {
+    const bool lists_policies =
+        c.ask == Ask::scaling && may(call.asker(), Right::list_scaling_policies, call.ns());
+    return !lists_policies && !may_search(call.asker(), c.name, call.ns());
+  });
   for (const auto& context : wanted) {
     search->matches.try_emplace(std::string(context.name));
     search->truncated.try_emplace(std::string(context.name), false);

@@ -118,6 +118,8 @@ void search_fuzzy(const Call& call) {
     wish.namespaces = call.names_with(RecordKind::name_space, Right::see_namespace);
   core::server::Query query;
   query.ask = Ask::fuzzy;
+  query.ns = call.ns();
+  if (!call.asker().free()) query.filter = listable_variables_filter(call.asker());
   query.wish = core::to_compact_json(wish);
   call.read(std::move(query), "");
 }

@@ -12,6 +12,12 @@
 namespace agent::http {
 namespace {
 
+// Whether the stream has no end of its own, so that nobody can take a part of it for the whole.
+bool is_endless(const Request& request) {
+  const auto follow = bool_parameter(request, "follow", request.path.starts_with("/v1/client/fs/stream/"));
+  return request.path == "/v1/agent/monitor" || (follow.ok() && *follow);
+}
+
 // The exchange that the handler answers. Its responders own it, so the client's exchange is abandoned when
 // they are all gone.
 class Guard final : public net::http::Exchange,
@@ -88,8 +94,10 @@ class Guard final : public net::http::Exchange,
       self->watch_.reset();
       const auto client = *std::exchange(self->client_, std::nullopt);
       self->lose();
-      if (self->streaming) return;  // the last responder goes, which cuts the stream off
-      self->again_(client.with_request(with_parameter(client.request(), "wait", "1ms")));
+      if (!self->streaming)
+        return self->again_(client.with_request(with_parameter(client.request(), "wait", "1ms")));
+      if (is_endless(client.request())) client.responder().finish();
+      // Otherwise the last responder goes here, which cuts the stream off.
     });
   }
 

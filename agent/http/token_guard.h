@@ -2,7 +2,9 @@
 // Ends an answer with its token. The guard stands between a handler and the client, so it covers every stream
 // and blocking query, also those that another agent answers, and no handler has to think of it.
 //
-// - A stream is cut off when the token expires, is deleted or loses the right.
+// - A stream ends when the token expires, is deleted or loses the right. One that would have had an end of
+// its
+//   own, such as a file, is cut off, so that the client does not take it for complete.
 // - A blocking query is begun anew, without waiting, if that happens, or if the token's rights have changed
 // in
 //   any way by the time it is answered: its filters were made for the former rights.

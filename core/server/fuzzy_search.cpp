@@ -3,14 +3,16 @@
 #include <map>
 
 #include "core/base/text_search.h"
+#include "core/filter/filter.h"
 #include "core/server/view_answers.h"
 
 namespace core::server {
 namespace {
 
-constexpr std::array<std::string_view, 16> kFuzzyContexts{
-    "jobs",  "groups",     "tasks",      "services", "images",     "commands", "classes", "allocs",
-    "nodes", "namespaces", "node_pools", "evals",    "deployment", "plugins",  "volumes", "scaling_policy"};
+constexpr std::array<std::string_view, 17> kFuzzyContexts{
+    "jobs",       "groups",  "tasks",   "services",       "images",     "commands",
+    "classes",    "allocs",  "nodes",   "namespaces",     "node_pools", "evals",
+    "deployment", "plugins", "volumes", "scaling_policy", "vars"};
 
 char small(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
 
@@ -47,6 +49,20 @@ class Fuzzy {
         if (among(wish_.of_volumes, volume.ns)) note("volumes", volume.id, {volume.ns});
       });
     if (wants("scaling_policy")) look_at_policies();
+  }
+
+  // In the query's namespace, among those that its filter selects.
+  Status search_variables(const Query& query) {
+    if (!wants("vars")) return Unit{};
+    TRY(const auto listable,
+        filter::Filter::parse(query.filter.empty() ? "Path is not empty" : query.filter));
+    view_.each_variable([&](const auto& variable) {
+      const auto& [ns, path] = variable->key;
+      if (query.ns != "*" && query.ns != ns) return;
+      const auto listed = listable.matches(model::VariableMeta{.ns = ns, .path = path});
+      if (listed.ok() && *listed) note("vars", path, {ns, path});
+    });
+    return Unit{};
   }
 
   std::string json(Index index) {
@@ -178,6 +194,7 @@ Result<QueryAnswer> fuzzy_search(const model::StateView& view, const Query& quer
   TRY(const auto wish, from_json<FuzzyWish>(query.wish));
   Fuzzy fuzzy(view, wish);
   fuzzy.search();
+  TRY(fuzzy.search_variables(query));
   QueryAnswer out;
   out.index = view.index();
   out.json = std::make_shared<const std::string>(fuzzy.json(out.index));

@@ -424,6 +424,21 @@ TEST_CASE("a search finds scaling policies and deployments but nothing that the 
   CHECK(finds("al", R"("node_pools":[)") == "");
 }
 
+TEST_CASE("pages and searches of variables have only those that the token may list",
+          "[integration][access]") {
+  Guarded g;
+  auto& agent = g.agent;
+  for (const std::string path : {"a/hidden-key", "b/key", "c/hidden-key", "d/key"})
+    REQUIRE(await([&] { return agent.put("/v1/var/" + path, R"({"Items":{"k":"v"}})").status == 200; }));
+  g.policy("some", R"(namespace "default" { variables { path "*/key" { capabilities = ["list"] } } })");
+  agent.ask_with(g.token("some"));
+  for (const auto& answer :
+       {agent.get("/v1/vars?per_page=2"), agent.put("/v1/search", R"({"Context":"vars"})"),
+        agent.put("/v1/search/fuzzy", R"({"Text":"key","Context":"vars"})")})
+    CHECK_THAT(answer.body,
+               Catch::Contains("b/key") && Catch::Contains("d/key") && !Catch::Contains("hidden"));
+}
+
 TEST_CASE("the identity of a node is shown by a command", "[integration][access]") {
   Guarded g;
   const auto node = ids_in(g.agent.get("/v1/nodes")).front();

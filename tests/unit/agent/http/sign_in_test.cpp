@@ -2,6 +2,7 @@
 // Auth methods over the API: their secrets are never shown.
 #include <catch2/catch.hpp>
 
+#include "core/filter/filter.h"
 #include "core/model/acl.h"
 #include "tests/unit/agent/http/rig.h"
 
@@ -68,15 +69,16 @@ TEST_CASE("the client secret is stored as a variable, which only managers read",
   CHECK(api.gateway.commands.size() == 3);
 
   api.gateway.answers[Ask::variable] = "{}";
-  api.gateway.answers[Ask::variables] =
-      R"([{"Namespace":"default","Path":"nomad/auth-methods/work"},{"Namespace":"default","Path":"app"}])";
+  api.gateway.answers[Ask::variables] = "[]";
   CHECK(api.ask("dev", Method::get, "/v1/var/app").status == 200);
   CHECK(api.ask("dev", Method::get, "/v1/var/nomad/auth-methods/work").status == 403);
   CHECK(api.ask("dev", Method::put, "/v1/var/nomad/auth-methods/work", R"({"Items":{"a":"b"}})").status ==
         403);
-  const auto listed = api.ask("dev", Method::get, "/v1/vars").body.text();
-  CHECK(listed.find("\"app\"") != std::string::npos);
-  CHECK(listed.find("auth-methods") == std::string::npos);
+  CHECK(api.ask("dev", Method::get, "/v1/vars").status == 200);
+  const auto listed = core::filter::Filter::parse(api.gateway.queries.back().filter).value();
+  CHECK(listed.matches(core::model::VariableMeta{.ns = "default", .path = "app"}).value());
+  CHECK_FALSE(
+      listed.matches(core::model::VariableMeta{.ns = "default", .path = "nomad/auth-methods/work"}).value());
   CHECK(api.ask("boss", Method::get, "/v1/var/nomad/auth-methods/work").status == 200);
 }
 

@@ -99,7 +99,7 @@ TEST_CASE("a blocking query is read again with the rights that its token has by 
   CHECK(rig.gateway.queries.back().wait == 1ms);
 }
 
-TEST_CASE("a stream is cut off before the first piece after its token's end", "[http][acl]") {
+TEST_CASE("a stream ends before the first piece after its token's end", "[http][acl]") {
   BlockingRig rig;
   rig.streams.token_interval = 1h;
   std::weak_ptr<void> listening;
@@ -112,7 +112,7 @@ TEST_CASE("a stream is cut off before the first piece after its token's end", "[
     listening = listener;
     return listener;
   };
-  CHECK_FALSE(rig.ask("/v1/agent/monitor?plain=true").ok());
+  CHECK(rig.ask("/v1/agent/monitor?plain=true")->body.text().empty());
   CHECK(listening.expired());
 }
 
