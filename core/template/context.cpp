@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/base/text_search.h"
 #include "core/template/function.h"
 
 namespace core::tmpl {
@@ -11,17 +12,21 @@ namespace {
 // Shorter texts are part of many names by chance.
 constexpr std::size_t kSecretPartMin = 4;
 
-// Whether `name` is, or contains, one of the texts in `secret`.
-bool reveals(const std::string& name, const Value& secret) {
-  if (const auto* text = plain_text(secret))
-    return !text->empty() && (text->size() < kSecretPartMin ? name == *text : name.find(*text) != name.npos);
-  if (const auto* list = secret.list())
-    return std::any_of(list->begin(), list->end(), [&](const Value& item) { return reveals(name, item); });
-  if (const auto* map = secret.map())
-    return std::any_of(map->begin(), map->end(),
-                       [&](const auto& item) { return reveals(name, item.second); });
-  const auto* data = secret.record() == nullptr ? nullptr : secret.record()->find("Data");
-  return data != nullptr && reveals(name, *data);
+// Adds the texts in `secret` to `out`.
+void collect_texts(const Value& secret, std::set<std::string>& out) {
+  if (const auto* text = plain_text(secret)) {
+    if (!text->empty()) out.insert(*text);
+  } else if (const auto* list = secret.list()) {
+    for (const auto& item : *list) collect_texts(item, out);
+  } else if (const auto* map = secret.map()) {
+    for (const auto& item : *map) collect_texts(item.second, out);
+  } else if (const auto* data = secret.record() == nullptr ? nullptr : secret.record()->find("Data")) {
+    collect_texts(*data, out);
+  }
+}
+
+bool reveals(const std::string& name, const std::string& secret) {
+  return secret.size() < kSecretPartMin ? name == secret : find_text(name, secret) != name.npos;
 }
 
 }  // namespace
@@ -41,13 +46,15 @@ const Value* Context::ask(const Need& need, bool exists) {
 }
 
 void Context::note_secret(const Value& value) {
-  if (!outside.shows_secrets) secrets_.push_back(value);
+  if (outside.shows_secrets) return;
+  has_secrets_ = true;
+  collect_texts(value, secrets_);
 }
 
 bool Context::contains_secret(const Need& need) {
-  return std::any_of(secrets_.begin(), secrets_.end(), [&](const Value& secret) {
+  return std::any_of(secrets_.begin(), secrets_.end(), [&](const std::string& secret) {
     const auto in = [&](const std::string& name) { return reveals(name, secret); };
-    return !charge(secret.weight()).ok() || in(need.path) || in(need.datacenter) || in(need.space) ||
+    return !charge(need.path.size()).ok() || in(need.path) || in(need.datacenter) || in(need.space) ||
            std::any_of(need.data.begin(), need.data.end(), in);
   });
 }

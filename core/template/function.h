@@ -22,7 +22,7 @@ class Context {
   void await(const Need& need) { missing.insert(*needs.find(need)); }
   // From now on, errors quote no value that the template has computed: it may come from this one.
   void note_secret(const Value& value);
-  bool has_secrets() const { return !secrets_.empty(); }
+  bool has_secrets() const { return has_secrets_; }
   // An error when the template has done too much work. Call this before building anything large.
   Status charge(std::size_t work);
   virtual Result<std::string> render(const std::string& name, const Value& data) = 0;
@@ -35,7 +35,8 @@ class Context {
  private:
   bool contains_secret(const Need& need);
 
-  std::vector<Value> secrets_;
+  bool has_secrets_ = false;
+  std::set<std::string> secrets_;  // the texts in them
   std::size_t work_ = 0;
 };
 
