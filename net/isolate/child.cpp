@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <new>
 
 #include "net/isolate/channel.h"
 #include "net/isolate/started.h"
@@ -17,8 +18,6 @@
 namespace net::isolate {
 namespace {
 
-// The agent's own threads come first when processors are short.
-constexpr int kChildNiceness = 5;
 // Of a temporary file, such as one in which SQLite sorts.
 constexpr rlim_t kFileBytesMax = rlim_t{2} << 30;
 // Sanitizers make code this much slower and larger.
@@ -65,11 +64,11 @@ void reset_signals() {
 bool restrict_self(const ChildLimits& limits) {
   ::closefrom(STDERR_FILENO + 1);
   reset_signals();
+  std::set_new_handler([] { PANIC("out of memory"); });  // bad_alloc could unwind into the parent's code
   ::prctl(PR_SET_NAME, "nomad-compute");
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   volunteer_for_oom_killer();
   ::prctl(PR_SET_DUMPABLE, 0);  // exceeding a limit must not write the agent's memory to a core file
-  ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + kChildNiceness);
   const auto us = std::max<std::int64_t>(limits.processor_ns / 1000 * kTimeFactor, 1);
   const itimerval timer{.it_interval = {}, .it_value = {.tv_sec = us / 1'000'000, .tv_usec = us % 1'000'000}};
   const auto used = data_bytes();
@@ -81,8 +80,7 @@ Channel channel_to_parent() {
   return Channel(STDIN_FILENO, [] { return false; });
 }
 
-// noexcept: an exception of the standard library must end the child, not unwind into the parent's code.
-Output compute(const ChildLimits& limits, const Closure& work, const Channel& parent) noexcept {
+Output compute(const ChildLimits& limits, const Closure& work, const Channel& parent) {
   if (!restrict_self(limits))
     return core::Error{core::Errc::io,
                        std::string("cannot limit the resources of a child process: ") + std::strerror(errno)};

@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <spawn.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,6 +24,11 @@ namespace {
 
 using core::Errc;
 using core::Error;
+
+// A child that takes longer than this gives way to the agent's own threads. Quick ones keep their priority,
+// so that a busy host does not delay ordinary requests.
+constexpr core::Duration kYieldAfter = std::chrono::seconds(2);
+constexpr int kYieldedNiceness = 5;
 
 class Supervisor {
  public:
@@ -106,7 +112,12 @@ class Supervisor {
 
   ChildLimits child_limits() const { return {limits_.processor_time.count(), limits_.memory_bytes}; }
   Channel channel() const {
-    return Channel(channel_.number(), [this] { return !interruption().ok(); });
+    return Channel(channel_.number(), [this] {
+      if (std::chrono::steady_clock::now() - created_ > kYieldAfter)
+        ::setpriority(PRIO_PROCESS, static_cast<id_t>(pid_),
+                      ::getpriority(PRIO_PROCESS, 0) + kYieldedNiceness);
+      return !interruption().ok();
+    });
   }
 
   Error cannot_start(int error) const {
@@ -139,7 +150,7 @@ class Supervisor {
     return core::invalid(limits_.what + " exceeded its limit of " + limit);
   }
 
-  // A failed allocation ends the child with a line on stderr, from our operator new or the library's.
+  // A failed allocation ends the child with a line on stderr, from operator new or from a sanitizer.
   Error failure(int status) const {
     const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     if (const auto running = interruption(); !running.ok()) return running.error();
@@ -149,7 +160,7 @@ class Supervisor {
     char buffer[512];
     const auto size = ::read(stderr_.number(), buffer, sizeof buffer);
     const std::string_view said(buffer, size > 0 ? static_cast<std::size_t>(size) : 0);
-    for (const auto words : {"out of memory", "bad_alloc", "failed to allocate"})
+    for (const auto words : {"out of memory", "failed to allocate"})
       if (said.find(words) != said.npos)
         return exceeded(std::to_string(limits_.memory_bytes >> 20) + " MiB of memory");
     const auto how = signal != 0 ? "signal " + std::to_string(signal)
@@ -159,6 +170,7 @@ class Supervisor {
   }
 
   const Limits limits_;
+  const std::chrono::steady_clock::time_point created_ = std::chrono::steady_clock::now();
   uv::Descriptor channel_{-1}, their_channel_{-1}, stderr_{-1}, their_stderr_{-1};
   pid_t pid_ = -1;
 };
