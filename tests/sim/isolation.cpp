@@ -31,6 +31,7 @@ class Isolation::Client {
     node_.secret_id = "dddddddd-0000-4000-8000-00000000000" + std::to_string(number);
     node_.name = "isolated-" + std::to_string(number);
     node_.datacenter = "apart";  // no job runs there
+    node_.attributes = core::model::StringMap({{"kernel.name", "linux"}, {"unique.hostname", node_.name}});
     node_.status = core::model::NodeStatus::ready;
     wake();
   }
