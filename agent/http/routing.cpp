@@ -184,7 +184,9 @@ bool needs_current_acl(const Call& call, const Route& route) {
 void answer(const Call& call, const Route& route) {
   const auto& api = call.api();
   const bool direct = call.request().passed == net::http::Passed::no;
-  const bool here = route.answers == For::agent || route.answers == For::itself;
+  // Any agent can parse a job, but only the region that the request names knows its token.
+  const bool here = route.answers == For::agent ||
+                    (route.answers == For::itself && !(route.handle == parse_job && api.enforces_acl()));
   const bool names_server = route.parameters.find("server_id") != std::string_view::npos &&
                             !call.request().query.get("server_id").value_or("").empty();
   if (route.answers == For::agent && !direct && !names_server)

@@ -21,6 +21,8 @@ Route = collections.namedtuple('Route', 'path methods right answerer pattern')
 ABSENT = '0badc0de-0000-4000-8000-000000000000'
 # The first succeeds once in the life of a cluster; a server answers the second from its own gossip.
 ASKED_ONCE = {'/v1/acl/bootstrap', '/v1/agent/members'}
+# Fails while servers have acl.enabled, as these do. tests/integration/access_rpc_test.cpp makes the good call.
+ONLY_REFUSED = {'DELETE /v1/acl/enforcement'}
 IDLE_CLIENT = CLIENT.replace('client {', 'client {\n  node_pool = "without-jobs"')
 WAIT_MS = 20
 WEBSOCKET = {'Connection': 'Upgrade', 'Upgrade': 'websocket', 'Sec-WebSocket-Version': '13',
@@ -211,7 +213,7 @@ def main():
     for one in rounds:
         wanted = [name_of(route) for route in routes if one.agent is eu0 or (route.answerer != 'agent' and route.path not in ASKED_ONCE)]
         count.check(f'every route is refused and has a good call at {one.agent.name}',
-                    [name for name in wanted if name not in one.refused & one.proven])
+                    [name for name in wanted if name not in one.refused & (one.proven | ONLY_REFUSED)])
     count.end()
 
 

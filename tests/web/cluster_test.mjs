@@ -116,8 +116,8 @@ export default {
           [[secret], 0, '']);
       assert.ok(!tab.requested.some((address) => address.includes(secret)));
       // Without the event stream, a blocking query tells of the change.
-      const parsed =
-          await agent.ask('PUT', '/v1/jobs/parse', {JobHCL: job('late', group('g')), Canonicalize: true});
+      const parsed = await agent.ask(
+          'PUT', '/v1/jobs/parse', {JobHCL: job('late', group('g')), Canonicalize: true}, secret);
       await agent.ask('PUT', '/v1/jobs', {Job: parsed}, secret);
       await tab.shows('late');
       // Who may manage access makes a policy, and a token with it.
