@@ -69,10 +69,11 @@ TEST_CASE("servers of two regions are one pool and two clusters", "[integration]
     CHECK_THAT((*region)[0].cli({"agent-info"}).out, Catch::Contains("known_regions = 2"));
     const auto listed = (*region)[0].cli({"server", "members"});
     CHECK(listed.code == 0);
-    CHECK_THAT(listed.out,
-               Catch::Matches("Name +Address +Port +Status +Leader +Protocol +Build +Datacenter +Region\n"
-                              "eu0\\.eu +127\\.0\\.0\\.1 +[0-9]+ +alive +true +[0-9]+ +[^ ]+ +dc1 +eu\n"
-                              "us0\\.us +127\\.0\\.0\\.1 +[0-9]+ +alive +true +[0-9]+ +[^ ]+ +dc1 +us\n"));
+    CHECK_THAT(
+        listed.out,
+        Catch::Matches("Name +Address +Port +Status +Leader +Protocol +Build +Datacenter +Region +Release\n"
+                       "eu0\\.eu +127\\.0\\.0\\.1 +[0-9]+ +alive +true +[0-9]+ +[^ ]+ +dc1 +eu +[0-9.]+\n"
+                       "us0\\.us +127\\.0\\.0\\.1 +[0-9]+ +alive +true +[0-9]+ +[^ ]+ +dc1 +us +[0-9.]+\n"));
   }
 
   // A server that joins through a server of the other region still becomes a member of its own region's
