@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Rules for the job as a whole and for its groups. Tasks: task_validate.cpp; constraints, affinities and
 // policies: rules_validate.cpp; unsupported settings: unsupported.cpp.
+#include <algorithm>
+
 #include "core/base/limits.h"
 #include "core/model/job.h"
 #include "core/model/validation.h"
@@ -136,6 +138,16 @@ void check_count(const TaskGroup& group, const std::string& type, Faults& faults
                ". Count cannot exceed 1 with system scheduler");
 }
 
+// A scheduler holds an entry for each instance that is missing, of all groups at once.
+void check_total_count(const Job& job, Faults& faults) {
+  constexpr std::int64_t kJobCountMax = 10 * limits::kGroupCountMax;
+  std::int64_t total = 0;
+  for (const auto& group : job.groups)
+    total += std::clamp<std::int64_t>(group.count.value_or(0), 0, limits::kGroupCountMax);
+  if (total > kJobCountMax)
+    faults.add("The counts of all task groups together can't be over " + std::to_string(kJobCountMax));
+}
+
 void check_policies(const TaskGroup& group, const std::string& type, Faults& faults) {
   if (group.restart_policy)
     check_restart(*group.restart_policy, faults);
@@ -210,6 +222,7 @@ std::vector<std::string> validate(const Job& job) {
     check_group(group, job, inner);
     faults.add_nested("Task group " + group.name, inner);
   }
+  check_total_count(job, faults);
   check_children(job, faults);
   check_supported(job, faults);
   return std::move(faults.list);

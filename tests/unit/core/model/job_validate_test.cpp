@@ -34,6 +34,18 @@ TEST_CASE("an ordinary job may be registered", "[model][job]") {
   CHECK(validate(JobBuilder().port("http").static_port("admin", 8080).build()).empty());
 }
 
+TEST_CASE("the instances of all groups together are limited", "[model][job]") {
+  const auto with_full_groups = [](std::size_t groups) {
+    return changed([&](Job& job) {
+      job.groups[0].count = 100'000;
+      job.groups.resize(groups, TaskGroup(job.groups[0]));
+      for (std::size_t i = 0; i < groups; ++i) job.groups[i].name = "g" + std::to_string(i);
+    });
+  };
+  CHECK(validate(with_full_groups(10)).empty());
+  CHECK(complains(with_full_groups(11), "together can't be over 1000000"));
+}
+
 TEST_CASE("an action has a command and a name of its own", "[model][job]") {
   const auto with = [](std::vector<Action> actions) {
     return changed([&](Job& job) { task(job).actions = std::move(actions); });
