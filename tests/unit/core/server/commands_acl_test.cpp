@@ -3,9 +3,14 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/acl.h"
+#include "core/model/acl_enforcement.h"
 #include "core/model/auth_method.h"
+#include "core/model/cluster_level.h"
+#include "core/model/csi_rules.h"
+#include "core/model/scheduler_config.h"
 #include "core/model/stored_record.h"
 #include "core/server/commands.h"
+#include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
 
@@ -39,6 +44,10 @@ struct Chancery {
       state.apply({{.index = Index{state.index().value + 1},
                     .fact = RecordChanged{std::make_shared<const Record>(stored)}}});
     return change;
+  }
+  void store(Record record) {
+    state.apply({{.index = state.index().next(),
+                  .fact = RecordChanged{std::make_shared<const Record>(std::move(record))}}});
   }
   std::string refused(Record record) {
     const auto prepared = ask({.only_if = {}, .records = {std::move(record)}, .removed = {}});
@@ -206,4 +215,33 @@ TEST_CASE("a binding rule belongs to an auth method, and goes with it", "[server
   const auto absent = c.ask({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_auth_method, "x"}}});
   REQUIRE_FALSE(absent.ok());
   CHECK(absent.error().code == Errc::not_found);
+}
+
+TEST_CASE("that ACLs are enforced is stored only once all servers can apply it", "[server][acl]") {
+  Chancery c;
+  CHECK_THAT(c.refused(acl_enforced_record()), Catch::Contains("until all servers are upgraded"));
+  c.store(level_record(kLevel3));
+  CHECK(key(c.written(acl_enforced_record()).records.at(0)) == kAclEnforcedRecord);
+  CHECK(c.ask({.only_if = {}, .records = {}, .removed = {kAclEnforcedRecord}}).ok());
+  CHECK_FALSE(c.ask({.only_if = {}, .records = {}, .removed = {kLevelRecord}}).ok());
+}
+
+TEST_CASE("a stored record that cannot be read never stands for its defaults", "[server][acl]") {
+  Chancery c;
+  const auto damage = [&](const RecordKey& record) {
+    c.store(
+        {.kind = record.kind, .name = record.name, .doc = {"[7]"}, .create_index = {}, .modify_index = {}});
+  };
+  damage({RecordKind::name_space, "default"});
+  server::RegisterJob command;
+  command.job = test::JobBuilder("web").build();
+  const auto registered = server::prepare(std::move(command), c.setting);
+  REQUIRE_FALSE(registered.ok());
+  CHECK_THAT(registered.error().detail, Catch::StartsWith("the stored namespace \"default\" cannot be read"));
+  damage({RecordKind::acl_token, kAccessor});
+  CHECK_THAT(c.refused(to_record(some_token())), Catch::Contains("cannot be read"));
+  damage(csi_key("default", "data"));
+  CHECK(find_csi_volume(c.state, "default", "data")->state == CsiVolumeState::failed);
+  damage(kSchedulerRecord);
+  CHECK(scheduler_config(c.state, default_scheduler_config()).reject_job_registration);
 }
