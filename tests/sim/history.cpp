@@ -45,8 +45,11 @@ Outcome History::run() {
   wait_for_the_slow();
   wait_for_launches();
   check_end();
-  if (world_.broken().empty() && options_.servers >= 3 && world_.rng().chance(400))
+  if (world_.broken().empty() && options_.servers >= 3 && world_.rng().chance(400)) {
+    ledger_.on_trouble();
+    watchers_.trouble();
     isolation_.emplace(world_, cluster_).run();
+  }
   return {.broken = world_.broken(),
           .history = world_.history(),
           .acknowledged = ledger_.acknowledged(),

@@ -43,6 +43,8 @@ class Ledger {
   void on_read(const core::ServerId& server, core::Index floor, core::Index answered);
   // All faults have ended. Soon after this, no server may lose its leader any more.
   void on_calm() { calm_since_ = world_.now(); }
+  // Faults begin again.
+  void on_trouble() { calm_since_.reset(); }
   void on_leader_lost(const core::ServerId& server);
 
   // All committed entries, in order from the first.

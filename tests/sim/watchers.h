@@ -14,6 +14,8 @@ class Watchers {
   void start();
   // All faults have ended. Soon after this, a change must wake every query that waits for one.
   void calm() { calm_since_ = world_.now(); }
+  // Faults begin again.
+  void trouble() { calm_since_.reset(); }
 
  private:
   struct Watcher {
