@@ -240,6 +240,8 @@ class FetchStep final : public SetupStep {
 }  // namespace
 
 MakeStep fetch_artifacts(net::uv::Loop& loop, FetchOptions options) {
+  for (auto& path : options.hidden)  // the fetching process has another working directory
+    if (auto exact = paths::exact_path({path, ""}); exact.ok()) path = std::move(*exact);
   return [&loop, options = std::make_shared<const FetchOptions>(std::move(options))](
              TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
     if (spec.task->artifacts.empty()) return nullptr;

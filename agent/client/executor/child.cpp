@@ -107,7 +107,9 @@ std::vector<char*> to_vector(const std::vector<std::string>& words, const std::s
   ::umask(022);
   if (launch.isolation) check(report, bound_capabilities(launch.isolation->capabilities));
   if (launch.isolation) check(report, forbid_new_privileges());
-  if (launch.user) check(report, become(*launch.user));
+  if (launch.user)
+    check(report,
+          become_with_network_rights(*launch.user, launch.isolation ? launch.isolation->capabilities : 0));
   if (!entered && ::chdir(directory.c_str()) != 0) give_up(report, posix::failure("chdir " + directory));
   // What is not in the task's directory is searched as the task's user, from its working directory.
   if (!command.ok() || !command->starts_with(launch.task_dir + "/"))

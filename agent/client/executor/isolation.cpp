@@ -193,4 +193,21 @@ Status become(const Identity& user) {
   return core::ok_status();
 }
 
+Status become_with_network_rights(const Identity& user, std::uint64_t capabilities) {
+  std::uint32_t kept = 0;
+  for (const int capability : {CAP_NET_BIND_SERVICE, CAP_NET_RAW})
+    if ((capabilities >> capability & 1) != 0 && ::prctl(PR_CAPBSET_READ, capability, 0, 0, 0) == 1)
+      kept |= 1U << capability;
+  if (kept == 0 || user.uid == 0) return become(user);
+  if (::prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0) return failure("keep capabilities");
+  TRY(become(user));
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  __user_cap_data_struct sets[2] = {{kept, kept, kept}, {0, 0, 0}};
+  if (::syscall(SYS_capset, &header, sets) != 0) return failure("set capabilities");
+  for (int capability = 0; capability < 32; ++capability)
+    if ((kept >> capability & 1) != 0 && ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, capability, 0, 0) != 0)
+      return failure("pass on capability " + std::to_string(capability));
+  return core::ok_status();
+}
+
 }  // namespace agent::client

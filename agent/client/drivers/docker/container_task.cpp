@@ -113,7 +113,7 @@ void ContainerTask::fetch_image() {
   std::shared_ptr<paths::Descriptor> archive;
   if (!options_.load.empty()) {
     auto opened = open_archive(options_.load, spec_.dirs);
-    if (!opened.ok()) return fail(opened.error());
+    if (!opened.ok()) return fail(core::within("Failed to load " + name->text(), opened.error()));
     archive = std::make_shared<paths::Descriptor>(std::move(*opened));
   }
   ticket_ = hub_.images.get(

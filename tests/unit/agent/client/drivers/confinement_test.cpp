@@ -74,6 +74,17 @@ TEST_CASE("set-user-id programs and devices in a task's directories give it noth
   CHECK(rig.outcome() == "0022\nNoNewPrivs:\t1\nnobody\nnobody\n2\n");
 }
 
+TEST_CASE("a task's user may listen on low ports, and has no capability that leads to root",
+          "[driver][confine]") {
+  ConfinedRig rig;
+  if (!rig.works()) return;
+  const bool dropped = GENERATE(false, true);
+  rig.shell("grep CapPrm /proc/self/status");
+  rig.task.config["cap_add"] = {R"(["setuid","dac_override"])"};
+  if (dropped) rig.task.config["cap_drop"] = {R"(["net_bind_service"])"};
+  CHECK(rig.outcome() == (dropped ? "CapPrm:\t0000000000000000\n" : "CapPrm:\t0000000000000400\n"));
+}
+
 TEST_CASE("only a command in the task's own directories is made executable", "[driver][confine]") {
   ConfinedRig rig;
   if (!rig.works()) return;
