@@ -83,7 +83,7 @@ FileInfo info_of(std::string name, const struct stat& info) {
 }
 
 // Whether the file is "<task>/secrets" or below it.
-bool is_secret(int alloc, int file) {
+bool is_in_secrets(int alloc, int file) {
   const auto root = paths::real_path(alloc), path = paths::real_path(file);
   if (!root.ok() || !path.ok() || !path->starts_with(*root)) return true;
   const auto slash = path->find('/', root->size() + 1);
@@ -94,7 +94,7 @@ bool is_secret(int alloc, int file) {
 // secrets exist.
 bool leads_to_secrets(int alloc, std::string path) {
   for (; path != "." && path != "/"; path = paths::split_last(path).first)
-    if (const auto found = paths::find(alloc, path); found.ok()) return is_secret(alloc, found->number());
+    if (const auto found = paths::find(alloc, path); found.ok()) return is_in_secrets(alloc, found->number());
   return false;
 }
 
@@ -212,7 +212,7 @@ Status AllocDir::destroy() const {
 Result<Descriptor> AllocDir::find(std::string_view path, paths::Links links) const {
   TRY(const auto root, paths::open_root(path_));
   auto file = paths::find(root.number(), std::string(path), links);
-  if (file.ok() ? is_secret(root.number(), file->number())
+  if (file.ok() ? is_in_secrets(root.number(), file->number())
                 : path.size() < PATH_MAX && leads_to_secrets(root.number(), std::string(path)))
     return Error{Errc::denied, "Reading secret file prohibited: " + std::string(path)};
   if (!file.ok() && file.error().code == Errc::invalid)
