@@ -35,7 +35,7 @@ JobBuilder changed(JobBuilder job, const std::string& word) {
 
 struct OneNode : test::SmallCluster {
   OneNode() {
-    add(NodeBuilder(1).with([](Node& node) {
+    add(NodeBuilder(1).attribute("cpu.numcores", "4").with([](Node& node) {
       node.host_volumes["data"] = {"data", "/data", false, ""};
       node.cores = CoreSet({0, 1, 2, 3});
     }));
