@@ -24,7 +24,7 @@ Status add_policies(const model::StateView& view, const std::set<std::string>& n
     if (!record) continue;
     TRY(auto policy, readable<model::AclPolicy>(*record));
     if (const auto rules = parse_policy(policy.rules); !rules.ok())
-      return Error{Errc::denied, "Permission denied: the rules of ACL policy " + quoted(name) +
+      return Error{Errc::denied, "Permission denied: the rules of ACL policy " + core::quoted(name) +
                                      " cannot be read: " + rules.error().detail};
     out.policies.push_back(std::move(policy));
   }

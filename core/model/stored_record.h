@@ -13,8 +13,8 @@ template <class T>
 Result<T> decode_record(const Record& record) {
   auto decoded = from_json<T>(record.doc.text, {.bytes = record.doc.text.size()});
   if (decoded.ok()) return decoded;
-  return Error{Errc::corrupt, "the stored " + std::string(to_word(record.kind)) + " " + quoted(record.name) +
-                                  " cannot be read: " + decoded.error().detail};
+  return Error{Errc::corrupt, "the stored " + std::string(to_word(record.kind)) + " " +
+                                  core::quoted(record.name) + " cannot be read: " + decoded.error().detail};
 }
 
 // For volumes, whose records are named "NAMESPACE/ID". One that does not decode has failed, with the error as
