@@ -106,8 +106,8 @@ TEST_CASE(
   CHECK(first.wait() == 0);
   CHECK(has(first.log(), "draining this node before it leaves"));
   CHECK(has(server.get("/v1/nodes").body, "\"Status\":\"down\""));
-  // The work was migrated before the node left, so it already runs elsewhere and was never lost.
-  CHECK(client_status(server, "mover") == "running");
+  // The work was migrated before the node left, so it was never lost. It starts elsewhere after its end here.
+  CHECK(await([&] { return client_status(server, "mover") == "running"; }));
   CHECK_FALSE(has(server.get("/v1/job/mover/allocations").body, "\"ClientStatus\":\"lost\""));
   first.start();
   CHECK(ready(server, 2));
