@@ -161,7 +161,7 @@ class Round:
         if 'X-Nomad-KnownLeader' not in answer.headers:
             return ['an index without X-Nomad-KnownLeader']
         begun = time.monotonic()
-        late = self.send(call, with_parameter(call.target, f'index=999999999&wait={WAIT_MS}ms'))
+        late = self.send(call, with_parameter(call.target, f'index={2 ** 53}&wait={WAIT_MS}ms'))
         waited = time.monotonic() - begun >= (WAIT_MS - 1) / 1000
         return [] if waited and late.status == call.status else [f'blocking: waited {waited}, {late}']
 
