@@ -166,8 +166,11 @@ class Run {
   // If a server's data is damaged, tries to repair it with the data of other servers.
   void refused(core::Error error) {
     if (config_.server.enabled && error.code == core::Errc::corrupt) {
-      auto begun = server::StartRepair::begin(
-          loop_, config_, error, [this](core::Status status) { repaired(std::move(status)); }, log_);
+      const auto tls = load_rpc_tls(config_);
+      auto begun = !tls.ok() ? tls.error()
+                             : server::StartRepair::begin(
+                                   loop_, config_, *tls, error,
+                                   [this](core::Status status) { repaired(std::move(status)); }, log_);
       if (begun.ok()) {
         repair_ = std::move(*begun);
         sink_.release();

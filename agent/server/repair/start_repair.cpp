@@ -8,7 +8,6 @@
 #include "agent/config_ports.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
-#include "agent/tls.h"
 #include "core/base/fields.h"
 #include "core/server/methods.h"
 #include "core/server/rpc_rights.h"
@@ -55,12 +54,11 @@ StartRepair::StartRepair(net::uv::Loop& loop, const config::Config& config, cons
 
 core::Result<std::unique_ptr<StartRepair>> StartRepair::begin(net::uv::Loop& loop,
                                                               const config::Config& config,
-                                                              const Error& refusal, Done done,
-                                                              core::Logger logger) {
+                                                              net::rpc::TlsSettings tls, const Error& refusal,
+                                                              Done done, core::Logger logger) {
   store::PosixEnv env;
   TRY(const auto keys, open_keyring(env, config.server.data_dir, config.server.encrypt.text, logger));
   TRY(const auto rpc_keys, config::rpc_keys(config, keys));
-  TRY(auto tls, load_rpc_tls(config));
   const Protection protection{server_credentials(rpc_keys),
                               std::make_shared<net::rpc::Tls>(net::rpc::Tls{std::move(tls)})};
   std::unique_ptr<StartRepair> out(

@@ -38,6 +38,7 @@ class StartRepair {
   // `refusal`: the error with which the start failed. It is also the result if there is no server to ask or
   // nothing that can be repaired. Other errors: in_use (the directory or the port), io.
   static core::Result<std::unique_ptr<StartRepair>> begin(net::uv::Loop& loop, const config::Config& config,
+                                                          net::rpc::TlsSettings tls,
                                                           const core::Error& refusal, Done done,
                                                           core::Logger logger);
 
