@@ -3,8 +3,11 @@
 // here whether a launch was already made, whether another child still runs, and which of two equal dispatch
 // requests came first.
 #include "core/base/digest.h"
+
+#include <algorithm>
 #include "core/model/chain.h"
 #include "core/model/job_eval.h"
+#include "core/model/stopping.h"
 #include "core/sched/awaited.h"
 #include "store/state/apply.h"
 
@@ -27,6 +30,27 @@ bool has_live_child(const model::Job& parent, const Draft& draft) {
   const auto book = draft.books().jobs.find(model::key(parent));
   return book != draft.books().jobs.end() &&
          book->second.summary.children.pending + book->second.summary.children.running > 0;
+}
+
+// A child that was stopped is dead at once, while its tasks may still run. Only the newest can be stopping:
+// no launch has followed it.
+bool has_stopping_child(const model::Job& parent, const Draft& draft) {
+  const auto& books = draft.books().jobs;
+  const auto prefix = parent.id.text + "/periodic-";
+  // The ids end in digits, which come before ':'.
+  for (auto at = std::make_reverse_iterator(books.lower_bound({"", {prefix + ':'}}));
+       at != books.rend() && at->first.id.text.starts_with(prefix); ++at) {
+    if (at->first.ns != parent.ns) continue;
+    const auto allocs = draft.allocs_of(at->first);
+    return std::any_of(allocs.begin(), allocs.end(),
+                       [](const auto& alloc) { return model::is_stopping(*alloc); });
+  }
+  return false;
+}
+
+bool would_overlap(const model::Job& parent, const Draft& draft) {
+  return has_live_child(parent, draft) ||
+         (draft.level() >= core::kLevel3 && has_stopping_child(parent, draft));
 }
 
 // Every server draws the same ids. A dispatch that the follower refuses becomes a failed evaluation of it,
@@ -73,7 +97,7 @@ Status apply(model::PeriodicLaunched event, Draft& draft, Applied& applied) {
     const auto until = model::launched_until(*parent, draft.time());
     if (until && event.launch <= *until) return Error{Errc::conflict, "that launch was seen to before"};
     draft.set_launched(*parent, event.launch);
-    if (parent->periodic->prohibit_overlap && has_live_child(*parent, draft)) return core::ok_status();
+    if (parent->periodic->prohibit_overlap && would_overlap(*parent, draft)) return core::ok_status();
   }
   // A forced launch may have created a child with the same second in its id.
   while (draft.job({parent->ns, model::periodic_id(*parent, event.launch)}))

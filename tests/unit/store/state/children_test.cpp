@@ -192,3 +192,27 @@ TEST_CASE("a version is stable if somebody says so", "[state]") {
   fed.done(JobStabilitySet{kBackup, 0, true});
   CHECK(fed.refused(JobStabilitySet{kBackup, 7, true}).detail == "job \"backup\" has no version 7");
 }
+
+TEST_CASE("a launch does not overlap a child that was stopped and still runs", "[state][children]") {
+  Fed fed;
+  fed.done(ClusterCreated{"c1", "global", {}, kLevel3});
+  const auto node = test::NodeBuilder(1).share();
+  fed.done(NodeRegistered{*node, {}});
+  fed.done(registered(periodic_job(true)));
+  const auto first = fed.view().job(kBackup)->launched + 1min;
+  fed.done(launch(fed, first, 1));
+  const auto job = child(fed, id_at(first));
+  auto eval = EvalBuilder(1, *job).build();
+  const auto alloc = test::AllocBuilder(job, node, 1).share();
+  eval.status = EvalStatus::complete;
+  fed.done(PlansApplied{{test::plan_of(eval, *job, {alloc})}, {eval}});
+  fed.done(JobDeregistered{.job = key(*job), .purge = false, .evals = {}});
+  fed.done(PlansApplied{{test::plan_of(eval, *job, {}, {fed.view().alloc(alloc->id)})}, {}});
+  REQUIRE(child(fed, id_at(first))->status == JobStatus::dead);
+
+  fed.done(launch(fed, first + 1min, 2));
+  CHECK(child(fed, id_at(first + 1min)) == nullptr);
+  fed.done(AllocsUpdatedByClient{{{alloc->id, ClientStatus::complete, "", {}}}, {}});
+  fed.done(launch(fed, first + 2min, 3));
+  CHECK(child(fed, id_at(first + 2min)) != nullptr);
+}
