@@ -13,6 +13,9 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr core::Duration kRound = 2s;  // Nomad polls its servers' health this often
+// While a server seems unhealthy. Often the leader was just elected, or was itself held up for a moment, and
+// its report should not blame the others for a whole round.
+constexpr core::Duration kSecondLook = 250ms;
 
 }  // namespace
 
@@ -38,8 +41,9 @@ Autopilot::Autopilot(net::uv::Loop& loop, ServerDriver& driver, GossipHost& host
       log_(std::move(logger)),
       timer_(loop, [this] { round(); }) {}
 
+// A new leader judges at once: until its first round it reports all others as unhealthy.
 void Autopilot::look() {
-  if (!timer_.armed()) timer_.arm(loop_.now());
+  if (!timer_.armed() || !leading_since_) timer_.arm(loop_.now());
 }
 
 void Autopilot::round() {
@@ -75,6 +79,8 @@ void Autopilot::round() {
     if (tls_.settings.required()) remove(id);
   }
   if (!advice.promote.empty()) promote(advice.promote.front());
+  if (advice == core::server::Autopilot::Advice{} && !report().health.healthy)
+    timer_.arm(loop_.now() + kSecondLook);
 }
 
 core::server::ServerHealth Autopilot::judged(const core::raft::Peer& peer,
