@@ -13,6 +13,13 @@ using namespace std::chrono_literals;
 
 namespace {
 
+// Two answers may be given in different seconds.
+std::string without_date(std::string headers) {
+  if (const auto at = headers.find("Date: "); at != std::string::npos)
+    headers.erase(at, headers.find('\n', at) + 1 - at);
+  return headers;
+}
+
 // Regions "eu" and "us". Each server knows the servers of both.
 struct Two {
   explicit Two(int servers) : eu("eu", servers), us("us", servers, eu.serf()) {
@@ -138,7 +145,7 @@ TEST_CASE("requests for another region are answered there as if it had been aske
     const auto there = two.us[0].get(target), here = two.eu[0].get(target);
     CHECK(here.status == there.status);
     CHECK(here.body == there.body);
-    CHECK(here.headers == there.headers);
+    CHECK(without_date(here.headers) == without_date(there.headers));
   }
   CHECK_THAT(two.eu[0].get("/v1/jobs?region=us").headers,
              Catch::Contains("X-Nomad-KnownLeader: true") && Catch::Contains("X-Nomad-LastContact: 0"));
