@@ -205,10 +205,17 @@ bool waits_for_capacity(const core::model::Job& job, const core::model::StateVie
 }
 
 // A version that is not healthy stands until its deadline, which a jump of the clocks may have put far ahead.
+// The deadline also counts from the end of the last allocation that was stopped.
 bool awaits_deadline(const core::model::Job& job, const core::model::StateView& state, core::WallTime now) {
+  const auto allocs = state.allocs_of(core::model::key(job));
+  const bool ended_ahead = std::any_of(allocs.begin(), allocs.end(), [now](const auto& alloc) {
+    return alloc->server_terminal() && alloc->modify_time > now;
+  });
   for (const auto& deployment : state.deployments_of(core::model::key(job))) {
     const auto& group = deployment->groups.begin()->second;
-    if (deployment->active() && group.unhealthy_allocs > 0 && group.require_progress_by.at > now) return true;
+    if (deployment->active() && group.unhealthy_allocs > 0 &&
+        (group.require_progress_by.at > now || ended_ahead))
+      return true;
   }
   return false;
 }
