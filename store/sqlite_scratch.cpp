@@ -14,12 +14,14 @@ constexpr std::size_t kScratchWriteBytes = 64 * 1024;
 
 core::Status scratch_status(int result, const std::string& path) {
   if (result == SQLITE_OK) return core::ok_status();
-  return core::Error{result == SQLITE_FULL ? core::Errc::no_space : core::Errc::io, path + ": " + sqlite3_errstr(result)};
+  return core::Error{result == SQLITE_FULL ? core::Errc::no_space : core::Errc::io,
+                     path + ": " + sqlite3_errstr(result)};
 }
 
 core::Status write_scratch(const std::string& path, const ScratchDatabase::NextBytes& next) {
   sqlite3* opened = nullptr;
-  const int result = sqlite3_open_v2(path.c_str(), &opened, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr);
+  const int result =
+      sqlite3_open_v2(path.c_str(), &opened, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr);
   const std::unique_ptr<sqlite3, int (*)(sqlite3*)> handle(opened, sqlite3_close);
   TRY(scratch_status(result, path));
   sqlite3_file* file = nullptr;
@@ -39,7 +41,8 @@ core::Status write_scratch(const std::string& path, const ScratchDatabase::NextB
 
 }  // namespace
 
-core::Result<ScratchDatabase> ScratchDatabase::make(const std::string& path, const NextBytes& next, std::int32_t application_id) {
+core::Result<ScratchDatabase> ScratchDatabase::make(const std::string& path, const NextBytes& next,
+                                                    std::int32_t application_id) {
   ScratchDatabase out;
   if (path == kInMemory) {
     core::Bytes all;
@@ -53,7 +56,8 @@ core::Result<ScratchDatabase> ScratchDatabase::make(const std::string& path, con
   }
   out.file_ = path;
   TRY(write_scratch(path, next));
-  TRY(out.db_, Connection::open(path, {.access = Access::read_write, .application_id = application_id, .draft = true}));
+  TRY(out.db_, Connection::open(
+                   path, {.access = Access::read_write, .application_id = application_id, .draft = true}));
   // A journal in memory would grow with the pages that a transaction changes.
   TRY(out.db_->execute("PRAGMA journal_mode = OFF"));
   return out;

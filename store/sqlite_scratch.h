@@ -19,7 +19,8 @@ class ScratchDatabase {
   using NextBytes = std::function<core::Result<core::Bytes>()>;
 
   // Replaces a file at `path`, which may be kInMemory. Errors are those of `next` and of Connection::open.
-  static core::Result<ScratchDatabase> make(const std::string& path, const NextBytes& next, std::int32_t application_id);
+  static core::Result<ScratchDatabase> make(const std::string& path, const NextBytes& next,
+                                            std::int32_t application_id);
   ScratchDatabase(ScratchDatabase&& other) noexcept;
   ScratchDatabase& operator=(ScratchDatabase&&) = delete;
   ~ScratchDatabase();

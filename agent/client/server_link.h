@@ -72,8 +72,8 @@ class ServerLink {
   // Sets who gets the tunnels that servers open to this node. REQUIRES: called once.
   using OnTunnel = std::function<void(net::uv::Stream, const net::uv::Address& server)>;
   void on_tunnel(OnTunnel serve);
-  // Checks that the server in use reaches a leader, and moves to another one if it does not. For failures that
-  // RPC does not show as such.
+  // Checks that the server in use reaches a leader, and moves to another one if it does not. For failures
+  // that RPC does not show as such.
   void search();
   // Marks this node down, for a graceful shutdown.
   void mark_down(net::uv::Done<core::Unit> done);

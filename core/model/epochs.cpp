@@ -15,7 +15,8 @@ constexpr std::uint64_t kEpochGap = 1'000'000;
 
 }  // namespace
 
-// Until the year 2255 the result is below 2^53, so programs that read JSON numbers as doubles read it exactly.
+// Until the year 2255 the result is below 2^53, so programs that read JSON numbers as doubles read it
+// exactly.
 Index first_index_of_epoch(Index known, WallTime time) {
   const auto microseconds = static_cast<std::uint64_t>(std::max<std::int64_t>(time.ns, 0) / 1000);
   return {std::max(microseconds, known.value + kEpochGap)};
@@ -43,14 +44,17 @@ Record Epochs::record() const {
 }
 
 Index Epochs::index_of(Index entry) const {
-  const auto epoch = std::find_if(list.rbegin(), list.rend(), [&](const Epoch& one) { return one.entry <= entry; });
+  const auto epoch =
+      std::find_if(list.rbegin(), list.rend(), [&](const Epoch& one) { return one.entry <= entry; });
   return epoch == list.rend() ? entry : Index{epoch->index.value + (entry.value - epoch->entry.value)};
 }
 
 Index Epochs::entry_at(Index index) const {
-  const auto next = std::find_if(list.begin(), list.end(), [&](const Epoch& one) { return one.index > index; });
+  const auto next =
+      std::find_if(list.begin(), list.end(), [&](const Epoch& one) { return one.index > index; });
   auto entry = index;
-  if (next != list.begin()) entry = {std::prev(next)->entry.value + (index.value - std::prev(next)->index.value)};
+  if (next != list.begin())
+    entry = {std::prev(next)->entry.value + (index.value - std::prev(next)->index.value)};
   return next == list.end() ? entry : std::min(entry, next->entry.prev());
 }
 

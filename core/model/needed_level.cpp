@@ -11,9 +11,7 @@ template <class T>
 bool is_used(const T& member, const T& usual) {
   return !core::detail::equal(member, usual);
 }
-bool is_used(const json::Raw& member, const json::Raw&) {
-return member.filled();
-}
+bool is_used(const json::Raw& member, const json::Raw&) { return member.filled(); }
 bool is_used(const std::optional<bool>& member, const std::optional<bool>&) { return member.value_or(false); }
 bool is_used(const std::string& member, const std::string& usual) {
   return !member.empty() && member != usual;

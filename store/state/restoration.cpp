@@ -5,11 +5,11 @@
 #include <iterator>
 
 #include "core/model/cluster.h"
+#include "core/model/cluster_level.h"
+#include "core/model/epochs.h"
 #include "store/snapshot/format.h"
 #include "store/state/rows.h"
 #include "store/state/schema.h"
-#include "core/model/cluster_level.h"
-#include "core/model/epochs.h"
 
 namespace store::state {
 namespace {
@@ -69,7 +69,8 @@ Result<core::FeatureLevel> check_restorable(Connection& image, std::string_view 
 // have that digest.
 class VerifiedBytes {
  public:
-  VerifiedBytes(const ScratchDatabase::NextBytes& source, std::string_view expected) : source_(source), expected_(expected) {}
+  VerifiedBytes(const ScratchDatabase::NextBytes& source, std::string_view expected)
+      : source_(source), expected_(expected) {}
 
   Result<Bytes> operator()() {
     while (!ended_ && held_.size() < snapshot::kPieceBytes) {
@@ -96,12 +97,14 @@ class VerifiedBytes {
 
 // The refusal becomes part of the state, so it must not name a path of this server.
 Error without_path(Error error, const std::string& path) {
-  if (const auto at = error.detail.find(path); at != std::string::npos) error.detail.replace(at, path.size(), kInMemory);
+  if (const auto at = error.detail.find(path); at != std::string::npos)
+    error.detail.replace(at, path.size(), kInMemory);
   return error;
 }
 
 Result<Image> copy_and_check(const ScratchDatabase::NextBytes& database, const ImageOptions& options) {
-  TRY(auto scratch, ScratchDatabase::make(options.scratch_path, VerifiedBytes(database, options.digest), kApplicationId));
+  TRY(auto scratch,
+      ScratchDatabase::make(options.scratch_path, VerifiedBytes(database, options.digest), kApplicationId));
   TRY(const auto level, check_restorable(scratch.db(), options.region));
   return Image{std::move(scratch), level};
 }
@@ -142,9 +145,11 @@ Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView
   level.create_index = level.modify_index = index;
   RowWriter rows(image);
   for (const auto& record : {epochs.record(), level})
-    TRY(write_record(rows, model::key(record), {.now = std::make_shared<const model::Record>(record), .fresh = false, .whole = true}));
+    TRY(write_record(rows, model::key(record),
+                     {.now = std::make_shared<const model::Record>(record), .fresh = false, .whole = true}));
   TRY(rows.finish());
-  TRY(image.run("UPDATE deployment SET modify_index = ?1, doc = json_replace(doc, '$.ModifyIndex', ?1)", index.value));
+  TRY(image.run("UPDATE deployment SET modify_index = ?1, doc = json_replace(doc, '$.ModifyIndex', ?1)",
+                index.value));
   for (const std::string table : {"service", "variable", "root_key"})
     TRY(image.run("UPDATE " + table + " SET modify_index = ?1", index.value));
   // The launches since the snapshot may have run, and a launch is never repeated.
@@ -156,7 +161,8 @@ Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView
 
 ScratchDatabase::NextBytes stored_pieces(Connection& db, std::string restore) {
   return [&db, restore = std::move(restore), offset = std::uint64_t{0}]() mutable -> Result<Bytes> {
-    TRY(auto rows, db.query(select_sql(kPieceTable) + " WHERE restore = ?1 AND offset = ?2", restore, offset));
+    TRY(auto rows,
+        db.query(select_sql(kPieceTable) + " WHERE restore = ?1 AND offset = ?2", restore, offset));
     TRY(const bool found, rows.step());
     if (!found) return Bytes();
     TRY(const auto row, read_row(kPieceTable, rows));
@@ -174,11 +180,13 @@ Result<Image> open_image(const ScratchDatabase::NextBytes& database, const Image
   if (image.ok()) return image;
   auto error = std::move(image).error();
   // An SQL error or an unknown word also means that this is not a valid state database.
-  if (error.code == Errc::invalid || error.code == Errc::conflict || error.code == Errc::too_large) error.code = Errc::corrupt;
+  if (error.code == Errc::invalid || error.code == Errc::conflict || error.code == Errc::too_large)
+    error.code = Errc::corrupt;
   return is_fault_of_image(error) ? without_path(std::move(error), options.scratch_path) : error;
 }
 
-Status move_to(Connection& image, const Position& to, const model::StateView& replaced, const std::string& restore) {
+Status move_to(Connection& image, const Position& to, const model::StateView& replaced,
+               const std::string& restore) {
   TRY(const auto own, load_position(image));
   auto at = to;
   if (at.cluster_id.empty()) at.cluster_id = own.cluster_id;

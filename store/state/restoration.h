@@ -9,10 +9,10 @@
 
 #include <string_view>
 
+#include "core/base/feature_level.h"
 #include "core/model/view.h"
 #include "store/sqlite_scratch.h"
 #include "store/state/books.h"
-#include "core/base/feature_level.h"
 
 namespace store::state {
 
@@ -36,6 +36,7 @@ bool is_fault_of_image(const core::Error& error);
 
 // Moves the state in `image` to the log position `at`, where it replaces `replaced`. If `at` has no cluster
 // id, the image keeps its own.
-core::Status move_to(Connection& image, const Position& at, const model::StateView& replaced, const std::string& restore);
+core::Status move_to(Connection& image, const Position& at, const model::StateView& replaced,
+                     const std::string& restore);
 
 }  // namespace store::state

@@ -65,8 +65,8 @@ async function open(state, [id, namespace]) {
 async function parsed({text, variables, stored}) {
   const given = isJson(text) ?
       JSON.parse(text) :
-      await change('PUT', '/v1/jobs/parse?namespace=*',
-                   {JobHCL: text, Variables: variables, Canonicalize: true});
+      await change(
+          'PUT', '/v1/jobs/parse?namespace=*', {JobHCL: text, Variables: variables, Canonicalize: true});
   const job = given.Job || given;
   if (!job.ID) throw new Error('The job has no ID.');
   // A file that names no namespace was run in the one that a flag named.
