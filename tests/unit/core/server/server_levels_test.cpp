@@ -27,8 +27,9 @@ ServerLevels with_third(FeatureLevel level) {
 }
 
 model::Event registration(const std::string& type) {
-  return model::JobRegistered{.job = test::JobBuilder("web").type(type).group("api", 1).task("t").build(),
-                              .evals = {}};
+  model::JobRegistered event;
+  event.job = test::JobBuilder("web").type(type).group("api", 1).task("t").build();
+  return event;
 }
 
 const model::RecordsChanged kOfLevel3{{}, {model::level_record(kLevel3)}, {}};

@@ -213,7 +213,9 @@ TEST_CASE("a restore begins an epoch, in which everything is newer than what cam
   old.scene.done(kCluster);
   auto periodic = test::JobBuilder("nightly").type("batch").group("g", 1).build();
   periodic.periodic.emplace().spec = "@daily";
-  old.scene.done(JobRegistered{.job = periodic, .evals = {}});
+  JobRegistered registered;
+  registered.job = periodic;
+  old.scene.done(registered);
   const auto saved = save(old);
 
   test::TempDir directory;
