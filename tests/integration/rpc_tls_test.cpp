@@ -105,7 +105,12 @@ TEST_CASE("with certificates, only a server can have another one removed", "[int
                  std::chrono::seconds(60));
   };
   REQUIRE(await([&] { return in_raft(first.agent, second.agent) && in_raft(first.agent, third.agent); }));
-  REQUIRE(await([&] { return second.agent.get("/v1/operator/autopilot/health").status == 200; }));
+  // Servers are promoted one by one. While only the first and the third vote, neither can be spared.
+  const auto all_vote = [&] {
+    const auto answer = first.agent.get("/v1/operator/raft/configuration");
+    return answer.status == 200 && answer.body.find("\"Voter\":false") == std::string::npos;
+  };
+  REQUIRE(await(all_vote, std::chrono::seconds(60)));
   REQUIRE(sees(stranger.agent, "alive"));
   third.agent.signal(SIGKILL);
   third.agent.wait();
