@@ -104,7 +104,7 @@ TEST_CASE("rebalancing moves a service, and what was blocked runs in its place",
   CHECK(two.where("small") == "b\n");
   CHECK(two.server.cli({"system", "rebalance", "-apply"}).code == 0);
   CHECK(await([&] { return two.where("big") == "b\n"; }));
-  CHECK(two.where("small") == "a\n");
+  CHECK(await([&] { return two.where("small") == "a\n"; }));
 }
 
 TEST_CASE("a server that is configured to rebalance makes room by itself", "[rebalance]") {
