@@ -34,9 +34,14 @@ std::string StoppingUse::refusal(const Step& step) {
   // A node may be over its capacity while an allocation waits for those that it has preempted. A plan that
   // does not add to that is accepted.
   const auto most = model::larger(occupied(), model::capacity(node_));
-  add(step);
+  // The room of what a plan in flight preempts is given away already, also if this plan names it again.
+  std::vector<AllocId> victims;
   for (const auto* placement : step.placements)
-    for (const auto& id : placement->preempted) members_.erase(id);
+    for (const auto& id : placement->preempted)
+      if (const auto it = members_.find(id); it != members_.end() && it->second.occupant.slot.evicted.empty())
+        victims.push_back(id);
+  add(step);
+  for (const auto& id : victims) members_.erase(id);
   for (const auto* placement : step.placements) {
     if (step.gone.contains(placement->id)) continue;  // updated in place: it keeps what it has
     if (auto why = collision(members_.at(placement->id)); !why.empty()) return why;

@@ -343,6 +343,27 @@ TEST_CASE("one host port is given once", "[leader][plan]") {
   CHECK(check.check(replacing, state).whole);
 }
 
+TEST_CASE("the room of one preempted allocation is not given to two plans", "[leader][plan]") {
+  const auto low = JobBuilder("low").priority(40).task("t", 2000, 100).share();
+  const auto urgent = JobBuilder("urgent").priority(50).task("t", 2000, 100).share();
+  const auto node = NodeBuilder(1).share();
+  const auto victim = of(low, node, 1);
+  auto stopping = *of(low, node, 2);
+  stopping.desired_status = DesiredStatus::stop;
+  MemoryState state;
+  state.put(node).put(low).put(urgent).put(victim).put(std::make_shared<const Allocation>(stopping));
+  const auto preempting = [&](std::uint64_t n) {
+    auto made = plan(urgent, {of(urgent, node, n)});
+    made.placements[0].preempted = {victim->id};
+    return made;
+  };
+  PlanCheck check;
+  CHECK(check.check(preempting(3), state).whole);
+  const auto second = check.check(preempting(4), state);
+  REQUIRE(second.refused.size() == 1);
+  CHECK(second.refused[0].second == "cpu is held by a stopping allocation");
+}
+
 TEST_CASE("a plan may preempt less important allocations, unless they changed meanwhile", "[leader][plan]") {
   const auto low = JobBuilder("low").priority(40).task("t", 4000, 100).share();
   const auto urgent = JobBuilder("urgent").priority(50).task("t", 2000, 100).share();
