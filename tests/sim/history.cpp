@@ -44,8 +44,11 @@ Outcome History::run() {
   world_.run_until(world_.now() + kCalm);
   wait_for_the_slow();
   wait_for_launches();
+  // The checks write what a database lacks behind its server's back, and that server cannot go on.
+  const bool can_go_on = std::ranges::all_of(
+      cluster_.nodes(), [](const auto& node) { return node->alive() && node->stored_all(); });
   check_end();
-  if (world_.broken().empty() && options_.servers >= 3 && world_.rng().chance(400)) {
+  if (world_.broken().empty() && options_.servers >= 3 && world_.rng().chance(400) && can_go_on) {
     ledger_.on_trouble();
     watchers_.trouble();
     isolation_.emplace(world_, cluster_).run();

@@ -120,6 +120,8 @@ class Node {
   void when_awake(std::function<void()> event, const std::string& source = {});
   const core::server::Server& server() const { return *server_; }
   store::state::StateMachine& machine() { return *machine_; }
+  // Whether the database holds all that was applied. REQUIRES: alive().
+  bool stored_all() const { return storing_->stored() == machine_->view()->index(); }
   const test::FaultyDisk& disk() const { return disk_; }
   // Increases with every start and end.
   std::uint64_t life() const { return life_; }
