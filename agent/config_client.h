@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "agent/config_server.h"
-#include "core/model/template.h"
+#include "core/model/job/template.h"
 
 namespace agent::config {
 

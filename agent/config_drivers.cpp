@@ -6,7 +6,7 @@
 
 #include "agent/config_lists.h"
 #include "agent/config_plugin.h"
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 namespace {

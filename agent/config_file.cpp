@@ -18,7 +18,7 @@
 #include "agent/config_notes.h"
 #include "agent/config_read.h"
 #include "core/base/limits.h"
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 namespace {

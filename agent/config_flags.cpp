@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "agent/config_values.h"
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/base/ascii.h"
-#include "core/base/integer.h"
+#include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 
 namespace agent::config {
 namespace {

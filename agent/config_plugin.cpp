@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/config_plugin.h"
 
-#include "core/jobspec/diagnostics.h"
+#include "core/hcl/diagnostics.h"
 
 namespace agent::config {
 

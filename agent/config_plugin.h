@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/config.h"
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 

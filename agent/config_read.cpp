@@ -2,7 +2,7 @@
 #include "agent/config_read.h"
 
 #include "agent/config_later.h"
-#include "core/jobspec/parser.h"
+#include "core/hcl/parser.h"
 
 namespace agent::config {
 

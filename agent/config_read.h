@@ -5,7 +5,7 @@
 #pragma once
 
 #include "agent/config.h"
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 

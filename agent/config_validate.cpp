@@ -13,7 +13,7 @@
 #include "agent/config_schedulers.h"
 #include "agent/log_syslog.h"
 #include "core/base/log.h"
-#include "core/model/held.h"
+#include "core/model/job/held.h"
 #include "net/http/client.h"
 #include "net/http/headers.h"
 #include "net/secure/keys.h"

@@ -5,7 +5,7 @@
 #include <cctype>
 #include <charconv>
 
-#include "core/jobspec/reader.h"
+#include "core/hcl/reader.h"
 
 namespace agent::config {
 

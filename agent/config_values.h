@@ -6,7 +6,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/result.h"
-#include "core/jobspec/value.h"
+#include "core/hcl/value.h"
 
 namespace agent::config {
 

@@ -6,7 +6,7 @@
 #include "agent/client/drivers/docker/options.h"
 #include "agent/client/drivers/option_names.h"
 #include "agent/client/drivers/option_values.h"
-#include "core/jobspec/diagnostics.h"
+#include "core/hcl/diagnostics.h"
 
 namespace agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace agent {
 

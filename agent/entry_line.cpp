@@ -4,7 +4,7 @@
 #include "core/base/fields.h"
 #include "core/base/json.h"
 #include "core/base/time.h"
-#include "core/model/payload.h"
+#include "core/model/log/payload.h"
 
 namespace agent {
 namespace {

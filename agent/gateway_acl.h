@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // What an agent knows about whether its cluster enforces ACLs. It is a fact of the cluster
-// (core/model/acl_enforcement.h), so that an agent whose own configuration lacks `acl` is no way around them.
+// (core/model/access/acl_enforcement.h), so that an agent whose own configuration lacks `acl` is no way
+// around them.
 #pragma once
 
 #include "net/uv/done.h"

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "core/history/happening.h"
-#include "core/server/event_ring.h"
-#include "core/server/query.h"
+#include "core/server/events/event_ring.h"
+#include "core/server/queries/query.h"
 #include "net/uv/done.h"
 
 namespace agent {

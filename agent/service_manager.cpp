@@ -11,7 +11,7 @@
 #include <cstring>
 
 #include "core/base/assert.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "net/uv/pipe.h"
 
 namespace agent {

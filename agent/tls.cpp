@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 
 namespace agent {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "core/base/json.h"
 #include "core/filter/filter.h"
-#include "core/model/alloc.h"
-#include "core/model/node.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/node/node.h"
 #include "store/state/reader.h"
 
 namespace agent {

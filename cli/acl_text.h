@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "cli/call.h"
-#include "core/model/acl.h"
+#include "core/model/access/acl.h"
 
 namespace cli {
 

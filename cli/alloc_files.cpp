@@ -7,8 +7,8 @@
 #include "cli/lookup.h"
 #include "core/base/base64.h"
 #include "core/base/fields.h"
-#include "core/model/advertised.h"
-#include "core/model/node.h"
+#include "core/model/node/advertised.h"
+#include "core/model/node/node.h"
 
 namespace cli {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "cli/api.h"
 #include "cli/call.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace cli {
 

@@ -5,7 +5,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/job_file.h"
-#include "core/model/auth_method.h"
+#include "core/model/access/auth_method.h"
 
 namespace cli {
 namespace {

@@ -4,7 +4,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/job_file.h"
-#include "core/model/acl.h"
+#include "core/model/access/acl.h"
 
 namespace cli {
 namespace {

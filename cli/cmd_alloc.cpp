@@ -9,7 +9,7 @@
 #include "cli/shown_tasks.h"
 #include "cli/usage.h"
 #include "cli/web_page.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace cli {
 namespace {

@@ -4,7 +4,7 @@
 #include "cli/commands.h"
 #include "cli/monitor.h"
 #include "cli/web_page.h"
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 
 namespace cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/job_file.h"
-#include "core/jobspec/layout.h"
+#include "core/hcl/layout.h"
 
 namespace cli {
 namespace {

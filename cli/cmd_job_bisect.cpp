@@ -4,7 +4,7 @@
 
 #include "cli/history_answers.h"
 #include "cli/moment.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/history/bisection.h"
 #include "net/uv/process.h"
 

@@ -3,8 +3,8 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/base/integer.h"
-#include "core/model/job.h"
+#include "core/base/text/integer.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/job_file.h"
 #include "cli/web_page.h"
 #include "core/base/base64.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 namespace {

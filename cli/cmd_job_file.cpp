@@ -10,8 +10,8 @@
 #include "cli/commands.h"
 #include "cli/job_file.h"
 #include "cli/launch_text.h"
-#include "core/model/variable.h"
-#include "core/sched/rule_faults.h"
+#include "core/model/access/variable.h"
+#include "core/sched/rules/rule_faults.h"
 
 namespace cli {
 namespace {

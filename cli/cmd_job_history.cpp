@@ -4,8 +4,8 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/plan_text.h"
-#include "core/model/diff.h"
-#include "core/model/job.h"
+#include "core/api/diff.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 namespace {

@@ -10,7 +10,7 @@
 #include "cli/monitor.h"
 #include "cli/plan_text.h"
 #include "cli/waiting_text.h"
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 
 namespace cli {
 namespace {

@@ -12,8 +12,8 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/base/integer.h"
-#include "core/model/job.h"
+#include "core/base/text/integer.h"
+#include "core/model/job/job.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 

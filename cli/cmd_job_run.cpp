@@ -7,8 +7,8 @@
 #include "cli/job_file.h"
 #include "cli/launch_text.h"
 #include "cli/web_page.h"
-#include "core/base/integer.h"
-#include "core/model/deployment.h"
+#include "core/base/text/integer.h"
+#include "core/model/alloc/deployment.h"
 
 namespace cli {
 namespace {

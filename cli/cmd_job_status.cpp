@@ -10,8 +10,8 @@
 #include "cli/monitor.h"
 #include "cli/waiting_text.h"
 #include "cli/web_page.h"
-#include "core/model/eval.h"
-#include "core/model/job.h"
+#include "core/model/alloc/eval.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 namespace {

@@ -2,9 +2,9 @@
 // Names for versions of a job.
 #include "cli/call.h"
 #include "cli/commands.h"
-#include "core/base/integer.h"
 #include "core/base/json_members.h"
-#include "core/model/job.h"
+#include "core/base/text/integer.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 namespace {

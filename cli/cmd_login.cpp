@@ -11,7 +11,7 @@
 #include "cli/job_file.h"
 #include "cli/oidc_callback.h"
 #include "cli/web_page.h"
-#include "core/model/auth_method.h"
+#include "core/model/access/auth_method.h"
 #include "net/http/target.h"
 #include "net/secure/keys.h"
 

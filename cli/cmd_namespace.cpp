@@ -5,8 +5,8 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/job_file.h"
-#include "core/jobspec/spec.h"
-#include "core/model/pool_settings.h"
+#include "core/hcl/spec.h"
+#include "core/model/settings/pool_settings.h"
 
 namespace cli {
 namespace {

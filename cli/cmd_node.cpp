@@ -6,9 +6,9 @@
 #include "cli/commands.h"
 #include "cli/usage.h"
 #include "cli/web_page.h"
-#include "core/model/alloc.h"
-#include "core/model/cluster_level.h"
-#include "core/model/node.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/node/node.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace cli {
 namespace {

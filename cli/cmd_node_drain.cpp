@@ -3,7 +3,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace cli {
 namespace {

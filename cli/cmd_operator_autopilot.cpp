@@ -7,7 +7,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/server/peer_api.h"
+#include "core/server/cluster/peer_api.h"
 
 namespace cli {
 namespace {

@@ -5,7 +5,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/model/scheduler_config.h"
+#include "core/model/settings/scheduler_config.h"
 
 namespace cli {
 namespace {

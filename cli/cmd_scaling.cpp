@@ -10,7 +10,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/model/job_records.h"
+#include "core/model/job/job_records.h"
 
 namespace cli {
 namespace {

@@ -6,8 +6,8 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/web_page.h"
-#include "core/model/cluster_level.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace cli {
 namespace {

@@ -3,8 +3,8 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/model/check.h"
-#include "core/model/registration.h"
+#include "core/model/alloc/check.h"
+#include "core/model/alloc/registration.h"
 
 namespace cli {
 namespace {

@@ -8,8 +8,8 @@
 #include "cli/commands.h"
 #include "cli/job_file.h"
 #include "cli/monitor.h"
-#include "core/base/integer.h"
-#include "core/server/simulation.h"
+#include "core/base/text/integer.h"
+#include "core/server/queries/simulation.h"
 
 namespace cli {
 namespace {

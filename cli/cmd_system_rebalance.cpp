@@ -3,7 +3,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
-#include "core/server/rebalancing.h"
+#include "core/server/queries/rebalancing.h"
 
 namespace cli {
 namespace {

@@ -5,7 +5,7 @@
 #include "cli/job_file.h"
 #include "cli/variable_file.h"
 #include "cli/web_page.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/template/template.h"
 
 namespace cli {

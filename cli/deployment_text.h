@@ -6,7 +6,7 @@
 
 #include "cli/api.h"
 #include "cli/call.h"
-#include "core/model/deployment.h"
+#include "core/model/alloc/deployment.h"
 
 namespace cli {
 

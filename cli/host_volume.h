@@ -9,7 +9,7 @@
 
 #include "cli/alloc_stub.h"
 #include "cli/call.h"
-#include "core/model/made_volume.h"
+#include "core/model/volume/made_volume.h"
 
 namespace cli {
 

@@ -11,9 +11,9 @@
 #include "cli/call.h"
 #include "cli/job_folder.h"
 #include "core/base/limits.h"
+#include "core/hcl/parser.h"
 #include "core/jobspec/decode.h"
-#include "core/jobspec/parser.h"
-#include "core/model/warnings.h"
+#include "core/model/validation/warnings.h"
 #include "core/template/template.h"
 #include "net/secure/keys.h"
 

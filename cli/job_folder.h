@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "core/jobspec/evaluate.h"
+#include "core/hcl/evaluate.h"
 
 namespace cli {
 

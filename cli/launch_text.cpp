@@ -2,7 +2,7 @@
 #include "cli/launch_text.h"
 
 #include "cli/output.h"
-#include "core/model/children.h"
+#include "core/model/job/children.h"
 
 namespace cli {
 namespace {

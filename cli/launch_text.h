@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 

@@ -5,7 +5,7 @@
 #include <ctime>
 #include <optional>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace cli {
 namespace {

@@ -7,8 +7,8 @@
 #include "cli/alloc_stub.h"
 #include "cli/deployment_text.h"
 #include "cli/waiting_text.h"
+#include "core/api/v0/failed_placement.h"
 #include "core/base/fields.h"
-#include "core/model/failed_placement.h"
 
 namespace cli {
 namespace {

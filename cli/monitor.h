@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/api.h"
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 
 namespace cli {
 

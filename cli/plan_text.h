@@ -4,7 +4,7 @@
 #pragma once
 
 #include "cli/colour.h"
-#include "core/model/diff.h"
+#include "core/api/diff.h"
 
 namespace cli {
 

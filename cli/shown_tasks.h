@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace cli {
 

@@ -8,7 +8,7 @@
 
 #include "cli/api.h"
 #include "cli/command.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace cli {
 

@@ -5,8 +5,8 @@
 
 #include "cli/job_file.h"
 #include "core/base/json_text.h"
-#include "core/jobspec/parser.h"
-#include "core/jobspec/reader.h"
+#include "core/hcl/parser.h"
+#include "core/hcl/reader.h"
 
 namespace cli {
 namespace {

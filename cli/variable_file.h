@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/model/variable.h"
+#include "core/model/access/variable.h"
 
 namespace cli {
 

@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "core/hcl/spec.h"
 #include "core/jobspec/decode_parts.h"
-#include "core/jobspec/spec.h"
 
 namespace cli {
 namespace {

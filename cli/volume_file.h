@@ -6,8 +6,8 @@
 #include <string>
 #include <variant>
 
-#include "core/model/csi.h"
-#include "core/model/made_volume.h"
+#include "core/model/job/csi.h"
+#include "core/model/volume/made_volume.h"
 
 namespace cli {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/waiting_text.h"
 
-#include "core/model/after.h"
+#include "core/model/job/after.h"
 
 namespace cli {
 namespace {

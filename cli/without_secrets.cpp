@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/json.h"
-#include "core/base/url_login.h"
+#include "core/base/text/url_login.h"
 #include "core/client/host_env.h"
 
 namespace cli {

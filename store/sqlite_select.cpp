@@ -9,9 +9,9 @@
 #include <memory>
 #include <vector>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/json.h"
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 
 namespace store {
 namespace {

@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "agent/addresses/choose.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::addresses {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "agent/addresses/special.h"
-#include "core/base/ascii.h"
-#include "core/base/integer.h"
-#include "core/sched/regex.h"
+#include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
+#include "core/sched/rules/regex.h"
 
 namespace agent::addresses {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::addresses {
 namespace {

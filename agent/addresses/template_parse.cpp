@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "agent/addresses/template_tree.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::addresses {
 namespace {

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 #include "net/uv/done.h"
 
 namespace agent::client {

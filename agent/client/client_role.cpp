@@ -30,10 +30,10 @@
 #include "agent/client/volumes.h"
 #include "agent/config_keys.h"
 #include "agent/discovery/consul_options.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/base/version.h"
-#include "core/model/advertised.h"
-#include "core/server/methods.h"
+#include "core/model/node/advertised.h"
+#include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "store/when_free.h"
 

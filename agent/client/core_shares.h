@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace agent::client {
 

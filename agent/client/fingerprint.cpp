@@ -5,7 +5,7 @@
 
 #include "agent/client/fingerprint_chosen.h"
 #include "core/base/version.h"
-#include "core/model/cluster_level.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace agent::client {
 

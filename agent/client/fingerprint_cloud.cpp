@@ -8,7 +8,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 #include "net/http/client.h"
 
 namespace agent::client {

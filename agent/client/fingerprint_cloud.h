@@ -7,7 +7,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "agent/discovery/consul_messages.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

@@ -11,7 +11,7 @@
 #include "agent/client/executor/posix.h"
 #include "agent/client/fingerprint.h"
 #include "agent/client/networks/program.h"
-#include "core/base/ascii.h"
+#include "core/base/text/ascii.h"
 
 namespace agent::client {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "agent/client/fingerprint.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 #include "net/uv/interfaces.h"
 
 namespace agent::client {

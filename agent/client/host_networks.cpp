@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "agent/addresses/template.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/config_client.h"
-#include "core/model/host_networks.h"
+#include "core/model/node/host_networks.h"
 #include "net/uv/interfaces.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"

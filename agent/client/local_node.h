@@ -13,8 +13,8 @@
 #include "agent/client/drivers/driver.h"
 #include "agent/client/node_meta.h"
 #include "core/client/io.h"
-#include "core/model/alloc.h"
-#include "core/model/check.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/alloc/check.h"
 #include "net/uv/done.h"
 
 namespace agent::client {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/http/target.h"
 
 namespace agent::client {

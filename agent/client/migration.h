@@ -14,7 +14,7 @@
 #include "agent/client/alloc_data.h"
 #include "agent/client/server_link.h"
 #include "core/base/log.h"
-#include "core/server/data_source.h"
+#include "core/server/rpc/data_source.h"
 #include "net/http/client.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"

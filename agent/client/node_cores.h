@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/config_client.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

@@ -8,7 +8,7 @@
 
 #include "core/client/alloc_runner.h"
 #include "core/metrics/registry.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

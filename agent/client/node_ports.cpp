@@ -2,7 +2,7 @@
 #include "agent/client/node_ports.h"
 
 #include "agent/config_lists.h"
-#include "core/model/host_networks.h"
+#include "core/model/node/host_networks.h"
 
 namespace agent::client {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/config_client.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

@@ -8,7 +8,7 @@
 #include "agent/client/executor/posix.h"
 #include "agent/client/host_mounts.h"
 #include "agent/client/paths/remove_tree.h"
-#include "core/base/plain_name.h"
+#include "core/base/text/plain_name.h"
 
 namespace agent::client {
 namespace {

@@ -4,10 +4,10 @@
 #include <map>
 #include <utility>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/model/job_part.h"
+#include "core/model/job/job_part.h"
 
 namespace agent::client {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/model/payload.h"
-#include "core/server/command_wire.h"
-#include "core/server/methods.h"
+#include "core/model/log/payload.h"
+#include "core/server/rpc/command_wire.h"
+#include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 
 namespace agent::client {

@@ -8,11 +8,11 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/version.h"
-#include "core/server/assignment_stream.h"
-#include "core/server/cluster_identity.h"
-#include "core/server/methods.h"
 #include "core/server/retries.h"
-#include "core/server/tunnel_api.h"
+#include "core/server/rpc/assignment_stream.h"
+#include "core/server/rpc/cluster_identity.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/tunnel_api.h"
 #include "net/rpc/answer.h"
 
 namespace agent::client {

@@ -14,7 +14,7 @@
 #include "agent/client/executor/posix.h"
 #include "agent/client/executor/supervisor.h"
 #include "agent/client/executor/wire.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

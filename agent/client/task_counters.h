@@ -8,7 +8,7 @@
 
 #include "core/client/io.h"
 #include "core/metrics/registry.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace agent::client {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "agent/client/executor/posix.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 

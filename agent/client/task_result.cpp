@@ -4,8 +4,8 @@
 #include "agent/client/templates/env_file.h"
 #include "agent/client/templates/place.h"
 #include "core/client/task_events.h"
-#include "core/model/chain.h"
-#include "core/model/job.h"
+#include "core/model/alloc/chain.h"
+#include "core/model/job/job.h"
 
 namespace agent::client {
 namespace {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 // Reads what a task of a dispatched or periodic job passes on to the next job of a chain
-// (core/model/chain.h): the KEY=value lines of <task>/local/result.env.
+// (core/model/alloc/chain.h): the KEY=value lines of <task>/local/result.env.
 #pragma once
 
 #include <optional>
 #include <string>
 
 #include "agent/client/paths/beneath.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace agent::client {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "agent/client/identities/token_file.h"
-#include "core/model/identity.h"
+#include "core/model/job/identity.h"
 
 namespace agent::client {
 namespace {

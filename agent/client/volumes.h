@@ -10,7 +10,7 @@
 #include "agent/client/alloc_volumes.h"
 #include "agent/client/drivers/driver.h"
 #include "agent/config_client.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "agent/discovery/own_places.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 
 namespace agent::discovery {
 namespace {

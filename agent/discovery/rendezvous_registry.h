@@ -12,7 +12,7 @@
 
 #include "agent/discovery/rendezvous_messages.h"
 #include "agent/discovery/source.h"
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 
 namespace agent::discovery {
 

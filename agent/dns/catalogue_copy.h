@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/gateway.h"
-#include "core/model/registration.h"
+#include "core/model/alloc/registration.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"

@@ -13,7 +13,7 @@
 
 #include "agent/dns/catalogue_copy.h"
 #include "agent/gateway.h"
-#include "core/model/registration.h"
+#include "core/model/alloc/registration.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 

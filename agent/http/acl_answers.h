@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "agent/http/routes.h"
-#include "core/model/acl.h"
-#include "core/model/auth_method.h"
+#include "core/model/access/acl.h"
+#include "core/model/access/auth_method.h"
 
 namespace agent::http {
 

@@ -6,7 +6,7 @@
 #include "agent/http/acl_answers.h"
 #include "agent/http/request_body.h"
 #include "core/filter/members.h"
-#include "core/model/auth_method.h"
+#include "core/model/access/auth_method.h"
 #include "net/secure/keys.h"
 #include "net/tls/context.h"
 #include "net/tls/public_key.h"

@@ -8,7 +8,7 @@
 #include "agent/http/request_body.h"
 #include "agent/sign_in/sign_in.h"
 #include "core/acl/sign_in.h"
-#include "core/model/variable.h"
+#include "core/model/access/variable.h"
 
 namespace agent::http {
 namespace {

@@ -5,7 +5,7 @@
 #include "agent/http/acl_answers.h"
 #include "agent/http/request_body.h"
 #include "core/acl/policy.h"
-#include "core/model/cluster_level.h"
+#include "core/model/settings/cluster_level.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

@@ -3,7 +3,7 @@
 // Servers get only its digest.
 #include "agent/http/acl_answers.h"
 #include "agent/http/request_body.h"
-#include "core/model/acl_enforcement.h"
+#include "core/model/access/acl_enforcement.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

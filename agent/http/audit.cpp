@@ -6,9 +6,9 @@
 
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "core/base/integer.h"
 #include "core/base/json_members.h"
-#include "core/base/utf8.h"
+#include "core/base/text/integer.h"
+#include "core/base/text/utf8.h"
 
 namespace agent::http {
 namespace {

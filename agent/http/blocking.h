@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 #include "net/http/responder.h"
 
 namespace agent::http {

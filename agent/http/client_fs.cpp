@@ -8,7 +8,7 @@
 #include "agent/http/file_stream.h"
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/base/time.h"
 
 namespace agent::http {

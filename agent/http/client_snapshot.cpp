@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "agent/client/alloc_data.h"
-#include "core/base/integer.h"
-#include "core/server/data_source.h"
+#include "core/base/text/integer.h"
+#include "core/server/rpc/data_source.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "agent/http/streams.h"
-#include "core/base/integer.h"
-#include "core/model/csi.h"
-#include "core/model/variable.h"
+#include "core/base/text/integer.h"
+#include "core/model/access/variable.h"
+#include "core/model/job/csi.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

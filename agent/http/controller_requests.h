@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Requests to the controllers of storage plugins (core/server/csi_api.h), and the secrets that go with them.
-// Secrets are stored as an encrypted variable, never with the volume or the request.
+// Requests to the controllers of storage plugins (core/server/commands/csi_api.h), and the secrets that go
+// with them. Secrets are stored as an encrypted variable, never with the volume or the request.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,7 @@
 #include <string>
 
 #include "agent/http/api.h"
-#include "core/server/csi_work.h"
+#include "core/server/commands/csi_work.h"
 
 namespace agent::http {
 

@@ -7,7 +7,7 @@
 
 #include "agent/gateway_history.h"
 #include "agent/http/routes.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::http {
 namespace {

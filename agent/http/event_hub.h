@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/event/stream: sends the servers' writes to clients that listen. All streams read from one ring
-// (core/server/event_ring.h) and are served together. The more streams there are, the longer events are
-// gathered before each pass. A stream that begins before the ring first catches up from the log.
+// (core/server/events/event_ring.h) and are served together. The more streams there are, the longer events
+// are gathered before each pass. A stream that begins before the ring first catches up from the log.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/http/api.h"
-#include "core/server/event_ring.h"
+#include "core/server/events/event_ring.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 

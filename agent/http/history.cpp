@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/gateway_history.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::http {
 namespace {

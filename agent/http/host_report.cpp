@@ -16,7 +16,7 @@
 #include "agent/addresses/host.h"
 #include "agent/client/host_use.h"
 #include "core/base/fields.h"
-#include "core/base/url_login.h"
+#include "core/base/text/url_login.h"
 
 namespace agent::http {
 namespace {

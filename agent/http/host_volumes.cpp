@@ -6,8 +6,8 @@
 
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "core/model/made_volume.h"
-#include "core/server/host_volume_answers.h"
+#include "core/model/volume/made_volume.h"
+#include "core/server/queries/host_volume_answers.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

@@ -11,7 +11,7 @@
 #include "agent/http/job_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/filter/filter.h"
 
 namespace agent::http {

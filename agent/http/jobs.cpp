@@ -6,12 +6,12 @@
 #include "agent/http/job_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/base/integer.h"
-#include "core/model/job.h"
-#include "core/model/later.h"
-#include "core/model/warnings.h"
-#include "core/sched/rule_faults.h"
-#include "core/server/dry_run.h"
+#include "core/base/text/integer.h"
+#include "core/model/job/job.h"
+#include "core/model/job/later.h"
+#include "core/model/validation/warnings.h"
+#include "core/sched/rules/rule_faults.h"
+#include "core/server/queries/dry_run.h"
 
 namespace agent::http {
 namespace {

@@ -2,8 +2,8 @@
 // Namespaces and node pools.
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/model/name_space.h"
-#include "core/model/node_pool.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/settings/node_pool.h"
 
 namespace agent::http {
 namespace {

@@ -5,7 +5,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/json_members.h"
-#include "core/model/identity.h"
+#include "core/model/job/identity.h"
 
 namespace agent::http {
 namespace {

@@ -3,7 +3,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
-#include "core/model/last_drain.h"
+#include "core/model/node/last_drain.h"
 
 namespace agent::http {
 namespace {

@@ -7,9 +7,9 @@
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/base/fields.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/base/time.h"
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 #include "net/uv/timer.h"
 
 namespace agent::http {

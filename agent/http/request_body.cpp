@@ -5,7 +5,7 @@
 #include <array>
 
 #include "core/base/assert.h"
-#include "core/jobspec/diagnostics.h"
+#include "core/hcl/diagnostics.h"
 #include "net/http/headers.h"
 
 namespace agent::http {

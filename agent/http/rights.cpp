@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "agent/http/event_hub.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace agent::http {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "core/acl/identity.h"
-#include "core/model/variable.h"
+#include "core/model/access/variable.h"
 
 namespace core::model {
 struct Job;

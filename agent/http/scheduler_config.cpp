@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/operator/scheduler/configuration.
-#include "core/model/scheduler_config.h"
+#include "core/model/settings/scheduler_config.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 

@@ -8,13 +8,13 @@
 #include "agent/http/streams.h"
 #include "core/acl/policy.h"
 #include "core/base/limits.h"
-#include "core/base/utf8.h"
-#include "core/model/acl.h"
-#include "core/model/children.h"
-#include "core/model/later.h"
-#include "core/model/warnings.h"
-#include "core/sched/rule_faults.h"
-#include "core/server/simulation.h"
+#include "core/base/text/utf8.h"
+#include "core/model/access/acl.h"
+#include "core/model/job/children.h"
+#include "core/model/job/later.h"
+#include "core/model/validation/warnings.h"
+#include "core/sched/rules/rule_faults.h"
+#include "core/server/queries/simulation.h"
 
 namespace agent::http {
 namespace {

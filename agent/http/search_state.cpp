@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// Queries that are answered from the state in memory (core/server/view_answers.h): /v1/search/fuzzy,
+// Queries that are answered from the state in memory (core/server/queries/view_answers.h): /v1/search/fuzzy,
 // /v1/jobs/statuses and /v1/scaling.
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
-#include "core/server/view_answers.h"
+#include "core/server/queries/view_answers.h"
 
 namespace agent::http {
 namespace {

@@ -3,8 +3,8 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
-#include "core/base/integer.h"
-#include "core/model/auth_method.h"
+#include "core/base/text/integer.h"
+#include "core/model/access/auth_method.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

@@ -4,9 +4,9 @@
 
 #include "agent/http/computations.h"
 #include "agent/http/streams.h"
-#include "core/base/integer.h"
+#include "core/api/diff.h"
 #include "core/base/limits.h"
-#include "core/model/diff.h"
+#include "core/base/text/integer.h"
 
 namespace agent::http {
 namespace {

@@ -8,11 +8,11 @@
 #include "agent/http/controller_requests.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "core/base/integer.h"
-#include "core/model/csi_rules.h"
-#include "core/model/variable.h"
-#include "core/server/csi_work.h"
-#include "core/server/view_answers.h"
+#include "core/base/text/integer.h"
+#include "core/model/access/variable.h"
+#include "core/model/volume/csi_rules.h"
+#include "core/server/commands/csi_work.h"
+#include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

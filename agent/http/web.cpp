@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "net/http/zip.h"
 
 // Compressed files, from agent/ui/files.S.

@@ -6,9 +6,9 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "core/base/integer.h"
-#include "core/server/rebalancing.h"
-#include "core/server/simulation.h"
+#include "core/base/text/integer.h"
+#include "core/server/queries/rebalancing.h"
+#include "core/server/queries/simulation.h"
 
 namespace agent::http {
 namespace {

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "core/base/base64.h"
-#include "core/base/digest_stream.h"
+#include "core/base/digests/digest_stream.h"
 #include "core/base/id.h"
 #include "core/base/limits.h"
-#include "core/model/cluster_level.h"
-#include "core/model/epochs.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
 #include "store/snapshot/snapshots.h"
 #include "store/state/image.h"
 #include "store/state/reader.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/model/csi_rules.h"
-#include "core/server/csi_work.h"
+#include "core/model/volume/csi_rules.h"
+#include "core/server/commands/csi_work.h"
 
 namespace agent::server {
 namespace {

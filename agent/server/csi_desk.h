@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Serves the RPCs by which clients claim CSI volumes and fetch the work of controller plugins
-// (core/server/csi_api.h). Decrypts the volumes' secrets and adds them to the answers.
+// (core/server/commands/csi_api.h). Decrypts the volumes' secrets and adds them to the answers.
 #pragma once
 
 #include <memory>
@@ -10,7 +10,7 @@
 #include "agent/server/forwarder.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
-#include "core/server/csi_api.h"
+#include "core/server/commands/csi_api.h"
 #include "net/uv/lifetime.h"
 
 namespace agent::server {

@@ -6,9 +6,9 @@
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/model/payload.h"
-#include "core/server/command_wire.h"
-#include "core/server/methods.h"
+#include "core/model/log/payload.h"
+#include "core/server/rpc/command_wire.h"
+#include "core/server/rpc/methods.h"
 #include "net/rpc/answer.h"
 
 namespace agent::server {

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/model/epochs.h"
+#include "core/model/settings/epochs.h"
 
 namespace agent::server {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "core/server/methods.h"
-#include "core/server/tunnel_api.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/tunnel_api.h"
 
 namespace agent::server {
 namespace {

@@ -7,7 +7,7 @@
 #include "agent/config_ports.h"
 #include "core/base/binary.h"
 #include "core/base/limits.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 
 namespace agent::server {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "core/server/methods.h"
-#include "core/server/rpc_rights.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/rpc_rights.h"
 
 namespace agent::server {
 namespace {

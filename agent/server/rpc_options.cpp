@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/version.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/uv/interfaces.h"
 
 namespace agent::server {

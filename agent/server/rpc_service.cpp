@@ -6,12 +6,12 @@
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/model/payload.h"
-#include "core/server/cluster_identity.h"
-#include "core/server/command_wire.h"
-#include "core/server/data_source.h"
-#include "core/server/methods.h"
-#include "core/server/rpc_rights.h"
+#include "core/model/log/payload.h"
+#include "core/server/rpc/cluster_identity.h"
+#include "core/server/rpc/command_wire.h"
+#include "core/server/rpc/data_source.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
 

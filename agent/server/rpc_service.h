@@ -26,9 +26,9 @@
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
-#include "core/server/alloc_packer.h"
-#include "core/server/assignment_stream.h"
-#include "core/server/identity_claims.h"
+#include "core/server/rpc/alloc_packer.h"
+#include "core/server/rpc/assignment_stream.h"
+#include "core/server/rpc/identity_claims.h"
 
 namespace agent::server {
 
@@ -36,7 +36,7 @@ class RpcService {
  public:
   using Done = net::uv::Done<core::Bytes>;
 
-  // All outlive this. While `acl` is enforced, core/server/rpc_rights.h says who is served.
+  // All outlive this. While `acl` is enforced, core/server/rpc/rpc_rights.h says who is served.
   RpcService(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder, Queries& queries,
              Identities& identities, const ClusterAcl& acl, Secrets& secrets, VaultTokens& vault,
              core::server::IdentitySettings tokens)
@@ -53,8 +53,8 @@ class RpcService {
 
   // Counts a new connection.
   void connected() { driver_.meters().rpc_connections.add(); }
-  // `method` is a number of core/server/methods.h. Errc::unsupported if it is unknown, invalid if the body
-  // does not decode. `cancellation` ends a blocking query early.
+  // `method` is a number of core/server/rpc/methods.h. Errc::unsupported if it is unknown, invalid if the
+  // body does not decode. `cancellation` ends a blocking query early.
   void call(std::uint16_t method, core::ByteView body,
             std::shared_ptr<core::server::Cancellation> cancellation, Done done);
 

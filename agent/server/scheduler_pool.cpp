@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 #include "core/server/worker.h"
 
 namespace agent::server {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/config.h"
-#include "core/server/identity_claims.h"
+#include "core/server/rpc/identity_claims.h"
 #include "core/server/server.h"
 
 namespace agent::server {

@@ -12,7 +12,7 @@
 #include "agent/server/rpc_options.h"
 #include "agent/server/server_options.h"
 #include "core/base/limits.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
 #include "store/state/image.h"

@@ -38,7 +38,7 @@
 #include "agent/server/rpc_options.h"
 #include "agent/server/rpc_service.h"
 #include "agent/server/server_driver.h"
-#include "core/server/key_admission.h"
+#include "core/server/cluster/key_admission.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 #include "store/env_posix.h"

@@ -8,8 +8,8 @@
 #include "agent/server/raft_wire.h"
 #include "agent/server/server_driver.h"
 #include "core/base/fields.h"
-#include "core/server/methods.h"
-#include "core/server/passing_on.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/passing_on.h"
 #include "net/rpc/client_pool.h"
 
 namespace agent::server {

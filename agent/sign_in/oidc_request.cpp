@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
-#include "core/base/digest.h"
-#include "core/base/integer.h"
+#include "core/base/digests/digest.h"
+#include "core/base/text/integer.h"
 #include "net/http/target.h"
 #include "net/secure/at_rest.h"
 #include "net/secure/jwt.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/auth_method.h"
+#include "core/model/access/auth_method.h"
 #include "net/tls/public_key.h"
 
 namespace agent::sign_in {

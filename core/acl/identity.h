@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/acl/rights.h"
-#include "core/model/acl.h"
+#include "core/model/access/acl.h"
 #include "core/model/view.h"
 
 namespace core::acl {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/jobspec/spec.h"
+#include "core/hcl/spec.h"
 
 namespace core::acl {
 namespace {

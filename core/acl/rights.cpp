@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/model/auth_method.h"
-#include "core/model/variable.h"
-#include "core/sched/text.h"
+#include "core/model/access/auth_method.h"
+#include "core/model/access/variable.h"
+#include "core/sched/rules/text.h"
 
 namespace core::acl {
 namespace {

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/acl/policy.h"
-#include "core/model/workload.h"
+#include "core/model/access/workload.h"
 
 namespace core::acl {
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/filter/filter.h"
 
 namespace core::acl {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/auth_method.h"
+#include "core/model/access/auth_method.h"
 
 namespace core::acl {
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <cstring>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 
 namespace core::json {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <cstdio>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 
 namespace core {
 namespace {

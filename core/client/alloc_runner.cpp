@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/client/task_events.h"
 
 namespace core::client {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/base/limits.h"
 
 namespace core::client {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/assert.h"
-#include "core/model/absence.h"
+#include "core/model/alloc/absence.h"
 
 namespace core::client {
 namespace {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/base/log.h"
 #include "core/base/rng.h"
 #include "core/client/alloc_runner.h"

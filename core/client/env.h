@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/model/alloc.h"
-#include "core/model/node.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/node/node.h"
 
 namespace core::client {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace core::client {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "core/base/url_login.h"
+#include "core/base/text/url_login.h"
 
 namespace core::client {
 namespace {

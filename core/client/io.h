@@ -20,9 +20,9 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "core/client/records.h"
-#include "core/model/alloc.h"
-#include "core/model/event.h"
-#include "core/model/predecessors.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/cluster/predecessors.h"
+#include "core/model/log/event.h"
 
 namespace core::client {
 

@@ -2,7 +2,7 @@
 // A task's part in its group: what it runs before, beside or after.
 #pragma once
 
-#include "core/model/task.h"
+#include "core/model/job/task.h"
 
 namespace core::client {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace core::client {
 

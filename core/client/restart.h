@@ -8,7 +8,7 @@
 
 #include "core/base/rng.h"
 #include "core/client/io.h"
-#include "core/model/task.h"
+#include "core/model/job/task.h"
 
 namespace core::client {
 

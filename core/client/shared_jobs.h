@@ -8,7 +8,7 @@
 #include <string>
 #include <tuple>
 
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace core::client {
 

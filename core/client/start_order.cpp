@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "core/model/stopping.h"
+#include "core/model/cluster/stopping.h"
 
 namespace core::client {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <string>
 
-#include "core/base/ascii.h"
-#include "core/base/integer.h"
+#include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 
 namespace core::cron {
 namespace {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/dns/message.h"
-#include "core/model/registration.h"
+#include "core/model/alloc/registration.h"
 
 namespace core::dns {
 

@@ -13,7 +13,7 @@
 #include <variant>
 
 #include "core/base/fields.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace core::filter {
 
@@ -74,11 +74,11 @@ concept Pointer = requires(const T& t) {
   *t;
 };
 template <class T>
-concept Packed = requires(const T& t) {  // core/model/packed_states.h
+concept Packed = requires(const T& t) {  // core/model/alloc/packed_states.h
   t.unpack();
 };
 template <class T>
-concept Texts = requires(const T& t, std::string_view key) {  // core/model/string_map.h
+concept Texts = requires(const T& t, std::string_view key) {  // core/base/containers/string_map.h
   { t.find(key) } -> std::same_as<std::optional<std::string_view>>;
 };
 template <class T>

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "core/base/result.h"
-#include "core/sched/regex.h"
+#include "core/sched/rules/regex.h"
 
 namespace core::filter {
 

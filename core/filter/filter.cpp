@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/base/text_search.h"
+#include "core/base/text/text_search.h"
 #include "core/filter/budget.h"
 #include "core/filter/expression.h"
 #include "core/filter/text.h"

@@ -6,7 +6,7 @@
 
 #include "core/base/assert.h"
 #include "core/base/binary.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 
 namespace core::gossip {
 namespace {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/gossip/rejoin.h"
 
-#include "core/base/integer.h"
 #include "core/base/limits.h"
+#include "core/base/text/integer.h"
 
 namespace core::gossip {
 namespace {

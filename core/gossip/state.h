@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/gossip/awareness.h"
 #include "core/gossip/broadcasts.h"
 #include "core/gossip/events.h"

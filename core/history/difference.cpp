@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "core/model/diff.h"
+#include "core/api/diff.h"
 
 namespace core::history {
 namespace {

@@ -13,7 +13,7 @@
 #include "core/base/ordinal.h"
 #include "core/base/result.h"
 #include "core/base/time.h"
-#include "core/model/origin.h"
+#include "core/model/log/origin.h"
 
 namespace core::history {
 

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/history/difference.h"
-#include "core/model/payload.h"
+#include "core/model/log/payload.h"
 
 namespace core::history {
 namespace {

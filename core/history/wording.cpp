@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/base/ascii.h"
+#include "core/base/text/ascii.h"
 
 namespace core::history {
 namespace {

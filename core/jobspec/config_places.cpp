@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "core/jobspec/ast.h"
+#include "core/hcl/ast.h"
 
 namespace core::jobspec {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/jobspec/diagnostics.h"
+#include "core/hcl/diagnostics.h"
 
 namespace core::jobspec {
 

@@ -3,10 +3,10 @@
 
 #include <set>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
+#include "core/hcl/parser.h"
 #include "core/jobspec/decode_parts.h"
-#include "core/jobspec/parser.h"
-#include "core/model/later.h"
+#include "core/model/job/later.h"
 
 namespace core::jobspec {
 

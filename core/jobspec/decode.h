@@ -6,9 +6,9 @@
 // Every error is "file:line,col-col: summary; detail" with the source line under it.
 #pragma once
 
+#include "core/hcl/variables.h"
 #include "core/jobspec/config_places.h"
-#include "core/jobspec/variables.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace core::jobspec {
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// Keys of Nomad's job files that model::Job does not have. The table in core/model/later.h says which are
+// Keys of Nomad's job files that model::Job does not have. The table in core/model/job/later.h says which are
 // refused and which only cause a warning, so that they are not reported as spelling mistakes.
 #include "core/jobspec/decode_parts.h"
-#include "core/model/later.h"
+#include "core/model/job/later.h"
 
 namespace core::jobspec {
 namespace {

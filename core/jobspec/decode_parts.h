@@ -3,9 +3,9 @@
 // in the API's names.
 #pragma once
 
+#include "core/hcl/reader.h"
 #include "core/jobspec/config_places.h"
-#include "core/jobspec/reader.h"
-#include "core/model/usual_update.h"
+#include "core/model/job/usual_update.h"
 
 namespace core::jobspec {
 
@@ -85,8 +85,8 @@ GroupPlaces read_group(BodyReader& in, std::string_view name, const Inherited& i
 // Makes a group for a task that is directly in the job.
 model::TaskGroup group_of(model::Task task, const Inherited& inherited);
 ConfigPlaces read_job(BodyReader& in, std::string_view name, model::Job& out);
-// Reports the keys that this release does not support, by core/model/later.h; `owner` is the block's name in
-// that table. Call it after reading all other keys of the block.
+// Reports the keys that this release does not support, by core/model/job/later.h; `owner` is the block's name
+// in that table. Call it after reading all other keys of the block.
 void read_later(BodyReader& in, std::string_view owner);
 
 }  // namespace core::jobspec

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
-#include "core/model/after.h"
+#include "core/model/job/after.h"
 
 namespace core::leader {
 namespace {

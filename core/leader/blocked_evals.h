@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 
 namespace core::leader {
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/csi_rules.h"
+#include "core/model/volume/csi_rules.h"
 
 namespace core::leader {
 namespace {

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/model/deployed.h"
-#include "core/model/stopping.h"
-#include "core/sched/reschedule.h"
+#include "core/model/alloc/deployed.h"
+#include "core/model/cluster/stopping.h"
+#include "core/sched/reconcile/reschedule.h"
 
 namespace core::leader {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/migration.h"
+#include "core/model/alloc/migration.h"
 
 namespace core::leader {
 namespace {

@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/base/rng.h"
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 
 namespace core::leader {
 

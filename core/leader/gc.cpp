@@ -2,7 +2,7 @@
 #include "core/leader/gc.h"
 
 #include "core/base/limits.h"
-#include "core/model/stopping.h"
+#include "core/model/cluster/stopping.h"
 
 #include <algorithm>
 #include <set>

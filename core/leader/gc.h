@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/base/limits.h"
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 #include "core/model/view.h"
 
 namespace core::leader {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/base/id.h"
 #include "core/base/rng.h"
 

@@ -9,8 +9,8 @@
 #include <set>
 #include <vector>
 
-#include "core/base/deadlines.h"
-#include "core/model/change.h"
+#include "core/base/containers/deadlines.h"
+#include "core/model/log/change.h"
 #include "core/model/view.h"
 
 namespace core::leader {

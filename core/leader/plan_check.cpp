@@ -8,10 +8,10 @@
 #include "core/base/assert.h"
 #include "core/leader/stopping_use.h"
 #include "core/leader/volume_use.h"
-#include "core/sched/changes.h"
-#include "core/sched/holds.h"
-#include "core/sched/ports.h"
-#include "core/sched/preempt.h"
+#include "core/sched/fleet/holds.h"
+#include "core/sched/fleet/ports.h"
+#include "core/sched/rank/preempt.h"
+#include "core/sched/reconcile/changes.h"
 
 namespace core::leader {
 namespace {

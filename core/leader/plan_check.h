@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/model/plan.h"
+#include "core/model/alloc/plan.h"
 #include "core/model/view.h"
 
 namespace core::leader {

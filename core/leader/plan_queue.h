@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/plan.h"
+#include "core/model/alloc/plan.h"
 
 namespace core::leader {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "core/model/plan.h"
-#include "core/model/stopping.h"
+#include "core/model/alloc/plan.h"
+#include "core/model/cluster/stopping.h"
 #include "core/model/view.h"
 
 namespace core::leader {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/sched/changes.h"
+#include "core/sched/reconcile/changes.h"
 
 namespace core::leader {
 namespace {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <vector>
 
-#include "core/base/deadlines.h"
-#include "core/model/change.h"
-#include "core/model/event.h"
+#include "core/base/containers/deadlines.h"
+#include "core/model/log/change.h"
+#include "core/model/log/event.h"
 #include "core/model/view.h"
 
 namespace core::leader {

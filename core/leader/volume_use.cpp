@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/made_volume.h"
+#include "core/model/volume/made_volume.h"
 
 namespace core::leader {
 namespace {

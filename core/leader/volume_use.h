@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/model/job.h"
-#include "core/model/plan.h"
+#include "core/model/alloc/plan.h"
+#include "core/model/job/job.h"
 #include "core/model/view.h"
 
 namespace core::leader {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MPL-2.0
 // What the headers of large structs declare with FIELDS_ELSEWHERE.
-#include "core/model/alloc.h"
-#include "core/model/csi.h"
-#include "core/model/deployment.h"
-#include "core/model/eval.h"
-#include "core/model/job.h"
-#include "core/model/made_volume.h"
-#include "core/model/node.h"
-#include "core/model/plan.h"
-#include "core/model/registration.h"
-#include "core/model/resources.h"
-#include "core/model/task.h"
-#include "core/model/template.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/alloc/deployment.h"
+#include "core/model/alloc/eval.h"
+#include "core/model/alloc/plan.h"
+#include "core/model/alloc/registration.h"
+#include "core/model/job/csi.h"
+#include "core/model/job/job.h"
+#include "core/model/job/resources.h"
+#include "core/model/job/task.h"
+#include "core/model/job/template.h"
+#include "core/model/node/node.h"
+#include "core/model/volume/made_volume.h"
 
 namespace core {
 

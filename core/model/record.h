@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "core/base/base64.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/fields.h"
 
 namespace core::model {
@@ -24,16 +24,17 @@ enum class RecordKind : std::uint8_t {
   acl_token,
   acl_secret,
   acl_bootstrap,
-  csi_volume,  // named "NAMESPACE/ID": csi_rules.h
+  csi_volume,  // named "NAMESPACE/ID": core/model/volume/csi_rules.h
   csi_listing,
   autopilot,
-  scheduler_config,  // one record: scheduler_config.h
-  acl_auth_method,   // auth_method.h
+  scheduler_config,  // one record: core/model/settings/scheduler_config.h
+  acl_auth_method,   // core/model/access/auth_method.h
   acl_binding_rule,
-  scaling_events,     // of one job: job_records.h
-  host_volume,        // made by command, named "NAMESPACE/ID": made_volume.h
+  scaling_events,     // of one job: core/model/job/job_records.h
+  host_volume,        // made by command, named "NAMESPACE/ID": core/model/volume/made_volume.h
   host_volume_claim,  // likewise
-  cluster             // facts about the cluster that only servers write, from kLevel3 on: cluster_level.h
+  cluster             // facts about the cluster that only servers write, from kLevel3 on:
+                      // core/model/settings/cluster_level.h
 };
 constexpr std::array<std::string_view, 17> words(RecordKind) {
   return {"namespace",         "node_pool",       "acl_policy",       "acl_role",       "acl_token",

@@ -7,16 +7,16 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/alloc.h"
-#include "core/model/deployment.h"
-#include "core/model/eval.h"
-#include "core/model/job.h"
-#include "core/model/job_summary.h"
-#include "core/model/node.h"
+#include "core/model/access/variable.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/alloc/deployment.h"
+#include "core/model/alloc/eval.h"
+#include "core/model/alloc/job_summary.h"
+#include "core/model/alloc/registration.h"
+#include "core/model/job/job.h"
+#include "core/model/node/node.h"
 #include "core/model/record.h"
-#include "core/model/registration.h"
 #include "core/model/request.h"
-#include "core/model/variable.h"
 
 namespace core::model {
 
@@ -45,8 +45,8 @@ class StateView {
   virtual std::vector<AllocPtr> allocs_on(const NodeId& node) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const JobKey& job) const = 0;
   virtual std::vector<AllocPtr> allocs_of(const EvalId& eval) const = 0;
-  // The allocations that were told to stop and whose end is not reported yet (stopping.h), on a node and of
-  // a job with this name. The cluster has indexes for both.
+  // The allocations that were told to stop and whose end is not reported yet (core/model/cluster/stopping.h),
+  // on a node and of a job with this name. The cluster has indexes for both.
   virtual std::vector<AllocPtr> stopping_on(const NodeId& node) const;
   virtual std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const;
   virtual std::vector<EvalPtr> evals_of(const JobKey& job) const = 0;

@@ -84,7 +84,7 @@ void count_vote(State& s, const ServerId& from, Output& out) {
 }
 
 // A server that may not stand runs the timer too, while it knows a leader. Raft does not tell a server that
-// it was removed; losing the leader is the only sign, and makes it ask (core/server/forming.h).
+// it was removed; losing the leader is the only sign, and makes it ask (core/server/cluster/forming.h).
 bool needs_timer(const State& s) { return !s.lead && (s.may_stand() || s.leader.has_value()); }
 
 void forget_leader(State& s, Output& out) {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/id.h"
 #include "core/base/ordinal.h"
 #include "core/base/request_id.h"

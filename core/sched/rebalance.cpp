@@ -5,11 +5,11 @@
 #include <map>
 #include <optional>
 
-#include "core/model/migration.h"
-#include "core/model/overlay.h"
-#include "core/sched/feasible.h"
-#include "core/sched/pools.h"
-#include "core/sched/reconcile.h"
+#include "core/model/alloc/migration.h"
+#include "core/model/cluster/overlay.h"
+#include "core/sched/feasible/feasible.h"
+#include "core/sched/rank/pools.h"
+#include "core/sched/reconcile/reconcile.h"
 
 namespace core::sched {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "core/base/rng.h"
 #include "core/model/view.h"
-#include "core/sched/select.h"
+#include "core/sched/rank/select.h"
 
 namespace core::sched {
 

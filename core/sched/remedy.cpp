@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "core/sched/feasible.h"
-#include "core/sched/reconcile.h"
+#include "core/sched/feasible/feasible.h"
+#include "core/sched/reconcile/reconcile.h"
 
 namespace core::sched {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/rng.h"
-#include "core/sched/select.h"
+#include "core/sched/rank/select.h"
 
 namespace core::sched {
 

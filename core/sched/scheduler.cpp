@@ -8,12 +8,12 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
-#include "core/sched/awaited.h"
-#include "core/sched/deploying.h"
-#include "core/sched/follow_up.h"
-#include "core/sched/invariants.h"
-#include "core/sched/reconcile.h"
-#include "core/sched/reschedule.h"
+#include "core/sched/fleet/invariants.h"
+#include "core/sched/reconcile/awaited.h"
+#include "core/sched/reconcile/deploying.h"
+#include "core/sched/reconcile/follow_up.h"
+#include "core/sched/reconcile/reconcile.h"
+#include "core/sched/reconcile/reschedule.h"
 
 namespace core::sched {
 namespace {

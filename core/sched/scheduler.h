@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "core/base/rng.h"
-#include "core/model/eval.h"
-#include "core/model/plan.h"
+#include "core/model/alloc/eval.h"
+#include "core/model/alloc/plan.h"
 #include "core/model/view.h"
-#include "core/sched/select.h"
+#include "core/sched/rank/select.h"
 
 namespace core::sched {
 

@@ -2,8 +2,8 @@
 // A leader's duties: built from the state at election, dropped with leadership, carried out when due.
 #include <algorithm>
 
-#include "core/model/absence.h"
-#include "core/model/cluster_level.h"
+#include "core/model/alloc/absence.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/state.h"
 
 namespace core::server {

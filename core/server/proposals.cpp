@@ -5,8 +5,8 @@
 
 #include "core/base/json_text.h"
 #include "core/base/limits.h"
-#include "core/model/after.h"
-#include "core/model/payload.h"
+#include "core/model/job/after.h"
+#include "core/model/log/payload.h"
 
 namespace core::server {
 namespace {

@@ -3,7 +3,7 @@
 #include <set>
 #include <variant>
 
-#include "core/sched/awaited.h"
+#include "core/sched/reconcile/awaited.h"
 #include "core/server/state.h"
 
 namespace core::server {

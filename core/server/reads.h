@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 #include "core/server/types.h"
 
 namespace core::server {

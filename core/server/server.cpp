@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/server.h"
 
-#include "core/model/cluster_level.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/state.h"
 
 namespace core::server {

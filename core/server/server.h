@@ -12,9 +12,9 @@
 #include "core/base/limits.h"
 #include "core/base/log.h"
 #include "core/base/rng.h"
-#include "core/model/acl.h"
-#include "core/model/job_records.h"
-#include "core/model/scheduler_config.h"
+#include "core/model/access/acl.h"
+#include "core/model/job/job_records.h"
+#include "core/model/settings/scheduler_config.h"
 #include "core/raft/raft.h"
 #include "core/server/types.h"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/model/needed_level.h"
-#include "core/sched/deploying.h"
+#include "core/model/log/needed_level.h"
+#include "core/sched/reconcile/deploying.h"
 
 namespace core::server {
 namespace {

@@ -20,7 +20,7 @@
 #include "core/leader/plan_queue.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
-#include "core/server/commands.h"
+#include "core/server/commands/commands.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
 #include "core/server/server.h"

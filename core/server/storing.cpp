@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 
 namespace core::server {
 namespace {

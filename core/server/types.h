@@ -13,19 +13,19 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/one_of.h"
-#include "core/model/change.h"
-#include "core/model/event.h"
-#include "core/model/origin.h"
+#include "core/base/containers/one_of.h"
+#include "core/model/log/change.h"
+#include "core/model/log/event.h"
+#include "core/model/log/origin.h"
 #include "core/model/request.h"
 #include "core/model/view.h"
 #include "core/raft/io.h"
+#include "core/server/commands/csi_api.h"
+#include "core/server/commands/host_volume_api.h"
+#include "core/server/commands/job_commands.h"
+#include "core/server/commands/turn_command.h"
+#include "core/server/commands/variable_commands.h"
 #include "core/server/compaction.h"
-#include "core/server/csi_api.h"
-#include "core/server/host_volume_api.h"
-#include "core/server/job_commands.h"
-#include "core/server/turn_command.h"
-#include "core/server/variable_commands.h"
 
 namespace core::sched {
 class Roster;
@@ -168,7 +168,8 @@ struct DeleteService {  // an operator removes a stale registration
 struct ChangeRecords {  // namespaces, node pools, ACLs
   static constexpr const char* kName = "Record.Change";
   model::RecordsChanged change;
-  bool copied = false;  // from the authoritative region, which has checked the records (replication.h)
+  bool copied = false;  // from the authoritative region, which has checked the records
+                        // (core/server/cluster/replication.h)
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Change", &ChangeRecords::change);

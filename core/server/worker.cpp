@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/rng.h"
-#include "core/model/overlay.h"
+#include "core/model/cluster/overlay.h"
 #include "core/sched/rebalance.h"
 #include "core/sched/scheduler.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
-#include "core/base/text_search.h"
-#include "core/template/function.h"
+#include "core/base/text/text_search.h"
+#include "core/template/functions/function.h"
 
 namespace core::tmpl {
 namespace {

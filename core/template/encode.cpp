@@ -5,7 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 #include "core/template/print.h"
 
 namespace core::tmpl {

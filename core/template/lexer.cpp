@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 #include "core/template/quote.h"
 
 namespace core::tmpl {

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <cstdlib>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/template/quote.h"
 
 namespace core::tmpl {

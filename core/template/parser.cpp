@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
-#include "core/template/function.h"
+#include "core/template/functions/function.h"
 #include "core/template/literal.h"
 #include "core/template/quote.h"
 

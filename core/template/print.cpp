@@ -6,9 +6,9 @@
 #include <cmath>
 #include <cstdio>
 
-#include "core/base/integer.h"
 #include "core/base/limits.h"
-#include "core/base/utf8.h"
+#include "core/base/text/integer.h"
+#include "core/base/text/utf8.h"
 #include "core/template/quote.h"
 
 namespace core::tmpl {

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <cstdio>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 
 namespace core::tmpl {
 namespace {

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "core/base/integer.h"
 #include "core/base/limits.h"
-#include "core/jobspec/yaml.h"
+#include "core/base/text/integer.h"
+#include "core/hcl/functions/yaml_tree.h"
 #include "core/template/literal.h"
 #include "core/template/print.h"
 

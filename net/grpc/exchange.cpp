@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "net/grpc/status.h"
 
 namespace net::grpc {

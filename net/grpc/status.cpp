@@ -4,7 +4,7 @@
 #include <iterator>
 #include <string>
 
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 #include "net/http/target.h"
 
 namespace net::grpc {

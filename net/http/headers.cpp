@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/base/ascii.h"
 #include "core/base/assert.h"
+#include "core/base/text/ascii.h"
 
 namespace net::http {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/base/base64.h"
-#include "core/base/old_digests.h"
+#include "core/base/digests/old_digests.h"
 
 namespace net::http {
 namespace {

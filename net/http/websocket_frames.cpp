@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 
 namespace net::http {
 namespace {

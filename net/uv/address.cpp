@@ -3,7 +3,7 @@
 
 #include <cstring>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "net/uv/error.h"
 #include "net/uv/native.h"
 

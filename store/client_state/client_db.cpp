@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "store/client_state/tables.h"
 #include "store/sqlite.h"
 

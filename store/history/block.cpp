@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/id.h"
 
 namespace store::history {

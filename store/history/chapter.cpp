@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/base/binary.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/limits.h"
 #include "store/history/block.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "store/replace_file.h"
 
 namespace store::history {

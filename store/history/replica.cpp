@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/payload.h"
+#include "core/model/log/payload.h"
 #include "store/by_two.h"
 #include "store/snapshot/format.h"
 #include "store/state/image.h"

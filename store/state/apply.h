@@ -6,7 +6,7 @@
 
 #include <set>
 
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 #include "store/state/draft.h"
 #include "store/state/state_machine.h"
 

@@ -2,13 +2,13 @@
 // Children of periodic and parameterized jobs. The proposer may have seen an older state. So it is decided
 // here whether a launch was already made, whether another child still runs, and which of two equal dispatch
 // requests came first.
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 
 #include <algorithm>
-#include "core/model/chain.h"
-#include "core/model/job_eval.h"
-#include "core/model/stopping.h"
-#include "core/sched/awaited.h"
+#include "core/model/alloc/chain.h"
+#include "core/model/alloc/job_eval.h"
+#include "core/model/cluster/stopping.h"
+#include "core/sched/reconcile/awaited.h"
 #include "store/state/apply.h"
 
 namespace store::state {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // CSI volumes. Competing claims are decided here, in log order.
-#include "core/model/csi_rules.h"
+#include "core/model/volume/csi_rules.h"
 #include "store/state/apply.h"
 
 namespace store::state {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Changes of deployments that do not come from a scheduler's plan: made by a person, or by the leader when a
 // deadline has passed. The proposer may have seen an older state, so the result is decided here.
-#include "core/model/deployed.h"
+#include "core/model/alloc/deployed.h"
 #include "store/state/apply.h"
 
 namespace store::state {

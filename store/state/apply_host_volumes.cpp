@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Host volumes that are made by command. What depends on the order of the log is decided here: whether a name
 // is free on the node, and whether a volume is in use.
-#include "core/model/made_volume.h"
 #include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
 #include "store/state/apply.h"
 
 namespace store::state {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Nodes. A registration replaces what the client reports; the drain, the eligibility and the node's events
 // are kept from the stored node.
-#include "core/model/last_drain.h"
+#include "core/model/node/last_drain.h"
 #include "store/state/apply.h"
 
 namespace store::state {

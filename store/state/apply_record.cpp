@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Records: objects that operators set by name. An event is applied completely or refused; objects in use are
 // not deleted.
-#include "core/model/name_space.h"
-#include "core/model/node_pool.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/settings/node_pool.h"
 #include "store/state/apply.h"
 
 namespace store::state {

@@ -14,11 +14,11 @@
 #include <string>
 #include <vector>
 
-#include "core/base/digest.h"
-#include "core/model/alloc.h"
-#include "core/model/eval.h"
-#include "core/model/job.h"
-#include "core/model/job_summary.h"
+#include "core/base/digests/digest.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/alloc/eval.h"
+#include "core/model/alloc/job_summary.h"
+#include "core/model/job/job.h"
 #include "core/model/request.h"
 #include "core/raft/types.h"
 #include "store/state/time_table.h"
@@ -100,7 +100,7 @@ struct JobBook {
   std::set<core::EvalId> blocked;
   std::vector<Version> versions;                  // by job_modify_index
   std::map<std::string, core::JobId> dispatched;  // dispatched children by idempotency token
-  std::set<core::JobId> followers;                // jobs that name this one for a chain (core/model/chain.h)
+  std::set<core::JobId> followers;  // jobs that name this one for a chain (core/model/alloc/chain.h)
 
   // Call these when an object of the job is added or removed.
   void count(const model::Evaluation& eval);

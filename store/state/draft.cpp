@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "core/model/deployed.h"
+#include "core/model/alloc/deployed.h"
 #include "store/state/marks.h"
 #include "store/state/summary.h"
 

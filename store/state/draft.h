@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/model/change.h"
-#include "core/model/cluster_level.h"
+#include "core/model/log/change.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/view.h"
 #include "store/state/books.h"
 
@@ -91,7 +91,7 @@ class Draft {
   // Derives the status of every job that the entry affected.
   void end_entry();
 
-  // The children of followed jobs (core/model/chain.h) that have become dead since the last call.
+  // The children of followed jobs (core/model/alloc/chain.h) that have become dead since the last call.
   std::vector<model::JobPtr> take_ended() { return std::exchange(ended_, {}); }
 
   Index index() const { return index_; }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
-#include "core/model/chain.h"
+#include "core/model/alloc/chain.h"
 #include "store/state/draft.h"
 #include "store/state/marks.h"
 #include "store/state/summary.h"

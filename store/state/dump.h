@@ -3,7 +3,7 @@
 // the order of their keys and without rowids, so that equal states have equal digests whatever their history.
 #pragma once
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "store/sqlite.h"
 
 namespace store::state {

@@ -15,12 +15,12 @@
 #include <string>
 #include <vector>
 
-#include "core/model/job.h"
-#include "core/model/job_summary.h"
+#include "core/model/alloc/job_summary.h"
+#include "core/model/job/job.h"
 #include "core/model/shape.h"
 #include "core/model/view.h"
 #include "core/raft/types.h"
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 #include "store/sqlite.h"
 
 namespace store::state {
@@ -193,7 +193,7 @@ inline core::Result<Answer> answer(Connection& db, const core::server::Query& qu
       return list_variables(db, list);
     case Ask::variable:
       return get_variable(db, {query.ns, query.id});
-    default:  // answered from memory: core/server/view_answers.h, agent/server/queries
+    default:  // answered from memory: core/server/queries/view_answers.h, agent/server/queries
       return core::Error{core::Errc::unsupported, "not answered from the database"};
   }
 }

@@ -2,7 +2,7 @@
 // Allocations. Lists are built from columns. A full object is decoded and encoded again: its resources appear
 // in three forms, which would take more space to store than time to compute.
 #include "core/base/json_members.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
 

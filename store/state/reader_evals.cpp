@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/eval.h"
+#include "core/model/alloc/eval.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
 

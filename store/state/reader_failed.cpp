@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Finds failed placements and shows them as v0.1.2 did, as allocations; core/model/failed_placement.h defines
-// their form. They are derived from evaluations and not stored as allocations.
-#include "core/model/failed_placement.h"
+// Finds failed placements and shows them as v0.1.2 did, as allocations; core/api/v0/failed_placement.h
+// defines their form. They are derived from evaluations and not stored as allocations.
+#include "core/api/v0/failed_placement.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <algorithm>
 
-#include "core/base/integer.h"
 #include "core/base/json_members.h"
+#include "core/base/text/integer.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "core/base/json_members.h"
-#include "core/model/acl.h"
-#include "core/model/auth_method.h"
-#include "core/model/name_space.h"
-#include "core/model/node_pool.h"
+#include "core/model/access/acl.h"
+#include "core/model/access/auth_method.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 #include "store/state/reader_list.h"
 #include "store/state/rows.h"
@@ -42,14 +42,14 @@ Result<bool> record_is_chosen(const Chosen& chosen, const model::Record& record)
       return chooses_as<model::BindingRule>(chosen, record);
     case RecordKind::acl_secret:
     case RecordKind::acl_bootstrap:
-    case RecordKind::csi_volume:  // core/server/csi_answers.cpp
+    case RecordKind::csi_volume:  // core/server/queries/csi_answers.cpp
     case RecordKind::csi_listing:
-    case RecordKind::host_volume:  // core/server/host_volume_answers.cpp
+    case RecordKind::host_volume:  // core/server/queries/host_volume_answers.cpp
     case RecordKind::host_volume_claim:
     case RecordKind::autopilot:
     case RecordKind::cluster:
     case RecordKind::scheduler_config:
-    case RecordKind::scaling_events:  // core/server/job_scale.cpp
+    case RecordKind::scaling_events:  // core/server/queries/job_scale.cpp
       return false;
   }
   UNREACHABLE();

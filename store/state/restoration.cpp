@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <iterator>
 
-#include "core/model/cluster.h"
-#include "core/model/cluster_level.h"
-#include "core/model/epochs.h"
+#include "core/model/cluster/cluster.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
 #include "store/snapshot/format.h"
 #include "store/state/rows.h"
 #include "store/state/schema.h"

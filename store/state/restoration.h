@@ -4,7 +4,7 @@
 //
 // All objects count as changed by the entry that restores the snapshot, so that blocking queries return and
 // clients that compare indexes see the change. `index_offset` raises the state's indexes to those of a new
-// epoch (core/model/epochs.h); before kLevel3, only above those of the snapshot.
+// epoch (core/model/settings/epochs.h); before kLevel3, only above those of the snapshot.
 #pragma once
 
 #include <string_view>

@@ -10,7 +10,7 @@
 
 #include "core/base/assert.h"
 #include "core/base/bytes.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "store/state/table_sql.h"
 #include "store/state/tables.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/base/limits.h"
-#include "core/model/cluster.h"
+#include "core/model/cluster/cluster.h"
 #include "store/sqlite.h"
 #include "store/state/books.h"
 #include "store/state/row_writer.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // alloc and alloc_doc. `doc` holds what is decided at placement and never changes: resources, ports and the
 // scheduler's metrics. Members with default values are left out.
-#include "core/model/task_event.h"
+#include "core/api/v0/task_event.h"
 #include "store/state/rows.h"
 
 namespace store::state {

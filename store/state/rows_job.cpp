@@ -5,7 +5,7 @@
 // have defaults.
 #include <algorithm>
 
-#include "core/model/chain.h"
+#include "core/model/alloc/chain.h"
 #include "store/state/rows.h"
 
 namespace store::state {

@@ -4,9 +4,9 @@
 #include <array>
 #include <string>
 
-#include "core/base/digest.h"
-#include "core/model/name_space.h"
-#include "core/model/node_pool.h"
+#include "core/base/digests/digest.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/settings/node_pool.h"
 #include "store/state/row_writer.h"
 #include "store/state/schema_host_volumes.h"
 #include "store/state/table_sql.h"

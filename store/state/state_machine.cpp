@@ -5,7 +5,7 @@
 
 #include "core/base/assert.h"
 #include "core/base/fields.h"
-#include "core/model/payload.h"
+#include "core/model/log/payload.h"
 #include "store/state/apply.h"
 #include "store/state/commit.h"
 #include "store/state/dump.h"

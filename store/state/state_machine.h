@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/change.h"
+#include "core/model/log/change.h"
 #include "core/model/view.h"
 #include "core/raft/types.h"
 #include "store/sqlite.h"

@@ -7,8 +7,8 @@
 #include <map>
 #include <string>
 
-#include "core/model/alloc.h"
-#include "core/model/job_summary.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/alloc/job_summary.h"
 
 namespace store::state {
 

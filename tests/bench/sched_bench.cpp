@@ -5,8 +5,8 @@
 
 #include <chrono>
 
-#include "core/model/cluster.h"
-#include "core/model/deployed.h"
+#include "core/model/alloc/deployed.h"
+#include "core/model/cluster/cluster.h"
 #include "core/sched/scheduler.h"
 #include "tests/bench/table.h"
 #include "tests/support/builders.h"

@@ -7,7 +7,7 @@
 #include "core/cron/expression.h"
 #include "core/filter/filter.h"
 #include "core/jobspec/decode.h"
-#include "core/model/warnings.h"
+#include "core/model/validation/warnings.h"
 #include "core/template/data_file.h"
 #include "tests/fuzz/target.h"
 #include "tests/unit/core/filter/things.h"

@@ -5,8 +5,8 @@
 #include <csignal>
 #include <set>
 
-#include "core/server/methods.h"
-#include "core/server/rpc_rights.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/rpc_rights.h"
 #include "net/rpc/client_pool.h"
 #include "tests/integration/jobs.h"
 #include "tests/support/builders.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/rpc/client_pool.h"
 #include "tests/integration/cluster.h"
 #include "tests/integration/jobs.h"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "core/base/base64.h"
-#include "core/base/integer.h"
 #include "core/base/json_text.h"
+#include "core/base/text/integer.h"
 #include "net/http/client.h"
 #include "net/http/server.h"
 #include "tests/integration/cluster.h"

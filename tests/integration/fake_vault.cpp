@@ -9,9 +9,9 @@
 #include <map>
 #include <set>
 
-#include "core/base/integer.h"
 #include "core/base/json.h"
 #include "core/base/json_text.h"
+#include "core/base/text/integer.h"
 #include "net/http/client.h"
 #include "net/http/server.h"
 #include "net/tls/certificates.h"

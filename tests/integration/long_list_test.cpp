@@ -2,7 +2,7 @@
 // Lists that are sent piece by piece.
 #include <catch2/catch.hpp>
 
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/rpc/client_pool.h"
 #include "tests/integration/gossip.h"
 #include "tests/support/builders.h"

@@ -2,7 +2,7 @@
 #include "tests/sim/backups.h"
 
 #include "core/base/base64.h"
-#include "core/model/cluster_level.h"
+#include "core/model/settings/cluster_level.h"
 #include "store/snapshot/format.h"
 
 namespace sim {

@@ -3,8 +3,8 @@
 
 #include <set>
 
-#include "core/model/epochs.h"
-#include "core/sched/awaited.h"
+#include "core/model/settings/epochs.h"
+#include "core/sched/reconcile/awaited.h"
 #include "store/history/past.h"
 #include "tests/sim/job_checkers.h"
 #include "tests/sim/move_checkers.h"

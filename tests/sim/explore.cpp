@@ -20,7 +20,7 @@
 #include <string>
 #include <thread>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
 #include "tests/sim/gossip/figures.h"

@@ -6,11 +6,11 @@
 #include <set>
 
 #include "core/leader/launches.h"
-#include "core/model/chain.h"
-#include "core/model/epochs.h"
-#include "core/sched/changes.h"
-#include "core/sched/deploying.h"
-#include "core/sched/reschedule.h"
+#include "core/model/alloc/chain.h"
+#include "core/model/settings/epochs.h"
+#include "core/sched/reconcile/changes.h"
+#include "core/sched/reconcile/deploying.h"
+#include "core/sched/reconcile/reschedule.h"
 
 namespace sim {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/rng.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace sim {
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 
 namespace sim {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/epochs.h"
+#include "core/model/settings/epochs.h"
 #include "core/raft/types.h"
 #include "core/server/types.h"
 #include "tests/sim/world.h"

@@ -7,7 +7,7 @@
 
 #include "agent/server/cluster/departed.h"
 #include "agent/server/cluster/server_tags.h"
-#include "core/server/passing_on.h"
+#include "core/server/rpc/passing_on.h"
 
 namespace sim {
 namespace {

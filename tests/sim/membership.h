@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // How the servers find each other, form a cluster and stay in it. Each has a member of gossip,
-// core/server/forming and core/server/autopilot, and this does for them what agent/server/cluster does.
-// Gossip takes the same links as Raft's messages.
+// core/server/cluster/forming and core/server/cluster/autopilot, and this does for them what
+// agent/server/cluster does. Gossip takes the same links as Raft's messages.
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "core/server/autopilot.h"
-#include "core/server/forming.h"
+#include "core/server/cluster/autopilot.h"
+#include "core/server/cluster/forming.h"
 #include "tests/sim/network.h"
 #include "tests/sim/node.h"
 #include "tests/support/gossip_world.h"

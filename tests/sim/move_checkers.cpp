@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/model/migration.h"
+#include "core/model/alloc/migration.h"
 #include "core/sched/rebalance.h"
 #include "core/sched/scheduler.h"
 

@@ -15,7 +15,7 @@
 #include "agent/server/repair/repair.h"
 #include "agent/server/storage/recovery.h"
 #include "core/server/forwarding.h"
-#include "core/server/reading.h"
+#include "core/server/queries/reading.h"
 #include "core/server/saving.h"
 #include "core/server/server.h"
 #include "core/server/storing.h"

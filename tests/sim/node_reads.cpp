@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Queries of the state: does what core/server/reading decides, as agent/server/queries/queries does.
+// Queries of the state: does what core/server/queries/reading decides, as agent/server/queries/queries does.
 #include <utility>
 
 #include "store/state/reader.h"

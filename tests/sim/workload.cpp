@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "core/model/migration.h"
-#include "core/server/assignment_stream.h"
+#include "core/model/alloc/migration.h"
+#include "core/server/rpc/assignment_stream.h"
 #include "tests/sim/order_checkers.h"
 
 namespace sim {

@@ -9,11 +9,11 @@
 #include <string>
 #include <utility>
 
-#include "core/model/alloc.h"
-#include "core/model/eval.h"
-#include "core/model/job.h"
-#include "core/model/node.h"
-#include "core/model/plan.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/alloc/eval.h"
+#include "core/model/alloc/plan.h"
+#include "core/model/job/job.h"
+#include "core/model/node/node.h"
 
 namespace test {
 

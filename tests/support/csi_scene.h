@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/model/csi_rules.h"
+#include "core/model/volume/csi_rules.h"
 #include "tests/support/builders.h"
 
 namespace test {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/model/made_volume.h"
+#include "core/model/volume/made_volume.h"
 #include "tests/support/builders.h"
 
 namespace test {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/base64.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "net/http/message.h"
 #include "net/http/target.h"
 #include "tests/support/token_signer.h"

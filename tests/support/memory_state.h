@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/model/change.h"
+#include "core/model/log/change.h"
 #include "core/model/view.h"
 
 namespace test {

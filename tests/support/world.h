@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/rng.h"
 #include "core/base/time.h"
 

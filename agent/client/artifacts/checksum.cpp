@@ -11,7 +11,7 @@
 
 #include "agent/client/executor/posix.h"
 #include "agent/library.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 
 namespace agent::client {
 

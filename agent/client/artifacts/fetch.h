@@ -6,7 +6,7 @@
 
 #include "agent/client/artifacts/order.h"
 #include "core/base/result.h"
-#include "core/model/artifact_source.h"
+#include "core/model/job/artifact_source.h"
 
 namespace agent::client {
 

@@ -12,10 +12,10 @@
 #include "agent/client/artifacts/fetch.h"
 #include "agent/client/drivers/users.h"
 #include "agent/client/executor/posix.h"
-#include "core/base/digest.h"
-#include "core/base/url_login.h"
+#include "core/base/digests/digest.h"
+#include "core/base/text/url_login.h"
 #include "core/client/task_events.h"
-#include "core/model/artifact_source.h"
+#include "core/model/job/artifact_source.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
 

@@ -19,7 +19,7 @@
 #include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
 #include "core/base/base64.h"
-#include "core/base/url_login.h"
+#include "core/base/text/url_login.h"
 
 namespace agent::client {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/result.h"
-#include "core/model/artifact_source.h"
+#include "core/model/job/artifact_source.h"
 
 namespace agent::client {
 

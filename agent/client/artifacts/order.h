@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
-#include "core/model/task.h"
+#include "core/model/job/task.h"
 
 namespace agent::client {
 

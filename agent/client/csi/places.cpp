@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/csi/places.h"
 
-#include "core/base/plain_name.h"
-#include "core/model/job.h"
+#include "core/base/text/plain_name.h"
+#include "core/model/job/job.h"
 
 namespace agent::client::csi {
 

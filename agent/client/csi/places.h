@@ -12,8 +12,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/model/alloc.h"
-#include "core/model/csi.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/job/csi.h"
 
 namespace agent::client::csi {
 

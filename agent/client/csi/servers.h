@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
-// The requests to servers about CSI volumes: those of core/server/csi_api.h, without the node's id and
-// secret.
+// The requests to servers about CSI volumes: those of core/server/commands/csi_api.h, without the node's id
+// and secret.
 #pragma once
 
 #include <algorithm>
 #include <chrono>
 #include <string>
 
-#include "core/server/csi_api.h"
+#include "core/server/commands/csi_api.h"
 #include "core/server/retries.h"
 #include "net/uv/done.h"
 

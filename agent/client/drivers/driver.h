@@ -19,7 +19,7 @@
 #include "core/base/bytes.h"
 #include "core/client/env.h"
 #include "core/client/io.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client {
 

@@ -5,7 +5,7 @@
 #include "agent/client/drivers/docker/option_reader.h"
 #include "agent/client/drivers/docker/options.h"
 #include "agent/client/drivers/option_names.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

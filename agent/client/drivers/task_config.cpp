@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/base/decimal.h"
-#include "core/base/integer.h"
+#include "core/base/text/decimal.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

@@ -10,7 +10,7 @@
 #include <charconv>
 
 #include "agent/client/executor/posix.h"
-#include "core/base/ascii.h"
+#include "core/base/text/ascii.h"
 
 namespace agent::client {
 namespace {

@@ -22,7 +22,7 @@
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/posix.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/base/binary_fields.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

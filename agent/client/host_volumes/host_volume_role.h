@@ -17,7 +17,7 @@
 #include "agent/client/host_volumes/volume_records.h"
 #include "agent/client/node_driver.h"
 #include "agent/client/server_link.h"
-#include "core/server/host_volume_api.h"
+#include "core/server/commands/host_volume_api.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"

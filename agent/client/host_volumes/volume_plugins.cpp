@@ -13,7 +13,7 @@
 #include "agent/client/executor/posix.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/paths/remove_tree.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "core/base/log.h"
 #include "core/base/time.h"
-#include "core/model/made_volume.h"
+#include "core/model/volume/made_volume.h"
 #include "net/uv/pipe.h"
 
 namespace agent::client {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/log.h"
-#include "core/model/made_volume.h"
+#include "core/model/volume/made_volume.h"
 
 namespace agent::client {
 

@@ -13,7 +13,7 @@
 #include "agent/client/server_link.h"
 #include "agent/client/task_start.h"
 #include "core/base/rng.h"
-#include "core/model/identity.h"
+#include "core/model/job/identity.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"
 

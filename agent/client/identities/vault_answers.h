@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/client/templates/consul_answers.h"
-#include "core/server/vault_grant.h"
+#include "core/server/rpc/vault_grant.h"
 #include "core/template/answers.h"
 
 namespace agent::client {

@@ -18,7 +18,7 @@
 #include "agent/client/server_link.h"
 #include "agent/client/task_start.h"
 #include "agent/vault/vault_api.h"
-#include "core/model/identity.h"
+#include "core/model/job/identity.h"
 
 namespace agent::client {
 

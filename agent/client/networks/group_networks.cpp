@@ -12,7 +12,7 @@
 #include "agent/client/networks/program.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/paths/remove_tree.h"
-#include "core/model/host_networks.h"
+#include "core/model/node/host_networks.h"
 
 namespace agent::client {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "agent/client/drivers/driver.h"
 #include "agent/client/networks/cni.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace agent::client {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/client/env.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 
 namespace agent::client {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "agent/client/networks/group_networks.h"
 #include "core/base/log.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 #include "net/uv/done.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"

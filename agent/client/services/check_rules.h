@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "core/base/time.h"
-#include "core/model/check.h"
-#include "core/model/service.h"
+#include "core/model/alloc/check.h"
+#include "core/model/job/service.h"
 
 namespace agent::client::services {
 

@@ -8,7 +8,7 @@
 
 #include "agent/client/services/consul_books.h"
 #include "agent/discovery/http_service.h"
-#include "core/model/check.h"
+#include "core/model/alloc/check.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "agent/client/services/mesh.h"
-#include "core/base/digest.h"
-#include "core/base/integer.h"
+#include "core/base/digests/digest.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client::services {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "agent/client/drivers/driver.h"
-#include "core/model/alloc.h"
-#include "core/model/service.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/job/service.h"
 
 namespace agent::client::services {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/base/integer.h"
-#include "core/model/connect.h"
+#include "core/base/text/integer.h"
+#include "core/model/job/connect.h"
 #include "net/uv/address.h"
 
 namespace agent::client::services {

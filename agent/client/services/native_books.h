@@ -12,7 +12,7 @@
 
 #include "agent/client/services/wanted.h"
 #include "core/base/time.h"
-#include "core/model/registration.h"
+#include "core/model/alloc/registration.h"
 
 namespace agent::client::services {
 

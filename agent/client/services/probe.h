@@ -10,7 +10,7 @@
 
 #include "agent/client/drivers/driver.h"
 #include "agent/client/services/instance.h"
-#include "core/model/check.h"
+#include "core/model/alloc/check.h"
 #include "net/grpc/call.h"
 #include "net/http/client.h"
 #include "net/uv/dial.h"

@@ -12,7 +12,7 @@
 #include "agent/client/services/mesh.h"
 #include "agent/client/templates/place.h"
 #include "core/client/task_events.h"
-#include "core/model/connect.h"
+#include "core/model/job/connect.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
 #include "net/uv/timer.h"

@@ -5,7 +5,7 @@
 
 #include "agent/client/executor/posix.h"
 #include "agent/client/paths/remove_tree.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/fields.h"
 #include "net/http/target.h"
 

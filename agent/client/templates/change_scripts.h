@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "agent/client/drivers/driver.h"
-#include "core/model/template.h"
+#include "core/model/job/template.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 

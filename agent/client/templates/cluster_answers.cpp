@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/templates/cluster_answers.h"
 
-#include "core/model/registration.h"
-#include "core/model/variable.h"
+#include "core/model/access/variable.h"
+#include "core/model/alloc/registration.h"
 #include "core/template/answers.h"
 
 namespace agent::client {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/client/templates/consul_answers.h"
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 
 namespace agent::client {
 

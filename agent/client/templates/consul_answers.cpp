@@ -5,8 +5,8 @@
 
 #include "core/base/base64.h"
 #include "core/base/fields.h"
-#include "core/base/integer.h"
 #include "core/base/limits.h"
+#include "core/base/text/integer.h"
 #include "core/template/answers.h"
 
 namespace agent::client {

@@ -5,8 +5,8 @@
 #include <charconv>
 #include <optional>
 
-#include "core/base/ascii.h"
-#include "core/base/utf8.h"
+#include "core/base/text/ascii.h"
+#include "core/base/text/utf8.h"
 
 namespace agent::client {
 namespace {

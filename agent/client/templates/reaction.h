@@ -9,7 +9,7 @@
 
 #include "core/base/rng.h"
 #include "core/base/time.h"
-#include "core/model/template.h"
+#include "core/model/job/template.h"
 
 namespace agent::client {
 

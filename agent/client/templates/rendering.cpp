@@ -6,7 +6,7 @@
 #include "agent/client/templates/env_file.h"
 #include "agent/client/templates/isolated_template.h"
 #include "agent/client/templates/place.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/deadlines.h"
+#include "core/base/containers/deadlines.h"
 
 namespace agent::client {
 namespace {

@@ -9,7 +9,7 @@
 #include "agent/discovery/consul_options.h"
 #include "core/client/health.h"
 #include "core/client/task_events.h"
-#include "core/model/workload.h"
+#include "core/model/access/workload.h"
 
 namespace agent::client {
 namespace {

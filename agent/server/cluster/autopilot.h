@@ -9,8 +9,8 @@
 #include "agent/config.h"
 #include "agent/server/cluster/gossip_host.h"
 #include "agent/server/server_driver.h"
-#include "core/server/autopilot.h"
-#include "core/server/peer_api.h"
+#include "core/server/cluster/autopilot.h"
+#include "core/server/cluster/peer_api.h"
 #include "net/rpc/tls.h"
 #include "net/uv/timer.h"
 

@@ -6,9 +6,9 @@
 #include "agent/config_ports.h"
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
-#include "core/model/cluster_level.h"
-#include "core/server/methods.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/retries.h"
+#include "core/server/rpc/methods.h"
 #include "core/server/server_levels.h"
 
 namespace agent::server {

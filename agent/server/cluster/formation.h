@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Forms or joins a cluster: does over RPC what core/server/forming.h decides, and logs which servers are
-// missing.
+// Forms or joins a cluster: does over RPC what core/server/cluster/forming.h decides, and logs which servers
+// are missing.
 //
 // Every server we connect to is greeted before it gets any Raft message. A server of another cluster, which
 // may have taken over an old address of ours, is refused then.
@@ -12,7 +12,7 @@
 
 #include "agent/server/raft_wire.h"
 #include "agent/server/server_driver.h"
-#include "core/server/forming.h"
+#include "core/server/cluster/forming.h"
 #include "net/refusals.h"
 #include "net/rpc/client_pool.h"
 #include "net/rpc/dispatcher.h"

@@ -7,7 +7,7 @@
 #include "agent/config_ports.h"
 #include "agent/config_schedulers.h"
 #include "agent/server/cluster/server_tags.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/version.h"
 #include "net/uv/interfaces.h"
 

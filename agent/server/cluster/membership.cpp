@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/rpc/answer.h"
 
 namespace agent::server {

@@ -8,7 +8,7 @@
 
 #include "agent/server/cluster/leader_requests.h"
 #include "agent/server/server_driver.h"
-#include "core/server/peer_api.h"
+#include "core/server/cluster/peer_api.h"
 #include "net/rpc/dispatcher.h"
 #include "net/uv/lifetime.h"
 

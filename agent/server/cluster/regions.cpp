@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "agent/server/cluster/server_tags.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 
 namespace agent::server {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 #include "core/base/version.h"
 #include "net/uv/address.h"
 

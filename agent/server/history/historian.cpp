@@ -12,7 +12,7 @@
 #include "core/base/json_members.h"
 #include "core/history/difference.h"
 #include "core/history/why.h"
-#include "core/model/epochs.h"
+#include "core/model/settings/epochs.h"
 #include "store/history/verify.h"
 
 namespace agent::server {

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "core/model/acl_enforcement.h"
-#include "core/model/cluster_level.h"
+#include "core/model/access/acl_enforcement.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace agent::server {
 namespace {

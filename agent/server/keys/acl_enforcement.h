@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Whether a server enforces ACLs: if its configuration enables them, or the cluster's state says so
-// (core/model/acl_enforcement.h). A server whose configuration enables them also sees to it that the state
-// says so, as soon as all servers can store that, and again after a restore.
+// (core/model/access/acl_enforcement.h). A server whose configuration enables them also sees to it that the
+// state says so, as soon as all servers can store that, and again after a restore.
 #pragma once
 
 #include "agent/gateway_acl.h"

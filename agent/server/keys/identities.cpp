@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "core/model/identity.h"
-#include "core/server/identity_claims.h"
+#include "core/model/job/identity.h"
+#include "core/server/rpc/identity_claims.h"
 #include "net/secure/keys.h"
 
 namespace agent::server {

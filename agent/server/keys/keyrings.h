@@ -15,7 +15,7 @@
 
 #include "agent/server/keys/own_keyring.h"
 #include "core/gossip/types.h"
-#include "core/server/keyring.h"
+#include "core/server/cluster/keyring.h"
 
 namespace agent::server {
 

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "core/base/log.h"
-#include "core/server/keyring.h"
+#include "core/server/cluster/keyring.h"
 #include "net/secure/keys.h"
 #include "net/uv/done.h"
 #include "net/uv/lifetime.h"

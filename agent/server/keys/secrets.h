@@ -20,7 +20,7 @@
 #include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/server_driver.h"
 #include "core/base/log.h"
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"

@@ -9,9 +9,9 @@
 
 #include "agent/vault/vault_api.h"
 #include "core/base/log.h"
-#include "core/model/alloc.h"
-#include "core/model/identity.h"
-#include "core/server/vault_grant.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/job/identity.h"
+#include "core/server/rpc/vault_grant.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 

@@ -6,7 +6,7 @@
 
 #include "agent/server/keys/keyring_file.h"
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/secure/at_rest.h"
 
 namespace agent::server {

@@ -8,7 +8,7 @@
 #include <variant>
 
 #include "core/metrics/registry.h"
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 #include "core/server/types.h"
 
 namespace agent::server {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #pragma once
 
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 #include "store/sqlite.h"
 
 namespace agent::server {

@@ -3,10 +3,10 @@
 
 #include <utility>
 
-#include "core/base/integer.h"
 #include "core/base/limits.h"
-#include "core/server/dry_run.h"
-#include "core/server/view_answers.h"
+#include "core/base/text/integer.h"
+#include "core/server/queries/dry_run.h"
+#include "core/server/queries/view_answers.h"
 
 namespace agent::server {
 namespace {

@@ -7,8 +7,8 @@
 #include <memory>
 
 #include "core/base/rng.h"
-#include "core/model/scheduler_config.h"
-#include "core/server/query.h"
+#include "core/model/settings/scheduler_config.h"
+#include "core/server/queries/query.h"
 #include "net/isolate/pool.h"
 
 namespace agent::server {

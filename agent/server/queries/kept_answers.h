@@ -8,7 +8,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/server/query.h"
+#include "core/server/queries/query.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 #include "store/sqlite.h"

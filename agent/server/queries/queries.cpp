@@ -6,8 +6,8 @@
 #include "agent/server/queries/answer_from.h"
 #include "core/base/fields.h"
 #include "core/base/json_text.h"
-#include "core/server/service_answers.h"
-#include "core/server/view_answers.h"
+#include "core/server/queries/service_answers.h"
+#include "core/server/queries/view_answers.h"
 
 namespace agent::server {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Answers queries of the state. core/server/reading.h decides when; this reads: single objects on the loop,
-// lists on reader threads (readers.h), plans and simulations in child processes (dry_runs.h).
+// Answers queries of the state. core/server/queries/reading.h decides when; this reads: single objects on the
+// loop, lists on reader threads (readers.h), plans and simulations in child processes (dry_runs.h).
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
@@ -20,7 +20,7 @@
 #include "agent/server/queries/kept_answers.h"
 #include "agent/server/queries/readers.h"
 #include "agent/server/server_driver.h"
-#include "core/server/reading.h"
+#include "core/server/queries/reading.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "store/state/reader.h"

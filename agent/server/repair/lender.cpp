@@ -6,7 +6,7 @@
 #include "agent/server/repair/repair.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 
 namespace agent::server {
 

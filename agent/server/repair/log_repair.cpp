@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 
 namespace agent::server {
 namespace {

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "core/raft/messages.h"
-#include "core/server/peer_api.h"
+#include "core/server/cluster/peer_api.h"
 #include "store/env.h"
 #include "store/log/repair.h"
 #include "store/snapshot/snapshots.h"

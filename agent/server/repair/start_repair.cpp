@@ -9,8 +9,8 @@
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
 #include "core/base/fields.h"
-#include "core/server/methods.h"
-#include "core/server/rpc_rights.h"
+#include "core/server/rpc/methods.h"
+#include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
 
 namespace agent::server {

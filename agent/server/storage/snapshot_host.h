@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/raft/io.h"
-#include "core/server/peer_api.h"
+#include "core/server/cluster/peer_api.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/worker.h"
 #include "store/snapshot/snapshots.h"

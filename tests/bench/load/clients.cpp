@@ -6,7 +6,7 @@
 #include <set>
 
 #include "core/base/limits.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/rpc/client_pool.h"
 #include "net/uv/timer.h"
 #include "tests/bench/load/players.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
 #include "tests/integration/gossip.h"

@@ -13,7 +13,7 @@
 #include <thread>
 
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "tests/bench/load/api_load.h"
 #include "tests/bench/load/consensus.h"
 #include "tests/bench/load/crowd.h"

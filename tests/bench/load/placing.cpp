@@ -6,8 +6,8 @@
 #include <optional>
 #include <thread>
 
-#include "core/model/job_summary.h"
-#include "core/server/methods.h"
+#include "core/model/alloc/job_summary.h"
+#include "core/server/rpc/methods.h"
 #include "net/http/client.h"
 #include "tests/bench/load/clients.h"
 #include "tests/bench/load/measure.h"

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/http/client.h"
 #include "net/rpc/client_pool.h"
 #include "net/uv/loop.h"

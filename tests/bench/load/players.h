@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 #include "net/tls/context.h"
 #include "net/uv/address.h"
 

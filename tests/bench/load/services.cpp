@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "core/base/fields.h"
-#include "core/server/methods.h"
+#include "core/server/rpc/methods.h"
 #include "net/rpc/client_pool.h"
 #include "net/uv/timer.h"
 #include "net/uv/udp.h"

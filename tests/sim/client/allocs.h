@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/rng.h"
-#include "core/model/alloc.h"
+#include "core/model/alloc/alloc.h"
 
 namespace sim::client {
 

@@ -12,7 +12,7 @@
 #include "cli/plan_text.h"
 #include "core/jobspec/decode.h"
 #include "core/sched/scheduler.h"
-#include "core/server/dry_run.h"
+#include "core/server/queries/dry_run.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
 

@@ -8,7 +8,7 @@
 
 #include "cli/command.h"
 #include "core/jobspec/decode.h"
-#include "core/model/later.h"
+#include "core/model/job/later.h"
 #include "tests/support/temp_dir.h"
 
 namespace {

@@ -6,7 +6,7 @@
 #include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/task_config.h"
 #include "core/base/fields.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client::docker {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "core/base/fields.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client::docker {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "agent/client/drivers/docker/engine.h"
 #include "agent/config_docker.h"
-#include "core/model/node.h"
+#include "core/model/node/node.h"
 
 namespace agent::client::docker {
 

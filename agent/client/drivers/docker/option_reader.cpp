@@ -5,9 +5,9 @@
 #include <optional>
 
 #include "agent/client/drivers/task_config.h"
-#include "core/base/decimal.h"
-#include "core/base/integer.h"
-#include "core/jobspec/diagnostics.h"
+#include "core/base/text/decimal.h"
+#include "core/base/text/integer.h"
+#include "core/hcl/diagnostics.h"
 
 namespace agent::client::docker {
 namespace {

@@ -2,7 +2,7 @@
 #include "agent/client/drivers/docker/options.h"
 
 #include "agent/client/drivers/docker/option_reader.h"
-#include "core/base/integer.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client::docker {
 namespace {

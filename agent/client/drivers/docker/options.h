@@ -11,7 +11,7 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
-#include "core/model/task.h"
+#include "core/model/job/task.h"
 
 namespace agent::client::docker {
 

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "agent/config.h"
-#include "core/sched/ports.h"
+#include "core/sched/fleet/ports.h"
 
 using namespace core;
 using agent::config::Client;

@@ -5,7 +5,7 @@
 
 #include "agent/client/alloc_data.h"
 #include "agent/client/executor/posix.h"
-#include "core/server/data_source.h"
+#include "core/server/rpc/data_source.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;

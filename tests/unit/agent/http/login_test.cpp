@@ -2,9 +2,9 @@
 // Whole logins: the provider is on loopback, and records are checked as the leader checks them.
 #include "agent/http/acl_answers.h"
 #include "agent/sign_in/sign_in.h"
-#include "core/model/acl.h"
-#include "core/model/auth_method.h"
-#include "core/server/commands.h"
+#include "core/model/access/acl.h"
+#include "core/model/access/auth_method.h"
+#include "core/server/commands/commands.h"
 #include "tests/support/identity_provider.h"
 #include "tests/support/memory_state.h"
 #include "tests/unit/agent/http/rig.h"

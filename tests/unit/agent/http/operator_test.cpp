@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 #include "core/model/stored_record.h"
 #include "tests/support/builders.h"
 #include "tests/unit/agent/http/rig.h"

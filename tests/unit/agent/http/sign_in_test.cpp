@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/filter/filter.h"
-#include "core/model/acl.h"
+#include "core/model/access/acl.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;

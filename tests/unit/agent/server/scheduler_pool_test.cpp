@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/cluster.h"
+#include "core/model/cluster/cluster.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 #include "tests/support/test_loop.h"

@@ -6,7 +6,7 @@
 #include "core/base/json.h"
 #include "core/base/limits.h"
 #include "core/base/rng.h"
-#include "core/base/utf8.h"
+#include "core/base/text/utf8.h"
 
 namespace {
 

@@ -2,7 +2,7 @@
 // What the agent, the servers or the machine ended is not the task's own end.
 #include <catch2/catch.hpp>
 
-#include "core/model/task_end.h"
+#include "core/model/alloc/task_end.h"
 #include "tests/unit/core/client/node.h"
 
 using namespace test;

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "core/base/limits.h"
 #include "core/base/rng.h"
 #include "tests/support/wire_examples.h"

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "core/sched/reconcile.h"
+#include "core/sched/reconcile/reconcile.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 

@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
-#include "core/sched/constraint.h"
-#include "core/sched/feasible.h"
-#include "core/sched/reconcile.h"
+#include "core/sched/feasible/feasible.h"
+#include "core/sched/reconcile/reconcile.h"
+#include "core/sched/rules/constraint.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/leader/deployments.h"
-#include "core/model/deployed.h"
+#include "core/model/alloc/deployed.h"
 
 namespace test {
 

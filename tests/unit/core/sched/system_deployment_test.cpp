@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/leader/deployments.h"
-#include "core/sched/reconcile.h"
+#include "core/sched/reconcile/reconcile.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 

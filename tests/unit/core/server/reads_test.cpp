@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/model/job_records.h"
+#include "core/model/job/job_records.h"
 
 using namespace std::chrono_literals;
 using core::Instant;

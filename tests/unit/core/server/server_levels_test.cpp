@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/model/cluster_level.h"
+#include "core/model/settings/cluster_level.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 
 using core::Errc;
 using core::Error;

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "core/model/cluster.h"
+#include "core/model/cluster/cluster.h"
 #include "core/server/worker.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"

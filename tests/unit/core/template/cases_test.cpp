@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "core/template/data_file.h"
-#include "core/template/function.h"
+#include "core/template/functions/function.h"
 
 namespace {
 

@@ -6,7 +6,7 @@
 
 #include "core/history/difference.h"
 #include "core/history/why.h"
-#include "core/model/payload.h"
+#include "core/model/log/payload.h"
 #include "store/history/block.h"
 #include "store/state/results.h"
 #include "tests/unit/store/state/random_history.h"

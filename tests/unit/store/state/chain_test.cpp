@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/chain.h"
+#include "core/model/alloc/chain.h"
 
 #include <catch2/catch.hpp>
 

@@ -2,7 +2,7 @@
 // Entries that are applied between the beginning and the end of a commit.
 #include <catch2/catch.hpp>
 
-#include "core/model/cluster_level.h"
+#include "core/model/settings/cluster_level.h"
 #include "store/state/commit.h"
 #include "store/state/reader.h"
 #include "tests/support/temp_dir.h"

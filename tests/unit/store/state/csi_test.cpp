@@ -4,9 +4,9 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/stored_record.h"
-#include "core/server/commands.h"
-#include "core/server/csi_work.h"
-#include "core/server/view_answers.h"
+#include "core/server/commands/commands.h"
+#include "core/server/commands/csi_work.h"
+#include "core/server/queries/view_answers.h"
 #include "tests/support/csi_scene.h"
 #include "tests/support/printers.h"
 #include "tests/unit/store/state/feed.h"

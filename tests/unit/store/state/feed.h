@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/event.h"
+#include "core/model/log/event.h"
 #include "core/raft/types.h"
 #include "store/state/state_machine.h"
 

@@ -4,8 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/stored_record.h"
-#include "core/server/commands.h"
-#include "core/server/host_volume_answers.h"
+#include "core/server/commands/commands.h"
+#include "core/server/queries/host_volume_answers.h"
 #include "tests/support/csi_scene.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/support/printers.h"

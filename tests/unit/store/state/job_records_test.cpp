@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/limits.h"
-#include "core/server/view_answers.h"
+#include "core/server/queries/view_answers.h"
 #include "tests/unit/store/state/reading.h"
 
 using namespace core::model;

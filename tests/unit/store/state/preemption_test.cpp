@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Preempted allocations in the state, and the settings that a cluster begins with.
-#include "core/model/scheduler_config.h"
+#include "core/model/settings/scheduler_config.h"
 #include "tests/unit/store/state/reading.h"
 
 using namespace core::model;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "core/model/failed_placement.h"
+#include "core/api/v0/failed_placement.h"
 #include "store/state/reader.h"
 #include "tests/support/printers.h"
 #include "tests/support/temp_dir.h"

@@ -2,7 +2,7 @@
 // What the reader puts together from stored pieces is what the model makes of the whole object.
 #include <catch2/catch.hpp>
 
-#include "core/model/job_summary.h"
+#include "core/model/alloc/job_summary.h"
 #include "tests/unit/store/state/reading.h"
 
 using namespace core;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // What operators set by name: namespaces and node pools.
-#include "core/model/name_space.h"
-#include "core/model/node_pool.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 #include "tests/unit/store/state/reading.h"
 

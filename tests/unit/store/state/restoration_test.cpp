@@ -4,8 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/base64.h"
-#include "core/model/cluster_level.h"
-#include "core/model/epochs.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
 #include "store/env_posix.h"
 #include "store/snapshot/format.h"
 #include "store/state/image.h"

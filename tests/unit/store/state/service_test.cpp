@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The cluster's own catalogue of services.
+#include "core/server/queries/service_answers.h"
 #include "core/server/reads.h"
-#include "core/server/service_answers.h"
 #include "tests/unit/store/state/reading.h"
 
 using core::model::ClientStatus;

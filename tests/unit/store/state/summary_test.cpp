@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "core/model/job_summary.h"
+#include "core/model/alloc/job_summary.h"
 #include "tests/unit/store/state/reading.h"
 
 using namespace core;

@@ -11,7 +11,7 @@
 
 #include "agent/client/artifacts/fetch_step.h"
 #include "core/base/base64.h"
-#include "core/base/digest.h"
+#include "core/base/digests/digest.h"
 #include "net/http/server.h"
 #include "tests/unit/agent/client/rig.h"
 

@@ -10,7 +10,7 @@
 
 #include "agent/client/csi/calls.h"
 #include "agent/client/csi/servers.h"
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 #include "tests/support/grpc_server.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"

@@ -6,7 +6,7 @@
 #include <iostream>
 #include <optional>
 
-#include "core/model/job.h"
+#include "core/model/job/job.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
 

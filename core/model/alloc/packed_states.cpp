@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/alloc/packed_states.h"
+
+#include <algorithm>
+
+#include "core/base/binary_fields.h"
+
+namespace core::model {
+namespace packing {
+
+// Texts that nearly every task has. They take one byte, their place in this list.
+constexpr std::string_view kUsualTexts[] = {"",
+                                            "Received",
+                                            "Task received by client",
+                                            "Task Setup",
+                                            "Building Task Directory",
+                                            "message",
+                                            "Started",
+                                            "Task started by client",
+                                            "Terminated",
+                                            "Exit Code: 0",
+                                            "exit_code",
+                                            "signal",
+                                            "0"};
+constexpr std::uint8_t kSpeltOut = std::size(kUsualTexts);
+
+struct Packer : Writer {};
+struct Unpacker : Reader {
+  using Reader::Reader;
+};
+using core::get;
+using core::put;
+
+void put(Packer& w, const std::string& text) {
+  const auto place = std::ranges::find(kUsualTexts, text) - std::begin(kUsualTexts);
+  w.u8(static_cast<std::uint8_t>(place));
+  if (place == kSpeltOut) w.string(text);
+}
+Status get(Unpacker& r, std::string& out) {
+  TRY(const auto place, r.u8());
+  if (place < kSpeltOut) return out = kUsualTexts[place], ok_status();
+  TRY(out, r.string(r.remaining()));
+  return ok_status();
+}
+
+void put(Packer& w, TaskStatus status) { w.u8(static_cast<std::uint8_t>(status)); }
+Status get(Unpacker& r, TaskStatus& out) {
+  TRY(const auto number, r.u8());
+  out = static_cast<TaskStatus>(number);
+  return ok_status();
+}
+
+void put(Packer& w, WallTime time) { w.i64(time.ns); }
+Status get(Unpacker& r, WallTime& out) { return get(r, out.ns); }
+void put(Packer& w, Timestamp time) { put(w, time.at); }
+Status get(Unpacker& r, Timestamp& out) { return get(r, out.at); }
+
+template <class T>
+void put(Packer& w, const std::vector<T>& items) {
+  w.u32(static_cast<std::uint32_t>(items.size()));
+  for (const auto& item : items) put(w, item);
+}
+template <class T>
+Status get(Unpacker& r, std::vector<T>& out) {
+  TRY(const auto count, r.u32());
+  out.resize(count);
+  for (auto& item : out) TRY(get(r, item));
+  return ok_status();
+}
+
+template <class T>
+void put(Packer& w, const std::map<std::string, T>& items) {
+  w.u32(static_cast<std::uint32_t>(items.size()));
+  for (const auto& [name, item] : items) {
+    put(w, name);
+    put(w, item);
+  }
+}
+template <class T>
+Status get(Unpacker& r, std::map<std::string, T>& out) {
+  TRY(auto left, r.u32());
+  for (; left > 0; --left) {
+    std::string name;
+    TRY(get(r, name));
+    TRY(get(r, out[std::move(name)]));
+  }
+  return ok_status();
+}
+
+}  // namespace packing
+
+PackedStates::PackedStates(const TaskStates& states) {
+  if (states.empty()) return;
+  packing::Packer packer;
+  put(packer, states);
+  bytes_ = SharedBytes(packer.bytes());
+}
+
+TaskStates PackedStates::unpack() const {
+  TaskStates out;
+  if (empty()) return out;
+  packing::Unpacker unpacker(bytes_.view());
+  const auto unpacked = get(unpacker, out);
+  ASSERT(unpacked.ok());
+  return out;
+}
+
+void encode(json::Writer& w, const PackedStates& v) { core::encode(w, v.unpack()); }
+
+Status decode(json::Value v, PackedStates& out) {
+  TaskStates states;
+  TRY(core::decode(v, states));
+  out = states;
+  return ok_status();
+}
+
+}  // namespace core::model

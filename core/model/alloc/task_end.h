@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MPL-2.0
+// Whether the tasks of an allocation ended by themselves or were interrupted.
+#pragma once
+
+#include "core/model/alloc/alloc.h"
+
+namespace core::model {
+
+// Whether a task was killed before it was finished, by a user, the agent or a shutdown of the node, so that
+// its work has to be done again. Tasks killed by the rules of their group, such as sidecars after the main
+// tasks finished, do not count.
+bool interrupted(const TaskStates& states);
+
+}  // namespace core::model

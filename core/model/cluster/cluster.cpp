@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/cluster/cluster.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "core/model/cluster/cluster_sets.h"
+#include "core/model/cluster/stopping.h"
+
+namespace core::model {
+namespace {
+
+using namespace ordered;
+
+class ClusterView final : public StateView {
+ public:
+  Index index_;
+  Nodes::View nodes_;
+  Jobs::View jobs_, everywhere_;
+  Summaries::View summaries_;
+  Evals::View evals_;
+  EvalsByJob::View evals_by_job_;
+  Allocs::View allocs_;
+  AllocsByJob::View allocs_by_job_;
+  AllocsByNode::View allocs_by_node_;
+  AllocsByEval::View allocs_by_eval_;
+  AllocsByNode::View stopping_by_node_;
+  AllocsByName::View stopping_by_name_;
+  Deployments::View deployments_;
+  DeploymentsByJob::View deployments_by_job_;
+  Services::View services_;
+  ServicesByName::View services_by_name_;
+  Index services_index_;
+  Records::View records_;
+  Index records_index_;
+  Variables::View variables_;
+  RootKeys::View root_keys_;
+  Requests::View requests_;
+  Uses::View uses_;
+
+  Index index() const override { return index_; }
+  NodePtr node(const NodeId& id) const override { return nodes_.find(id.text); }
+  JobPtr job(const JobKey& job) const override { return jobs_.find({job.ns, job.id.text}); }
+  std::shared_ptr<const JobSummary> summary(const JobKey& job) const override {
+    return summaries_.find({job.id.text, job.ns});
+  }
+  EvalPtr eval(const EvalId& id) const override { return evals_.find(id.text); }
+  AllocPtr alloc(const AllocId& id) const override { return allocs_.find(id.text); }
+  RequestPtr request(const RequestId& id) const override { return requests_.find(id); }
+  void each_node(const std::function<void(const NodePtr&)>& visit) const override { nodes_.each(visit); }
+  void each_job(const std::function<void(const JobPtr&)>& visit) const override { jobs_.each(visit); }
+  void each_job_everywhere(const std::function<void(const JobPtr&)>& visit) const override {
+    everywhere_.each(visit);
+  }
+  void each_eval(const std::function<void(const EvalPtr&)>& visit) const override { evals_.each(visit); }
+  void scan_allocs(std::string_view from,
+                   const std::function<bool(const Allocation&)>& visit) const override {
+    allocs_.scan(from, [&](const AllocPtr& alloc) { return visit(*alloc); });
+  }
+  std::vector<AllocPtr> allocs_on(const NodeId& node) const override {
+    return owned<ByNode>(allocs_by_node_, node.text);
+  }
+  std::vector<AllocPtr> allocs_of(const JobKey& job) const override {
+    return of_job<Allocation>(allocs_by_job_, job);
+  }
+  std::vector<AllocPtr> allocs_of(const EvalId& eval) const override {
+    return owned<ByEval>(allocs_by_eval_, eval.text);
+  }
+  std::vector<AllocPtr> stopping_on(const NodeId& node) const override {
+    if (stopping_by_node_.size() == 0) return {};
+    return owned<ByNode>(stopping_by_node_, node.text);
+  }
+  std::vector<AllocPtr> stopping_named(const JobKey& job, std::string_view name) const override {
+    auto out = while_true(stopping_by_name_, {name, {}}, [&](const Allocation& a) { return a.name == name; });
+    std::erase_if(out, [&](const AllocPtr& a) { return a->job_key() != job; });
+    return out;
+  }
+  std::vector<EvalPtr> evals_of(const JobKey& job) const override {
+    return of_job<Evaluation>(evals_by_job_, job);
+  }
+  DeploymentPtr deployment(const DeploymentId& id) const override { return deployments_.find(id.text); }
+  std::vector<DeploymentPtr> deployments_of(const JobKey& job) const override {
+    return of_job<Deployment>(deployments_by_job_, job);
+  }
+  void each_deployment(const std::function<void(const DeploymentPtr&)>& visit) const override {
+    deployments_.each(visit);
+  }
+  std::vector<RegistrationPtr> services_of(const AllocId& alloc) const override {
+    return while_true(services_, {alloc.text, {}},
+                      [&](const ServiceRegistration& s) { return s.alloc_id == alloc; });
+  }
+  std::vector<RegistrationPtr> services_named(std::string_view ns, std::string_view name) const override {
+    const bool everywhere = ns == "*";
+    return while_true(
+        services_by_name_, {name, everywhere ? std::string_view() : ns, std::string_view()},
+        [&](const ServiceRegistration& s) { return s.service_name == name && (everywhere || s.ns == ns); });
+  }
+  Index services_index() const override { return services_index_; }
+  RecordPtr record(const RecordKey& key) const override {
+    return records_.find({to_word(key.kind), key.name});
+  }
+  void each_record(RecordKind kind, const std::function<void(const RecordPtr&)>& visit) const override {
+    records_.scan({to_word(kind), {}}, [&](const auto& record) {
+      if (record->kind != kind) return false;
+      visit(record);
+      return true;
+    });
+  }
+  Index records_index() const override { return records_index_; }
+  VariablePtr variable(const VariableKey& key) const override { return variables_.find({key.path, key.ns}); }
+  void each_variable(const std::function<void(const VariablePtr&)>& visit) const override {
+    variables_.each(visit);
+  }
+  std::vector<RootKeyPtr> root_keys() const override {
+    std::vector<RootKeyPtr> out;
+    root_keys_.each([&](const RootKeyPtr& key) { out.push_back(key); });
+    return out;
+  }
+  std::size_t node_count() const override { return nodes_.size(); }
+  Amount used_on(const NodeId& node) const override {
+    const auto use = uses_.find(node.text);
+    return use ? use->amount : Amount{};
+  }
+  void each_use(const std::function<void(const NodeId&, const Amount&)>& visit) const override {
+    uses_.each([&](const auto& use) { visit(use->node, use->amount); });
+  }
+  std::shared_ptr<const void> nodes_identity() const override { return nodes_.identity(); }
+
+ private:
+  template <class Order, class View>
+  static std::vector<typename View::Item> owned(const View& view, Text owner) {
+    const auto hash = Order::hash(owner);
+    std::vector<typename View::Item> out;
+    view.scan_entries({hash, {}}, [&](std::uint64_t head, const auto& item) {
+      if (head >> 32 == hash) out.push_back(item);
+      return head >> 32 == hash;
+    });
+    std::erase_if(out, [&](const auto& item) { return Order::owner(*item) != owner; });
+    return out;
+  }
+  template <class T, class View>
+  static std::vector<typename View::Item> of_job(const View& view, const JobKey& job) {
+    auto out = owned<ByJob<T>>(view, job.id.text);
+    std::erase_if(out, [&](const auto& item) { return item->ns != job.ns; });
+    return out;
+  }
+
+  // The items from `from` on, up to the first for which `same` is false.
+  template <class View, class Same>
+  static std::vector<typename View::Item> while_true(const View& view, const typename View::Key& from,
+                                                     Same&& same) {
+    std::vector<typename View::Item> out;
+    view.scan(from, [&](const auto& item) {
+      if (!same(*item)) return false;
+      out.push_back(item);
+      return true;
+    });
+    return out;
+  }
+};
+
+template <class Order>
+void fill_set(CowSet<Allocation, Order>& set, const std::vector<AllocPtr>& allocs) {
+  using Set = CowSet<Allocation, Order>;
+  std::vector<typename Set::Entry> entries;
+  entries.reserve(allocs.size());
+  for (const auto& alloc : allocs) entries.push_back({Set::head_of(Order::key(*alloc)), alloc});
+  std::sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
+    return a.head != b.head ? a.head < b.head : Order::key(*a.item) < Order::key(*b.item);
+  });
+  set.fill(std::move(entries));
+}
+
+}  // namespace
+
+struct Cluster::Tables {
+  Index index;
+  Nodes nodes;
+  Jobs jobs;
+  Jobs everywhere;  // the system and sysbatch jobs among them that are not stopped
+  Summaries summaries;
+  Evals evals;
+  EvalsByJob evals_by_job;
+  Allocs allocs;
+  AllocsByJob allocs_by_job;
+  AllocsByNode allocs_by_node;
+  AllocsByEval allocs_by_eval;
+  AllocsByNode stopping_by_node;
+  AllocsByName stopping_by_name;
+  Deployments deployments;
+  DeploymentsByJob deployments_by_job;
+  Services services;
+  ServicesByName services_by_name;
+  Index services_index;
+  Records records;
+  Index records_index;
+  Variables variables;
+  RootKeys root_keys;
+  Requests requests;
+  Uses uses;
+  std::map<NodeId, Amount> added_uses;      // by the changes that are being applied
+  std::shared_ptr<const StateView> newest;  // the last snapshot; reset by the next change
+
+  void operator()(const JobChanged& c) {
+    jobs.put(c.job);
+    if (c.job->everywhere() && !c.job->stop)
+      everywhere.put(c.job);
+    else
+      everywhere.erase(JobByKey::key(*c.job));
+  }
+  void operator()(const JobRemoved& c) {
+    jobs.erase({c.job.ns, c.job.id.text});
+    everywhere.erase({c.job.ns, c.job.id.text});
+    summaries.erase({c.job.id.text, c.job.ns});
+  }
+  void operator()(const NodeChanged& c) { nodes.put(c.node); }
+  void operator()(const NodeRemoved& c) { nodes.erase(c.node.text); }
+  void operator()(const EvalChanged& c) {
+    evals.put(c.eval);
+    evals_by_job.put(c.eval);
+  }
+  void operator()(const EvalRemoved& c) {
+    const auto before = evals.now().find(c.eval.text);
+    if (!before) return;
+    evals_by_job.erase(ByJob<Evaluation>::key(*before));
+    evals.erase(c.eval.text);
+  }
+  void operator()(const AllocChanged& c) {
+    const auto before = allocs.put(c.alloc);
+    if (before) forget(*before, *c.alloc);
+    allocs_by_job.put(c.alloc);
+    allocs_by_node.put(c.alloc);
+    allocs_by_eval.put(c.alloc);
+    if (before) forget_stopping(*before);
+    note_stopping(c.alloc);
+    if (before && before->node_id == c.alloc->node_id)
+      return add_use(before->node_id, use_of(*c.alloc), use_of(*before));
+    if (before) add_use(before->node_id, {}, use_of(*before));
+    add_use(c.alloc->node_id, use_of(*c.alloc), {});
+  }
+  void operator()(const AllocRemoved& c) {
+    const auto before = allocs.now().find(c.alloc.text);
+    if (!before) return;
+    allocs_by_job.erase(ByJob<Allocation>::key(*before));
+    allocs_by_node.erase(ByNode::key(*before));
+    allocs_by_eval.erase(ByEval::key(*before));
+    forget_stopping(*before);
+    allocs.erase(c.alloc.text);
+    add_use(before->node_id, {}, use_of(*before));
+  }
+  // The functions passed to one call of `together` only read shared data, and each writes to different
+  // objects.
+  void fill(const std::vector<AllocPtr>& all, const Together& together) {
+    together({[&] { fill_set(allocs, all); }, [&] { fill_set(allocs_by_job, all); },
+              [&] { fill_set(allocs_by_node, all); }, [&] { fill_set(allocs_by_eval, all); },
+              [&] { fill_uses(all); },
+              [&] {
+                for (const auto& alloc : all) note_stopping(alloc);
+              }});
+  }
+  void fill_uses(const std::vector<AllocPtr>& all) {
+    for (const auto& alloc : all) add_use(alloc->node_id, use_of(*alloc), {});
+    store_uses();
+  }
+  void operator()(const DeploymentChanged& c) {
+    deployments.put(c.deployment);
+    deployments_by_job.put(c.deployment);
+  }
+  void operator()(const DeploymentRemoved& c) {
+    deployments.erase(c.deployment->id.text);
+    deployments_by_job.erase(ByJob<Deployment>::key(*c.deployment));
+  }
+  void operator()(const ServiceChanged& c) {
+    const auto before = services.now().find(ServiceByAlloc::key(*c.service));
+    if (before && ServiceByName::key(*before) != ServiceByName::key(*c.service))
+      services_by_name.erase(ServiceByName::key(*before));
+    services.put(c.service);
+    services_by_name.put(c.service);
+  }
+  void operator()(const ServiceRemoved& c) {
+    services.erase(ServiceByAlloc::key(*c.service));
+    services_by_name.erase(ServiceByName::key(*c.service));
+  }
+  void operator()(const RecordChanged& c) { records.put(c.record); }
+  void operator()(const RecordRemoved& c) { records.erase(RecordByName::key(*c.record)); }
+  void operator()(const VariableChanged& c) {
+    if (c.removed)
+      variables.erase(VariableByPath::key(*c.variable));
+    else
+      variables.put(c.variable);
+  }
+  void operator()(const RootKeyChanged& c) {
+    if (c.removed)
+      root_keys.erase(c.key->id);
+    else
+      root_keys.put(c.key);
+  }
+  void operator()(const RequestSettled& c) { requests.put(c.request); }
+  void operator()(const RequestForgotten& c) { requests.erase(c.request); }
+
+  // Removes the old version of an allocation from the indexes in which the new one has another key and so
+  // does not replace it.
+  void forget(const Allocation& before, const Allocation& after) {
+    if (before.job_id != after.job_id) allocs_by_job.erase(ByJob<Allocation>::key(before));
+    if (before.node_id != after.node_id) allocs_by_node.erase(ByNode::key(before));
+    if (before.eval_id != after.eval_id) allocs_by_eval.erase(ByEval::key(before));
+  }
+
+  void note_stopping(const AllocPtr& alloc) {
+    if (!is_stopping(*alloc)) return;
+    stopping_by_node.put(alloc);
+    stopping_by_name.put(alloc);
+  }
+
+  void forget_stopping(const Allocation& alloc) {
+    if (!is_stopping(alloc)) return;
+    stopping_by_node.erase(ByNode::key(alloc));
+    stopping_by_name.erase(ByName::key(alloc));
+  }
+
+  static Amount use_of(const Allocation& alloc) { return alloc.terminal() ? Amount{} : amount(alloc); }
+  void add_use(const NodeId& node, const Amount& more, const Amount& less) {
+    if (more != less) (added_uses[node] += more) -= less;
+  }
+  void store_uses() {
+    for (auto& [node, amount] : std::exchange(added_uses, {})) {
+      if (const auto before = uses.now().find(node.text)) amount += before->amount;
+      if (amount == Amount{})
+        uses.erase(node.text);
+      else
+        uses.put(std::make_shared<const Use>(Use{node, amount}));
+    }
+  }
+};
+
+Cluster::Cluster() : tables_(std::make_unique<Tables>()) {}
+Cluster::~Cluster() = default;
+Cluster::Cluster(Cluster&&) noexcept = default;
+Cluster& Cluster::operator=(Cluster&&) noexcept = default;
+
+void Cluster::apply(const std::vector<Change>& changes) {
+  for (const auto& change : changes) {
+    tables_->newest.reset();
+    change.fact.visit(*tables_);
+    const bool of_record = change.fact.is<RecordChanged>() || change.fact.is<RecordRemoved>();
+    if (of_record) tables_->records_index = std::max(tables_->records_index, change.index);
+    if (change.fact.is<ServiceChanged>() || change.fact.is<ServiceRemoved>()) advance_services(change.index);
+    advance(change.index);
+  }
+  tables_->store_uses();
+}
+
+void Cluster::put(const JobSummary& summary) {
+  tables_->newest.reset();
+  tables_->summaries.put(std::make_shared<const JobSummary>(summary));
+}
+
+void Cluster::one_by_one(const std::vector<std::function<void()>>& works) {
+  for (const auto& work : works) work();
+}
+
+void Cluster::fill(std::vector<AllocPtr> allocs, const Together& together) {
+  ASSERT(tables_->allocs.now().size() == 0);
+  tables_->newest.reset();
+  for (const auto& alloc : allocs) advance(alloc->modify_index);
+  tables_->fill(allocs, together);
+}
+
+void Cluster::advance(Index index) {
+  if (index <= tables_->index) return;
+  tables_->newest.reset();
+  tables_->index = index;
+}
+
+void Cluster::advance_services(Index index) {
+  if (index <= tables_->services_index) return;
+  tables_->newest.reset();
+  tables_->services_index = index;
+}
+
+Index Cluster::index() const { return tables_->index; }
+
+std::shared_ptr<const StateView> Cluster::snapshot() {
+  auto& t = *tables_;
+  if (t.newest) return t.newest;
+  auto view = std::make_shared<ClusterView>();
+  view->index_ = t.index;
+  view->nodes_ = t.nodes.snapshot();
+  view->jobs_ = t.jobs.snapshot();
+  view->everywhere_ = t.everywhere.snapshot();
+  view->summaries_ = t.summaries.snapshot();
+  view->evals_ = t.evals.snapshot();
+  view->evals_by_job_ = t.evals_by_job.snapshot();
+  view->allocs_ = t.allocs.snapshot();
+  view->allocs_by_job_ = t.allocs_by_job.snapshot();
+  view->allocs_by_node_ = t.allocs_by_node.snapshot();
+  view->allocs_by_eval_ = t.allocs_by_eval.snapshot();
+  view->stopping_by_node_ = t.stopping_by_node.snapshot();
+  view->stopping_by_name_ = t.stopping_by_name.snapshot();
+  view->deployments_ = t.deployments.snapshot();
+  view->deployments_by_job_ = t.deployments_by_job.snapshot();
+  view->services_ = t.services.snapshot();
+  view->services_by_name_ = t.services_by_name.snapshot();
+  view->services_index_ = t.services_index;
+  view->records_ = t.records.snapshot();
+  view->records_index_ = t.records_index;
+  view->variables_ = t.variables.snapshot();
+  view->root_keys_ = t.root_keys.snapshot();
+  view->requests_ = t.requests.snapshot();
+  view->uses_ = t.uses.snapshot();
+  t.newest = view;
+  return view;
+}
+
+}  // namespace core::model

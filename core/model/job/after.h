@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a job or group waits for before it starts (Job::after): other jobs of its namespace, each with the
+// state that it has to reach: "migrate:complete", "db:healthy". core/sched/reconcile/awaited.h tells whether
+// it has.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/model/job/job.h"
+
+namespace core::model {
+
+enum class AwaitedState { complete, healthy };
+constexpr std::array<std::string_view, 2> words(AwaitedState) { return {"complete", "healthy"}; }
+
+struct Awaited {
+  JobId job;
+  AwaitedState state = AwaitedState::complete;
+};
+// Errc::invalid if the text is no such condition. An id may contain colons: the last one counts.
+Result<Awaited> read_awaited(std::string_view text);
+
+// What the group waits for, with what all of its job does; each once.
+std::vector<std::string> awaited_by(const Job& job, const TaskGroup& group);
+// The same for all groups together.
+std::vector<std::string> awaited_by(const Job& job);
+
+// Errc::rejected if the job would wait for itself, also through others, or for what can never come: that a
+// job which lasts is complete. `find` returns null for a job that does not exist (yet): it may be waited for.
+Status check_order(const Job& job, const std::function<JobPtr(const JobKey&)>& find);
+
+}  // namespace core::model

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/job/connect.h"
+
+#include <algorithm>
+
+#include "core/base/digests/digest.h"
+#include "core/base/text/integer.h"
+
+namespace core::model {
+namespace {
+
+constexpr std::string_view kProxyName = "connect-proxy-", kProxyKind = "connect-proxy:";
+constexpr std::int64_t kSameAsOutside = -1;  // Port::to
+
+std::string as_label(std::string text) {
+  for (auto& c : text)
+    if (!((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'))) c = '_';
+  return text;
+}
+
+void ensure_port(NetworkResource& network, const std::string& label) {
+  for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+    if (std::any_of(ports->begin(), ports->end(), [&](const Port& port) { return port.label == label; }))
+      return;
+  Port port;
+  port.label = label;
+  port.to = kSameAsOutside;
+  network.dynamic_ports.push_back(std::move(port));
+}
+
+// The default proxy task, Envoy, with the settings of the node's operator:
+// agent/client/services/proxy_setup.h.
+Task usual_proxy(const Service& service) {
+  Task task;
+  task.name = std::string(kProxyName) + service.name;
+  task.kind = proxy_kind(service);
+  task.driver = "docker";
+  task.config["image"] = {R"("${meta.connect.sidecar_image}")"};
+  task.config["args"] = {
+      R"(["-c","${NOMAD_SECRETS_DIR}/envoy_bootstrap.json","-l","${meta.connect.log_level}",)"
+      R"("--concurrency","${meta.connect.proxy_concurrency}","--disable-hot-restart"])"};
+  task.constraints.push_back(
+      {.ltarget = "${attr.consul.version}", .rtarget = ">= 1.8.0", .operand = "semver"});
+  task.lifecycle = Lifecycle{.hook = "prestart", .sidecar = true};
+  task.log_config = LogConfig{.max_files = 2, .max_file_size_mb = 2};
+  task.shutdown_delay = 5s;
+  auto& resources = task.resources.emplace();
+  resources.cpu = 250;
+  resources.memory_mb = 128;
+  return task;
+}
+
+template <class T>
+void override_with(T& member, const T& wanted) {
+  if (!(wanted == T{})) member = wanted;
+}
+
+void change_proxy(Task& task, const SidecarTask& wanted) {
+  override_with(task.name, wanted.name);
+  override_with(task.user, wanted.user);
+  override_with(task.kill_signal, wanted.kill_signal);
+  // The default config is for the docker driver.
+  if (!wanted.driver.empty() && wanted.driver != task.driver) task.config.clear();
+  override_with(task.driver, wanted.driver);
+  for (const auto& [key, value] : wanted.config) task.config.insert_or_assign(key, value);
+  task.env.insert(wanted.env.begin(), wanted.env.end());
+  task.meta.insert(wanted.meta.begin(), wanted.meta.end());
+  if (wanted.log_config) task.log_config = wanted.log_config;
+  if (wanted.kill_timeout) task.kill_timeout = *wanted.kill_timeout;
+  if (wanted.shutdown_delay) task.shutdown_delay = *wanted.shutdown_delay;
+  if (!wanted.resources) return;
+  auto resources = *wanted.resources;
+  if (resources.cpu == 0 && resources.cores == 0) resources.cpu = task.resources->cpu;
+  if (resources.memory_mb == 0) resources.memory_mb = task.resources->memory_mb;
+  task.resources = std::move(resources);
+}
+
+// Gives each check with `expose` a port, at which the proxy lets requests for the check's path in from
+// outside the mesh.
+void add_exposed(Service& service, NetworkResource& network) {
+  for (auto& check : service.checks) {
+    if (!check.expose) continue;
+    if (check.port_label.empty())
+      check.port_label = "svc_" + as_label(service.name) + "_ck_" +
+                         to_hex(digest({check.name, "\n", check.path})).substr(0, 6);
+    if (!parse_integer<std::int64_t>(check.port_label)) ensure_port(network, check.port_label);
+  }
+}
+
+}  // namespace
+
+Result<std::optional<Connect>> connect_of(const Service& service) {
+  if (!service.connect.given()) return std::optional<Connect>();
+  TRY(auto read, from_json<Connect>(service.connect.text));
+  if (read.sidecar) {
+    auto& proxy = read.sidecar->proxy;
+    auto& paths = proxy.expose.paths;
+    paths.insert(paths.end(), proxy.old_expose.paths.begin(), proxy.old_expose.paths.end());
+    proxy.old_expose.paths.clear();
+  }
+  return std::optional(std::move(read));
+}
+
+std::optional<SidecarService> sidecar_of(const Service& service) {
+  auto connect = connect_of(service);
+  if (!connect.ok() || !*connect) return std::nullopt;
+  return std::move((*connect)->sidecar);
+}
+
+std::string proxy_kind(const Service& service) { return std::string(kProxyKind) + service.name; }
+
+const Service* proxied_by(const Task& task, const TaskGroup& group) {
+  if (!task.kind.starts_with(kProxyKind)) return nullptr;
+  const auto found = std::find_if(group.services.begin(), group.services.end(),
+                                  [&](const Service& service) { return proxy_kind(service) == task.kind; });
+  return found == group.services.end() ? nullptr : &*found;
+}
+
+std::size_t own_tasks(const TaskGroup& group) {
+  return static_cast<std::size_t>(std::count_if(group.tasks.begin(), group.tasks.end(), [](const Task& task) {
+    return !task.kind.starts_with(kProxyKind);
+  }));
+}
+
+bool is_native(const Task& task, const TaskGroup& group) {
+  if (task.kind.starts_with(kProxyKind)) return false;
+  return std::any_of(group.services.begin(), group.services.end(), [&](const Service& service) {
+    const auto connect = connect_of(service);
+    if (!connect.ok() || !*connect || !(*connect)->native) return false;
+    return service.task_name.empty() ? own_tasks(group) == 1 : service.task_name == task.name;
+  });
+}
+
+std::string proxy_port(const Service& service, const SidecarService& sidecar) {
+  return sidecar.port.empty() ? std::string(kProxyName) + service.name : sidecar.port;
+}
+
+void add_proxies(TaskGroup& group) {
+  if (group.networks.empty()) return;  // validate() refuses the group
+  for (auto& service : group.services) {
+    const auto connect = connect_of(service);
+    if (!connect.ok() || !*connect || !(*connect)->sidecar) continue;
+    ensure_port(group.networks.front(), proxy_port(service, *(*connect)->sidecar));
+    add_exposed(service, group.networks.front());
+    const auto kind = proxy_kind(service);
+    if (std::any_of(group.tasks.begin(), group.tasks.end(),
+                    [&](const Task& task) { return task.kind == kind; }))
+      continue;
+    auto task = usual_proxy(service);
+    if ((*connect)->task) change_proxy(task, *(*connect)->task);
+    group.tasks.push_back(std::move(task));
+  }
+}
+
+}  // namespace core::model

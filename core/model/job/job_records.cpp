@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/job/job_records.h"
+
+#include <utility>
+
+namespace core::model {
+
+std::size_t JobSubmission::size() const {
+  auto all = source.size() + variables.size();
+  for (const auto& [name, value] : variable_flags) all += name.size() + value.size();
+  return all;
+}
+
+Status validate(const VersionTag& tag) {
+  if (tag.name.empty()) return Error{Errc::invalid, "a tag needs a name"};
+  if (tag.name.size() > kTagNameMax)
+    return Error{Errc::invalid, "a tag's name has at most " + std::to_string(kTagNameMax) + " characters"};
+  if (tag.name.find('/') != std::string::npos)
+    return Error{Errc::invalid, "a tag's name cannot include slashes"};
+  if (tag.description.size() > kTagDescriptionMax)
+    return Error{Errc::invalid,
+                 "a tag's description has at most " + std::to_string(kTagDescriptionMax) + " characters"};
+  return Unit{};
+}
+
+RecordKey scaling_record(std::string_view ns, std::string_view job) {
+  return {RecordKind::scaling_events, std::string(ns) + "/" + std::string(job)};
+}
+
+ScalingHistory scaling_history(const RecordPtr& record) {
+  if (!record) return {};
+  auto read = from_json<ScalingHistory>(record->doc.text, {.bytes = record->doc.text.size()});
+  return read.ok() ? std::move(read).value() : ScalingHistory{};
+}
+
+Record with_event(const RecordKey& key, const RecordPtr& before, GroupScaling scaling) {
+  auto history = scaling_history(before);
+  auto& events = history[scaling.group];
+  events.insert(events.begin(), std::move(scaling.event));
+  if (events.size() > kScalingEventsKept) events.resize(kScalingEventsKept);
+  return {.kind = key.kind,
+          .name = key.name,
+          .doc = {to_compact_json(history)},
+          .create_index = {},
+          .modify_index = {}};
+}
+
+}  // namespace core::model

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/job/resources.h"
+
+namespace core::model {
+
+Status decode(json::Value v, Port& out) {
+  if (v.kind() == json::Kind::string) {
+    out.label = v.string();
+    return Unit{};
+  }
+  if (v.kind() == json::Kind::number) {
+    TRY(out.value, v.int64());
+    out.label = "static_" + std::to_string(out.value);
+  } else {
+    if (v.kind() != json::Kind::object) return core::detail::mismatch("a port", v);
+    MemberReader reader(v);
+    Port::fields(reader.into(out));
+    TRY(std::move(reader).status());
+  }
+  if (out.value < 0 || out.value > kPortMax || out.to < -1 || out.to > kPortMax)
+    return Error{Errc::invalid, "port number is not in [0, 65535]"};
+  return Unit{};
+}
+
+Result<Dns> dns_of(const NetworkResource& network) {
+  Dns dns;
+  if (!network.dns.given()) return dns;
+  TRY(const auto document, json::parse(network.dns.text));
+  TRY(core::decode(document.root(), dns));
+  return dns;
+}
+
+Result<std::map<std::string, std::string>> cni_args_of(const NetworkResource& network) {
+  std::map<std::string, std::string> args;
+  if (!network.cni.given()) return args;
+  TRY(const auto document, json::parse(network.cni.text));
+  const auto found = document.root().find("Args");
+  if (found.present && !found.value.is_null()) TRY(core::decode(found.value, args));
+  return args;
+}
+
+Amount amount(const Resources& resources) {
+  return {.cpu = resources.cpu,
+          .memory_mb = resources.memory_mb,
+          .disk_mb = resources.disk_mb,
+          .cores = resources.cores};
+}
+
+std::string_view over(const Amount& used, const Amount& capacity) {
+  if (used.cores > capacity.cores) return "cores";
+  if (used.cpu > capacity.cpu) return "cpu";
+  if (used.memory_mb > capacity.memory_mb) return "memory";
+  if (used.disk_mb > capacity.disk_mb) return "disk";
+  return {};
+}
+
+}  // namespace core::model

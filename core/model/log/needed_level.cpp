@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/log/needed_level.h"
+
+#include "core/model/log/event.h"
+
+namespace core::model {
+namespace {
+
+// Whether a member says more than `usual`, its default. Canonical jobs spell some defaults out.
+template <class T>
+bool is_used(const T& member, const T& usual) {
+  return !core::detail::equal(member, usual);
+}
+bool is_used(const json::Raw& member, const json::Raw&) { return member.filled(); }
+bool is_used(const std::optional<bool>& member, const std::optional<bool>&) { return member.value_or(false); }
+bool is_used(const std::string& member, const std::string& usual) {
+  return !member.empty() && member != usual;
+}
+
+template <class... Marks>
+FeatureLevel level_among(Marks... marks) {
+  auto level = kLevel1;
+  [[maybe_unused]] const auto take = [&]<class Mark>(Mark mark) {
+    if constexpr (std::is_same_v<Mark, FeatureLevel>) level = mark;
+  };
+  (take(marks), ...);
+  return level;
+}
+
+class LevelWalk {
+ public:
+  NeededLevel take() { return std::move(needed_); }
+
+  void need(FeatureLevel level, std::string_view feature) {
+    if (level > needed_.level) needed_ = {level, std::string(feature)};
+  }
+
+  // `without`: a member that is left out.
+  template <HasFields T>
+  void members(const T& object, std::string_view without = {}) {
+    static const T kUsual{};
+    T::fields([&](const char* name, auto member, auto... marks) {
+      if (name == without) return;
+      if constexpr ((std::is_same_v<decltype(marks), FeatureLevel> || ...))
+        if (is_used(object.*member, kUsual.*member)) need(level_among(marks...), name);
+      walk(object.*member);
+    });
+    values(object);
+  }
+
+ private:
+  template <class T>
+  void walk(const T& value) {
+    if constexpr (HasFields<T>) members(value);
+  }
+  template <class T>
+  void walk(const std::optional<T>& value) {
+    if (value) walk(*value);
+  }
+  template <class T>
+  void walk(const Shared<T>& value) {
+    walk(*value);
+  }
+  template <class T>
+  void walk(const std::shared_ptr<const T>& value) {
+    if (value) walk(*value);
+  }
+  template <class T>
+  void walk(const std::vector<T>& values) {
+    for (const auto& value : values) walk(value);
+  }
+  template <class K, class T>
+  void walk(const std::map<K, T>& values) {
+    for (const auto& [name, value] : values) walk(value);
+  }
+
+  // Values that are newer than the member that holds them.
+  template <class T>
+  void values(const T&) {}
+  void values(const Job& job) {
+    if (job.everywhere()) need(kLevel2, "type " + quoted(job.type));
+  }
+  void values(const NetworkResource& network) {
+    if (!network.mode.empty() && network.mode != "host")
+      need(kLevel2, "network mode " + quoted(network.mode));
+  }
+  void values(const Record& record) {
+    if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);
+  }
+
+  NeededLevel needed_;
+};
+
+}  // namespace
+
+NeededLevel needed_level(const Event& event) {
+  LevelWalk walk;
+  event.visit([&](const auto& one) {
+    walk.need(one.kSince, one.kName);
+    walk.members(one);
+  });
+  return walk.take();
+}
+
+NeededLevel needed_level(const Job& job, const TaskGroup& group) {
+  LevelWalk walk;
+  walk.members(group);
+  walk.members(job, "TaskGroups");
+  return walk.take();
+}
+
+}  // namespace core::model

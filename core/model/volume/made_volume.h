@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MPL-2.0
+// Host volumes that are made by command: directories on one node, which a plugin makes there. Jobs ask for
+// them by name, as for the volumes in a node's configuration.
+//
+//   pending ── its node has made it ──> ready ── asked to ──> deleting ── its node has deleted it ──> (gone)
+//      └────── its node could not ────> failed
+//
+// A volume whose node is away is "unavailable"; that is not stored, since the node's status says it.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/fields.h"
+#include "core/base/fields_once.h"
+#include "core/model/alloc/alloc.h"
+#include "core/model/job/csi.h"
+#include "core/model/job/job.h"
+#include "core/model/record.h"
+#include "core/model/view.h"
+
+namespace core::model {
+
+inline constexpr std::array<std::string_view, 4> kHostAccessModes{
+    "single-node-reader-only", "single-node-writer", "single-node-single-writer", "single-node-multi-writer"};
+inline constexpr std::string_view kOneWriter = kHostAccessModes[2];
+inline constexpr std::string_view kFileSystem = kCsiAttachmentModes[0];
+
+enum class MadeVolumeState { pending, ready, deleting, failed };
+constexpr std::array<std::string_view, 4> words(MadeVolumeState) {
+  return {"pending", "ready", "deleting", "failed"};
+}
+
+struct MadeVolume {
+  std::string id, name;
+  std::string ns = "default";  // Namespace
+  std::string plugin_id;       // empty: a directory that existed, and was registered
+  std::string node_pool;
+  NodeId node;
+  std::vector<Constraint> constraints;                            // on its node
+  std::int64_t capacity_min = 0, capacity_max = 0, capacity = 0;  // bytes; 0: not given, or no limit
+  std::vector<CsiCapability> capabilities;                        // the ways in which jobs may use it
+  std::map<std::string, std::string> parameters;                  // for the plugin
+  std::string host_path;
+  MadeVolumeState state = MadeVolumeState::pending;
+  std::string failure;  // of what its node was asked to do last
+  json::Raw before;     // while a change is pending: the volume to go back to if its node refuses
+  WallTime create_time, modify_time;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &MadeVolume::id);
+    visit("Name", &MadeVolume::name);
+    visit("Namespace", &MadeVolume::ns);
+    visit("PluginID", &MadeVolume::plugin_id);
+    visit("NodePool", &MadeVolume::node_pool);
+    visit("NodeID", &MadeVolume::node);
+    visit("Constraints", &MadeVolume::constraints);
+    visit("RequestedCapacityMinBytes", &MadeVolume::capacity_min);
+    visit("RequestedCapacityMaxBytes", &MadeVolume::capacity_max);
+    visit("CapacityBytes", &MadeVolume::capacity);
+    visit("RequestedCapabilities", &MadeVolume::capabilities);
+    visit("Parameters", &MadeVolume::parameters);
+    visit("HostPath", &MadeVolume::host_path);
+    visit("State", &MadeVolume::state);
+    visit("Failure", &MadeVolume::failure);
+    visit("Before", &MadeVolume::before);
+    visit("CreateTime", &MadeVolume::create_time);
+    visit("ModifyTime", &MadeVolume::modify_time);
+  }
+};
+
+// The volume that an instance of a group got with a sticky request. Replacements of the allocation go to the
+// same volume, until the job is purged or the claim is deleted.
+struct VolumeClaim {
+  std::string id, ns;
+  JobId job;
+  std::string task_group;
+  AllocId alloc;  // the last one that had it
+  std::string volume_id, volume_name;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &VolumeClaim::id);
+    visit("Namespace", &VolumeClaim::ns);
+    visit("JobID", &VolumeClaim::job);
+    visit("TaskGroupName", &VolumeClaim::task_group);
+    visit("AllocID", &VolumeClaim::alloc);
+    visit("VolumeID", &VolumeClaim::volume_id);
+    visit("VolumeName", &VolumeClaim::volume_name);
+  }
+};
+
+// Records of both are named "NAMESPACE/ID".
+RecordKey made_volume_key(std::string_view ns, std::string_view id);
+Record to_record(const MadeVolume& volume);
+std::optional<MadeVolume> find_made_volume(const StateView& view, std::string_view ns, std::string_view id);
+void each_made_volume(const StateView& view,
+                      const std::function<void(const MadeVolume&, const RecordPtr&)>& visit);
+RecordKey volume_claim_key(std::string_view ns, std::string_view id);
+Record to_record(const VolumeClaim& claim);
+// The id of the claim that the allocation of this name has on a volume of that name: always the same.
+std::string volume_claim_id(std::string_view ns, std::string_view alloc_name, std::string_view volume_name);
+
+// Errc::invalid if no volume can be made of this, or a directory registered if `registers`.
+Status validate(const MadeVolume& volume, bool registers);
+// Whether the name may be that of a plugin: it is a file name without a path.
+bool is_volume_plugin(std::string_view name);
+
+// Whether the group asks for a host volume in this request.
+inline bool asks_for_host(const Volume& wish) { return wish.type != "csi"; }
+// Why the volume cannot be had in the way that the group asks for, whoever else has it; empty if it can.
+std::string refusal(const MadeVolume& volume, const Volume& wish);
+// Whether two allocations cannot have one volume at the same time, because one wants to be its only writer.
+bool exclude_each_other(const Volume& one, const Volume& other);
+// The allocation's request for the host volume of this name; null if there is none.
+const Volume* wish_for_host(const Allocation& alloc, std::string_view volume_name);
+
+}  // namespace core::model
+
+namespace core {
+FIELDS_ELSEWHERE(model::MadeVolume)
+}  // namespace core

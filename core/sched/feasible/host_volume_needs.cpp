@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/sched/feasible/host_volume_needs.h"
+
+#include <algorithm>
+
+#include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
+
+namespace core::sched {
+namespace {
+
+const std::string kNoSuchVolume = "missing compatible host volumes";
+
+}  // namespace
+
+bool has_own_volumes(const model::TaskGroup& group) {
+  return std::any_of(group.volumes.begin(), group.volumes.end(), [](const auto& volume) {
+    return volume.second.per_alloc || volume.second.sticky.value_or(false);
+  });
+}
+
+HostVolumeNeeds::HostVolumeNeeds(const model::StateView& view, const model::Job& job,
+                                 const model::TaskGroup& group, std::string_view instance)
+    : view_(view), ns_(job.ns) {
+  const auto name = instance.empty() ? model::alloc_name(job.id, group.name, 0) : std::string(instance);
+  for (const auto& [label, wish] : group.volumes) {
+    if (!model::asks_for_host(wish)) continue;
+    auto& need = needs_.emplace_back();
+    need.wish = wish;
+    need.wish.source = model::volume_source_of(wish, name);
+    if (!wish.sticky.value_or(false)) continue;
+    const auto id = model::volume_claim_id(ns_, name, need.wish.source);
+    const auto record = view.record(model::volume_claim_key(ns_, id));
+    if (!record) continue;
+    // No volume has the claim's own name as its id, so a claim that cannot be read places nothing.
+    const auto claim = model::decode_record<model::VolumeClaim>(*record);
+    need.claimed = claim.ok() ? claim->volume_id : record->name;
+  }
+}
+
+const std::string* HostVolumeNeeds::refusal(const model::Node& node) {
+  for (const auto& need : needs_)
+    if (auto why = refusal(need, node); !why.empty()) return &*reasons_.insert(std::move(why)).first;
+  return nullptr;
+}
+
+std::string HostVolumeNeeds::refusal(const Need& need, const model::Node& node) const {
+  const auto& wish = need.wish;
+  const auto offered = node.host_volumes.find(wish.source);
+  if (offered == node.host_volumes.end()) return kNoSuchVolume;
+  const auto& id = offered->second.id;
+  if (id.empty()) {
+    if (offered->second.read_only && !wish.read_only) return kNoSuchVolume;
+    return wish.sticky.value_or(false)
+               ? "host volume " + wish.source + " is in the node's configuration, and cannot be sticky"
+               : std::string();
+  }
+  const auto volume = model::find_made_volume(view_, ns_, id);
+  if (!volume) return kNoSuchVolume;  // it is in another namespace
+  if (need.claimed && *need.claimed != id)
+    return "host volume " + wish.source + " is not the one that the allocation had before";
+  return model::refusal(*volume, wish);
+}
+
+VolumeWriters::VolumeWriters(const Fleet& fleet, const Peers& peers, const model::Job& job,
+                             Peers::GroupIndex group)
+    : peers_(peers) {
+  for (const auto& [label, wish] : job.groups[group].volumes) {
+    // With per_alloc, allocations have volumes of their own.
+    if (!model::asks_for_host(wish) || wish.read_only || wish.per_alloc) continue;
+    std::vector<Peers::GroupIndex> rivals;
+    for (Peers::GroupIndex other = 0; other < job.groups.size(); ++other)
+      for (const auto& [name, theirs] : job.groups[other].volumes)
+        if (model::asks_for_host(theirs) && theirs.source == wish.source &&
+            model::exclude_each_other(wish, theirs))
+          rivals.push_back(other);
+    for (HostIndex host = 0; host < fleet.hosts().size(); ++host) {
+      const auto& node = *fleet.hosts()[host].node;
+      if (!node.host_volumes.contains(wish.source)) continue;
+      for (const auto other : rivals) rivals_.emplace_back(host, other);
+      for (const auto& alloc : fleet.view().allocs_on(node.id)) {
+        if (alloc->client_terminal() || alloc->job_key() == model::key(job)) continue;
+        const auto* theirs = model::wish_for_host(*alloc, wish.source);
+        if (theirs != nullptr && model::exclude_each_other(wish, *theirs)) taken_.insert(host);
+      }
+    }
+  }
+  std::sort(rivals_.begin(), rivals_.end());
+}
+
+bool VolumeWriters::refuses(HostIndex host) const {
+  if (taken_.contains(host)) return true;
+  for (auto at = std::lower_bound(rivals_.begin(), rivals_.end(), std::pair(host, Peers::GroupIndex{0}));
+       at != rivals_.end() && at->first == host; ++at)
+    if (peers_.on(host, at->second) > 0) return true;
+  return false;
+}
+
+}  // namespace core::sched

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/sched/reconcile/awaited.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "core/model/job/after.h"
+#include "core/sched/reconcile/changes.h"
+
+namespace core::sched {
+namespace {
+
+using model::AllocPtr;
+using model::AwaitedState;
+using model::ClientStatus;
+
+bool has_ended_well(const model::Allocation& alloc) {
+  return alloc.client_status == ClientStatus::complete && ran_successfully(alloc);
+}
+
+bool is_up(const model::Allocation& alloc) {
+  if (alloc.terminal() || alloc.client_status != ClientStatus::running) return false;
+  return alloc.deployment_id->empty() || alloc.is_healthy();
+}
+
+bool has_pending_eval(const model::StateView& view, const model::JobKey& job) {
+  const auto evals = view.evals_of(job);
+  return std::any_of(evals.begin(), evals.end(),
+                     [](const auto& eval) { return eval->status == model::EvalStatus::pending; });
+}
+
+// Whether each instance of the group, in the job's current version, is as far. Of a job that runs everywhere
+// there are as many instances as were placed.
+bool is_reached(AwaitedState state, const model::Job& job, const model::TaskGroup& group,
+                const std::vector<AllocPtr>& allocs) {
+  std::set<std::string> reached, others;  // names; with the node for a job that runs everywhere
+  for (const auto& alloc : allocs) {
+    if (alloc->task_group != group.name || !is_current(*alloc, job)) continue;
+    const auto instance = job.everywhere() ? alloc->name + "@" + alloc->node_id.text : alloc->name;
+    const bool yes = has_ended_well(*alloc) || (state == AwaitedState::healthy && is_up(*alloc));
+    (yes ? reached : others).insert(instance);
+  }
+  if (!job.everywhere()) return static_cast<std::int64_t>(reached.size()) >= group.count.value_or(1);
+  return !reached.empty() && std::includes(reached.begin(), reached.end(), others.begin(), others.end());
+}
+
+bool is_reached(AwaitedState state, const model::Job& job, const std::vector<AllocPtr>& allocs) {
+  return std::all_of(job.groups.begin(), job.groups.end(),
+                     [&](const model::TaskGroup& group) { return is_reached(state, job, group, allocs); });
+}
+
+bool is_reached(const model::StateView& view, const model::Job& waiting, const std::string& text) {
+  const auto awaited = model::read_awaited(text);
+  if (!awaited.ok()) return true;  // no job with such a text is registered
+  const model::JobKey key{waiting.ns, awaited->job};
+  const auto job = view.job(key);
+  // In a chain the dispatch has waited already, or a user has made it.
+  if (job && job->starts_others()) return waiting.dispatched;
+  if (!job || job->stop) return false;
+  if (awaited->state == AwaitedState::complete && !job->ends()) return false;
+  if (job->everywhere() && has_pending_eval(view, key)) return false;
+  return is_reached(awaited->state, *job, view.allocs_of(key));
+}
+
+// Whether a deployment of the job's current version runs to which the group does not belong.
+bool others_deploy(const model::StateView& view, const model::Job& job, const model::TaskGroup& group) {
+  const auto deployments = view.deployments_of(key(job));
+  return std::any_of(deployments.begin(), deployments.end(), [&](const auto& deployment) {
+    return deployment->active() && model::is_of(*deployment, job) && !deployment->groups.contains(group.name);
+  });
+}
+
+}  // namespace
+
+bool is_complete(const model::Job& job, const std::vector<AllocPtr>& allocs) {
+  return !job.stop && !job.starts_others() && is_reached(AwaitedState::complete, job, allocs);
+}
+
+std::vector<std::string> missing_for(const model::StateView& view, const model::Job& job,
+                                     const model::TaskGroup& group) {
+  auto out = model::awaited_by(job, group);
+  if (out.empty()) return out;
+  std::erase_if(out, [&](const std::string& text) { return is_reached(view, job, text); });
+  if (out.empty() && others_deploy(view, job, group)) out.push_back(job.id.text + ":healthy");
+  return out;
+}
+
+std::vector<std::string> hold_waiting(GroupWork& work, const model::Job& job,
+                                      const std::vector<AllocPtr>& allocs, const model::StateView& view) {
+  const auto& group = *work.group;
+  if (job.after.empty() && group.after.empty()) return {};
+  const auto ours = [&](const AllocPtr& alloc) { return alloc->task_group == group.name; };
+  // It has started: what is placed now only replaces or adds to that.
+  if (std::any_of(allocs.begin(), allocs.end(),
+                  [&](const AllocPtr& alloc) { return ours(alloc) && is_current(*alloc, job); }))
+    return {};
+  const bool runs = std::any_of(allocs.begin(), allocs.end(),
+                                [&](const AllocPtr& alloc) { return ours(alloc) && !alloc->terminal(); });
+  if (runs && work.replace.empty()) return {};  // the new version changes nothing about what runs
+  if (work.replace.empty() && work.place.empty()) return {};
+  auto missing = missing_for(view, job, group);
+  if (missing.empty()) return {};
+  work.update.clear();
+  work.replace.clear();
+  std::erase_if(work.place, [&](const Place& place) {
+    return job.everywhere() || !place.previous || !version_to_keep(*place.previous, job);
+  });
+  for (auto& place : work.place) place.job = place.previous->job;
+  return missing;
+}
+
+bool may_go_on(const model::StateView& view, const model::Evaluation& blocked) {
+  const auto job = view.job(blocked.job_key());
+  if (!job || job->stop) return false;
+  return std::any_of(blocked.waits_for.begin(), blocked.waits_for.end(), [&](const auto& waiting) {
+    const auto* const group = job->group(waiting.first);
+    return group == nullptr || missing_for(view, *job, *group).empty();
+  });
+}
+
+}  // namespace core::sched

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/sched/reconcile/changes.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace core::sched {
+namespace {
+
+using model::kReplacesTask;
+using model::NetworkResource;
+using model::Task;
+using model::TaskGroup;
+
+using Meta = std::map<std::string, std::string>;
+
+// The most specific value wins.
+Meta combined_meta(const model::Job& job, const TaskGroup& group, const Task& task) {
+  auto meta = task.meta;
+  meta.insert(group.meta.begin(), group.meta.end());
+  meta.insert(job.meta.begin(), job.meta.end());
+  return meta;
+}
+
+// Ports as the job asks for them: dynamic ones without the number that was allocated.
+auto asked_ports(const NetworkResource& network) {
+  std::vector<std::tuple<std::string, std::int64_t, std::int64_t, std::string>> out;
+  for (const auto& port : network.reserved_ports)
+    out.emplace_back(port.label, port.value, port.to, port.host_network);
+  for (const auto& port : network.dynamic_ports) out.emplace_back(port.label, -1, port.to, port.host_network);
+  std::sort(out.begin(), out.end());
+  return out;
+}
+
+bool same_networks(const std::vector<NetworkResource>& a, const std::vector<NetworkResource>& b) {
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
+    return same_marked(x, y, kReplacesTask) && asked_ports(x) == asked_ports(y);
+  });
+}
+
+bool same_resources(const model::Resources& a, const model::Resources& b) {
+  return same_marked(a, b, kReplacesTask) && same_networks(a.networks, b.networks);
+}
+
+bool same_task(const Task& a, const Task& b) {
+  return same_marked(a, b, kReplacesTask) &&
+         same_resources(a.resources.value_or(model::Resources{}), b.resources.value_or(model::Resources{}));
+}
+
+bool same_group(const TaskGroup& a, const TaskGroup& b) {
+  return a.tasks.size() == b.tasks.size() && same_marked(a, b, kReplacesTask) &&
+         same_networks(a.networks, b.networks);
+}
+
+}  // namespace
+
+bool needs_replacement(const model::Job& before, const model::Job& after, std::string_view group_name) {
+  const auto* a = before.group(group_name);
+  const auto* b = after.group(group_name);
+  if (!a || !b || !same_marked(before, after, kReplacesTask) || !same_group(*a, *b)) return true;
+  return !std::all_of(a->tasks.begin(), a->tasks.end(), [&](const Task& task) {
+    const auto other =
+        std::find_if(b->tasks.begin(), b->tasks.end(), [&](const Task& t) { return t.name == task.name; });
+    return other != b->tasks.end() && same_task(task, *other) &&
+           combined_meta(before, *a, task) == combined_meta(after, *b, *other);
+  });
+}
+
+VersionOrder version_order(const model::Allocation& alloc) {
+  return {alloc.job ? alloc.job->create_index : Index{}, alloc.job_version};
+}
+
+model::JobPtr version_to_keep(const model::Allocation& alloc, const model::Job& job) {
+  return alloc.job && alloc.job->create_index >= job.create_index ? alloc.job : nullptr;
+}
+
+}  // namespace core::sched

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: MPL-2.0
+// Host volumes that are made by command: chooses their nodes, and takes the reports of these.
+#include <algorithm>
+#include <map>
+
+#include "core/base/text/integer.h"
+#include "core/model/settings/node_pool.h"
+#include "core/model/stored_record.h"
+#include "core/sched/rules/constraint.h"
+#include "core/server/commands/commands.h"
+
+namespace core::server {
+namespace {
+
+using model::HostVolumesChanged;
+using model::MadeVolume;
+using model::MadeVolumeState;
+
+constexpr std::size_t kReasonBytesMax = 1024;
+// The plugin that is part of the agent. Its volumes are directories in the node's own file system.
+constexpr std::string_view kBuiltIn = "mkdir";
+
+// `replaces`: modify index of the record with the old contents; 0: the volume is new.
+Prepared write_volume(MadeVolume volume, Index replaces = {}) {
+  HostVolumesChanged event;
+  event.volume = std::move(volume);
+  event.replaces = replaces;
+  return Write{std::move(event), Answer{}};
+}
+
+Result<model::RecordPtr> known_made_volume(const MadeVolume& wanted, const Setting& s) {
+  auto record = s.view.record(model::made_volume_key(wanted.ns, wanted.id));
+  if (!record) return Error{Errc::not_found, "no such volume: " + wanted.id};
+  return record;
+}
+
+Status check_namespace(const MadeVolume& volume, const Setting& s) {
+  if (s.view.record({model::RecordKind::name_space, volume.ns})) return ok_status();
+  return Error{Errc::rejected,
+               "volume " + quoted(volume.name) + " is in nonexistent namespace " + quoted(volume.ns)};
+}
+
+// Why the volume cannot be made on the node; empty if it can.
+std::string unfit(const MadeVolume& volume, const std::vector<sched::Predicate>& rules,
+                  const model::Node& node, bool has_name) {
+  if (!node.takes_work()) return "not ready or not eligible";
+  if (!volume.node_pool.empty() && volume.node_pool != model::kAllPools && node.node_pool != volume.node_pool)
+    return "not in node pool " + quoted(volume.node_pool);
+  if (!node.attributes.find("plugins.host_volume." + volume.plugin_id + ".version"))
+    return "without the plugin " + quoted(volume.plugin_id);
+  for (const auto& rule : rules)
+    if (!rule.holds(node)) return "not meeting " + rule.reason();
+  if (has_name || node.host_volumes.contains(volume.name)) return "with a host volume of that name";
+  const auto free =
+      parse_integer<std::int64_t>(node.attributes.find("unique.storage.bytesfree").value_or(""));
+  if (volume.plugin_id == kBuiltIn && free && volume.capacity_min > *free) return "with too little free disk";
+  return {};
+}
+
+// The volumes of a node, also those that are not ready.
+struct NodeLoad {
+  std::size_t volumes = 0;
+  bool has_name = false;
+};
+std::map<NodeId, NodeLoad> volumes_by_node(const std::string& name, const Setting& s) {
+  std::map<NodeId, NodeLoad> out;
+  model::each_made_volume(s.view, [&](const MadeVolume& volume, const auto&) {
+    auto& load = out[volume.node];
+    ++load.volumes;
+    load.has_name = load.has_name || volume.name == name;
+  });
+  return out;
+}
+
+// Of the nodes that fit, one with the fewest volumes. Chosen at random, so that volumes of one name that are
+// made at the same time rarely meet on a node.
+Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
+  std::vector<sched::Predicate> rules;
+  for (const auto& constraint : volume.constraints) rules.emplace_back(constraint);
+  auto loads = volumes_by_node(volume.name, s);
+  std::map<std::string, std::size_t> reasons;
+  std::vector<model::NodePtr> best;
+  std::size_t least = 0;
+  s.view.each_node([&](const model::NodePtr& node) {
+    if (!volume.node.empty() && node->id != volume.node) return;
+    const auto [volumes, has_name] = loads[node->id];
+    if (auto why = unfit(volume, rules, *node, has_name); !why.empty()) {
+      ++reasons[std::move(why)];
+      return;
+    }
+    if (best.empty() || volumes < least) best.clear(), least = volumes;
+    if (volumes == least) best.push_back(node);
+  });
+  if (!best.empty()) return best[s.rng.below(best.size())];
+  std::string why;
+  for (const auto& [reason, nodes] : reasons)
+    why += (why.empty() ? ": " : ", ") + std::to_string(nodes) + " " + reason;
+  if (why.empty()) why = volume.node.empty() ? ": there are no nodes" : ": no node " + volume.node.text;
+  return Error{Errc::rejected, "no node can have the volume " + quoted(volume.name) + why};
+}
+
+void set_default_capability(MadeVolume& volume) {
+  if (volume.capabilities.empty())
+    volume.capabilities = {{std::string(model::kHostAccessModes[1]), std::string(model::kFileSystem)}};
+  for (auto& capability : volume.capabilities)
+    if (capability.attachment_mode.empty()) capability.attachment_mode = model::kFileSystem;
+}
+
+Result<Prepared> create(MadeVolume volume, Setting& s) {
+  set_default_capability(volume);
+  volume.host_path.clear();  // only its node says it: plugins delete what is there
+  volume.capacity = 0;
+  TRY(model::validate(volume, false));
+  TRY(check_namespace(volume, s));
+  TRY(const auto node, choose_node(volume, s));
+  volume.node = node->id;
+  volume.node_pool = node->node_pool;
+  return write_volume(std::move(volume));
+}
+
+Result<Prepared> enroll_folder(MadeVolume volume, Setting& s) {
+  set_default_capability(volume);
+  volume.plugin_id.clear();
+  TRY(model::validate(volume, true));
+  TRY(check_namespace(volume, s));
+  const auto node = s.view.node(volume.node);
+  if (!node) return Error{Errc::rejected, "cannot register volume: no node " + volume.node.text};
+  if (node->away())
+    return Error{Errc::rejected, "cannot register volume: node " + node->id.text + " is down"};
+  if (!volume.node_pool.empty() && volume.node_pool != node->node_pool)
+    return Error{Errc::rejected, "cannot register volume: node " + node->id.text + " is in node pool " +
+                                     quoted(node->node_pool)};
+  if (node->host_volumes.contains(volume.name))
+    return Error{Errc::conflict,
+                 "node " + node->id.text + " has a host volume " + quoted(volume.name) + " already"};
+  volume.node_pool = node->node_pool;
+  return write_volume(std::move(volume));
+}
+
+// The volume stays where it is. Its plugin is asked to make it again, with the new capacity and parameters.
+Result<Prepared> change(MadeVolume wanted, Setting& s) {
+  TRY(const auto record, known_made_volume(wanted, s));
+  const auto stored = model::volume_or_failed<MadeVolume>(*record);
+  if (stored.state != MadeVolumeState::ready)
+    return Error{Errc::rejected, "volume " + stored.id + " is " + std::string(to_word(stored.state)) +
+                                     ", and cannot be changed now"};
+  const auto keeps = [&](const std::string& now, const std::string& then, const char* what) -> Status {
+    if (then.empty() || then == now) return ok_status();
+    return Error{Errc::rejected, "cannot change the " + std::string(what) + " of volume " + stored.id +
+                                     " from " + quoted(now) + " to " + quoted(then)};
+  };
+  TRY(keeps(stored.name, wanted.name, "name"));
+  TRY(keeps(stored.plugin_id, wanted.plugin_id, "plugin"));
+  TRY(keeps(stored.node.text, wanted.node.text, "node"));
+  TRY(keeps(stored.node_pool, wanted.node_pool, "node pool"));
+  auto next = stored;
+  next.constraints = std::move(wanted.constraints);
+  next.capacity_min = wanted.capacity_min;
+  next.capacity_max = wanted.capacity_max;
+  next.parameters = std::move(wanted.parameters);
+  if (!wanted.capabilities.empty()) next.capabilities = std::move(wanted.capabilities);
+  set_default_capability(next);
+  TRY(model::validate(next, next.plugin_id.empty()));
+  next.state = MadeVolumeState::pending;
+  next.failure.clear();
+  next.before = {to_json(stored)};
+  return write_volume(std::move(next), record->modify_index);
+}
+
+// Whether allocations use it depends on the order of the log: the state machine checks that.
+Result<Prepared> remove_made(const ChangeHostVolume& command, const Setting& s) {
+  TRY(const auto record, known_made_volume(command.volume, s));
+  auto volume = model::volume_or_failed<MadeVolume>(*record);
+  const auto node = s.view.node(volume.node);
+  const bool there = node && !node->away();
+  if (!there && !command.force && volume.state != MadeVolumeState::failed)
+    return Error{Errc::rejected, "node " + volume.node.text + (node ? " is down" : " no longer exists") +
+                                     ": with -force the volume is forgotten, and its data stays there"};
+  if (!there || volume.state == MadeVolumeState::failed) {
+    HostVolumesChanged event;
+    event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
+    return Prepared(Write{std::move(event), Answer{}});
+  }
+  volume.state = MadeVolumeState::deleting;
+  volume.failure.clear();
+  return write_volume(std::move(volume), record->modify_index);
+}
+
+Result<Prepared> give_back(const MadeVolume& wanted, const Setting& s) {
+  const auto claim = model::volume_claim_key(wanted.ns, wanted.id);
+  if (!s.view.record(claim)) return Error{Errc::not_found, "no such volume claim: " + wanted.id};
+  HostVolumesChanged event;
+  event.removed.push_back(claim);
+  return Prepared(Write{std::move(event), Answer{}});
+}
+
+// What becomes of a volume that its node could not make, change or delete.
+MadeVolume failed(MadeVolume volume, const std::string& why) {
+  if (volume.before.given()) {
+    if (auto before = from_json<MadeVolume>(volume.before.text); before.ok()) volume = std::move(*before);
+    volume.state = MadeVolumeState::ready;
+  } else {
+    volume.state =
+        volume.state == MadeVolumeState::deleting ? MadeVolumeState::ready : MadeVolumeState::failed;
+  }
+  volume.failure = why.substr(0, kReasonBytesMax);
+  return volume;
+}
+
+}  // namespace
+
+FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& node) {
+  FetchedHostVolumes out;
+  const auto named = to_json(node);
+  view.each_record(model::RecordKind::host_volume, [&](const model::RecordPtr& record) {
+    // Every node asks after every change of a record: the volumes of others are not even parsed.
+    if (record->doc.text.find(named) == std::string::npos) return;
+    auto volume = model::volume_or_failed<MadeVolume>(*record);
+    if (volume.node != node) return;
+    out.stamp += volume.id + "@" + to_string(record->modify_index) + " ";
+    out.volumes.push_back({std::move(volume), record->modify_index});
+  });
+  return out;
+}
+
+Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s) {
+  switch (command.wish) {
+    case HostVolumeWish::create:
+      return create(std::move(command.volume), s);
+    case HostVolumeWish::enroll:
+      return enroll_folder(std::move(command.volume), s);
+    case HostVolumeWish::change:
+      return change(std::move(command.volume), s);
+    case HostVolumeWish::remove:
+      return remove_made(command, s);
+    case HostVolumeWish::give_back:
+      return give_back(command.volume, s);
+  }
+  UNREACHABLE();
+}
+
+Result<Prepared> prepare(ReportHostVolume&& command, Setting& s) {
+  TRY(const auto node, authenticated(command.node, command.secret_id, s));
+  const auto record = s.view.record(model::made_volume_key(command.ns, command.id));
+  if (!record || record->modify_index != command.change) return Prepared(Answer{});
+  auto volume = model::volume_or_failed<MadeVolume>(*record);
+  if (volume.node != node->id) return Error{Errc::denied, "volume " + command.id + " is not on this node"};
+  const bool pending = volume.state == MadeVolumeState::pending;
+  if (!pending && volume.state != MadeVolumeState::deleting) return Prepared(Answer{});
+  if (!command.error.empty())
+    return write_volume(failed(std::move(volume), command.error), record->modify_index);
+  HostVolumesChanged event;
+  if (pending) {
+    volume.state = MadeVolumeState::ready;
+    volume.failure.clear();
+    volume.before = {};
+    volume.host_path = std::move(command.host_path);
+    volume.capacity = command.capacity;
+    event.volume = std::move(volume);
+    event.replaces = record->modify_index;
+    if (node->takes_work()) event.evals = make_arrival_evals(*node, node->modify_index, s);
+  } else {
+    event.removed.push_back(model::made_volume_key(volume.ns, volume.id));
+  }
+  return Prepared(Write{std::move(event), Answer{}});
+}
+
+}  // namespace core::server

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/queries/host_volume_answers.h"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "core/base/json_members.h"
+#include "core/filter/filter.h"
+#include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
+
+namespace core::server {
+namespace {
+
+using model::MadeVolume;
+using model::MadeVolumeState;
+
+// The API has no words for what is stored as "deleting" and "failed", nor for a volume that its node does not
+// offer: the node is away, or could not make the volume again when it started.
+std::string_view shown_state(const MadeVolume& volume, const model::StateView& view) {
+  if (volume.state == MadeVolumeState::pending) return "pending";
+  const auto node = view.node(volume.node);
+  const bool there = node && !node->away() && node->host_volumes.contains(volume.name);
+  return there && volume.state == MadeVolumeState::ready ? "ready" : "unavailable";
+}
+
+void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& record,
+              const model::StateView& view) {
+  out.add("ID", volume.id)
+      .add("Name", volume.name)
+      .add("Namespace", volume.ns)
+      .add("PluginID", volume.plugin_id)
+      .add("NodePool", volume.node_pool)
+      .add("NodeID", volume.node)
+      .add("CapacityBytes", volume.capacity)
+      .add("State", std::string(shown_state(volume, view)))
+      .add("CreateIndex", record.create_index)
+      .add("CreateTime", volume.create_time)
+      .add("ModifyIndex", record.modify_index)
+      .add("ModifyTime", volume.modify_time);
+}
+
+void write_users(json::Writer& w, const MadeVolume& volume, const model::StateView& view) {
+  w.begin_array();
+  for (const auto& alloc : view.allocs_on(volume.node))
+    if (alloc->ns == volume.ns && !alloc->client_terminal() && model::wish_for_host(*alloc, volume.name))
+      w.raw(model::alloc_stub_to_api(*alloc, alloc->job->type));
+  w.end_array();
+}
+
+QueryAnswer host_volume_answer(std::string json, const model::StateView& view) {
+  QueryAnswer out;
+  out.json = std::make_shared<const std::string>(std::move(json));
+  out.index = std::max(view.records_index(), Index{1});
+  return out;
+}
+
+// Calls `write` for the records of a page that `is` chooses, in the order of their names.
+template <class T, class Is, class Write>
+Result<QueryAnswer> page_of(model::RecordKind kind, const model::StateView& view, const Query& query, Is is,
+                            Write write) {
+  std::optional<filter::Filter> filter;
+  if (!query.filter.empty()) {
+    TRY(filter, filter::Filter::parse(query.filter));
+  }
+  std::vector<std::pair<T, model::RecordPtr>> chosen;
+  Status status = Unit{};
+  view.each_record(kind, [&](const model::RecordPtr& record) {
+    if (!status.ok() || (query.ns != "*" && !record->name.starts_with(query.ns + "/"))) return;
+    auto decoded = model::decode_record<T>(*record);
+    if constexpr (std::is_same_v<T, MadeVolume>)
+      if (!decoded.ok()) decoded = model::volume_or_failed<T>(*record);
+    if (!decoded.ok()) status = decoded.error();
+    if (!decoded.ok() || !is(*decoded)) return;
+    auto& value = *decoded;
+    const auto wanted = filter ? filter->matches(value) : Result<bool>(true);
+    if (!wanted.ok())
+      status = wanted.error();
+    else if (*wanted)
+      chosen.emplace_back(std::move(value), record);
+  });
+  TRY(status);
+  if (query.reverse) std::reverse(chosen.begin(), chosen.end());
+  json::Writer w;
+  std::string next;
+  std::uint64_t listed = 0;
+  w.begin_array();
+  for (const auto& [value, record] : chosen) {
+    // Names are compared, because the record with which the page was to begin may be gone.
+    const bool before = query.reverse ? record->name > query.next_token : record->name < query.next_token;
+    if (!query.next_token.empty() && before) continue;
+    if (query.per_page > 0 && listed++ == query.per_page) {
+      next = record->name;
+      break;
+    }
+    JsonMembers out(w);
+    write(out, value, *record);
+  }
+  w.end_array();
+  auto answer = host_volume_answer(w.take(), view);
+  answer.next_token = std::move(next);
+  return answer;
+}
+
+}  // namespace
+
+Result<QueryAnswer> host_volume_list(const model::StateView& view, const Query& query) {
+  HostVolumesWish wish;
+  if (!query.wish.empty()) {
+    TRY(wish, from_json<HostVolumesWish>(query.wish));
+  }
+  const auto is = [&](const MadeVolume& volume) {
+    return (volume.id.starts_with(query.prefix) || volume.name.starts_with(query.prefix)) &&
+           volume.node.text.starts_with(wish.node) &&
+           (wish.node_pool.empty() || volume.node_pool == wish.node_pool);
+  };
+  const auto write = [&](JsonMembers& out, const MadeVolume& volume, const model::Record& record) {
+    add_stub(out, volume, record, view);
+  };
+  return page_of<MadeVolume>(model::RecordKind::host_volume, view, query, is, write);
+}
+
+Result<QueryAnswer> host_volume_read(const model::StateView& view, const Query& query) {
+  const auto record = view.record(model::made_volume_key(query.ns, query.id));
+  if (!record) {
+    QueryAnswer none;
+    none.index = std::max(view.records_index(), Index{1});
+    return none;
+  }
+  const auto volume = model::volume_or_failed<MadeVolume>(*record);
+  json::Writer w;
+  {
+    JsonMembers out(w);
+    add_stub(out, volume, *record, view);
+    out.add("Constraints", volume.constraints)
+        .add("RequestedCapacityMinBytes", volume.capacity_min)
+        .add("RequestedCapacityMaxBytes", volume.capacity_max)
+        .add("RequestedCapabilities", volume.capabilities)
+        .add("Parameters", volume.parameters)
+        .add("HostPath", volume.host_path)
+        .add("Failure", volume.failure);
+    write_users(out.under("Allocations"), volume, view);
+  }
+  return host_volume_answer(w.take(), view);
+}
+
+Result<QueryAnswer> volume_claim_list(const model::StateView& view, const Query& query) {
+  VolumeClaimsWish wish;
+  if (!query.wish.empty()) {
+    TRY(wish, from_json<VolumeClaimsWish>(query.wish));
+  }
+  const auto is = [&](const model::VolumeClaim& claim) {
+    return claim.id.starts_with(query.prefix) && (wish.job.empty() || claim.job.text == wish.job) &&
+           (wish.task_group.empty() || claim.task_group == wish.task_group) &&
+           (wish.volume_name.empty() || claim.volume_name == wish.volume_name);
+  };
+  const auto write = [](JsonMembers& out, const model::VolumeClaim& claim, const model::Record& record) {
+    out.add("ID", claim.id)
+        .add("Namespace", claim.ns)
+        .add("JobID", claim.job)
+        .add("TaskGroupName", claim.task_group)
+        .add("AllocID", claim.alloc)
+        .add("VolumeID", claim.volume_id)
+        .add("VolumeName", claim.volume_name)
+        .add("CreateIndex", record.create_index)
+        .add("ModifyIndex", record.modify_index);
+  };
+  return page_of<model::VolumeClaim>(model::RecordKind::host_volume_claim, view, query, is, write);
+}
+
+}  // namespace core::server

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/queries/rebalancing.h"
+
+#include "core/sched/rebalance.h"
+#include "core/sched/scheduler.h"
+
+namespace core::server {
+
+Result<QueryAnswer> rebalancing(const model::StateView& view, const Query& query) {
+  TRY(const auto wish, core::from_json<RebalancingWish>(query.wish));
+  if (wish.moves_max == 0 || wish.moves_max > kMovesMax)
+    return invalid("MaxMoves must be between 1 and " + std::to_string(kMovesMax));
+  Rng rng(1);  // the same question gets the same answer
+  const auto config = model::scheduler_config(view, model::default_scheduler_config());
+  ProposedMoves out;
+  for (const auto& move : sched::rebalance(view, wish.moves_max, sched::options_of(config), rng)) {
+    const auto& alloc = *move.alloc;
+    out.moves.push_back({.alloc = alloc.id,
+                         .ns = alloc.ns,
+                         .job_id = alloc.job_id,
+                         .group = alloc.task_group,
+                         .name = alloc.name,
+                         .why = move.why,
+                         .from = alloc.node_id,
+                         .to = move.to->id,
+                         .from_name = alloc.node_name,
+                         .to_name = move.to->name});
+  }
+  QueryAnswer answer;
+  answer.json = std::make_shared<const std::string>(core::to_json(out));
+  answer.index = view.index();
+  return answer;
+}
+
+}  // namespace core::server

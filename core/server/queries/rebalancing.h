@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+// The moves that core/sched/rebalance.h proposes, as the API shows them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/model/view.h"
+#include "core/server/queries/query.h"
+
+namespace core::server {
+
+inline constexpr std::uint64_t kMovesMax = 1000;
+
+struct RebalancingWish {
+  std::uint64_t moves_max = 10;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("MaxMoves", &RebalancingWish::moves_max);
+  }
+};
+
+struct ProposedMove {
+  AllocId alloc;
+  std::string ns;
+  JobId job_id;
+  std::string group, name, why;
+  NodeId from, to;
+  std::string from_name, to_name;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("AllocID", &ProposedMove::alloc);
+    visit("Namespace", &ProposedMove::ns);
+    visit("JobID", &ProposedMove::job_id);
+    visit("TaskGroup", &ProposedMove::group);
+    visit("Name", &ProposedMove::name);
+    visit("Reason", &ProposedMove::why);
+    visit("FromNodeID", &ProposedMove::from);
+    visit("FromNodeName", &ProposedMove::from_name);
+    visit("ToNodeID", &ProposedMove::to);
+    visit("ToNodeName", &ProposedMove::to_name);
+  }
+};
+struct ProposedMoves {
+  std::vector<ProposedMove> moves;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Moves", &ProposedMoves::moves);
+  }
+};
+
+// Ask::rebalancing: the wish and the answer as JSON.
+Result<QueryAnswer> rebalancing(const model::StateView& view, const Query& query);
+
+}  // namespace core::server

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/queries/service_answers.h"
+
+#include <algorithm>
+
+#include "core/base/digests/digest.h"
+#include "core/base/text/integer.h"
+#include "core/filter/filter.h"
+
+namespace core::server {
+namespace {
+
+using Registrations = std::vector<model::RegistrationPtr>;
+
+// Those that the filter accepts, by id.
+Result<Registrations> accepted_instances(Registrations all, const std::string& expression) {
+  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a->id < b->id; });
+  if (expression.empty()) return all;
+  TRY(const auto filter, filter::Filter::parse(expression));
+  Registrations out;
+  for (auto& one : all) {
+    TRY(const bool wanted, filter.matches(*one));
+    if (wanted) out.push_back(std::move(one));
+  }
+  return out;
+}
+
+// `choice` is "<count>|<key>". Rendezvous hashing: the same key always gets the same instances, and few of
+// them change when instances come or go.
+Result<Registrations> chosen_instances(Registrations all, const std::string& choice) {
+  if (choice.empty()) return all;
+  const auto bar = choice.find('|');
+  const auto count = parse_integer<std::size_t>(std::string_view(choice).substr(0, bar));
+  if (bar == std::string::npos || !count || *count == 0 || bar + 1 == choice.size())
+    return invalid("failed to choose services: expected a number, \"|\" and a key, as in \"3|web\"; got " +
+                   quoted(choice));
+  if (all.size() <= *count) return all;
+  const auto key = choice.substr(bar + 1);
+  std::vector<std::pair<Bytes, std::size_t>> order;
+  for (std::size_t i = 0; i < all.size(); ++i) order.emplace_back(sha256(key + all[i]->id), i);
+  std::sort(order.rbegin(), order.rend());
+  Registrations out;
+  for (std::size_t i = 0; i < *count; ++i) out.push_back(std::move(all[order[i].second]));
+  return out;
+}
+
+// With index 0 a client would repeat its blocking query at once.
+QueryAnswer no_instances(const model::StateView& view) {
+  QueryAnswer out;
+  out.index = std::max(view.services_index(), Index{1});
+  return out;
+}
+
+Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView& view, const Query& query) {
+  TRY(all, accepted_instances(std::move(all), query.filter));
+  if (query.ask == Ask::service) {
+    TRY(all, chosen_instances(std::move(all), query.choose));
+  }
+  if (query.reverse) std::reverse(all.begin(), all.end());
+  auto out = no_instances(view);
+  std::uint64_t listed = 0;
+  json::Writer w;
+  w.begin_array();
+  for (const auto& one : all) {
+    const bool before = query.reverse ? one->id > query.next_token : one->id < query.next_token;
+    if (!query.next_token.empty() && before) continue;
+    if (query.per_page > 0 && listed++ == query.per_page) {
+      out.next_token = one->id;
+      break;
+    }
+    encode(w, *one);
+  }
+  w.end_array();
+  out.json = std::make_shared<const std::string>(w.take());
+  return out;
+}
+
+}  // namespace
+
+Result<QueryAnswer> service_instances(const model::StateView& view, const Query& query) {
+  return page_of_instances(view.services_named(query.ns, query.id), view, query);
+}
+
+Result<QueryAnswer> alloc_services(const model::StateView& view, const Query& query) {
+  const AllocId alloc{query.id};
+  if (!view.alloc(alloc)) return no_instances(view);
+  return page_of_instances(view.services_of(alloc), view, query);
+}
+
+Result<QueryAnswer> job_services(const model::StateView& view, const Query& query) {
+  const model::JobKey job{query.ns, JobId{query.id}};
+  if (!view.job(job)) return no_instances(view);
+  Registrations all;
+  for (const auto& alloc : view.allocs_of(job))
+    for (auto& one : view.services_of(alloc->id)) all.push_back(std::move(one));
+  return page_of_instances(std::move(all), view, query);
+}
+
+}  // namespace core::server

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/rpc/assignment_stream.h"
+
+#include <array>
+#include <utility>
+
+#include "core/base/limits.h"
+#include "core/model/settings/epochs.h"
+
+namespace core::server {
+namespace {
+
+// Differs after every change by the servers, and from that of an allocation in a snapshot of another cluster.
+// It leaves out the id, which would be one more miss of the cache for each allocation.
+std::uint64_t digest_of(const model::Allocation& alloc) {
+  const std::array parts{alloc.create_index.value, alloc.alloc_modify_index.value,
+                         static_cast<std::uint64_t>(alloc.create_time.ns)};
+  return std::hash<std::string_view>{}({reinterpret_cast<const char*>(parts.data()), sizeof parts});
+}
+
+}  // namespace
+
+std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
+                                                 const std::string& host_volumes) {
+  const auto allocs = view.allocs_on(node_);
+  const auto is_new = [this](const model::Allocation& alloc) {
+    return !told_ || alloc.create_index > told_->index;
+  };
+  std::uint64_t of_old = 0, of_new = 0;
+  for (const auto& alloc : allocs) (is_new(*alloc) ? of_new : of_old) += digest_of(*alloc);
+  const auto epochs = view.record(model::kEpochsRecord);
+  const auto epoch = epochs ? epochs->create_index : Index{};
+  const bool only_added = told_ && told_->digest == of_old && epoch <= told_->index;
+  std::map<AllocId, model::Predecessor> waits;
+  for (const auto& alloc : allocs)
+    if (auto predecessor = model::awaited_predecessor(*alloc, view))
+      waits.emplace(alloc->id, std::move(*predecessor));
+  if (only_added && of_new == 0 && waits == waits_ && told_->host_volumes == host_volumes)
+    return std::nullopt;
+  Assignment out{
+      .index = view.index(), .allocs = {}, .host_volumes = host_volumes, .added = only_added && additions_};
+  for (const auto& alloc : allocs)
+    if (!out.added || is_new(*alloc))
+      out.allocs.emplace_hint(out.allocs.end(), alloc->id, alloc->alloc_modify_index);
+  out.waits = waits;
+  out.epoch = epoch;
+  waits_ = std::move(waits);
+  told_ = {view.index(), of_old + of_new, host_volumes};
+  return out;
+}
+
+std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const model::StateView& view) {
+  // A full request would come back unchanged, and the client would never ask for the order to stop that is
+  // awaited.
+  const bool hold_back = !asked.waits && asked.allocs.size() < limits::kAllocFetchMax;
+  std::vector<model::AllocPtr> out;
+  for (const auto& id : asked.allocs) {
+    auto alloc = view.alloc(id);
+    if (!alloc || alloc->node_id != asked.node) continue;
+    if (!hold_back || !model::awaited_predecessor(*alloc, view)) out.push_back(std::move(alloc));
+  }
+  return out;
+}
+
+void complete(Assignment& item, std::map<AllocId, Index>& whole) {
+  if (std::exchange(item.added, false)) item.allocs.merge(whole);
+  whole = item.allocs;
+}
+
+}  // namespace core::server

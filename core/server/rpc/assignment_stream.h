@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a server sends to a client that watches its assignment: all of it at first and after most changes, and
+// only the new allocations if the others are as they were. Otherwise filling a node with n allocations would
+// send n²/2 ids.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/model/view.h"
+#include "core/server/rpc/client_api.h"
+
+namespace core::server {
+
+class AssignmentStream {
+ public:
+  explicit AssignmentStream(const WatchAssignment& asked) : node_(asked.node), additions_(asked.additions) {}
+
+  const NodeId& node() const { return node_; }
+  // No value if the assignment is as it was last time. `host_volumes`: see Assignment.
+  std::optional<Assignment> next(const model::StateView& view, const std::string& host_volumes);
+
+  // Whether the last item held allocations back. Their predecessors end on other nodes, or without a change
+  // of any assignment, so next() is to be called every kWaitsPoll as long as this is true.
+  bool waiting() const { return !waits_.empty(); }
+  static constexpr Duration kWaitsPoll = std::chrono::milliseconds(200);
+
+ private:
+  struct Told {
+    Index index;
+    std::uint64_t digest = 0;  // of its allocations: far smaller than a copy of their ids
+    std::string host_volumes;
+  };
+  NodeId node_;
+  bool additions_;
+  std::optional<Told> told_;
+  std::map<AllocId, model::Predecessor> waits_;  // of the last item
+};
+
+// The allocations that answer the request. A client of an earlier release starts whatever it gets, so it does
+// not get those that must wait; it asks again with the next item of its stream.
+std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const model::StateView& view);
+
+// The client's side: makes `item` whole. `whole`: the allocations of the last item; they are updated.
+void complete(Assignment& item, std::map<AllocId, Index>& whole);
+
+}  // namespace core::server

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/rpc/data_source.h"
+
+#include "core/base/digests/digest.h"
+#include "core/model/node/advertised.h"
+
+namespace core::server {
+
+DataSources data_sources(const std::vector<model::AllocPtr>& allocs, const model::StateView& view) {
+  DataSources out;
+  for (const auto& alloc : allocs) {
+    const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
+    if (alloc->previous_allocation->empty() || group == nullptr || !group->ephemeral_disk ||
+        !group->ephemeral_disk->migrate)
+      continue;
+    const auto previous = view.alloc(*alloc->previous_allocation);
+    const auto node =
+        previous && previous->node_id != alloc->node_id ? view.node(previous->node_id) : nullptr;
+    if (node && node->status != model::NodeStatus::down)
+      out.sources.push_back({alloc->id, previous->id,
+                             (speaks_https(*node) ? "https://" : "") + node->http_addr,
+                             data_token(node->secret_id, previous->id), node->id});
+  }
+  return out;
+}
+
+std::string data_token(std::string_view node_secret, const AllocId& alloc) {
+  return hex(sha256(std::string(node_secret) + "\ndata of " + alloc.text));
+}
+
+}  // namespace core::server

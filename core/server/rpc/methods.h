@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: MPL-2.0
+// Numbers of RPC methods on the wire. Part of the protocol: never reuse one.
+#pragma once
+
+#include <cstdint>
+
+#include "core/server/cluster/peer_api.h"
+#include "core/server/commands/csi_api.h"
+#include "core/server/queries/query.h"
+#include "core/server/rpc/client_api.h"
+#include "core/server/rpc/vault_grant.h"
+#include "core/server/types.h"
+
+namespace core::server {
+
+template <class Request>
+inline constexpr std::uint16_t kMethodOf = 0;
+template <>
+inline constexpr std::uint16_t kMethodOf<RegisterJob> = 1;
+template <>
+inline constexpr std::uint16_t kMethodOf<DeregisterJob> = 2;
+template <>
+inline constexpr std::uint16_t kMethodOf<EvaluateJob> = 3;
+template <>
+inline constexpr std::uint16_t kMethodOf<RegisterNode> = 4;
+template <>
+inline constexpr std::uint16_t kMethodOf<UpdateNodeStatus> = 5;
+template <>
+inline constexpr std::uint16_t kMethodOf<DrainNode> = 6;
+template <>
+inline constexpr std::uint16_t kMethodOf<SetEligibility> = 7;
+template <>
+inline constexpr std::uint16_t kMethodOf<EvaluateNode> = 8;
+template <>
+inline constexpr std::uint16_t kMethodOf<PurgeNode> = 9;
+template <>
+inline constexpr std::uint16_t kMethodOf<UpdateAllocs> = 10;
+template <>
+inline constexpr std::uint16_t kMethodOf<StopAlloc> = 11;
+template <>
+inline constexpr std::uint16_t kMethodOf<CollectGarbage> = 12;
+template <>
+inline constexpr std::uint16_t kMethodOf<SendSnapshotPiece> = 13;
+template <>
+inline constexpr std::uint16_t kMethodOf<RestoreSnapshot> = 14;
+template <>
+inline constexpr std::uint16_t kMethodOf<ForcePeriodic> = 15;
+template <>
+inline constexpr std::uint16_t kMethodOf<DispatchJob> = 16;
+template <>
+inline constexpr std::uint16_t kMethodOf<SetJobStability> = 17;
+template <>
+inline constexpr std::uint16_t kMethodOf<UpdateServices> = 18;
+template <>
+inline constexpr std::uint16_t kMethodOf<DeleteService> = 19;
+template <>
+inline constexpr std::uint16_t kMethodOf<ChangeDeployment> = 60;
+template <>
+inline constexpr std::uint16_t kMethodOf<SetAllocHealth> = 61;
+template <>
+inline constexpr std::uint16_t kMethodOf<TagJobVersion> = 62;
+template <>
+inline constexpr std::uint16_t kMethodOf<NoteScaling> = 63;
+template <>
+inline constexpr std::uint16_t kMethodOf<DeleteEvals> = 64;
+template <>
+inline constexpr std::uint16_t kMethodOf<MoveAllocs> = 65;
+template <>
+inline constexpr std::uint16_t kMethodOf<Query> = 20;
+template <>
+inline constexpr std::uint16_t kMethodOf<WatchAssignment> = 21;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchAllocs> = 22;
+template <>
+inline constexpr std::uint16_t kMethodOf<AskStatus> = 23;
+template <>
+inline constexpr std::uint16_t kMethodOf<ChangeRecords> = 35;
+// A notice with a ClusterStatus, to each client when it connects and whenever the servers change.
+inline constexpr std::uint16_t kServersNotice = 24;
+// An HTTP request forwarded by another agent (net/relay): a client of this region, or a server of another
+// one.
+inline constexpr std::uint16_t kHttpRequest = 30;
+// A tunnel to the HTTP API of a node (tunnel_api.h).
+inline constexpr std::uint16_t kOpenTunnel = 31;
+// From the leader of a region to a server of the authoritative one.
+struct FetchReplicated;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchReplicated> = 36;
+// Between servers.
+template <>
+inline constexpr std::uint16_t kMethodOf<Greeting> = 40;
+template <>
+inline constexpr std::uint16_t kMethodOf<JoinCluster> = 41;
+template <>
+inline constexpr std::uint16_t kMethodOf<Forwarded> = 42;
+template <>
+inline constexpr std::uint16_t kMethodOf<RemoveServer> = 43;
+template <>
+inline constexpr std::uint16_t kMethodOf<HandOver> = 44;
+template <>
+inline constexpr std::uint16_t kMethodOf<AskAutopilot> = 47;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchEntries> = 45;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchSnapshot> = 46;
+// Variables and the keys that seal them.
+template <>
+inline constexpr std::uint16_t kMethodOf<SetVariable> = 70;
+template <>
+inline constexpr std::uint16_t kMethodOf<DeleteVariable> = 71;
+template <>
+inline constexpr std::uint16_t kMethodOf<AddRootKey> = 72;
+template <>
+inline constexpr std::uint16_t kMethodOf<RemoveRootKey> = 73;
+template <>
+inline constexpr std::uint16_t kMethodOf<ShareWrapping> = 74;
+template <>
+inline constexpr std::uint16_t kMethodOf<SignIdentities> = 75;
+template <>
+inline constexpr std::uint16_t kMethodOf<DeriveVaultToken> = 76;
+template <>
+inline constexpr std::uint16_t kMethodOf<RenewLock> = 77;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReleaseLock> = 78;
+// Volumes of storage plugins.
+template <>
+inline constexpr std::uint16_t kMethodOf<ClaimCsiVolume> = 80;
+template <>
+inline constexpr std::uint16_t kMethodOf<UnpublishCsiVolume> = 81;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchCsiWork> = 82;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportCsiWork> = 83;
+template <>
+inline constexpr std::uint16_t kMethodOf<ChangeCsiVolume> = 84;
+// Host volumes that are made by command.
+template <>
+inline constexpr std::uint16_t kMethodOf<ChangeHostVolume> = 90;
+template <>
+inline constexpr std::uint16_t kMethodOf<FetchHostVolumes> = 91;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportHostVolume> = 92;
+// Restarts after changes of templates.
+template <>
+inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;
+// A notice that carries one message of Raft: the sender's id and address, then the message
+// (docs/protocols/raft.md).
+inline constexpr std::uint16_t kRaftMessage = 50;
+
+}  // namespace core::server

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/rpc/rpc_rights.h"
+
+#include <algorithm>
+
+#include "core/server/rpc/methods.h"
+
+namespace core::server {
+namespace {
+
+template <class Request>
+constexpr RpcRequest rpc_request(Caller caller) {
+  return {kMethodOf<Request>, Request::kName, caller};
+}
+
+constexpr RpcRequest kRpcRequests[] = {
+    rpc_request<AskStatus>(Caller::anyone),
+    rpc_request<RegisterNode>(Caller::anyone),  // a node that is known already must show its secret
+    rpc_request<UpdateNodeStatus>(Caller::node),   rpc_request<DrainNode>(Caller::node),
+    rpc_request<FetchAllocs>(Caller::node),        rpc_request<UpdateAllocs>(Caller::node),
+    rpc_request<UpdateServices>(Caller::node),     rpc_request<SignIdentities>(Caller::node),
+    rpc_request<DeriveVaultToken>(Caller::node),   rpc_request<ClaimCsiVolume>(Caller::node),
+    rpc_request<UnpublishCsiVolume>(Caller::node), rpc_request<FetchCsiWork>(Caller::node),
+    rpc_request<ReportCsiWork>(Caller::node),      rpc_request<FetchHostVolumes>(Caller::node),
+    rpc_request<ReportHostVolume>(Caller::node),   rpc_request<TakeTurn>(Caller::node),
+    rpc_request<Query>(Caller::by_query),          rpc_request<RegisterJob>(Caller::none),
+    rpc_request<DeregisterJob>(Caller::none),      rpc_request<EvaluateJob>(Caller::none),
+    rpc_request<SetEligibility>(Caller::none),     rpc_request<EvaluateNode>(Caller::none),
+    rpc_request<PurgeNode>(Caller::none),          rpc_request<StopAlloc>(Caller::none),
+    rpc_request<CollectGarbage>(Caller::none),     rpc_request<DeleteService>(Caller::none),
+    rpc_request<SetVariable>(Caller::none),        rpc_request<DeleteVariable>(Caller::none),
+    rpc_request<AddRootKey>(Caller::none),         rpc_request<RemoveRootKey>(Caller::none),
+};
+
+// Enough to tell whether the beginning of an id is unique.
+constexpr std::uint64_t kIdsForNodeMax = 2;
+
+bool runs_on(const model::StateView& view, const model::Workload& task, const NodeId& node) {
+  const auto allocs = view.allocs_on(node);
+  return std::any_of(allocs.begin(), allocs.end(), [&](const model::AllocPtr& alloc) {
+    if (alloc->client_terminal() || !alloc->job || model::workload_of(*alloc, task.task) != task)
+      return false;
+    const auto* group = alloc->job->group(alloc->task_group);
+    return group != nullptr && std::any_of(group->tasks.begin(), group->tasks.end(),
+                                           [&](const model::Task& one) { return one.name == task.task; });
+  });
+}
+
+// Whether the list only completes an id. Any other filter than `member == "text"` could reveal, guess by
+// guess, the members that the answer leaves out.
+bool completes_id(const Query& query, const std::string& member) {
+  if (query.per_page == 0 || query.per_page > kIdsForNodeMax) return false;
+  const auto begin = member + " == \"";
+  return query.filter.empty() ||
+         (query.filter.starts_with(begin) && query.filter.find('"', begin.size()) == query.filter.size() - 1);
+}
+
+bool is_needed_by_node(const Query& query) {
+  switch (query.ask) {
+    case Ask::service:  // for templates and DNS
+    case Ask::services:
+    case Ask::public_keys:
+    case Ask::node:  // to pass on requests to /v1/client, and to follow its own drain
+    case Ask::alloc:
+      return true;
+    case Ask::nodes:
+      return completes_id(query, "Name");
+    case Ask::allocs:
+      return completes_id(query, "Namespace");
+    case Ask::variable:  // for the templates of a task
+    case Ask::variables:
+      return !query.task.task.empty() && query.filter.empty() && query.per_page == 0;
+    default:
+      return false;
+  }
+}
+
+void copy_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
+  for (const auto name : names) {
+    const auto found = object.find(name);
+    if (!found.present) continue;
+    w.key(name);
+    w.raw(found.value.text());
+  }
+}
+
+void write_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
+  w.begin_object();
+  copy_members(w, object, names);
+  w.end_object();
+}
+
+// The drivers of an allocation's tasks decide who may run commands in them.
+void write_placement(json::Writer& w, json::Value alloc) {
+  const auto each = [&](json::Value object, std::string_view name, const auto& write) {
+    const auto all = object.find(name);
+    w.key(name);
+    w.begin_array();
+    for (std::size_t i = 0; all.present && all.value.kind() == json::Kind::array && i < all.value.size(); ++i)
+      write(all.value.element(i));
+    w.end_array();
+  };
+  w.begin_object();
+  copy_members(w, alloc, {"ID", "Namespace", "NodeID", "TaskGroup"});
+  if (const auto job = alloc.find("Job"); job.present && job.value.kind() == json::Kind::object) {
+    w.key("Job");
+    w.begin_object();
+    each(job.value, "TaskGroups", [&](json::Value group) {
+      w.begin_object();
+      copy_members(w, group, {"Name"});
+      each(group, "Tasks", [&](json::Value task) { write_members(w, task, {"Name", "Driver"}); });
+      w.end_object();
+    });
+    w.end_object();
+  }
+  w.end_object();
+}
+
+}  // namespace
+
+std::span<const RpcRequest> rpc_requests() { return kRpcRequests; }
+
+Caller caller_of(std::uint16_t method) {
+  for (const auto& request : kRpcRequests)
+    if (request.method == method) return request.caller;
+  return Caller::none;
+}
+
+Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret) {
+  const auto known = view.node(node);
+  if (!known) return Error{Errc::not_found, "node not found"};
+  return model::check_secret(*known, secret);
+}
+
+// A question about a token is proved by the token. An agent that has not registered yet must be able to ask
+// it, so that an operator can look at that agent.
+Status check_query(const model::StateView& view, const Query& query) {
+  if (query.ask == Ask::identity) return Unit{};
+  const Error refused{Errc::denied, "Permission denied"};
+  if (query.node.empty()) return refused;
+  TRY(check_node(view, query.node, query.secret_id));
+  if (!is_needed_by_node(query)) return refused;
+  // Not a refusal: this server may be behind the one that has told the node of the task.
+  if (asks_for_variables(query) && !runs_on(view, query.task, query.node))
+    return Error{Errc::not_found, "no such task is known to run on the node"};
+  return Unit{};
+}
+
+Result<std::string> answer_for_node(const Query& query, const std::string& whole) {
+  const bool list = query.ask == Ask::nodes || query.ask == Ask::allocs;
+  const bool other_node = query.ask == Ask::node && query.id != query.node.text;
+  if (!list && !other_node && query.ask != Ask::alloc) return whole;
+  TRY(const auto document, json::parse(whole, {.bytes = whole.size()}));
+  const auto root = document.root();
+  json::Writer w;
+  if (list) {
+    w.begin_array();
+    for (std::size_t i = 0; i < root.size(); ++i) write_members(w, root.element(i), {"ID"});
+    w.end_array();
+  } else if (other_node) {
+    write_members(w, root, {"ID", "HTTPAddr", "TLSEnabled", "Status"});
+  } else {
+    write_placement(w, root);
+  }
+  return w.take();
+}
+
+}  // namespace core::server

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MPL-2.0
+// The requests that a server takes from clients over RPC, and who may send each. Tokens are shown to the
+// HTTP API only. So with ACLs RPC serves nodes, and gives them only what their agents need.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "core/model/view.h"
+#include "core/server/queries/query.h"
+
+namespace core::server {
+
+// Who may send a request while ACLs are enabled. Without them anyone may send all.
+enum class Caller : std::uint8_t {
+  anyone,
+  node,      // the request has a node's id and secret, which are checked where it is carried out
+  by_query,  // check_query() decides
+  none,      // the HTTP API of a client passes such requests on to a server instead, with their token
+};
+
+struct RpcRequest {
+  std::uint16_t method;
+  std::string_view name;
+  Caller caller;
+};
+// All but the subscription to a node's allocations, which needs the node's secret too.
+std::span<const RpcRequest> rpc_requests();
+// Caller::none for a method that is not listed.
+Caller caller_of(std::uint16_t method);
+
+// Errc::not_found if there is no such node, denied if the secret is not its own.
+Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret);
+
+inline bool asks_for_variables(const Query& query) {
+  return query.ask == Ask::variable || query.ask == Ask::variables;
+}
+// With ACLs: whether the sender may ask this. Errors as above. Of variables it may have what the query's task
+// may read, which the caller has to see to.
+Status check_query(const model::StateView& view, const Query& query);
+// With ACLs: what the sender gets of the answer. Of allocations and other nodes it is only what leads to
+// their agents: an allocation contains its job, with everything in its environment and templates.
+Result<std::string> answer_for_node(const Query& query, const std::string& whole);
+
+}  // namespace core::server
