@@ -4,9 +4,9 @@
 #include "agent/write_state.h"
 #include "store/env_posix.h"
 #include "store/snapshot/snapshots.h"
-#include "store/state/reader.h"
-#include "store/state/rows.h"
-#include "store/state/schema.h"
+#include "store/state/read/reader.h"
+#include "store/state/tables/rows.h"
+#include "store/state/tables/schema.h"
 
 namespace agent {
 namespace {

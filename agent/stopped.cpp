@@ -10,8 +10,8 @@
 #include "store/env_posix.h"
 #include "store/log/listing.h"
 #include "store/log/scan.h"
-#include "store/state/reader.h"
-#include "store/state/schema.h"
+#include "store/state/read/reader.h"
+#include "store/state/tables/schema.h"
 
 namespace agent {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "net/uv/address.h"
-#include "net/uv/resolver.h"
+#include "net/uv/addresses/resolver.h"
 
 namespace agent {
 namespace {

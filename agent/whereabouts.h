@@ -11,7 +11,7 @@
 
 #include "agent/config.h"
 #include "core/base/log.h"
-#include "net/uv/address_watch.h"
+#include "net/uv/addresses/address_watch.h"
 
 namespace agent {
 

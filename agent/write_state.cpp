@@ -9,7 +9,7 @@
 #include "core/filter/filter.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/node/node.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 
 namespace agent {
 namespace {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "cli/command.h"
-#include "cli/plain_text.h"
 #include "cli/spec.h"
+#include "cli/text/plain_text.h"
 #include "core/base/fields.h"
 #include "core/base/json.h"
 #include "net/http/client.h"
@@ -25,8 +25,8 @@ struct Reply {
   bool conflict = false;        // only of change(): the object had changed; the body is its current state
 };
 
-// Decodes data that is only displayed: control characters in its strings are escaped (plain_text.h). Null
-// leaves `out` unchanged.
+// Decodes data that is only displayed: control characters in its strings are escaped (cli/text/plain_text.h).
+// Null leaves `out` unchanged.
 template <class T>
 core::Status decode_shown(core::json::Value value, T& out) {
   constexpr std::size_t kAnswerBytesMax = 512 << 20;

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <vector>
 
-#include "cli/job_file.h"
+#include "cli/common/job_file.h"
 
 namespace cli {
 namespace {

@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "cli/args.h"
+#include "cli/common/monitor.h"
 #include "cli/help.h"
 #include "cli/moment.h"
-#include "cli/monitor.h"
-#include "cli/nearest.h"
+#include "cli/text/nearest.h"
 #include "core/template/template.h"
 
 namespace cli {

@@ -12,8 +12,8 @@
 
 #include "cli/api.h"
 #include "cli/lookup.h"
-#include "cli/output.h"
 #include "cli/spec.h"
+#include "cli/text/output.h"
 
 namespace cli {
 
@@ -56,10 +56,10 @@ class Call {
   void say(std::string_view text) const { out(fitted(text, context.columns)); }
   void err(std::string_view text) const { context.ui.err(text); }
   std::string id(std::string_view whole) const { return shown_id(whole, old || whole_ids()); }
-  // Like table() in output.h, fitted to the width of the terminal.
+  // Like table() in cli/text/output.h, fitted to the width of the terminal.
   std::string table(std::vector<Row> rows, std::vector<std::string_view> may_go = {},
                     std::string_view empty = "<none>") const;
-  // Like key_values() in output.h, likewise.
+  // Like key_values() in cli/text/output.h, likewise.
   std::string key_values(const std::vector<std::pair<std::string, std::string>>& entries) const {
     return cli::key_values(entries, columns());
   }

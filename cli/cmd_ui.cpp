@@ -4,7 +4,7 @@
 
 #include "cli/call.h"
 #include "cli/commands.h"
-#include "cli/web_page.h"
+#include "cli/common/web_page.h"
 
 namespace cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "agent/run.h"
 #include "cli/call.h"
 #include "cli/help.h"
-#include "cli/nearest.h"
+#include "cli/text/nearest.h"
 
 namespace cli {
 namespace {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/output.h"
 #include "cli/spec.h"
+#include "cli/text/output.h"
 
 namespace cli {
 

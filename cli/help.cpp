@@ -5,7 +5,7 @@
 #include <array>
 
 #include "cli/api.h"
-#include "cli/output.h"
+#include "cli/text/output.h"
 
 namespace cli::help {
 namespace {

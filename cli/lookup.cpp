@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "cli/output.h"
+#include "cli/text/output.h"
 #include "core/base/fields.h"
 #include "core/base/id.h"
 

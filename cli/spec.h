@@ -29,7 +29,8 @@ constexpr Flag unused(std::string_view name, std::string_view value, std::string
 }
 
 inline constexpr Flag kVerbose = flag("verbose", "Show whole ids and exact times.");
-inline constexpr Flag kUi = flag("ui", "Also open the web page about it.");  // offer_page() in web_page.h
+inline constexpr Flag kUi =
+    flag("ui", "Also open the web page about it.");  // offer_page() in cli/common/web_page.h
 inline constexpr Flag kJson = flag("json", "Print the API's response as JSON.");
 // Call::parse() sends all requests to that moment. Not the -at of `job plan`, which is a time to come.
 inline constexpr Flag kAt = option(

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "cli/plain_text.h"
+#include "cli/text/plain_text.h"
 
 namespace cli {
 

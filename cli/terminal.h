@@ -5,7 +5,7 @@
 
 #include <cstdio>
 
-#include "cli/output.h"
+#include "cli/text/output.h"
 
 namespace cli {
 

@@ -31,7 +31,7 @@
 #include "agent/config.h"
 #include "agent/discovery/consul_messages.h"
 #include "net/relay/asker.h"
-#include "net/uv/address_watch.h"
+#include "net/uv/addresses/address_watch.h"
 #include "net/uv/loop.h"
 #include "store/env_posix.h"
 

@@ -6,7 +6,7 @@
 
 #include "agent/client/fingerprint.h"
 #include "core/model/node/node.h"
-#include "net/uv/interfaces.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent::client {
 

@@ -9,7 +9,7 @@
 
 #include "agent/config_client.h"
 #include "core/model/node/host_networks.h"
-#include "net/uv/interfaces.h"
+#include "net/uv/addresses/interfaces.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 

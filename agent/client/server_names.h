@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/log.h"
-#include "net/uv/resolver.h"
+#include "net/uv/addresses/resolver.h"
 #include "net/uv/timer.h"
 
 namespace agent::client {

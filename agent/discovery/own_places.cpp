@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/discovery/own_places.h"
 
-#include "net/uv/interfaces.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent::discovery {
 namespace {

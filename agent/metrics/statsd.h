@@ -10,7 +10,7 @@
 
 #include "core/base/log.h"
 #include "net/uv/address.h"
-#include "net/uv/resolver.h"
+#include "net/uv/addresses/resolver.h"
 #include "net/uv/timer.h"
 #include "net/uv/udp.h"
 

@@ -9,7 +9,7 @@
 
 #include "core/base/log.h"
 #include "net/uv/address.h"
-#include "net/uv/dial.h"
+#include "net/uv/addresses/dial.h"
 #include "net/uv/stream.h"
 #include "net/uv/timer.h"
 

@@ -12,7 +12,7 @@
 #include "core/model/settings/epochs.h"
 #include "store/snapshot/snapshots.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "store/state/restoration.h"
 
 namespace agent::server {

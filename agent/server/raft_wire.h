@@ -26,9 +26,9 @@
 #include "core/raft/io.h"
 #include "net/rpc/client_pool.h"
 #include "net/rpc/dispatcher.h"
+#include "net/uv/addresses/resolver.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
-#include "net/uv/resolver.h"
 
 namespace agent::server {
 

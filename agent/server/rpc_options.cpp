@@ -6,7 +6,7 @@
 
 #include "core/base/version.h"
 #include "core/server/rpc/methods.h"
-#include "net/uv/interfaces.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent::server {
 namespace {

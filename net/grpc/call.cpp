@@ -6,7 +6,7 @@
 
 #include "core/base/time.h"
 #include "net/tls/handshake.h"
-#include "net/uv/dial.h"
+#include "net/uv/addresses/dial.h"
 #include "net/uv/stream.h"
 #include "net/uv/timer.h"
 #include "net/uv/unix_socket.h"

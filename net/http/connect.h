@@ -8,7 +8,7 @@
 #include "core/base/time.h"
 #include "net/http/client.h"
 #include "net/tls/handshake.h"
-#include "net/uv/dial.h"
+#include "net/uv/addresses/dial.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/unix_socket.h"
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A peer's address: a numeric IP address and a port. Only resolver.h turns names into addresses.
+// A peer's address: a numeric IP address and a port. Only net/uv/addresses/resolver.h turns names into
+// addresses.
 #pragma once
 
 #include <compare>

@@ -7,7 +7,7 @@
 #include "store/by_two.h"
 #include "store/snapshot/format.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "store/state/results.h"
 
 namespace store::history {

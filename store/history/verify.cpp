@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "store/state/dump.h"
-#include "store/state/reader.h"
-#include "store/state/schema.h"
+#include "store/state/read/reader.h"
+#include "store/state/tables/dump.h"
+#include "store/state/tables/schema.h"
 
 namespace store::history {
 

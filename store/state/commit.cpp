@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "store/state/commit.h"
 
-#include "store/state/rows.h"
+#include "store/state/tables/rows.h"
 #include "store/write_ahead.h"
 
 namespace store::state {

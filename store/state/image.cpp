@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
-#include "store/state/reader.h"
-#include "store/state/row_digest.h"
-#include "store/state/schema.h"
+#include "store/state/read/reader.h"
+#include "store/state/tables/row_digest.h"
+#include "store/state/tables/schema.h"
 
 namespace store::state {
 namespace {

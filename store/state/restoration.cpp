@@ -8,8 +8,8 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "store/snapshot/format.h"
-#include "store/state/rows.h"
-#include "store/state/schema.h"
+#include "store/state/tables/rows.h"
+#include "store/state/tables/schema.h"
 
 namespace store::state {
 namespace {

@@ -6,12 +6,12 @@
 #include "core/base/assert.h"
 #include "core/base/fields.h"
 #include "core/model/log/payload.h"
-#include "store/state/apply.h"
+#include "store/state/apply/apply.h"
 #include "store/state/commit.h"
-#include "store/state/dump.h"
 #include "store/state/restoration.h"
-#include "store/state/rows.h"
-#include "store/state/schema.h"
+#include "store/state/tables/dump.h"
+#include "store/state/tables/rows.h"
+#include "store/state/tables/schema.h"
 #include "store/write_ahead.h"
 
 namespace store::state {

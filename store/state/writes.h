@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "store/state/apply/draft.h"
 #include "store/state/books.h"
-#include "store/state/draft.h"
 
 namespace store::state {
 

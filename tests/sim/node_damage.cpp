@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Damage to files on a server's disk, and its repair from other servers.
 #include "store/log/repair.h"
-#include "store/state/dump.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
+#include "store/state/tables/dump.h"
 #include "tests/sim/node.h"
 
 namespace sim {

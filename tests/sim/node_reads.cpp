@@ -2,7 +2,7 @@
 // Queries of the state: does what core/server/queries/reading decides, as agent/server/queries/queries does.
 #include <utility>
 
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "tests/sim/node.h"
 
 namespace sim {

@@ -6,7 +6,7 @@
 #include "store/log/tidy.h"
 #include "store/state/commit.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "store/state/results.h"
 #include "tests/sim/node.h"
 

@@ -13,7 +13,7 @@
 #include "core/model/alloc/check.h"
 #include "net/grpc/call.h"
 #include "net/http/client.h"
-#include "net/uv/dial.h"
+#include "net/uv/addresses/dial.h"
 #include "net/uv/lifetime.h"
 
 namespace agent::client::services {

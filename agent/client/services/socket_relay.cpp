@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "net/uv/dial.h"
+#include "net/uv/addresses/dial.h"
 
 namespace agent::client::services {
 namespace {

@@ -16,8 +16,8 @@
 #include "net/refusals.h"
 #include "net/rpc/client_pool.h"
 #include "net/rpc/dispatcher.h"
+#include "net/uv/addresses/resolver.h"
 #include "net/uv/lifetime.h"
-#include "net/uv/resolver.h"
 #include "net/uv/timer.h"
 
 namespace agent::server {

@@ -9,7 +9,7 @@
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
 #include "core/base/version.h"
-#include "net/uv/interfaces.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent::server {
 namespace {

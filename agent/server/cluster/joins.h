@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/server/cluster/gossip_host.h"
-#include "net/uv/resolver.h"
+#include "net/uv/addresses/resolver.h"
 #include "net/uv/timer.h"
 
 namespace agent::server {

@@ -5,7 +5,7 @@
 #include "core/base/limits.h"
 #include "core/model/shape.h"
 #include "store/state/books.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 
 namespace agent::server {
 namespace {

@@ -23,7 +23,7 @@
 #include "core/server/queries/reading.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 
 namespace agent::server {
 
@@ -38,7 +38,7 @@ class Queries {
 
   // Heeds Query::cancellation. Errc::busy: too many reads are waiting for a thread.
   void ask(core::server::Query query, Done done);
-  // Counts the jobs in this server's database, on a reader thread; see store/state/reader.h.
+  // Counts the jobs in this server's database, on a reader thread; see store/state/read/reader.h.
   void count_jobs(core::Index known, std::size_t jobs_max,
                   net::uv::Done<std::optional<store::state::JobCounts>> done);
   // Reads nothing; answers once this server has applied all writes that were acknowledged before the call.

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 
 namespace agent::server {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "agent/server/queries/sql_on_snapshot.h"
 #include "core/base/limits.h"
-#include "store/state/user_sql.h"
+#include "store/state/read/user_sql.h"
 
 namespace agent::server {
 namespace {

@@ -10,7 +10,7 @@
 
 namespace agent::server {
 
-// Takes the path of a database and a statement; see store/state/user_sql.h.
+// Takes the path of a database and a statement; see store/state/read/user_sql.h.
 extern const net::isolate::Function kSqlFunction;
 
 // Runs the statement on a file, and blocks until it ends. Errc::invalid if that takes longer than `allowed`.

@@ -5,7 +5,7 @@
 
 #include "agent/server/repair/repair.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 
 namespace agent::server {
 namespace {

@@ -69,7 +69,7 @@ enum class Ask {
 };
 
 // What belongs to each kind of query: its name on the wire, its metric, and the changes that wake a blocking
-// query. The function that answers it is named in store/state/reader.h or view_answers.h.
+// query. The function that answers it is named in store/state/read/reader.h or view_answers.h.
 struct Question {
   enum class About { all, id, job };  // the whole topic, the object of the query's id, or the job of that id
   std::string_view word, metric;

@@ -2,8 +2,8 @@
 // What keeps credentials out of `ps` and of the debug bundle.
 #include <catch2/catch.hpp>
 
+#include "cli/operator/without_secrets.h"
 #include "cli/secret_arguments.h"
-#include "cli/without_secrets.h"
 #include "core/base/json_text.h"
 
 TEST_CASE("secret flags are overwritten in the command line", "[cli][secrets]") {

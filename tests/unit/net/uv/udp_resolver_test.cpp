@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <optional>
 
-#include "net/uv/resolver.h"
+#include "net/uv/addresses/resolver.h"
 #include "net/uv/udp.h"
 #include "tests/support/test_loop.h"
 

@@ -11,7 +11,7 @@
 #include "store/log/recovery.h"
 #include "store/snapshot/snapshots.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "store/state/results.h"
 #include "tests/support/history.h"
 #include "tests/support/temp_dir.h"

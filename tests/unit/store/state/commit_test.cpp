@@ -6,7 +6,7 @@
 #include "store/env_posix.h"
 #include "store/state/commit.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 #include "tests/support/temp_dir.h"

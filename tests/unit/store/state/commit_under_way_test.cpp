@@ -4,7 +4,7 @@
 
 #include "core/model/settings/cluster_level.h"
 #include "store/state/commit.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "tests/support/temp_dir.h"
 #include "tests/unit/store/state/scene.h"
 

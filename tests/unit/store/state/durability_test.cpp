@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "store/state/schema.h"
+#include "store/state/tables/schema.h"
 #include "tests/support/printers.h"
 #include "tests/support/temp_dir.h"
 #include "tests/unit/store/state/scene.h"

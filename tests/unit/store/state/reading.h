@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/json.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "tests/support/printers.h"
 #include "tests/support/temp_dir.h"
 #include "tests/unit/store/state/scene.h"

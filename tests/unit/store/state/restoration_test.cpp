@@ -9,7 +9,7 @@
 #include "store/env_posix.h"
 #include "store/snapshot/format.h"
 #include "store/state/image.h"
-#include "store/state/row_digest.h"
+#include "store/state/tables/row_digest.h"
 #include "tests/unit/store/state/reading.h"
 
 using namespace core;

@@ -2,7 +2,7 @@
 // A small cluster for tests: two nodes, one job, and shorthand for placing and reporting allocations.
 #pragma once
 
-#include "store/state/tables.h"
+#include "store/state/tables/tables.h"
 #include "tests/support/builders.h"
 #include "tests/unit/store/state/feed.h"
 

@@ -7,7 +7,7 @@
 #include "agent/server/storage/recovery.h"
 #include "store/env_posix.h"
 #include "store/state/image.h"
-#include "store/state/reader.h"
+#include "store/state/read/reader.h"
 #include "tests/support/history.h"
 #include "tests/support/temp_dir.h"
 

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: MPL-2.0
+// What happened and why: `history`, `why`, `state at` and `state diff`.
+#include "cli/common/history_answers.h"
+#include "cli/moment.h"
+
+namespace cli {
+namespace {
+
+using core::history::Happening;
+using ObjectKind = core::history::Kind;
+
+std::string object_of(const Call& call, const Happening& one) {
+  const auto name = one.kind == ObjectKind::job ? one.id : one.name.empty() ? call.id(one.id) : one.name;
+  return std::string(core::to_word(one.kind)) + " " + name;
+}
+
+// Empty for what the cluster did by itself.
+std::string asker_of(const Call& call, const core::model::Origin& by) {
+  if (by.accessor.empty()) return by.address;
+  return "token " + call.id(by.accessor) + (by.address.empty() ? "" : " at " + by.address);
+}
+
+std::string cause_of(const Call& call, const Happening& one) {
+  if (!one.by.empty()) return asker_of(call, one.by);
+  if (one.event == "AllocsUpdatedByClient" && one.kind == ObjectKind::alloc)
+    return "node " + call.id(one.node);
+  if (one.event == "PlansApplied" && one.kind == ObjectKind::alloc && !one.because.empty() &&
+      !one.what.ends_with(one.because))
+    return "plan of " + call.id(one.because);
+  if (one.event == "Reaped") return "garbage collection";
+  return one.event == "SnapshotRestored" ? "restored snapshot" : "";
+}
+
+std::string time_of(const Call& call, const Happening& one) {
+  return call.has("verbose") ? core::format_rfc3339(one.time.at) : local_time(one.time.at);
+}
+
+core::Error nothing_known(const Call& call, const HistoryPage& page) {
+  auto text = "The history has nothing of " + core::quoted(call.word(0));
+  if (page.begins.value > 0) text += " since it begins, after entry " + to_string(page.begins);
+  return {core::Errc::not_found, text + ". Name a job, a node, or at least 8 characters of an id."};
+}
+
+core::Result<int> show_happenings(Call& call) {
+  Api::Parameters parameters;
+  if (call.has("since")) {
+    TRY(auto since, api_moment(call.text("since"), call.context.now()));
+    parameters.emplace_back("since", std::move(since));
+  }
+  parameters.emplace_back("per_page", std::to_string(call.number("per-page", 1000)));
+  TRY(const auto reply,
+      call.get(kHistoryFailing, "/v1/history/changes/" + path_id(call.word(0)), parameters));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto page, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
+  if (page.changes.empty() && call.has("since")) return call.say("Nothing has happened since."), 0;
+  if (page.changes.empty()) return nothing_known(call, page);
+  std::vector<Row> rows{{"Index", "Time", "Object", "By", "What"}};
+  for (const auto& one : page.changes)
+    rows.push_back(
+        {to_string(one.index), time_of(call, one), object_of(call, one), cause_of(call, one), one.what});
+  call.out(call.table(std::move(rows), {"By"}, ""));
+  if (page.older.value > 0) call.err("There is more before: -at " + to_string(page.older));
+  return 0;
+}
+
+core::Result<int> show_why(Call& call) {
+  TRY(const auto reply, call.get(kHistoryFailing, "/v1/history/why/" + path_id(call.word(0))));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto chain, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
+  if (chain.changes.empty()) return nothing_known(call, chain);
+  for (const auto& link : chain.changes)
+    call.say(std::string(&link == &chain.changes.front() ? "" : "  because ") + object_of(call, link) + " " +
+             link.what + " (" + time_of(call, link) + ", entry " + to_string(link.index) + ")");
+  if (const auto& last = chain.changes.back(); !last.by.empty())
+    call.say("  as asked by " + asker_of(call, last.by));
+  return 0;
+}
+
+core::Result<int> show_difference(Call& call) {
+  TRY(auto from, api_moment(call.word(0), call.context.now()));
+  if (call.words.size() > 1) {
+    TRY(auto to, api_moment(call.word(1), call.context.now()));
+    call.api.use_moment(std::move(to));
+  }
+  TRY(const auto reply, call.get(kHistoryFailing, "/v1/history/diff", {{"since", std::move(from)}}));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto page, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
+  if (page.changes.empty()) call.say("No job and no node differs.");
+  std::string heading;
+  for (const auto& one : page.changes) {
+    const auto own = one.kind == ObjectKind::node
+                         ? "Nodes"
+                         : "Job " + one.job + (one.ns == "default" ? "" : " in namespace " + one.ns);
+    if (std::exchange(heading, own) != own) call.out(own);
+    call.say("  " + (one.kind == ObjectKind::job ? "" : object_of(call, one) + " ") + one.what);
+  }
+  if (page.truncated) call.err("More differs than is shown: compare moments that are closer together");
+  return page.truncated ? 2 : 0;
+}
+
+core::Result<int> show_reach(Call& call) {
+  TRY(const auto reach, call.read<HistoryReach>(kHistoryFailing, "/v1/history"));
+  call.out(call.key_values({{"Index", to_string(reach.index)},
+                            {"Oldest kept", to_string(reach.begins)},
+                            {"Newest", to_string(reach.ends)}}));
+  return 0;
+}
+
+// The command gets this one's flags, such as -address, before its own.
+core::Result<int> run_at(Call& call) {
+  TRY(auto moment, api_moment(call.word(0), call.context.now()));
+  std::vector<std::string> flags{"-at=" + moment};
+  call.api.use_moment(std::move(moment));
+  if (call.words.size() == 1) return show_reach(call);
+  for (const auto& flag : Api::flags())
+    if (call.has(flag.name))
+      flags.push_back("-" + std::string(flag.name) + (flag.value.empty() ? "" : "=" + call.text(flag.name)));
+  std::vector<std::string> arguments(call.words.begin() + 1, call.words.end());
+  std::string name;
+  for (auto word = arguments.begin(); word != arguments.end(); ++word) {
+    name += (name.empty() ? "" : " ") + *word;
+    const auto reads = [&](const Spelling& one) {
+      return one.name == name && reads_the_past(one.command->spec.name);
+    };
+    if (std::none_of(spellings().begin(), spellings().end(), reads)) continue;
+    arguments.insert(word + 1, flags.begin(), flags.end());
+    return dispatch(call.context, arguments);
+  }
+  return call.misused(core::quoted(name) + " is no command that can read an earlier state");
+}
+
+}  // namespace
+
+Commands history_commands() {
+  return {
+      {{"history",
+        "Shows what happened to a job, node, allocation or evaluation",
+        {"object"},
+        {option("since", "moment", "Only what came after it."),
+         number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
+        "Lists the changes in order, each with who or what made it. The object is a job, the name of a "
+        "node, or at "
+        "least 8 characters of an id; it need not exist any more."},
+       show_happenings},
+      {{"why",
+        "Explains the state of an allocation or a job",
+        {"object"},
+        {kVerbose, kJson, kTemplate},
+        "Prints the last decisive change, then its cause, and so on, back to somebody's request or to "
+        "what a node did."},
+       show_why},
+      {{"state at",
+        "Runs a command against the state as it was",
+        {"moment", "[command...]"},
+        {},
+        "The same as -at of the command: nomad state at 14:05 job status web. Without a command it "
+        "prints the index "
+        "of the moment, and how far back the server's history reaches."},
+       run_at},
+      {{"state diff",
+        "Shows how the jobs and nodes of two moments differ",
+        {"from", "[to]"},
+        {kVerbose, kJson, kTemplate},
+        "A moment is an index, a time such as 14:05, or a duration such as 10m for ten minutes ago. Without "
+        "the second it "
+        "compares with the present. The exit code is 2 if the answer was cut off."},
+       show_difference}};
+}
+
+}  // namespace cli

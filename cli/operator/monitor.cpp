@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: MPL-2.0
+// `monitor` (an agent's log), `operator api` (any API request) and `config validate`.
+#include <unistd.h>
+
+#include "agent/run.h"
+#include "cli/call.h"
+#include "cli/command.h"
+#include "cli/commands.h"
+#include "cli/common/job_file.h"
+
+namespace cli {
+namespace {
+
+core::Result<int> monitor_log(Call& call) {
+  Api::Parameters parameters{{"plain", "true"}};
+  if (call.has("log-level")) parameters.emplace_back("log_level", call.text("log-level"));
+  if (call.has("json")) parameters.emplace_back("log_json", "true");
+  for (const auto& [flag, name] : {std::pair{"node-id", "node_id"}, {"server-id", "server_id"}})
+    if (call.has(flag)) parameters.emplace_back(name, call.text(flag));
+  auto shown = call.api.stream("/v1/agent/monitor", std::move(parameters),
+                               [&](std::string_view bytes) { return call.context.ui.raw(bytes); });
+  if (!shown.ok()) return core::within("Error starting monitor", std::move(shown).error());
+  return 0;
+}
+
+core::Result<int> export_log(Call& call) {
+  Api::Parameters parameters{{"plain", "true"}};
+  for (const auto& [flag, name] :
+       {std::pair{"node-id", "node_id"}, {"server-id", "server_id"}, {"service-name", "service_name"}})
+    if (call.has(flag)) parameters.emplace_back(name, call.text(flag));
+  for (const auto& [flag, name] : {std::pair{"on-disk", "on_disk"}, {"follow", "follow"}})
+    if (call.has(flag)) parameters.emplace_back(name, "true");
+  if (call.has("logs-since")) parameters.emplace_back("logs_since", call.text("logs-since"));
+  auto shown = call.api.stream("/v1/agent/monitor/export", std::move(parameters),
+                               [&](std::string_view bytes) { return call.context.ui.raw(bytes); });
+  if (!shown.ok()) return core::within("Error exporting the log", std::move(shown).error());
+  return 0;
+}
+
+core::Result<net::http::Method> method_called(const std::string& name) {
+  for (const auto method : {net::http::Method::get, net::http::Method::put, net::http::Method::post,
+                            net::http::Method::delete_, net::http::Method::head})
+    if (net::http::to_string(method) == name) return method;
+  return core::Error{core::Errc::invalid, "Unknown method: " + name};
+}
+
+// Splits "Name: value".
+core::Result<std::pair<std::string, std::string>> header_in(const std::string& text) {
+  const auto colon = text.find(':');
+  if (colon == std::string::npos || colon == 0)
+    return core::Error{core::Errc::invalid, "-H wants 'Name: value', found '" + text + "'"};
+  const auto value = text.find_first_not_of(' ', colon + 1);
+  return std::pair{text.substr(0, colon), value == std::string::npos ? std::string() : text.substr(value)};
+}
+
+core::Result<int> ask_api(Call& call) {
+  auto path = call.word(0);
+  if (!path.starts_with('/')) path = "/" + path;
+  if (!path.starts_with("/v1/") && !path.starts_with("/.well-known/")) path = "/v1" + path;
+  if (call.has("filter"))
+    path += (path.find('?') == std::string::npos ? "?filter=" : "&filter=") +
+            net::http::percent_encode(call.text("filter"));
+  std::string body;
+  const bool piped = ::isatty(STDIN_FILENO) == 0 && !call.has("dryrun");
+  if (piped) {
+    TRY(body, read_file("-"));
+  }
+  TRY(const auto method, method_called(call.has("X") ? call.text("X") : body.empty() ? "GET" : "POST"));
+  std::vector<std::pair<std::string, std::string>> headers;
+  for (const auto& text : call.all("H")) {
+    TRY(auto header, header_in(text));
+    headers.push_back(std::move(header));
+  }
+  if (call.has("dryrun")) return call.out(call.api.curl(method, path, headers)), 0;
+  TRY(const auto answer, call.api.raw(method, path, std::move(body), headers));
+  if (call.has("verbose")) {
+    call.err("< " + std::to_string(answer.status));
+    answer.headers.for_each([&](std::string_view name, std::string_view value) {
+      call.err("< " + std::string(name) + ": " + std::string(value));
+    });
+  }
+  call.context.ui.raw(answer.body.text());
+  if (answer.status < 400) return 0;
+  if (answer.body.text().empty()) call.err("Unexpected response code: " + std::to_string(answer.status));
+  return 1;
+}
+
+core::Result<int> check_config(Call& call) {
+  const auto notes = ::agent::check_configuration(call.words);
+  if (!notes.ok())
+    return core::Error{core::Errc::invalid, "Configuration is invalid\n" + notes.error().detail};
+  for (const auto& note : *notes) call.err("Warning: " + note);
+  call.out("Configuration is valid!");
+  return 0;
+}
+
+core::Result<int> reconcile(Call& call) {
+  TRY(call.put("Error running system summary reconciliation", "/v1/system/reconcile/summaries", ""));
+  return 0;
+}
+
+}  // namespace
+
+Commands monitor_commands() {
+  return {
+      {{"config validate",
+        "Checks an agent's configuration",
+        {"path..."},
+        {},
+        "Reads files and directories as an agent would, and says what is wrong with them.",
+        {},
+        {},
+        Asks::no_agent},
+       check_config},
+      {{"monitor",
+        "Shows what an agent logs",
+        {},
+        {option("log-level", "level",
+                "From this level on: trace, debug, info (as if not given), warn or error."),
+         flag("json", "Lines of JSON."), option("node-id", "id", "Of the agent on this node."),
+         option("server-id", "name", "Of this server: its name, its id, or \"leader\"."),
+         unused("log-include-location", "", "lines have no location")},
+        "Shows what an agent logs from now on, whatever level it logs for itself."},
+       monitor_log},
+      {{"monitor export",
+        "Prints what an agent has logged",
+        {},
+        {flag("on-disk", "From the file that the agent's log_file names."),
+         option("service-name", "unit", "From the journal: the agent's systemd unit, such as \"nomad\"."),
+         option("logs-since", "duration", "How far back the journal is read; 72h if not given."),
+         flag("follow", "Follow the journal as it grows."),
+         option("node-id", "id", "Of the agent on this node."),
+         option("server-id", "name", "Of this server: its name, its id, or \"leader\".")},
+        "Prints what an agent has logged until now, from its log file or from its host's journal."},
+       export_log},
+      {{"operator api",
+        "Asks any route of the API",
+        {"path"},
+        {option("X", "method", "GET, or POST if there is something on stdin."),
+         option("H", "header", "'Name: value'; may be repeated."),
+         option("filter", "expression", "Only items that match this expression."),
+         flag("dryrun", "Print a curl command instead."),
+         flag("verbose", "Show status and headers on stderr.")},
+        "Prints an answer of the HTTP API as it comes. What is on stdin is the request's body. The exit code "
+        "is 1 "
+        "for errors."},
+       ask_api},
+      {{"system reconcile summaries",
+        "Counts the summaries of jobs again",
+        {},
+        {},
+        "There is nothing to do here: they are counted with every change."},
+       reconcile}};
+}
+
+}  // namespace cli

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+// The volume commands for host volumes; volume.cpp calls them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/call.h"
+#include "cli/common/alloc_stub.h"
+#include "core/model/volume/made_volume.h"
+
+namespace cli {
+
+extern const std::string_view kHostVolumeExample;
+
+struct HostVolumeStub {
+  std::string id, name, ns, plugin_id, node_id, node_pool, state;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &HostVolumeStub::id);
+    visit("Name", &HostVolumeStub::name);
+    visit("Namespace", &HostVolumeStub::ns);
+    visit("PluginID", &HostVolumeStub::plugin_id);
+    visit("NodeID", &HostVolumeStub::node_id);
+    visit("NodePool", &HostVolumeStub::node_pool);
+    visit("State", &HostVolumeStub::state);
+  }
+};
+
+// Creates the volume of a file, or registers its directory if `registers`, and waits until it is ready.
+core::Result<int> make_host_volume(const Call& call, core::model::MadeVolume volume, bool registers);
+// Volumes whose id or name begins with `typed`, which may be empty.
+core::Result<std::vector<HostVolumeStub>> host_volumes(const Call& call, const std::string& typed);
+// The one that `typed` names; no value: there is none. Errc::conflict if it names several.
+core::Result<std::optional<HostVolumeStub>> host_volume_named(const Call& call, const std::string& typed);
+core::Result<int> delete_host_volume(const Call& call, const HostVolumeStub& volume);
+core::Result<int> show_host_volume(const Call& call, const HostVolumeStub& volume);
+void show_host_volumes(const Call& call, const std::vector<HostVolumeStub>& volumes);
+
+core::Result<int> list_claims(Call& call);
+core::Result<int> delete_claim(Call& call);
+
+// volume.cpp: the table of allocations below a volume.
+void show_volume_users(const Call& call, const std::vector<AllocStub>& allocations);
+
+}  // namespace cli

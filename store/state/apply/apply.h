@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MPL-2.0
+// What each event does to the state, one file for each family of events. A function either refuses the event
+// and changes nothing, or carries it out in full; the Status goes to the proposer. If the database cannot be
+// read, the draft remembers the error and the whole batch fails.
+#pragma once
+
+#include <set>
+
+#include "core/model/log/event.h"
+#include "store/state/apply/draft.h"
+#include "store/state/state_machine.h"
+
+namespace store::state {
+
+using core::Status;
+
+// job.cpp
+Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied);
+Status apply(model::JobDeregistered event, Draft& draft, Applied& applied);
+// Adds an event to the history of the group.
+void note_scaling(const model::JobKey& job, model::GroupScaling scaling, Draft& draft);
+// children.cpp
+Status apply(model::PeriodicLaunched event, Draft& draft, Applied& applied);
+Status apply(model::JobDispatched event, Draft& draft, Applied& applied);
+// Call after Draft::end_entry(). Dispatches the followers of the children that the entry has completed; as a
+// part of that entry, it happens once whichever server leads.
+void continue_chains(Draft& draft);
+Status apply(model::JobStabilitySet event, Draft& draft, Applied& applied);
+Status apply(model::JobVersionTagged event, Draft& draft, Applied& applied);
+Status apply(model::JobScalingNoted event, Draft& draft, Applied& applied);
+// node.cpp
+Status apply(model::NodeRegistered event, Draft& draft, Applied& applied);
+Status apply(model::NodeStatusChanged event, Draft& draft, Applied& applied);
+Status apply(model::NodeDrainChanged event, Draft& draft, Applied& applied);
+Status apply(model::NodeEligibilityChanged event, Draft& draft, Applied& applied);
+Status apply(model::NodesDeregistered event, Draft& draft, Applied& applied);
+// eval.cpp
+Status apply(model::EvalsUpdated event, Draft& draft, Applied& applied);
+// Sets the index of the job version that the evaluations are about.
+void stamp(std::vector<model::Evaluation>& evals, core::Index job_modify_index);
+// Stores evaluations that came as part of another event.
+void put_evals(std::vector<model::Evaluation> evals, Draft& draft, Applied& applied);
+// plan.cpp
+Status apply(model::PlansApplied event, Draft& draft, Applied& applied);
+// alloc.cpp
+Status apply(model::AllocsUpdatedByClient event, Draft& draft, Applied& applied);
+Status apply(model::AllocTransitionsSet event, Draft& draft, Applied& applied);
+// Returns false if none of the allocations exists.
+bool set_transitions(const std::map<core::AllocId, model::DesiredTransition>& allocs, Draft& draft);
+// deployment.cpp
+Status apply(model::DeploymentStatusSet event, Draft& draft, Applied& applied);
+Status apply(model::DeploymentPromoted event, Draft& draft, Applied& applied);
+Status apply(model::AllocHealthSet event, Draft& draft, Applied& applied);
+// service.cpp
+Status apply(model::ServicesChanged event, Draft& draft, Applied& applied);
+// record.cpp
+Status apply(model::RecordsChanged event, Draft& draft, Applied& applied);
+// Creates the namespace or node pool if it does not exist: the event was proposed against an older state, in
+// which it may not have been deleted yet.
+void ensure_namespace(const std::string& name, Draft& draft);
+void ensure_pool(const std::string& name, Draft& draft);
+// variable.cpp
+Status apply(model::VariableSet event, Draft& draft, Applied& applied);
+Status apply(model::VariableDeleted event, Draft& draft, Applied& applied);
+Status apply(model::VariableLocked event, Draft& draft, Applied& applied);
+Status apply(model::VariableUnlocked event, Draft& draft, Applied& applied);
+Status apply(model::RootKeyAdded event, Draft& draft, Applied& applied);
+Status apply(model::RootKeyRemoved event, Draft& draft, Applied& applied);
+// csi.cpp
+Status apply(model::CsiVolumesChanged event, Draft& draft, Applied& applied);
+// host_volumes.cpp
+Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied);
+// Remembers which volumes the new allocation got with sticky requests.
+void claim_sticky_volumes(const model::Allocation& alloc, Draft& draft);
+// The jobs were purged: their next allocations may have any volumes. Goes through all claims.
+void remove_volume_claims(const std::set<model::JobKey>& jobs, Draft& draft);
+// gc.cpp
+Status apply(model::Reaped event, Draft& draft, Applied& applied);
+Status apply(model::ClusterCreated event, Draft& draft, Applied& applied);
+// restore.cpp
+Status apply(model::SnapshotPieceSent event, Draft& draft, Applied& applied);
+// Only checks that the pieces match the event. The state machine restores the state.
+Status apply(model::SnapshotRestored event, Draft& draft, Applied& applied);
+
+}  // namespace store::state

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MPL-2.0
+// record: objects that operators set by name.
+#include "store/state/tables/rows.h"
+
+namespace store::state {
+
+Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::RecordMark& mark) {
+  if (!mark.fresh)
+    TRY(rows.remove(kRecordTable, "kind = ?1 AND name = ?2", {core::to_word(key.kind), key.name}));
+  if (!mark.now) return core::ok_status();
+  const auto& record = *mark.now;
+  TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),
+                                 .name = record.name,
+                                 .doc = record.doc.text,
+                                 .create_index = record.create_index.value,
+                                 .modify_index = record.modify_index.value}));
+  return core::ok_status();
+}
+
+Result<model::Record> read_record(const RecordRow& row) {
+  model::Record out{.kind = {},
+                    .name = std::string(row.name),
+                    .doc = {std::string(row.doc)},
+                    .create_index = {row.create_index},
+                    .modify_index = {row.modify_index}};
+  TRY(read_word(row.kind, out.kind));
+  return out;
+}
+
+Status load_records(Connection& db, model::Cluster& cluster) {
+  Loaded loaded(cluster);
+  return load_table(db, kRecordTable, [&](const RecordRow& row) -> Status {
+    TRY(auto record, read_record(row));
+    const auto index = record.modify_index;
+    loaded.add(index, model::RecordChanged{std::make_shared<const model::Record>(std::move(record))});
+    return core::ok_status();
+  });
+}
+
+}  // namespace store::state
