@@ -36,7 +36,7 @@ SMALL := -Os $(addprefix -fno-,code-hoisting devirtualize expensive-optimization
 FOR_SPEED := agent/server agent/dns
 PRECOMPILED_SMALL := $(if $(FOR_SIZE),$(OUT)/small/precompiled.h.gch)
 # These use libraries that throw. The rest of the product is compiled without exceptions, in a fifth less time.
-CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log_sink.cpp
+CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log/sink.cpp
 # Tests are compiled fast. These run for long, so they are compiled as the product is.
 LONG_TESTS := tests/sim tests/support tests/bench
 # Catch2's header is a quarter of what a test takes to compile.

@@ -9,13 +9,13 @@
 #include <utility>
 
 #include "agent/acl_probe.h"
-#include "agent/config_audit.h"
+#include "agent/config/audit.h"
 #include "agent/http/audit.h"
 #include "agent/http/other_node.h"
 #include "agent/http/pages.h"
 #include "agent/http/routes.h"
 #include "agent/http/task_api.h"
-#include "agent/log_file.h"
+#include "agent/log/file.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"

@@ -6,16 +6,16 @@
 #include <memory>
 #include <string>
 
-#include "agent/audit_file.h"
 #include "agent/client/client_role.h"
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/discovery/discovery_role.h"
 #include "agent/discovery/rendezvous.h"
 #include "agent/dns/dns_role.h"
 #include "agent/http/api.h"
-#include "agent/http/event_hub.h"
 #include "agent/http/own_node.h"
+#include "agent/http/streaming/event_hub.h"
 #include "agent/http/streams.h"
+#include "agent/log/audit_file.h"
 #include "agent/metrics/telemetry.h"
 #include "agent/server/server_role.h"
 #include "agent/sign_in/sign_in.h"

@@ -3,7 +3,7 @@
 // that used them would set the client's state aside, kill its tasks as unknown, and begin an empty cluster.
 #pragma once
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 
 namespace agent {
 

@@ -4,8 +4,8 @@
 #include <ctime>
 #include <utility>
 
-#include "agent/log_file.h"
-#include "agent/log_syslog.h"
+#include "agent/log/file.h"
+#include "agent/log/syslog.h"
 
 namespace agent {
 namespace {

@@ -2,8 +2,8 @@
 // Opens the other outputs of the log that are configured: a file and the host's syslog.
 #pragma once
 
-#include "agent/config.h"
-#include "agent/log_sink.h"
+#include "agent/config/config.h"
+#include "agent/log/sink.h"
 
 namespace agent {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/config_file.h"
+#include "agent/config/file.h"
 #include "agent/driver_faults.h"
 #include "core/base/ordinal.h"
 #include "core/model/view.h"

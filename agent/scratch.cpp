@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "agent/client/mounts_below.h"
+#include "agent/client/paths/mounts_below.h"
 
 namespace agent {
 

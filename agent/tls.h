@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "net/rpc/tls.h"
 #include "net/tls/context.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "core/base/log.h"
 #include "net/uv/addresses/address_watch.h"
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/alloc_dir.h"
-#include "agent/client/drivers/driver.h"
-#include "agent/client/node_meta.h"
+#include "agent/client/alloc_dir/alloc_dir.h"
+#include "agent/client/driver.h"
+#include "agent/client/fingerprint/node_meta.h"
 #include "core/client/io.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/check.h"

@@ -11,8 +11,8 @@
 #include <memory>
 #include <string>
 
-#include "agent/client/alloc_data.h"
-#include "agent/client/server_link.h"
+#include "agent/client/alloc_dir/alloc_data.h"
+#include "agent/client/link/server_link.h"
 #include "core/base/log.h"
 #include "core/server/rpc/data_source.h"
 #include "net/http/client.h"

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/client/alloc_dir/task_result.h"
+#include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/drivers/signals.h"
-#include "agent/client/fingerprint.h"
-#include "agent/client/task_result.h"
-#include "agent/client/volumes.h"
+#include "agent/client/fingerprint/fingerprint.h"
 #include "core/client/host_env.h"
 
 extern char** environ;

@@ -16,15 +16,15 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/alloc_dir.h"
-#include "agent/client/alloc_volumes.h"
+#include "agent/client/alloc_dir/alloc_dir.h"
+#include "agent/client/alloc_dir/alloc_volumes.h"
 #include "agent/client/core_shares.h"
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
+#include "agent/client/link/server_link.h"
 #include "agent/client/local_node.h"
 #include "agent/client/migration.h"
 #include "agent/client/networks/network_keeper.h"
-#include "agent/client/save_queue.h"
-#include "agent/client/server_link.h"
+#include "agent/client/state/save_queue.h"
 #include "agent/client/task_start.h"
 #include "core/client/client.h"
 #include "net/uv/lifetime.h"

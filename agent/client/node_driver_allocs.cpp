@@ -3,9 +3,9 @@
 // that it replaces, its network, its volumes. And their removal.
 #include <utility>
 
-#include "agent/client/dispatch_payload.h"
+#include "agent/client/alloc_dir/dispatch_payload.h"
+#include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/node_driver.h"
-#include "agent/client/volumes.h"
 
 namespace agent::client {
 

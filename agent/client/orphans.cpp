@@ -10,8 +10,8 @@
 
 #include "agent/client/drivers/processes.h"
 #include "agent/client/executor/cgroup.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/executor/wire.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "agent/client/executor/cgroup.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/executor/supervisor.h"
 #include "agent/client/executor/wire.h"
+#include "agent/client/posix.h"
 #include "core/base/text/integer.h"
 
 namespace agent::client {

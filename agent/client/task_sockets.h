@@ -7,8 +7,8 @@
 #include <functional>
 #include <map>
 
+#include "agent/client/alloc_dir/socket_file.h"
 #include "agent/client/node_driver.h"
-#include "agent/client/socket_file.h"
 #include "agent/client/task_start.h"
 #include "core/base/log.h"
 #include "core/client/io.h"

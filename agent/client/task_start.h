@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 

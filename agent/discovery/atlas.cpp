@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/config_ports.h"
+#include "agent/config/ports.h"
 #include "agent/discovery/own_places.h"
 #include "net/uv/address.h"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/discovery/http_service.h"
 #include "agent/discovery/rendezvous_messages.h"
 

@@ -2,7 +2,7 @@
 // How to reach Consul, according to the configuration.
 #pragma once
 
-#include "agent/config_services.h"
+#include "agent/config/services.h"
 #include "agent/discovery/http_service.h"
 
 namespace agent::discovery {

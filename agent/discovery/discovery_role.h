@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/discovery/atlas.h"
 #include "agent/discovery/consul_advertiser.h"
 #include "agent/discovery/consul_finder.h"

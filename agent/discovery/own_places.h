@@ -2,7 +2,7 @@
 // The addresses of this agent's ports: as bound on this host, and as advertised to others.
 #pragma once
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "net/uv/address.h"
 
 namespace agent::discovery {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "agent/config_atlas.h"
+#include "agent/config/atlas.h"
 #include "agent/discovery/source.h"
 
 namespace agent::discovery {

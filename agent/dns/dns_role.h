@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/dns/directory.h"
 #include "agent/dns/dns_streams.h"
 #include "core/base/rng.h"

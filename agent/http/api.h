@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/config_schedulers.h"
+#include "agent/config/schedulers.h"
 #include "agent/gateway.h"
 #include "agent/gateway_acl.h"
 #include "agent/http/rights.h"

@@ -6,10 +6,10 @@
 #include <memory>
 #include <string>
 
-#include "agent/client/host_use.h"
 #include "agent/client/local_node.h"
+#include "agent/client/usage/host_use.h"
 #include "agent/http/api.h"
-#include "agent/http/use_rates.h"
+#include "agent/http/node/use_rates.h"
 #include "net/uv/worker.h"
 
 namespace agent::client {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "agent/http/event_hub.h"
+#include "agent/http/streaming/event_hub.h"
 #include "core/model/job/job.h"
 
 namespace agent::http {
@@ -66,7 +66,7 @@ bool may(const Asker& asker, Right right, std::string_view where) {
   switch (right) {
     case Right::none:
     case Right::own:
-    case Right::variables_list:  // by path: variables.cpp
+    case Right::variables_list:  // by path: agent/http/access/variables.cpp
     case Right::variables_read:
     case Right::variables_write:
     case Right::variables_destroy:

@@ -68,7 +68,7 @@ bool is_parameter(std::string_view name);
 // stays as it is.
 void resolve(const Call& call, core::server::Ask object, std::function<void(const Call&)> then);
 
-// namespaces.cpp
+// agent/http/access/namespaces.cpp
 void list_namespaces(const Call& call);
 void get_namespace(const Call& call);
 void set_namespace(const Call& call);
@@ -79,9 +79,9 @@ void set_pool(const Call& call);
 void delete_pool(const Call& call);
 void pool_nodes(const Call& call);
 void pool_jobs(const Call& call);
-// event_hub.cpp
+// agent/http/streaming/event_hub.cpp
 void event_stream(const Call& call);
-// acl_policies.cpp
+// agent/http/access/policies.cpp
 void list_policies(const Call& call);
 void get_policy(const Call& call);
 void set_policy(const Call& call);
@@ -91,7 +91,7 @@ void get_role(const Call& call);
 void get_role_by_name(const Call& call);
 void set_role(const Call& call);
 void delete_role(const Call& call);
-// acl_tokens.cpp
+// agent/http/access/tokens.cpp
 void stop_enforcing_acls(const Call& call);
 void bootstrap_acl(const Call& call);
 void list_tokens(const Call& call);
@@ -99,7 +99,7 @@ void get_token(const Call& call);
 void get_own_token(const Call& call);
 void set_token(const Call& call);
 void delete_token(const Call& call);
-// acl_auth_methods.cpp
+// agent/http/access/auth_methods.cpp
 void list_auth_methods(const Call& call);
 void get_auth_method(const Call& call);
 void set_auth_method(const Call& call);
@@ -108,21 +108,21 @@ void list_binding_rules(const Call& call);
 void get_binding_rule(const Call& call);
 void set_binding_rule(const Call& call);
 void delete_binding_rule(const Call& call);
-// acl_login.cpp
+// agent/http/access/login.cpp
 void log_in(const Call& call);
 void begin_oidc_login(const Call& call);
 void complete_oidc_login(const Call& call);
-// acl_one_time.cpp
+// agent/http/access/one_time.cpp
 void make_one_time_token(const Call& call);
 void exchange_one_time_token(const Call& call);
-// deployments.cpp
+// agent/http/jobs/deployments.cpp
 void fail_deployment(const Call& call);
 void pause_deployment(const Call& call);
 void promote_deployment(const Call& call);
 void unblock_deployment(const Call& call);
 void set_alloc_health(const Call& call);
 
-// jobs.cpp
+// agent/http/jobs/jobs.cpp
 void register_job(const Call& call);
 void deregister_job(const Call& call);
 bool purges_job(const Call& call);
@@ -131,34 +131,34 @@ void plan_job(const Call& call);
 void job_versions(const Call& call);
 void validate_job(const Call& call);
 void parse_job(const Call& call);
-// children.cpp
+// agent/http/jobs/children.cpp
 void dispatch_job(const Call& call);
 void dispatch_payload(const Call& call);
 void force_periodic(const Call& call);
-// job_changes.cpp
+// agent/http/jobs/job_changes.cpp
 void revert_job(const Call& call);
 void set_job_stability(const Call& call);
 void scale_job(const Call& call);
-// job_records.cpp
+// agent/http/jobs/job_records.cpp
 void job_submission(const Call& call);
 void tag_version(const Call& call);
 void untag_version(const Call& call);
 void job_actions(const Call& call);
-// nodes.cpp
+// agent/http/node/nodes.cpp
 void node_allocations(const Call& call);
 void evaluate_node(const Call& call);
 void purge_node(const Call& call);
 void drain_node(const Call& call);
 void set_eligibility(const Call& call);
-// allocs.cpp
+// agent/http/jobs/allocs.cpp
 void list_allocations(const Call& call);
 void stop_allocation(const Call& call);
-// metrics.cpp
+// agent/http/operator/metrics.cpp
 void metrics(const Call& call);
-// services.cpp
+// agent/http/jobs/services.cpp
 void service(const Call& call);
 void delete_service(const Call& call);
-// variables.cpp
+// agent/http/access/variables.cpp
 void variables(const Call& call);
 void variable(const Call& call);
 void set_variable(const Call& call);
@@ -167,7 +167,7 @@ void rotate_root_key(const Call& call);
 void remove_root_key(const Call& call);
 void public_keys(const Call& call);
 void openid_configuration(const Call& call);
-// volumes.cpp
+// agent/http/volumes/volumes.cpp
 void list_volumes(const Call& call);
 bool lists_host_volumes(const Call& call);
 void read_volume(const Call& call);
@@ -177,17 +177,17 @@ void deregister_volume(const Call& call);
 void delete_volume(const Call& call);
 void detach_volume(const Call& call);
 void list_external_volumes(const Call& call);
-void read_node_identity(const Call& call);  // node_identity.cpp, like the next two
+void read_node_identity(const Call& call);  // agent/http/node/node_identity.cpp, like the next two
 void renew_node_identity(const Call& call);
 void introduce_node(const Call& call);
-void agent_profile(const Call& call);            // profiles.cpp
-void check_vault_identities(const Call& call);   // upgrade_check.cpp
-void create_volume_snapshots(const Call& call);  // volume_snapshots.cpp, like the next two
+void agent_profile(const Call& call);            // agent/http/operator/profiles.cpp
+void check_vault_identities(const Call& call);   // agent/http/operator/upgrade_check.cpp
+void create_volume_snapshots(const Call& call);  // agent/http/volumes/volume_snapshots.cpp, like the next two
 void delete_volume_snapshot(const Call& call);
 void list_volume_snapshots(const Call& call);
 void list_plugins(const Call& call);
 void read_plugin(const Call& call);
-// host_volumes.cpp
+// agent/http/volumes/host_volumes.cpp
 void list_host_volumes(const Call& call);
 void read_host_volume(const Call& call);
 void create_host_volume(const Call& call);
@@ -195,7 +195,8 @@ void register_host_volume(const Call& call);
 void delete_host_volume(const Call& call);
 void list_volume_claims(const Call& call);
 void delete_volume_claim(const Call& call);
-// client_fs.cpp, client_alloc.cpp, client_node.cpp, exec.cpp
+// agent/http/node/client_fs.cpp, agent/http/node/client_alloc.cpp, agent/http/node/client_node.cpp,
+// agent/http/node/exec.cpp
 void list_files(const Call& call);
 void stat_file(const Call& call);
 void cat_file(const Call& call);
@@ -212,19 +213,19 @@ void signal_tasks(const Call& call);
 void collect_allocation(const Call& call);
 void client_stats(const Call& call);
 void client_gc(const Call& call);
-// node_meta.cpp
+// agent/http/node/node_meta.cpp
 void read_node_meta(const Call& call);
 void change_node_meta(const Call& call);
-// evals.cpp
+// agent/http/jobs/evals.cpp
 void evaluation(const Call& call);
 void count_evaluations(const Call& call);
 void delete_evaluations(const Call& call);
-// own_agent.cpp
+// agent/http/operator/own_agent.cpp
 void agent_host(const Call& call);
 void agent_schedulers(const Call& call);
 void schedulers_config(const Call& call);
 void set_schedulers_config(const Call& call);
-// agent.cpp
+// agent/http/operator/agent.cpp
 void agent_join(const Call& call);
 void agent_force_leave(const Call& call);
 void agent_self(const Call& call);
@@ -233,14 +234,14 @@ void agent_servers(const Call& call);
 void set_agent_servers(const Call& call);
 void agent_health(const Call& call);
 void agent_reload(const Call& call);
-// monitor.cpp
+// agent/http/operator/monitor.cpp
 void agent_monitor(const Call& call);
-// monitor_export.cpp
+// agent/http/operator/monitor_export.cpp
 void export_log(const Call& call);
-// keyring.cpp
+// agent/http/operator/keyring.cpp
 void list_keys(const Call& call);
 void change_keys(const Call& call);
-// status.cpp
+// agent/http/operator/status.cpp
 void status_leader(const Call& call);
 void status_peers(const Call& call);
 void regions(const Call& call);
@@ -249,18 +250,18 @@ void plan_rebalance(const Call& call);
 void apply_rebalance(const Call& call);
 void simulate(const Call& call);
 void reconcile_summaries(const Call& call);
-// operator_autopilot.cpp
+// agent/http/operator/autopilot.cpp
 void autopilot_configuration(const Call& call);
 void set_autopilot_configuration(const Call& call);
 void autopilot_health(const Call& call);
-// operator_raft.cpp
+// agent/http/operator/raft.cpp
 void raft_configuration(const Call& call);
 void remove_raft_peer(const Call& call);
 void transfer_leadership(const Call& call);
-// scheduler_config.cpp
+// agent/http/operator/scheduler_config.cpp
 void get_scheduler_config(const Call& call);
 void set_scheduler_config(const Call& call);
-// operator.cpp, operator_log.cpp, operator_sql.cpp
+// agent/http/operator/operator.cpp, agent/http/operator/log.cpp, agent/http/operator/sql.cpp
 void save_snapshot(const Call& call);
 void restore_snapshot(const Call& call);
 void operator_log(const Call& call);
@@ -268,7 +269,7 @@ void operator_sql(const Call& call);
 // routing.cpp: "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.
 bool may_name_action(const Call& call);
 inline constexpr std::string_view kNoJobOrAction = "job not found, and jobs have no such action";
-// rendezvous.cpp
+// agent/http/operator/rendezvous.cpp
 void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);
 // search.cpp, search_state.cpp

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "agent/http/computations.h"
-#include "agent/http/exec_handshake.h"
 #include "agent/http/history.h"
+#include "agent/http/node/exec_handshake.h"
 #include "agent/http/own_node.h"
 #include "agent/http/pages.h"
 #include "agent/http/routes.h"

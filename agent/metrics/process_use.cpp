@@ -3,8 +3,8 @@
 
 #include <malloc.h>
 
-#include "agent/heap.h"
-#include "agent/metrics/resident.h"
+#include "agent/process/heap.h"
+#include "agent/process/resident.h"
 
 namespace agent::metrics {
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/config_services.h"
+#include "agent/config/services.h"
 #include "agent/metrics/process_use.h"
 #include "agent/metrics/statsd.h"
 #include "agent/metrics/statsite.h"

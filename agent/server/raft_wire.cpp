@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/config_ports.h"
+#include "agent/config/ports.h"
 #include "core/base/binary.h"
 #include "core/base/limits.h"
 #include "core/server/rpc/methods.h"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "net/rpc/client_pool.h"
 #include "net/rpc/server.h"
 #include "net/uv/address.h"

@@ -18,9 +18,9 @@
 
 #include "agent/server/metrics/meters.h"
 #include "agent/server/metrics/raft_times.h"
+#include "agent/server/repair/recovery.h"
 #include "agent/server/scheduler_pool.h"
 #include "agent/server/storage/log_writer.h"
-#include "agent/server/storage/recovery.h"
 #include "agent/server/storage/snapshot_host.h"
 #include "agent/server/storage/state_host.h"
 #include "core/server/cluster/peer_api.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/server_options.h"
 
-#include "agent/config_schedulers.h"
+#include "agent/config/schedulers.h"
 
 namespace agent::server {
 namespace {

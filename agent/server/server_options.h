@@ -2,7 +2,7 @@
 // What the agent's configuration says to the state machines of core/server.
 #pragma once
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "core/server/rpc/identity_claims.h"
 #include "core/server/server.h"
 

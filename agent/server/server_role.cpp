@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "agent/config_keys.h"
+#include "agent/config/keys.h"
 #include "agent/server/cluster/gossip_options.h"
 #include "agent/server/cluster/scheduler_types.h"
 #include "agent/server/cluster/server_tags.h"

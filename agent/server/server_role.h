@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/config.h"
-#include "agent/config_schedulers.h"
+#include "agent/config/config.h"
+#include "agent/config/schedulers.h"
 #include "agent/server/archives.h"
 #include "agent/server/cluster/autopilot.h"
 #include "agent/server/cluster/departures.h"

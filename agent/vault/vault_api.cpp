@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "agent/library.h"
+#include "agent/process/library.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/config_services.h"
+#include "agent/config/services.h"
 #include "net/uv/done.h"
 #include "net/uv/loop.h"
 #include "net/uv/worker.h"

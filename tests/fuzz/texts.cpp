@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // What people write: job files, settings, filters, schedules, templates, policies, tokens of providers.
-#include "agent/config_read.h"
+#include "agent/config/read.h"
 #include "agent/sign_in/tokens.h"
 #include "core/acl/policy.h"
 #include "core/base/assert.h"

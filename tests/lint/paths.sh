@@ -3,7 +3,7 @@
 # Paths that a job or a task can influence are resolved only in agent/client/paths. Elsewhere in the client no call
 # takes a path, except in the files listed here, and on lines that name the agent's control directory.
 bad=0
-client="agent/client agent/http/client_fs.cpp agent/http/client_snapshot.cpp agent/http/file_source.cpp agent/http/file_stream.cpp"
+client="agent/client agent/http/node/client_fs.cpp agent/http/node/client_snapshot.cpp agent/http/streaming/file_source.cpp agent/http/streaming/file_stream.cpp"
 
 # These use only paths of the system (/proc, /sys, /etc, /dev), of the operator, or below the client's state_dir.
 trusted='fingerprint[a-z_]*|host_use|process_use|mounts_below|orphans|strays|home_cluster'

@@ -22,7 +22,7 @@ constexpr core::Duration kLookEvery = 100ms, kOneWayMost = 10ms;
 
 }  // namespace
 
-// Does with events what agent/client/server_link and server_rounds do with RPC.
+// Does with events what agent/client/link/server_link and server_rounds do with RPC.
 class Isolation::Client {
  public:
   Client(World& world, std::vector<Node*> servers, std::size_t number, core::Rng rng)

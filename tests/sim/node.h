@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/server/repair/recovery.h"
 #include "agent/server/repair/repair.h"
-#include "agent/server/storage/recovery.h"
 #include "core/server/forwarding.h"
 #include "core/server/queries/reading.h"
 #include "core/server/saving.h"

@@ -9,8 +9,8 @@
 #include <cstddef>
 #include <vector>
 
-#include "agent/client/executor/posix.h"
-#include "agent/library.h"
+#include "agent/client/posix.h"
+#include "agent/process/library.h"
 #include "core/base/digests/digest.h"
 
 namespace agent::client {

@@ -5,8 +5,8 @@
 
 #include "agent/client/artifacts/fetch.h"
 #include "agent/client/artifacts/place.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

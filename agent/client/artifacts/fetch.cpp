@@ -10,8 +10,8 @@
 #include "agent/client/artifacts/http.h"
 #include "agent/client/artifacts/place.h"
 #include "agent/client/artifacts/unpack.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

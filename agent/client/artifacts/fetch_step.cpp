@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "agent/client/artifacts/fetch.h"
-#include "agent/client/drivers/users.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
+#include "agent/client/users.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/url_login.h"
 #include "core/client/task_events.h"

@@ -10,7 +10,7 @@
 
 #include "agent/client/artifacts/order.h"
 #include "agent/client/task_start.h"
-#include "agent/config_client.h"
+#include "agent/config/client.h"
 
 namespace agent::client {
 

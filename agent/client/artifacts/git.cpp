@@ -16,8 +16,8 @@
 
 #include "agent/client/artifacts/authorities.h"
 #include "agent/client/artifacts/http.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 #include "core/base/base64.h"
 #include "core/base/text/url_login.h"
 

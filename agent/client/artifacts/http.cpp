@@ -9,8 +9,8 @@
 #include <memory>
 
 #include "agent/client/artifacts/authorities.h"
-#include "agent/client/executor/posix.h"
-#include "agent/library.h"
+#include "agent/client/posix.h"
+#include "agent/process/library.h"
 
 namespace agent::client {
 namespace {

@@ -9,8 +9,8 @@
 #include <cerrno>
 #include <climits>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

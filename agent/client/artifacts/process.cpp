@@ -22,9 +22,9 @@
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/node_file.h"
 #include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

@@ -9,7 +9,7 @@
 #include <array>
 #include <memory>
 
-#include "agent/library.h"
+#include "agent/process/library.h"
 
 namespace agent::client {
 namespace {

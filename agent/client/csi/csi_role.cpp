@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/csi/csi_role.h"
 
-#include "agent/client/mounts_below.h"
+#include "agent/client/paths/mounts_below.h"
 
 namespace agent::client::csi {
 

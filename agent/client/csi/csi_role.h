@@ -9,7 +9,7 @@
 #include "agent/client/csi/plugin_role.h"
 #include "agent/client/csi/server_calls.h"
 #include "agent/client/csi/volume_keeper.h"
-#include "agent/client/server_link.h"
+#include "agent/client/link/server_link.h"
 
 namespace agent::client::csi {
 

@@ -6,8 +6,8 @@
 
 #include <cstdio>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 
 namespace agent::client::csi {
 namespace {

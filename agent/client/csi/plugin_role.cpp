@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
 
 namespace agent::client::csi {
 namespace {

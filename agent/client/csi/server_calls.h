@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/client/csi/servers.h"
-#include "agent/client/server_link.h"
+#include "agent/client/link/server_link.h"
 
 namespace agent::client::csi {
 

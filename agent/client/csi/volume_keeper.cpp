@@ -6,7 +6,7 @@
 
 #include "agent/client/csi/capability.h"
 #include "agent/client/csi/mount_records.h"
-#include "agent/client/mounts_below.h"
+#include "agent/client/paths/mounts_below.h"
 #include "core/model/job/job.h"
 
 namespace agent::client {

@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/client/alloc_volumes.h"
+#include "agent/client/alloc_dir/alloc_volumes.h"
 #include "agent/client/csi/calls.h"
 #include "agent/client/csi/mount_steps.h"
 #include "agent/client/csi/places.h"

@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {

@@ -8,8 +8,8 @@
 #include "agent/client/drivers/capabilities.h"
 #include "agent/client/drivers/option_names.h"
 #include "agent/client/drivers/supervised.h"
-#include "agent/client/drivers/users.h"
 #include "agent/client/executor/cgroup.h"
+#include "agent/client/users.h"
 
 namespace agent::client {
 namespace {

@@ -7,7 +7,7 @@
 
 #include <map>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/launcher.h"
 #include "agent/client/drivers/processes.h"
 #include "agent/client/executor/wire.h"

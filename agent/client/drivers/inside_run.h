@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/launcher.h"
 #include "net/uv/loop.h"
 

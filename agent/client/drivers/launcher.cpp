@@ -14,8 +14,8 @@
 
 #include "agent/client/executor/executor.h"
 #include "agent/client/executor/inside.h"
-#include "agent/client/executor/posix.h"
-#include "agent/open_files.h"
+#include "agent/client/posix.h"
+#include "agent/process/open_files.h"
 
 extern char** environ;
 

@@ -3,7 +3,7 @@
 // tasks than the machines could run.
 #pragma once
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {

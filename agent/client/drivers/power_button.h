@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "net/uv/loop.h"
 #include "net/uv/pipe.h"
 #include "net/uv/stream.h"

@@ -3,7 +3,7 @@
 
 #include <unistd.h>
 
-#include "agent/client/drivers/users.h"
+#include "agent/client/users.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {

@@ -2,7 +2,7 @@
 // Shared by raw_exec and exec: turns a task's specification into the Launch for its supervisor.
 #pragma once
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/task_config.h"
 #include "agent/client/executor/wire.h"
 #include "net/uv/loop.h"

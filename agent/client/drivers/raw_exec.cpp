@@ -6,7 +6,7 @@
 #include "agent/client/drivers/option_names.h"
 #include "agent/client/drivers/processes.h"
 #include "agent/client/drivers/supervised.h"
-#include "agent/client/drivers/users.h"
+#include "agent/client/users.h"
 
 namespace agent::client {
 

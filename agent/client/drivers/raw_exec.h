@@ -4,7 +4,7 @@
 // default, because it gives every job author the agent's rights.
 #pragma once
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/launcher.h"
 
 namespace agent::client {

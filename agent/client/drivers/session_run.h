@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 

@@ -11,9 +11,9 @@
 #include "agent/client/drivers/inside_run.h"
 #include "agent/client/drivers/inside_session.h"
 #include "agent/client/executor/cgroup.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/orphans.h"
-#include "agent/client/process_use.h"
+#include "agent/client/posix.h"
+#include "agent/client/usage/process_use.h"
 #include "core/base/json.h"
 
 namespace agent::client {

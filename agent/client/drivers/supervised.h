@@ -11,7 +11,7 @@
 #include <memory>
 #include <optional>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/launcher.h"
 #include "agent/client/executor/wire.h"
 #include "net/uv/stream.h"

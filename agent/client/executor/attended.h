@@ -8,7 +8,7 @@
 
 #include <cstdint>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 

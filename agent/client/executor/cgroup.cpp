@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <charconv>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
 
 namespace agent::client {

@@ -7,8 +7,8 @@
 #pragma once
 
 #include "agent/client/executor/cgroup.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/executor/wire.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 

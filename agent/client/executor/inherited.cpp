@@ -9,7 +9,7 @@
 
 #include <string>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 

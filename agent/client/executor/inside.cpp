@@ -21,7 +21,7 @@
 #include "agent/client/executor/child.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "core/base/text/integer.h"
 
 namespace agent::client {

@@ -16,8 +16,8 @@
 #include <cerrno>
 #include <vector>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/mounts.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

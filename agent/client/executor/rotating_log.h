@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "core/base/time.h"
 
 namespace agent::client {

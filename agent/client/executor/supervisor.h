@@ -7,7 +7,7 @@
 #pragma once
 
 #include "agent/client/executor/cgroup.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 

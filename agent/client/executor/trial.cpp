@@ -9,8 +9,8 @@
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/isolation.h"
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

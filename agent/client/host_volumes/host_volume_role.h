@@ -15,8 +15,8 @@
 
 #include "agent/client/host_volumes/volume_plugins.h"
 #include "agent/client/host_volumes/volume_records.h"
+#include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
-#include "agent/client/server_link.h"
 #include "core/server/commands/host_volume_api.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"

@@ -10,9 +10,9 @@
 #include <cstdlib>
 #include <optional>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
 #include "core/base/text/integer.h"
 
 namespace agent::client {

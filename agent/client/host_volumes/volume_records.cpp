@@ -5,7 +5,7 @@
 
 #include <cerrno>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

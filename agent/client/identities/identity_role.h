@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
-#include "agent/client/server_link.h"
 #include "agent/client/task_start.h"
 #include "core/base/rng.h"
 #include "core/model/job/identity.h"

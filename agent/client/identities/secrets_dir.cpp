@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/client/drivers/users.h"
+#include "agent/client/users.h"
 
 namespace agent::client {
 namespace {

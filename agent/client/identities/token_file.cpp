@@ -3,7 +3,7 @@
 
 #include <unistd.h>
 
-#include "agent/client/drivers/users.h"
+#include "agent/client/users.h"
 
 namespace agent::client {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/templates/place.h"
 
 namespace agent::client {

@@ -14,8 +14,8 @@
 
 #include "agent/client/identities/vault_health.h"
 #include "agent/client/identities/vault_secrets.h"
+#include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
-#include "agent/client/server_link.h"
 #include "agent/client/task_start.h"
 #include "agent/vault/vault_api.h"
 #include "core/model/job/identity.h"

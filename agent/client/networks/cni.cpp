@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <optional>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/networks/program.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/cni_list.h"
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

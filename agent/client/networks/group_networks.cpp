@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
 #include "core/model/node/host_networks.h"
 
 namespace agent::client {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/networks/cni.h"
 #include "core/model/alloc/alloc.h"
 

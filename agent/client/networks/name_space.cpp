@@ -14,9 +14,9 @@
 #include <cerrno>
 #include <cstring>
 
+#include "agent/client/alloc_dir/host_mounts.h"
 #include "agent/client/executor/in_child.h"
-#include "agent/client/executor/posix.h"
-#include "agent/client/host_mounts.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

@@ -17,7 +17,7 @@
 #include <utility>
 
 #include "agent/client/executor/attended.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client {
 namespace {

@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <climits>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client::paths {
 namespace {

@@ -7,8 +7,8 @@
 
 #include <cerrno>
 
-#include "agent/client/executor/posix.h"
-#include "agent/client/mounts_below.h"
+#include "agent/client/paths/mounts_below.h"
+#include "agent/client/posix.h"
 
 namespace agent::client::paths {
 namespace {

@@ -8,7 +8,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 
 namespace agent::client::paths {
 

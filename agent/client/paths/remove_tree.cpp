@@ -7,8 +7,8 @@
 
 #include <cerrno>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/posix.h"
 
 namespace agent::client::paths {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/job/service.h"
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "agent/client/services/instance.h"
 #include "core/model/alloc/check.h"
 #include "net/grpc/call.h"

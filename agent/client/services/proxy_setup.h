@@ -9,7 +9,7 @@
 
 #include "agent/client/services/proxy_tokens.h"
 #include "agent/client/task_start.h"
-#include "agent/config_services.h"
+#include "agent/config/services.h"
 
 namespace agent::client::services {
 

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
 #include "core/base/fields.h"
 #include "net/http/target.h"

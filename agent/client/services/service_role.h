@@ -14,7 +14,7 @@
 #include "agent/client/services/checker.h"
 #include "agent/client/services/consul_keeper.h"
 #include "agent/client/services/native_keeper.h"
-#include "agent/config.h"
+#include "agent/config/config.h"
 
 namespace agent::client::services {
 

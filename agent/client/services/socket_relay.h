@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/client/socket_file.h"
+#include "agent/client/alloc_dir/socket_file.h"
 #include "net/uv/address.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"

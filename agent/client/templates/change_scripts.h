@@ -6,7 +6,7 @@
 #include <list>
 #include <memory>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "core/model/job/template.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "core/base/limits.h"
 
 namespace agent::client {

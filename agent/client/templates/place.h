@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/client/drivers/driver.h"
+#include "agent/client/driver.h"
 #include "core/base/result.h"
 
 namespace agent::client {

@@ -11,7 +11,7 @@
 #include "agent/client/templates/change_scripts.h"
 #include "agent/client/templates/restart_turns.h"
 #include "agent/client/templates/task_templates.h"
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/gateway.h"
 #include "net/http/client.h"
 

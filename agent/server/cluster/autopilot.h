@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/server/cluster/gossip_host.h"
 #include "agent/server/server_driver.h"
 #include "core/server/cluster/autopilot.h"

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "agent/config_ports.h"
+#include "agent/config/ports.h"
 #include "agent/server/to_leader.h"
 #include "core/base/fields.h"
 #include "core/model/settings/cluster_level.h"

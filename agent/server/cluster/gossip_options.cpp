@@ -4,8 +4,8 @@
 #include <cstring>
 #include <utility>
 
-#include "agent/config_ports.h"
-#include "agent/config_schedulers.h"
+#include "agent/config/ports.h"
+#include "agent/config/schedulers.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
 #include "core/base/version.h"

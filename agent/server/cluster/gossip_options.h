@@ -3,7 +3,7 @@
 // keyring file.
 #pragma once
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/server/cluster/gossip_host.h"
 #include "core/base/id.h"
 #include "net/uv/address.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/config_ports.h"
+#include "agent/config/ports.h"
 
 namespace agent::server {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "agent/gateway_history.h"
 #include "agent/server/queries/queries.h"
-#include "agent/server/storage/recovery.h"
+#include "agent/server/repair/recovery.h"
 
 namespace agent::server {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// A decrypted root key (secrets.h): encrypts variables, and signs the tokens of tasks. Tokens are signed with
-// the RSA key that belongs to it (RS256). Root keys of earlier releases have none, and sign with EdDSA.
+// A decrypted root key (agent/server/secrets.h): encrypts variables, and signs the tokens of tasks. Tokens
+// are signed with the RSA key that belongs to it (RS256). Root keys of earlier releases have none, and sign
+// with EdDSA.
 #pragma once
 
 #include <optional>

@@ -14,11 +14,11 @@
 #include <unordered_map>
 #include <vector>
 
-#include "agent/server/keys/secrets.h"
 #include "agent/server/queries/dry_runs.h"
 #include "agent/server/queries/in_turns.h"
 #include "agent/server/queries/kept_answers.h"
 #include "agent/server/queries/readers.h"
+#include "agent/server/secrets.h"
 #include "agent/server/server_driver.h"
 #include "core/server/queries/reading.h"
 #include "net/uv/lifetime.h"

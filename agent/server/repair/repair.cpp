@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "agent/server/storage/recovery.h"
+#include "agent/server/repair/recovery.h"
 #include "core/base/limits.h"
 #include "store/log/remains.h"
 #include "store/state/image.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/config_keys.h"
-#include "agent/config_ports.h"
+#include "agent/config/keys.h"
+#include "agent/config/ports.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
 #include "core/base/fields.h"

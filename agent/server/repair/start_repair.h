@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/server/repair/repair.h"
 #include "agent/server/rpc_options.h"
 #include "core/base/log.h"

@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "agent/client/alloc_dir/pinned_mounts.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/options.h"
-#include "agent/client/drivers/driver.h"
-#include "agent/client/pinned_mounts.h"
-#include "agent/config_docker.h"
+#include "agent/config/drivers/docker.h"
 
 namespace agent::client::docker {
 

@@ -7,8 +7,8 @@
 
 #include <optional>
 
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/inspection.h"
-#include "agent/client/drivers/driver.h"
 
 namespace agent::client::docker {
 

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "core/base/fields.h"
 #include "core/base/json.h"
 

@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/engine.h"
 #include "agent/client/drivers/docker/log_frames.h"
-#include "agent/client/drivers/driver.h"
 #include "net/uv/timer.h"
 
 namespace agent::client::docker {

@@ -13,7 +13,7 @@
 #include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/docker/use.h"
 #include "agent/client/drivers/session_run.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "agent/client/templates/place.h"
 
 namespace agent::client::docker {

@@ -15,13 +15,13 @@
 #include <set>
 #include <string>
 
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/engine.h"
 #include "agent/client/drivers/docker/holders.h"
-#include "agent/client/drivers/docker/images.h"
+#include "agent/client/drivers/docker/images/images.h"
 #include "agent/client/drivers/docker/inspection.h"
 #include "agent/client/drivers/docker/log_stream.h"
 #include "agent/client/drivers/docker/options.h"
-#include "agent/client/drivers/driver.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"

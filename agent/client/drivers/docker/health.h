@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/client/drivers/docker/engine.h"
-#include "agent/config_docker.h"
+#include "agent/config/drivers/docker.h"
 #include "core/model/node/node.h"
 
 namespace agent::client::docker {

@@ -2,8 +2,8 @@
 // Writes the output that the engine returns to a task's log files. Used only on the thread of one worker.
 #pragma once
 
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/log_frames.h"
-#include "agent/client/drivers/driver.h"
 #include "agent/client/executor/rotating_log.h"
 
 namespace agent::client::docker {

@@ -3,9 +3,9 @@
 // allow it.
 #pragma once
 
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/options.h"
-#include "agent/client/drivers/driver.h"
-#include "agent/config_docker.h"
+#include "agent/config/drivers/docker.h"
 
 namespace agent::client::docker {
 

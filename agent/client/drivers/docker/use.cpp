@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/use.h"
 
-#include "agent/client/executor/posix.h"
-#include "agent/client/process_use.h"
+#include "agent/client/posix.h"
+#include "agent/client/usage/process_use.h"
 #include "core/base/fields.h"
 
 namespace agent::client::docker {

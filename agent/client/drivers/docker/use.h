@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/engine.h"
-#include "agent/client/drivers/driver.h"
 
 namespace agent::client::docker {
 

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "agent/client/core_shares.h"
-#include "agent/client/node_cores.h"
+#include "agent/client/fingerprint/node_cores.h"
 #include "tests/support/builders.h"
 
 using namespace agent::client;

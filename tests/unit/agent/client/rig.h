@@ -13,7 +13,7 @@
 
 #include "agent/client/drivers/launcher.h"
 #include "agent/client/drivers/raw_exec.h"
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
 

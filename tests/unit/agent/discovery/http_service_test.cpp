@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/discovery/consul_options.h"
 #include "tests/support/http_loopback.h"
 #include "tests/unit/agent/discovery/lines.h"

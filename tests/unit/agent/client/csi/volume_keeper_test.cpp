@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "tests/unit/agent/client/csi/rig.h"
 
 using agent::client::MountedVolumes;

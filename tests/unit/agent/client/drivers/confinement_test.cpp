@@ -7,9 +7,9 @@
 #include <signal.h>
 #include <sys/sysmacros.h>
 
+#include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/drivers/exec.h"
-#include "agent/client/drivers/users.h"
-#include "agent/client/volumes.h"
+#include "agent/client/users.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;

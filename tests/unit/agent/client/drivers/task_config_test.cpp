@@ -5,7 +5,7 @@
 
 #include "agent/client/drivers/capabilities.h"
 #include "agent/client/drivers/signals.h"
-#include "agent/client/drivers/users.h"
+#include "agent/client/users.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;

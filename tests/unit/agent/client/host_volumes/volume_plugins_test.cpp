@@ -5,8 +5,8 @@
 
 #include <sys/stat.h>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/host_volumes/volume_records.h"
+#include "agent/client/posix.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/support/temp_dir.h"
 

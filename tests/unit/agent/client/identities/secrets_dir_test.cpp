@@ -6,9 +6,9 @@
 
 #include <catch2/catch.hpp>
 
-#include "agent/client/alloc_dir.h"
-#include "agent/client/drivers/users.h"
+#include "agent/client/alloc_dir/alloc_dir.h"
 #include "agent/client/identities/token_file.h"
+#include "agent/client/users.h"
 #include "tests/support/builders.h"
 #include "tests/support/temp_dir.h"
 

@@ -5,10 +5,10 @@
 
 #include <iostream>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/networks/group_networks.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
+#include "agent/client/posix.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client;

@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/client/executor/posix.h"
 #include "agent/client/paths/node_file.h"
 #include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client;

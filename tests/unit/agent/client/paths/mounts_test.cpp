@@ -11,10 +11,10 @@
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 
-#include "agent/client/alloc_dir.h"
+#include "agent/client/alloc_dir/alloc_dir.h"
+#include "agent/client/alloc_dir/pinned_mounts.h"
 #include "agent/client/executor/in_child.h"
-#include "agent/client/mounts_below.h"
-#include "agent/client/pinned_mounts.h"
+#include "agent/client/paths/mounts_below.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;

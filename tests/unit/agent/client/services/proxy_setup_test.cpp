@@ -6,7 +6,7 @@
 
 #include <sys/stat.h>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "agent/discovery/consul_options.h"
 #include "core/model/job/connect.h"
 #include "net/http/server.h"

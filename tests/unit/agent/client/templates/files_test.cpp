@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/client/executor/posix.h"
+#include "agent/client/posix.h"
 #include "agent/client/templates/env_file.h"
 #include "agent/client/templates/place.h"
 #include "agent/client/templates/rendering.h"

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <fstream>
 
-#include "agent/server/storage/recovery.h"
+#include "agent/server/repair/recovery.h"
 #include "store/env_posix.h"
 #include "store/state/image.h"
 #include "store/state/read/reader.h"

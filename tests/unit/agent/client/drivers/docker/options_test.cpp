@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "agent/client/drivers/docker/image_name.h"
+#include "agent/client/drivers/docker/images/image_name.h"
 
 using namespace agent::client::docker;
 

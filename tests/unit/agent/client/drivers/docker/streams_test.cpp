@@ -5,9 +5,9 @@
 #include <fstream>
 #include <iterator>
 
+#include "agent/client/drivers/docker/images/logins.h"
+#include "agent/client/drivers/docker/images/pull_progress.h"
 #include "agent/client/drivers/docker/log_files.h"
-#include "agent/client/drivers/docker/logins.h"
-#include "agent/client/drivers/docker/pull_progress.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client::docker;

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/alloc_dir/volumes.h"
+
+namespace agent::client {
+
+using core::Errc;
+using core::Error;
+using core::Result;
+
+namespace {
+
+using HostVolumes = std::map<std::string, core::model::HostVolume>;
+
+// Tasks can change what is below a writable volume. So trust in a path ends at the first of its parents that
+// resolves to such a volume or into one.
+paths::Place place_of_volume(const std::string& path, const HostVolumes& all) {
+  std::vector<paths::Descriptor> writable;
+  for (const auto& [name, volume] : all)
+    if (auto root = paths::open_root(volume.path); root.ok() && !volume.read_only && volume.path != "/")
+      writable.push_back(std::move(*root));
+  for (auto end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
+    const auto parent = paths::open_root(path.substr(0, end));
+    if (!parent.ok()) break;
+    for (const auto& volume : writable)
+      if (paths::is_inside(parent->number(), volume.number()))
+        return paths::place_below(path.substr(0, end), path);
+  }
+  return {path, ""};
+}
+
+}  // namespace
+
+Result<std::map<std::string, core::model::HostVolume>> host_volumes(
+    const std::vector<config::HostVolume>& configured) {
+  HostVolumes given, out;
+  for (const auto& volume : configured) {
+    if (!volume.path.starts_with('/'))
+      return core::invalid("host volume " + core::quoted(volume.name) + ": " + core::quoted(volume.path) +
+                           " is no absolute path");
+    given[volume.name] = {volume.name, volume.path, volume.read_only};
+  }
+  for (const auto& [name, volume] : given) {
+    const auto place = place_of_volume(volume.path, given);
+    auto real = paths::exact_path(place, paths::Links::follow);
+    // A task must not be able to keep the agent from starting: only tasks that mount the volume fail.
+    if (!real.ok() && real.error().code == Errc::invalid && !place.path.empty()) real = volume.path;
+    if (!real.ok()) return core::within("host volume " + core::quoted(name), real.error());
+    out[name] = {name, *real, volume.read_only};
+  }
+  return out;
+}
+
+Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
+                                           const core::model::Task& task, const core::client::TaskEnv& env,
+                                           const core::model::Node& node, const MountedVolumes& mounted) {
+  const auto& group = *alloc.job->group(alloc.task_group);
+  std::vector<TaskVolume> out;
+  for (const auto& mount : task.volume_mounts) {
+    const auto asked = group.volumes.find(mount.volume);
+    if (asked == group.volumes.end())
+      return Error{Errc::not_found, "the group has no volume " + core::quoted(mount.volume)};
+    if (asked->second.type == "csi") {
+      const auto brought = mounted.find(mount.volume);
+      if (brought == mounted.end())
+        return Error{Errc::not_found,
+                     "volume " + core::quoted(mount.volume) + " is not mounted on this node"};
+      out.push_back({.from = brought->second.path,
+                     .to = env.replace(mount.destination),
+                     .read_only = mount.read_only || asked->second.read_only || brought->second.read_only,
+                     .propagation = mount.propagation_mode,
+                     .trusted = brought->second.trusted});
+      continue;
+    }
+    const auto source = core::model::volume_source_of(asked->second, alloc.name);
+    const auto offered = node.host_volumes.find(source);
+    if (offered == node.host_volumes.end())
+      return Error{Errc::not_found, "this node has no host volume " + core::quoted(source)};
+    const auto place = place_of_volume(offered->second.path, node.host_volumes);
+    if (const auto found = paths::find(place); !found.ok() && found.error().code == Errc::not_found)
+      return Error{Errc::not_found,
+                   "host volume " + core::quoted(source) + ": " + offered->second.path + " is not there"};
+    out.push_back({.from = offered->second.path,
+                   .to = env.replace(mount.destination),
+                   .read_only = mount.read_only || asked->second.read_only || offered->second.read_only,
+                   .propagation = mount.propagation_mode,
+                   .trusted = place.root});
+  }
+  return out;
+}
+
+}  // namespace agent::client

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/docker/images/image_name.h"
+
+namespace agent::client::docker {
+
+std::string ImageName::text() const {
+  return digest.empty() ? repository + ":" + tag : repository + "@" + digest;
+}
+
+// As in Docker, the first part is a registry if it contains a dot or a port, or is "localhost". Otherwise it
+// is a user or organisation on Docker Hub.
+std::string ImageName::registry() const {
+  const auto slash = repository.find('/');
+  const auto first = repository.substr(0, slash == std::string::npos ? 0 : slash);
+  return first == "localhost" || first.find_first_of(".:") != std::string::npos ? first : "docker.io";
+}
+
+core::Result<ImageName> parse_image_name(std::string_view text) {
+  const auto whole = text;
+  for (const std::string_view scheme : {"https://", "docker://"})
+    if (text.starts_with(scheme)) text.remove_prefix(scheme.size());
+  ImageName out;
+  if (const auto at = text.find('@'); at != std::string_view::npos) {
+    out.digest = text.substr(at + 1);
+    text = text.substr(0, at);
+  }
+  const auto colon = text.rfind(':');
+  if (colon != std::string_view::npos && text.find('/', colon) == std::string_view::npos) {
+    out.tag = text.substr(colon + 1);
+    text = text.substr(0, colon);
+  }
+  out.repository = text;
+  if (!out.digest.empty())
+    out.tag.clear();
+  else if (out.tag.empty())
+    out.tag = "latest";
+  if (text.empty() || text.find_first_of(" \t\n?&#") != std::string_view::npos)
+    return core::invalid("image " + core::quoted(whole) + " is not the name of an image");
+  return out;
+}
+
+}  // namespace agent::client::docker

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/config/drivers/docker.h"
+
+#include <algorithm>
+#include <array>
+
+#include "agent/config/lists.h"
+
+namespace agent::config {
+namespace {
+
+using core::Status;
+using core::jobspec::Value;
+
+constexpr core::Duration kLeastGrace = std::chrono::minutes(1);
+
+struct DockerOption {
+  std::string_view name;
+  Status (*read)(const Value&, DockerSettings&);
+};
+
+template <auto member>
+Status option_of(const Value& value, DockerSettings& out) {
+  return core::jobspec::assign(value, out.*member);
+}
+template <auto member>
+Status list_of(const Value& value, DockerSettings& out) {
+  std::string text;
+  TRY(core::jobspec::assign(value, text));
+  out.*member = split_list(text);
+  return core::ok_status();
+}
+
+constexpr std::array kDockerOptions{
+    DockerOption{"docker.endpoint", option_of<&DockerSettings::endpoint>},
+    DockerOption{"docker.auth.config", option_of<&DockerSettings::auth_config>},
+    DockerOption{"docker.auth.helper", option_of<&DockerSettings::auth_helper>},
+    DockerOption{"docker.cleanup.image", option_of<&DockerSettings::remove_images>},
+    DockerOption{"docker.cleanup.image.delay", option_of<&DockerSettings::image_delay>},
+    DockerOption{"docker.cleanup.container", option_of<&DockerSettings::remove_containers>},
+    DockerOption{"docker.volumes.enabled", option_of<&DockerSettings::volumes>},
+    DockerOption{"driver.docker.volumes", option_of<&DockerSettings::volumes>},
+    DockerOption{"docker.volumes.selinuxlabel", option_of<&DockerSettings::selinux_label>},
+    DockerOption{"docker.privileged.enabled", option_of<&DockerSettings::allow_privileged>},
+    DockerOption{"docker.caps.allowlist", list_of<&DockerSettings::allow_caps>},
+    DockerOption{"docker.caps.whitelist", list_of<&DockerSettings::allow_caps>},
+};
+
+Status read_gc(PluginConfig& gc, DockerSettings& out) {
+  TRY(gc.read("image", out.remove_images));
+  TRY(gc.read("image_delay", out.image_delay));
+  TRY(gc.read("container", out.remove_containers));
+  return gc.read_block("dangling_containers", [&](PluginConfig& dangling) -> Status {
+    TRY(dangling.read("enabled", out.end_dangling));
+    TRY(dangling.read("dry_run", out.end_dangling_dry_run));
+    TRY(dangling.read("period", out.dangling_period));
+    TRY(dangling.read("creation_grace", out.dangling_grace));
+    if (out.dangling_grace < kLeastGrace) return dangling.refuse("creation_grace", "must be at least 1m");
+    if (out.dangling_period <= core::Duration::zero())
+      return dangling.refuse("period", "must be longer than nothing");
+    return core::ok_status();
+  });
+}
+
+Status read_modes(PluginConfig& modes, DockerSettings& out) {
+  TRY(modes.read("pid", out.allowed_pid_modes));
+  TRY(modes.read("ipc", out.allowed_ipc_modes));
+  TRY(modes.read("userns", out.allowed_userns_modes));
+  return modes.read("uts", out.allowed_uts_modes);
+}
+
+Status read_engine(PluginConfig& in, DockerSettings& out) {
+  TRY(in.read("endpoint", out.endpoint));
+  TRY(in.read("socket_path", out.endpoint));
+  const auto read_auth = [&](PluginConfig& auth) -> Status {
+    TRY(auth.read("config", out.auth_config));
+    return auth.read("helper", out.auth_helper);
+  };
+  TRY(in.read_block("auth", read_auth));
+  return in.read_block("tls", [&](PluginConfig& tls) {
+    return tls.refuse("cert", "encrypted connections to an engine are not supported by this release");
+  });
+}
+
+}  // namespace
+
+Status read_docker_config(PluginConfig& in, DockerSettings& out) {
+  const auto read_volumes = [&](PluginConfig& volumes) -> Status {
+    TRY(volumes.read("enabled", out.volumes));
+    return volumes.read("selinuxlabel", out.selinux_label);
+  };
+  const auto read_logging = [&](PluginConfig& logging) -> Status {
+    const auto read_options = [&](PluginConfig& config) { return config.read_rest(out.logging_config); };
+    TRY(logging.read("type", out.logging_type));
+    TRY(logging.read("driver", out.logging_type));  // this and `options` are the names in Podman's plugin
+    TRY(logging.read_block("config", read_options));
+    return logging.read_block("options", read_options);
+  };
+  TRY(read_engine(in, out));
+  TRY(in.read_block("gc", [&](PluginConfig& gc) { return read_gc(gc, out); }));
+  TRY(in.read_block("volumes", read_volumes));
+  TRY(in.read("allow_privileged", out.allow_privileged));
+  TRY(in.read("allow_caps", out.allow_caps));
+  TRY(in.read("allow_runtimes", out.allow_runtimes));
+  TRY(in.read_block("allowed_modes", [&](PluginConfig& modes) { return read_modes(modes, out); }));
+  TRY(in.read("allowed_devices", out.allowed_devices));
+  for (const auto& device : out.allowed_devices)
+    if ((device != "*" && !device.starts_with('/')) || device.find('*') < device.size() - 1)
+      return in.refuse("allowed_devices",
+                       core::quoted(device) + " is no absolute path, with at most a * at its end");
+  TRY(in.read("pids_limit", out.pids_limit));
+  TRY(in.read("pull_activity_timeout", out.pull_activity_timeout));
+  TRY(in.read("image_pull_timeout", out.image_pull_timeout));
+  for (const auto name : docker_options_without_effect()) {
+    Value unused;
+    TRY(in.read(name, unused));
+  }
+  TRY(in.read_block("logging", read_logging));
+  bool silent = !out.collect_logs;
+  TRY(in.read("disable_log_collection", silent));
+  out.collect_logs = !silent;
+  TRY(in.read("extra_labels", out.extra_labels));
+  return in.finish();
+}
+
+std::vector<std::string_view> docker_options_without_effect() {
+  return {"infra_image",   "infra_image_pull_timeout", "container_exists_attempts", "nvidia_runtime",
+          "oom_score_adj", "client_http_timeout",      "recover_stopped",           "dns_servers",
+          "socket"};
+}
+
+Status read_docker_options(const TextMap& options, DockerSettings& out) {
+  for (const auto& option : kDockerOptions) {
+    const auto given = options.find(std::string(option.name));
+    if (given == options.end() || given->second.empty()) continue;
+    if (const auto status = option.read(Value(given->second), out); !status.ok())
+      return core::invalid("client.options " + core::quoted(option.name) + ": " + status.error().detail);
+  }
+  return core::ok_status();
+}
+
+bool is_docker_option(std::string_view name) {
+  return std::any_of(kDockerOptions.begin(), kDockerOptions.end(),
+                     [&](const auto& option) { return option.name == name; });
+}
+
+}  // namespace agent::config

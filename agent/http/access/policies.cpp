@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/acl/policies and roles.
+#include <algorithm>
+
+#include "agent/http/access/acl_answers.h"
+#include "agent/http/request_body.h"
+#include "core/acl/policy.h"
+#include "core/model/settings/cluster_level.h"
+#include "net/secure/keys.h"
+
+namespace agent::http {
+namespace {
+
+using core::model::AclPolicy;
+using core::model::AclRole;
+using core::model::RecordKind;
+using core::server::QueryAnswer;
+
+// Adds the parsed rules, which dashboards show.
+std::string with_rules(const std::string& policy) {
+  const auto read = core::from_json<AclPolicy>(policy);
+  const auto rules =
+      read.ok() ? core::acl::parse_policy(read->rules) : core::Result<core::acl::Policy>(read.error());
+  return with_member(
+      policy, "RulesJSON",
+      rules.ok() ? with_member(core::to_json(*rules), "Raw", core::to_json(read->rules)) : "null");
+}
+
+// The cluster's feature level is stored from kLevel3 on.
+bool all_servers_parse_operator_capabilities(const Call& call) {
+  const auto facts = call.gateway().names(core::model::kLevelRecord.kind);
+  return std::find(facts.begin(), facts.end(), core::model::kLevelRecord.name) != facts.end();
+}
+
+bool has_role(const Asker& asker, std::string_view id) {
+  return asker.free() || std::count(asker.identity->roles.begin(), asker.identity->roles.end(), id) > 0;
+}
+
+}  // namespace
+
+void list_policies(const Call& call) {
+  read_acl_list(call, RecordKind::acl_policy,
+                call.asker().free() ? nullptr : &call.asker().identity->policies);
+}
+
+void get_policy(const Call& call) {
+  if (!call.asker().free()) {
+    const auto& own = call.asker().identity->policies;
+    if (std::find(own.begin(), own.end(), call.id()) == own.end()) return call.fail(403, "Permission denied");
+  }
+  find_acl_object(call, RecordKind::acl_policy, call.id(), "ACL policy not found",
+                  [](const Call& c, const QueryAnswer& found) { c.ok(with_rules(*found.json), found); });
+}
+
+void set_policy(const Call& call) {
+  auto policy = body_as<AclPolicy>(call);
+  if (!policy.ok()) return call.fail(policy.error());
+  if (policy->name != call.id()) return call.fail(400, "ACL policy name does not match request path");
+  const auto rules = core::acl::parse_policy(policy->rules);
+  if (!rules.ok()) return call.fail(400, "policy 0 invalid: " + rules.error().detail);
+  if (rules->operators && rules->operators->lists_capabilities &&
+      !all_servers_parse_operator_capabilities(call))
+    return call.fail(400,
+                     "policy 0 invalid: servers of the previous release cannot read capabilities in "
+                     "an operator block; upgrade all servers first");
+  call.change({.only_if = {}, .records = {core::model::to_record(std::move(*policy))}, .removed = {}});
+}
+
+void delete_policy(const Call& call) {
+  call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_policy, call.id()}}});
+}
+
+void list_roles(const Call& call) {
+  read_acl_list(call, RecordKind::acl_role, call.asker().free() ? nullptr : &call.asker().identity->roles);
+}
+
+void get_role(const Call& call) {
+  if (!has_role(call.asker(), call.id())) return call.fail(403, "Permission denied");
+  find_acl_object(call, RecordKind::acl_role, call.id(), "ACL role not found", answer_with);
+}
+
+void get_role_by_name(const Call& call) {
+  auto query = call.query(core::server::Ask::records, "");
+  if (!query.ok()) return call.fail(query.error());
+  query->kind = RecordKind::acl_role;
+  query->filter = "Name == " + filter_value(call.id());
+  call.gateway().query(std::move(*query), [call](const core::Result<QueryAnswer>& found) {
+    if (!found.ok()) return call.fail(found.error());
+    const auto document = core::json::parse(found->json ? *found->json : "[]");
+    const bool exists = document.ok() && document->root().size() > 0;
+    if (!has_role(call.asker(), exists ? document->root().element(0).find("ID").value.string() : ""))
+      return call.fail(403, "Permission denied");
+    if (!exists) return call.fail(404, "ACL role not found");
+    call.ok(document->root().element(0).text(), *found);
+  });
+}
+
+void set_role(const Call& call) {
+  auto role = body_as<AclRole>(call);
+  if (!role.ok()) return call.fail(role.error());
+  const bool named = !call.id().empty();
+  if (named && role->id.empty()) role->id = call.id();
+  if (named && role->id != call.id()) return call.fail(400, "ACL role ID does not match request path");
+  if (!named && !role->id.empty()) return call.fail(400, "an ACL role is changed under its own path");
+  const auto write = [role = *role](const Call& c) {
+    store_acl_object(c, {.only_if = {}, .records = {core::model::to_record(role)}, .removed = {}},
+                     answer_with);
+  };
+  if (named)
+    return find_acl_object(call, RecordKind::acl_role, role->id, "ACL role not found",
+                           [write](const Call& c, const QueryAnswer&) { write(c); });
+  auto made = *role;
+  made.id = net::secure::random_uuid();
+  store_acl_object(call, {.only_if = {}, .records = {core::model::to_record(std::move(made))}, .removed = {}},
+                   answer_with);
+}
+
+void delete_role(const Call& call) {
+  call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_role, call.id()}}});
+}
+
+}  // namespace agent::http

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/http/request_body.h"
+#include "agent/http/routes.h"
+#include "agent/http/streaming/long_list.h"
+#include "core/base/fields.h"
+#include "core/model/node/last_drain.h"
+
+namespace agent::http {
+namespace {
+
+using core::NodeId;
+using core::server::Answer;
+namespace json = core::json;
+
+std::string node_answer(const Answer& answer) {
+  json::Writer w;
+  w.begin_object();
+  w.key("EvalIDs");
+  core::encode(w, answer.eval_ids);
+  w.key("EvalCreateIndex");
+  w.uint64(answer.eval_create_index.value);
+  w.key("NodeModifyIndex");
+  w.uint64(answer.node_modify_index.value);
+  w.key("HeartbeatTTL");
+  w.uint64(0);
+  w.key("NumNodes");
+  w.uint64(answer.nodes);
+  w.key("Index");
+  w.uint64(answer.index.value);
+  w.key("LastContact");
+  w.uint64(0);
+  w.key("KnownLeader");
+  w.boolean(false);
+  w.end_object();
+  return w.take();
+}
+
+struct DrainBody {
+  std::optional<core::model::DrainStrategy> drain;
+  bool mark_eligible = false;
+  std::map<std::string, std::string> meta;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("DrainSpec", &DrainBody::drain);
+    visit("Meta", &DrainBody::meta);
+    visit("MarkEligible", &DrainBody::mark_eligible);
+  }
+};
+
+// Clients before v0.8 switch draining on and off by a query parameter and send no body.
+core::Result<core::server::DrainNode> old_drain(const Call& call, NodeId node) {
+  const auto text = call.request().query.get("enable");
+  if (!text || text->empty()) return core::Error{core::Errc::invalid, "missing enable value"};
+  const auto enable = bool_parameter(call.request(), "enable", false);
+  if (!enable.ok()) return core::Error{core::Errc::invalid, "invalid enable value"};
+  core::server::DrainNode command{.node = std::move(node), .drain = std::nullopt, .mark_eligible = !*enable};
+  if (!*enable) return command;
+  command.meta = {{core::model::kDrainMode, "true"}};
+  command.drain = core::model::DrainStrategy{
+      .deadline = core::Duration(-1), .ignore_system_jobs = false, .force_deadline = {}, .started_at = {}};
+  return command;
+}
+
+core::Result<core::server::DrainNode> drain_in(const Call& call, NodeId node) {
+  if (call.request().body.empty()) return old_drain(call, std::move(node));
+  TRY(auto body, body_as<DrainBody>(call));
+  return core::server::DrainNode{.node = std::move(node),
+                                 .drain = body.drain,
+                                 .mark_eligible = body.mark_eligible,
+                                 .secret_id = {},
+                                 .meta = std::move(body.meta)};
+}
+
+}  // namespace
+
+// Lists the node's allocations, without those of jobs that the asker may not read.
+void node_allocations(const Call& call) {
+  auto query = query_from(call.request(), core::server::Ask::node_allocs, call.id());
+  if (!query.ok()) return call.fail(query.error());
+  query->ns = "*";
+  call.known_as(call.asker().identity, Right::read_job).narrow(*query);
+  read_long_list(call, std::move(*query));
+}
+
+void drain_node(const Call& call) {
+  auto command = drain_in(call, NodeId{call.id()});
+  if (!command.ok()) return call.fail(command.error());
+  call.write(std::move(*command), node_answer);
+}
+
+void set_eligibility(const Call& call) {
+  auto document = call.body();
+  if (!document.ok()) return call.fail(document.error());
+  if (const auto known = check_names(call, document->root(), {"Eligibility"}); !known.ok())
+    return call.fail(known.error());
+  std::string word;
+  if (document->root().kind() == json::Kind::object)
+    if (const auto found = document->root().find("Eligibility");
+        found.present && found.value.kind() == json::Kind::string)
+      word = found.value.string();
+  const auto eligibility = core::from_word<core::model::Eligibility>(word);
+  if (!eligibility) return call.fail(500, "invalid scheduling eligibility \"" + word + "\"");
+  call.write(core::server::SetEligibility{.node = NodeId{call.id()}, .eligibility = *eligibility},
+             node_answer);
+}
+
+void evaluate_node(const Call& call) {
+  call.write(core::server::EvaluateNode{NodeId{call.id()}}, node_answer);
+}
+void purge_node(const Call& call) { call.write(core::server::PurgeNode{NodeId{call.id()}}, node_answer); }
+
+}  // namespace agent::http

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: MPL-2.0
+// What the scheduler would do: /v1/operator/simulate, and /v1/system/rebalance, which can also do it.
+#include <algorithm>
+
+#include "agent/http/access/acl_answers.h"
+#include "agent/http/request_body.h"
+#include "agent/http/routes.h"
+#include "agent/http/streams.h"
+#include "core/base/text/integer.h"
+#include "core/server/queries/rebalancing.h"
+#include "core/server/queries/simulation.h"
+
+namespace agent::http {
+namespace {
+
+core::Result<core::server::Query> rebalance_query(const Call& call) {
+  TRY(auto query, call.query(core::server::Ask::rebalancing, ""));
+  core::server::RebalancingWish wish;
+  if (const auto max = call.request().query.get("max")) {
+    const auto number = core::parse_integer<std::uint64_t>(*max);
+    if (!number) return core::invalid("max is not a number");
+    wish.moves_max = *number;
+  }
+  query.wish = core::to_compact_json(wish);
+  return query;
+}
+
+// Jobs and nodes that the request names need the rights of a plan, or of reading them: the answer tells at
+// least whether they exist.
+bool may_simulate(const Asker& asker, const core::server::SimulationWish& wish) {
+  const auto may_in = [&](Right right, const std::string& ns) {
+    return may(asker, right, ns.empty() ? "default" : ns);
+  };
+  const bool names_nodes = !wish.drain.empty() || !wish.remove.empty() || !wish.add.empty();
+  return (!names_nodes || may(asker, Right::node_read, "")) &&
+         std::all_of(wish.stop.begin(), wish.stop.end(),
+                     [&](const auto& job) { return may_in(Right::read_job, job.ns); }) &&
+         std::all_of(wish.jobs.begin(), wish.jobs.end(),
+                     [&](const auto& job) { return may_in(Right::plan_job, job.ns); });
+}
+
+// These return how many entries they have left out.
+std::size_t keep_readable(const Asker& asker, core::server::Simulated& result) {
+  const auto hidden = [&](const auto& entry) { return !may(asker, Right::read_job, entry.job.ns); };
+  if (!may(asker, Right::node_read, ""))
+    for (auto& gap : result.unplaced) gap.remedies.clear();  // they describe nodes
+  return std::erase_if(result.allocs, hidden) + std::erase_if(result.unplaced, hidden);
+}
+std::size_t keep_readable(const Asker& asker, core::server::ProposedMoves& result) {
+  return std::erase_if(result.moves, [&](const auto& move) { return !may(asker, Right::read_job, move.ns); });
+}
+
+// The JSON of a T without what the asker may not read. The member "Omitted" counts those entries, so that a
+// partial answer is not taken for the whole.
+template <class T>
+core::Result<std::string> readable_part(const Asker& asker, const std::string& json) {
+  if (asker.free()) return json;
+  TRY(auto result, core::from_json<T>(json, {.bytes = json.size()}));
+  const auto omitted = keep_readable(asker, result);
+  return with_member(core::to_json(result), "Omitted", std::to_string(omitted));
+}
+
+template <class T>
+void read_readable_part(const Call& call, core::server::Query query) {
+  call.gateway().query(std::move(query), [call](const core::Result<core::server::QueryAnswer>& answer) {
+    if (!answer.ok()) return call.fail(answer.error());
+    auto shown = readable_part<T>(call.asker(), *answer->json);
+    shown.ok() ? call.ok(std::move(*shown), *answer) : call.fail(shown.error());
+  });
+}
+
+}  // namespace
+
+void simulate(const Call& call) {
+  auto query = call.query(core::server::Ask::simulation, "");
+  if (!query.ok()) return call.fail(query.error());
+  auto wish = body_as<core::server::SimulationWish>(call);
+  if (!wish.ok()) return call.fail(wish.error());
+  if (!may_simulate(call.asker(), *wish)) return call.fail(403, "Permission denied");
+  wish->region = call.region();
+  wish->now = call.api().streams.loop.wall();
+  query->wish = core::to_compact_json(*wish);
+  read_readable_part<core::server::Simulated>(call, std::move(*query));
+}
+
+void plan_rebalance(const Call& call) {
+  auto query = rebalance_query(call);
+  if (!query.ok()) return call.fail(query.error());
+  read_readable_part<core::server::ProposedMoves>(call, std::move(*query));
+}
+
+// Answers with the moves that were begun.
+void apply_rebalance(const Call& call) {
+  const auto query = rebalance_query(call);
+  if (!query.ok()) return call.fail(query.error());
+  call.gateway().query(*query, [call](const core::Result<core::server::QueryAnswer>& planned) {
+    if (!planned.ok()) return call.fail(planned.error());
+    const auto moves = core::from_json<core::server::ProposedMoves>(*planned->json);
+    if (!moves.ok()) return call.fail(moves.error());
+    core::server::MoveAllocs command;
+    for (const auto& move : moves->moves) command.allocs.push_back(move.alloc);
+    const auto shown = readable_part<core::server::ProposedMoves>(call.asker(), *planned->json);
+    if (!shown.ok()) return call.fail(shown.error());
+    if (command.allocs.empty()) return call.ok(*shown, planned->index);
+    call.submit(std::move(command), [call, json = *shown](const core::Result<core::server::Answer>& answer) {
+      answer.ok() ? call.ok(json, answer->index) : call.fail(answer.error());
+    });
+  });
+}
+
+}  // namespace agent::http

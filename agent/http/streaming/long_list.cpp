@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/http/streaming/long_list.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "agent/http/blocking.h"
+#include "agent/http/streams.h"
+#include "core/base/limits.h"
+#include "net/http/zip.h"
+
+namespace agent::http {
+namespace {
+
+using core::server::QueryAnswer;
+
+constexpr std::uint64_t kRowsInPiece = 400;
+// Whole allocations contain their job, which may have megabytes. So their first page is short, and the size
+// of each page follows from the bytes of the one before.
+constexpr std::uint64_t kWholeRowsInFirstPiece = 16;
+constexpr std::uint64_t kPieceBytes = core::limits::kMiB;
+
+// Kept by the query or the compression under way, and by Streams while it waits for the client.
+class LongList : public std::enable_shared_from_this<LongList> {
+ public:
+  LongList(const Call& call, core::server::Query query) : call_(call), query_(std::move(query)) {}
+
+  void read() {
+    call_.gateway().query(query_, [self = shared_from_this()](const core::Result<QueryAnswer>& page) {
+      if (self->query_.next_token.empty()) return self->begin(page);
+      if (page.ok()) self->send(*page, ',');
+    });
+  }
+
+ private:
+  void begin(const core::Result<QueryAnswer>& page) {
+    if (!page.ok()) return call_.fail(page.error());
+    if (page->next_token.empty()) return call_.answer(query_.ask, *page, "");
+    auto head = Response::json(core::Bytes());
+    add_meta(head.headers, *page);
+    if (net::http::accepts_gzip(call_.request().headers.find("Accept-Encoding").value_or(""))) {
+      head.headers.set("Content-Encoding", "gzip");
+      gzip_ = std::make_shared<net::http::Gzip>();
+    }
+    call_.start(std::move(head));
+    const auto go_on = [weak = weak_from_this()] {
+      if (const auto self = weak.lock()) self->resume();
+    };
+    call_.responder().on_drained(go_on);
+    call_.responder().on_gone(go_on);
+    query_.min_index = 0;
+    query_.cancellation = nullptr;
+    query_.stale = page->state != nullptr || query_.stale;
+    query_.state = page->state;
+    send(*page, '[');
+  }
+
+  void send(const QueryAnswer& page, char opening) {
+    query_.next_token = page.next_token;
+    query_.per_page = std::clamp<std::uint64_t>(query_.per_page * kPieceBytes / page.json->size(), 1,
+                                                std::min(2 * query_.per_page, kRowsInPiece));
+    const bool last = page.next_token.empty();
+    core::Bytes piece = *page.json;
+    piece.front() = piece == "[]" ? ' ' : opening;
+    if (!last) piece.pop_back();
+    if (!gzip_) return write(std::move(piece));
+    static_cast<void>(call_.api().streams.compressor.submit(
+        [gzip = gzip_, piece = std::move(piece), last] { return gzip->add(piece, last); },
+        [self = shared_from_this()](core::Result<core::Bytes> compressed) {
+          if (compressed.ok()) self->write(std::move(*compressed));
+        }));
+  }
+
+  void write(core::Bytes piece) {
+    const auto& responder = call_.responder();
+    const bool room = piece.empty() || responder.write(std::move(piece));
+    if (query_.next_token.empty()) return responder.finish();
+    if (responder.gone()) return;
+    room ? read() : call_.api().streams.keep(shared_from_this());
+  }
+
+  void resume() {
+    auto& streams = call_.api().streams;
+    if (!streams.talks.contains(this)) return;
+    streams.drop(this);
+    if (!call_.responder().gone()) read();
+  }
+
+  Call call_;
+  core::server::Query query_;              // for the next page
+  std::shared_ptr<net::http::Gzip> gzip_;  // null: not compressed; shared with the job on the thread
+};
+
+}  // namespace
+
+void read_long_list(const Call& call, core::server::Query query) {
+  const bool whole = query.per_page == 0 && query.next_token.empty() && !query.reverse;
+  if (!whole || pretty(call.request()) || call.old_client() || call.request().query.has("at") ||
+      call.api().streams.crowded())
+    return call.read(std::move(query), "");
+  query.per_page = query.ask == core::server::Ask::node_allocs ? kWholeRowsInFirstPiece : kRowsInPiece;
+  end_with_client(call.responder(), query);
+  std::make_shared<LongList>(call, std::move(query))->read();
+}
+
+}  // namespace agent::http

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/repair/recovery.h"
+
+#include <algorithm>
+
+#include "core/base/id.h"
+#include "core/base/limits.h"
+#include "core/base/rng.h"
+#include "store/by_two.h"
+#include "store/log/recovery.h"
+#include "store/replace_file.h"
+#include "store/state/image.h"
+#include "store/state/omitted.h"
+#include "store/when_free.h"
+
+namespace agent::server {
+namespace {
+
+using core::Errc;
+using core::Error;
+using core::Result;
+using store::state::StateMachine;
+
+constexpr std::string_view kIdFile = "/server-id";
+// A state database of this size takes 0.2 s to open. From there on, log and snapshots are read at the same
+// time on another thread.
+constexpr std::uint64_t kLargeState = 64 * core::limits::kMiB;
+
+}  // namespace
+
+Result<core::ServerId> read_id(store::Env& env, const std::string& directory) {
+  const auto path = directory + std::string(kIdFile);
+  TRY(auto file, env.open(path, store::Open::read));
+  TRY(const auto size, file->size());
+  TRY(auto text, file->read_exactly(0, size));
+  while (!text.empty() && text.back() == '\n') text.pop_back();
+  if (!core::is_uuid(text))
+    return Error{Errc::corrupt, path + ": not a UUID: it names this server to its peers; put it back"};
+  return core::ServerId{std::move(text)};
+}
+
+namespace {
+
+// The id is on disk before anything else is, so that no log exists without one.
+Result<core::ServerId> own_id(store::Env& env, const std::string& directory, core::Rng& rng) {
+  const auto path = directory + std::string(kIdFile);
+  TRY(const bool there, env.exists(path));
+  if (there) return read_id(env, directory);
+  core::ServerId id{core::make_uuid(rng)};
+  TRY(store::replace_file(env, path, id.text + "\n"));
+  return id;
+}
+
+// Whether the state is at a point of this log's history, and not before the snapshot. After a power cut the
+// database may be older than a durable snapshot; since Raft starts at the snapshot, the entries between them
+// would never be applied.
+bool agrees(const StateMachine& machine, store::log::RaftLog& log,
+            const std::optional<store::snapshot::Snapshot>& snapshot) {
+  const auto meta = machine.meta();
+  if (snapshot && meta.last.index < snapshot->meta.last.index) return false;
+  if (meta.last.index < log.before_first().index || meta.last.index > log.last().index) return false;
+  if (meta.last.index == log.before_first().index) return meta.digest == log.digest_before_first();
+  const auto entries = log.read(meta.last.index, meta.last.index, 1);
+  return entries.ok() && entries->front().id == meta.last && entries->front().digest == meta.digest;
+}
+
+// The newest valid snapshot and the log after it.
+struct Past {
+  std::optional<store::snapshot::Snapshot> snapshot;
+  store::log::Recovered recovered;
+
+  std::optional<core::raft::SnapshotMeta> meta() const {
+    return snapshot ? std::optional(snapshot->meta) : std::nullopt;
+  }
+};
+
+Result<Past> read_past(store::Env& env, const std::string& directory, store::snapshot::Snapshots& snapshots,
+                       store::log::LogOptions options) {
+  Past out;
+  TRY(out.snapshot, snapshots.newest_valid());
+  TRY(out.recovered, store::log::recover(env, directory, out.meta(), options));
+  return out;
+}
+
+Result<bool> is_large(store::Env& env, const std::string& path) {
+  TRY(const bool there, env.exists(path));
+  if (!there) return false;
+  TRY(const auto file, env.open(path, store::Open::read));
+  TRY(const auto size, file->size());
+  return size >= kLargeState;
+}
+
+// The log with the snapshots in `directory`, and the state database at `path`. They are read independently,
+// and at the same time if the state is large.
+struct Read {
+  Result<Past> past;
+  Result<StateMachine> state;
+};
+
+// The server cannot run without the state: if another program has it locked, wait for that program.
+Result<StateMachine> open_state(const std::string& path, const core::Logger& logger) {
+  return store::when_free(
+      [&] { return StateMachine::open(path); },
+      [&](const Error& error) {
+        LOG(logger, warn,
+            "another program has the state database locked: waiting for the lock before starting",
+            {"path", path}, {"error", error});
+      });
+}
+
+Result<Read> read(store::Env& env, const std::string& directory, const std::string& path,
+                  store::snapshot::Snapshots& snapshots, store::log::LogOptions options,
+                  const core::Logger& logger) {
+  Read out{Error{}, Error{}};
+  const auto past = [&] { out.past = read_past(env, directory, snapshots, options); };
+  const auto state = [&] { out.state = open_state(path, logger); };
+  TRY(const bool large, is_large(env, path));
+  if (large) {
+    store::by_two(state, past);
+    return out;
+  }
+  past();
+  if (!out.past.ok()) return out;
+  TRY(const bool there, env.exists(path));
+  if (!there) TRY(store::state::create_empty(env, path));
+  state();
+  return out;
+}
+
+// Returns the state that was read if it agrees with the log. Else rebuilds it from the snapshot, if there is
+// one, and the log.
+Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, store::Env& env,
+                              const std::string& path, const core::Logger& logger) {
+  auto& log = *past.recovered.log;
+  if (machine.ok() && agrees(*machine, log, past.snapshot)) {
+    if (machine->applied().index.value == 0 && log.last().index.value > 0)
+      LOG(logger, info, "state database is built from the log", {"path", path},
+          {"entries", log.last().index.value});
+    return machine;
+  }
+  if (!machine.ok() && machine.error().code != Errc::corrupt) return machine;
+  const auto why = !machine.ok() ? machine.error().detail
+                   : machine->applied().index.value == 0
+                       ? std::string("it is empty")
+                       : std::string("it is not of this log's history, or behind the newest snapshot");
+  LOG(logger, warn, "state database is rebuilt", {"path", path}, {"reason", why});
+  machine = Error{};  // closes the file
+  if (past.snapshot)
+    TRY(store::state::recover_from_image(env, past.snapshot->path, path));
+  else
+    TRY(store::state::discard(env, path));
+  auto rebuilt = open_state(path, logger);
+  if (rebuilt.ok() && !agrees(*rebuilt, log, past.snapshot))
+    return Error{Errc::corrupt, path + ": cannot be rebuilt: the log begins behind entry " +
+                                    std::to_string(log.before_first().index.value) +
+                                    " and there is no snapshot of it"};
+  return rebuilt;
+}
+
+// Warns if this server is not in the newest configuration of its own log: either the log comes from another
+// server, or this one was removed from its cluster. It will never lead.
+void check_membership(const store::log::Recovered& recovered,
+                      const std::optional<core::raft::SnapshotMeta>& snapshot, const core::ServerId& id,
+                      const core::Logger& logger) {
+  core::raft::Configuration newest;
+  if (!recovered.configurations.empty())
+    newest = recovered.configurations.back().configuration;
+  else if (snapshot)
+    newest = snapshot->configuration;
+  const auto& peers = newest.peers;
+  const bool member =
+      std::any_of(peers.begin(), peers.end(), [&](const auto& peer) { return peer.id == id; });
+  if (!peers.empty() && !member)
+    LOG(logger, warn, "this server is not a member of the cluster whose log it holds", {"server_id", id});
+}
+
+}  // namespace
+
+Result<Recovered> recover(store::Env& env, const std::string& directory, std::size_t tail_bytes,
+                          core::Rng& rng, const core::Logger& logger, store::log::LogOptions log_options) {
+  Recovered out;
+  TRY(env.make_directories(directory));
+  TRY(out.lock, env.lock(directory + "/lock"));
+  TRY(out.id, own_id(env, directory, rng));
+  TRY(auto snapshots,
+      store::snapshot::Snapshots::open(env, directory + "/snapshots", store::state::check_image));
+  out.state_path = directory + "/state.db";
+  TRY(auto found, read(env, directory, out.state_path, snapshots, log_options, logger));
+  for (const auto& sentence : snapshots.damaged())
+    LOG(logger, warn, "skipped a snapshot", {"what", sentence});
+  TRY(auto past, std::move(found.past));
+  for (const auto& sentence : past.recovered.corrected)
+    LOG(logger, warn, "log corrected", {"what", sentence});
+  check_membership(past.recovered, past.meta(), out.id, logger);
+  out.fresh = past.recovered.log->last().index.value == 0 && !past.snapshot;
+  TRY(auto machine, agreeing(std::move(found.state), past, env, out.state_path, logger));
+  out.migrated =
+      machine.migrated() || (past.snapshot && store::state::has_earlier_schema(past.snapshot->path));
+  TRY(auto omitted, store::state::Omitted::read(env, directory));
+  for (const auto& line : omitted.lines())
+    LOG(logger, warn, "an entry of the log is left out", {"entry", line});
+  machine.omit(std::move(omitted));
+  TRY(out.raft, store::log::for_raft(past.recovered, past.meta(), machine.applied().index, tail_bytes));
+  out.machine = std::make_unique<StateMachine>(std::move(machine));
+  out.log = std::move(past.recovered.log);
+  out.snapshots = std::make_unique<store::snapshot::Snapshots>(std::move(snapshots));
+  return out;
+}
+
+}  // namespace agent::server

@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/secrets.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/base64.h"
+#include "core/base/fields.h"
+#include "core/base/limits.h"
+#include "core/filter/filter.h"
+#include "net/secure/jwt.h"
+
+namespace agent::server {
+namespace {
+
+using core::Errc;
+using core::Error;
+using core::server::Ask;
+using core::server::QueryAnswer;
+
+// Nomad's root_key_rotation_threshold.
+constexpr core::Duration kRotateAfter = std::chrono::hours(720);
+// How often the leader checks the age of the key, and each server whether it lacks keys; and the first pause
+// before missing keys are asked for again.
+constexpr core::Duration kLookEvery = std::chrono::minutes(10), kGatherAgain = std::chrono::seconds(1);
+
+constexpr unsigned kGatheredInVain = 4;
+
+std::string root_context(const std::string& id) { return "root key\n" + id; }
+std::string variable_context(const std::string& ns, const std::string& path) {
+  return "variable\n" + ns + "\n" + path;
+}
+
+struct KeyMeta {
+  std::string id, algorithm = "xchacha20-poly1305";
+  core::WallTime create_time, publish_time;
+  std::string state;
+  core::Index create_index, modify_index;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("KeyID", &KeyMeta::id);
+    visit("Algorithm", &KeyMeta::algorithm);
+    visit("CreateTime", &KeyMeta::create_time);
+    visit("PublishTime", &KeyMeta::publish_time);
+    visit("State", &KeyMeta::state);
+    visit("CreateIndex", &KeyMeta::create_index);
+    visit("ModifyIndex", &KeyMeta::modify_index);
+  }
+};
+
+QueryAnswer in_json(std::string json, core::Index index) {
+  QueryAnswer out;
+  out.json = std::make_shared<const std::string>(std::move(json));
+  out.index = std::max(index, core::Index{1});
+  return out;
+}
+
+bool is_in_use(const core::model::StateView& view, const std::string& id) {
+  bool used = false;
+  view.each_variable(
+      [&](const core::model::VariablePtr& variable) { used = used || variable->sealed.key_id == id; });
+  return used;
+}
+
+}  // namespace
+
+Secrets::Secrets(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder, WrappingKeys& wrapping,
+                 core::Logger logger)
+    : loop_(loop),
+      driver_(driver),
+      forwarder_(forwarder),
+      wrapping_(wrapping),
+      log_(std::move(logger)),
+      barrier_(loop, driver),
+      again_(loop, [this] { look(); }) {
+  forwarder_.complete_with([this](core::server::Command command, net::uv::Done<core::server::Command> done) {
+    complete(std::move(command), std::move(done));
+  });
+  watch();
+  again_.arm(loop_.now());
+}
+
+Secrets::~Secrets() {
+  if (watched_ != 0) driver_.unwatch(watched_);
+  forwarder_.complete_with({});
+}
+
+void Secrets::watch() {
+  watched_ = driver_.watch({core::server::Topic::root_keys, ""}, kLookEvery, [this] {
+    watched_ = 0;
+    watch();
+    again_.arm(loop_.now());
+  });
+}
+
+// Fetches missing keys ahead of time: a server that joins late needs them before the first request that uses
+// them, and before the servers that have them are gone.
+void Secrets::look() {
+  again_.arm(loop_.now() + kLookEvery);
+  const auto keys = driver_.view()->root_keys();
+  const bool lacks =
+      std::any_of(keys.begin(), keys.end(), [&](const auto& key) { return !opened(*key).ok(); });
+  if (!lacks) gathered_ = 0;
+  if (lacks && !std::exchange(gathering_, true))
+    wrapping_.gather(lifetime_.guard([this](const core::Status&) {
+      gathering_ = false;
+      if (++gathered_ == kGatheredInVain)
+        LOG(log_, warn,
+            "there are root keys that no server can open: variables sealed with them cannot be read without "
+            "the "
+            "secrets.keyring of the cluster they are from");
+      again_.arm(loop_.now() +
+                 std::min(kGatherAgain * (std::int64_t{1} << std::min(gathered_, 9U)), kLookEvery));
+    }));
+  if (driver_.leads()) do_duties();
+}
+
+void Secrets::do_duties() {
+  const auto now = active();
+  if (!now.ok()) return;  // no key was needed yet
+  if (loop_.wall() - now->meta->publish_time > kRotateAfter && !std::exchange(rotating_, true))
+    forwarder_.submit(core::server::AddRootKey{},
+                      lifetime_.guard([this](const core::Result<core::server::Answer>& rotated) {
+                        rotating_ = false;
+                        if (rotated.ok())
+                          LOG(log_, info, "rotated the root key");
+                        else
+                          LOG(log_, warn, "cannot rotate the root key", {"error", rotated.error()});
+                      }));
+  if (!std::exchange(sealing_anew_, true)) seal_next_anew();
+}
+
+// Encrypts one variable after the other with the active key, as there is no hurry. Variables that are written
+// meanwhile get that key anyway.
+void Secrets::seal_next_anew() {
+  const auto view = driver_.view();
+  std::map<std::string, bool> rekeying;
+  for (const auto& key : view->root_keys()) rekeying[key->id] = key->rekeying;
+  core::model::VariablePtr next;
+  view->each_variable([&](const core::model::VariablePtr& variable) {
+    if (!next && rekeying[variable->sealed.key_id]) next = variable;
+  });
+  const auto root = next ? opened(next->sealed.key_id) : core::Result<OpenedKey>(Error{Errc::not_found, ""});
+  if (!next || !root.ok() || !driver_.leads()) {
+    sealing_anew_ = false;
+    return;
+  }
+  const auto sealed = core::from_base64(next->sealed.bytes).value_or("");
+  const auto plain =
+      net::secure::open(root->for_variables(), variable_context(next->key.ns, next->key.path), sealed);
+  const auto items = plain.ok() ? core::from_json<core::model::Items>(*plain)
+                                : core::Result<core::model::Items>(plain.error());
+  if (!items.ok()) {
+    sealing_anew_ = false;
+    LOG(log_, error, "cannot decrypt a variable to encrypt it with the new key", {"path", next->key.path},
+        {"key", next->sealed.key_id});
+    return;
+  }
+  forwarder_.submit(core::server::SetVariable{.variable = next->key,
+                                              .items = *items,
+                                              .sealed = {},
+                                              .check_index = next->modify_index,
+                                              .lock_id = next->holder()},
+                    lifetime_.guard([this](const core::Result<core::server::Answer>& done) {
+                      if (done.ok() || done.error().code == Errc::conflict)
+                        return loop_.defer(lifetime_.guard([this] { seal_next_anew(); }));
+                      sealing_anew_ = false;
+                    }));
+}
+
+core::Result<OpenedKey> Secrets::opened(const core::model::RootKey& sealed) {
+  if (const auto known = opened_.find(sealed.id); known != opened_.end()) return known->second;
+  const auto bytes = core::from_base64(sealed.sealed);
+  if (bytes && wrapping_.keys())
+    for (const auto& wrapping : wrapping_.keys()->keys())
+      if (const auto plain = net::secure::open(wrapping, root_context(sealed.id), *bytes); plain.ok()) {
+        TRY(auto key, OpenedKey::read(*plain));
+        return opened_.emplace(sealed.id, std::move(key)).first->second;
+      }
+  return Error{Errc::unavailable, "no such key " + core::quoted(sealed.id) +
+                                      " in keyring: this server has not been given what opens it"};
+}
+
+core::Result<OpenedKey> Secrets::opened(const std::string& id) {
+  for (const auto& key : driver_.view()->root_keys())
+    if (key->id == id) return opened(*key);
+  return Error{Errc::unavailable, "no such key " + core::quoted(id) + " in keyring"};
+}
+
+core::Result<Secrets::Active> Secrets::active() {
+  const auto meta = core::model::active_key(driver_.view()->root_keys(), loop_.wall());
+  if (!meta) return Error{Errc::not_found, "keyring has not been initialized yet"};
+  TRY(const auto key, opened(*meta));
+  return Active{meta, key};
+}
+
+void Secrets::with_active(net::uv::Done<Active> done) {
+  auto now = active();
+  if (now.ok()) return done(std::move(now));
+  if (now.error().code != Errc::not_found)
+    return wrapping_.gather(lifetime_.guard([this, done](const core::Status&) { done(active()); }));
+  await_first_.push_back(std::move(done));
+  if (await_first_.size() == 1) make_first_key();
+}
+
+// Another server may be making it at the same moment. The later command fails with a conflict, and the key is
+// in the state then.
+void Secrets::make_first_key() {
+  const auto in_state = lifetime_.guard([this](const core::Status& current) {
+    if (!current.ok()) return first_key_made(current.error());
+    if (const auto there = active(); there.ok()) return first_key_made(there);
+    wrapping_.gather(lifetime_.guard([this](const core::Status&) { first_key_made(active()); }));
+  });
+  forwarder_.submit(core::server::AddRootKey{.key = {.key = {}, .only_first = true, .rekey = false}},
+                    lifetime_.guard([this, in_state](const core::Result<core::server::Answer>& added) {
+                      if (!added.ok() && added.error().code != Errc::conflict)
+                        return first_key_made(added.error());
+                      barrier_.pass(in_state);
+                    }));
+}
+
+void Secrets::first_key_made(const core::Result<Active>& key) {
+  for (const auto& done : std::exchange(await_first_, {})) done(key);
+}
+
+void Secrets::complete(core::server::Command command, net::uv::Done<core::server::Command> done) {
+  if (auto* set = command.get_if<core::server::SetVariable>())
+    return seal_items(std::move(*set), std::move(done));
+  make_key(std::move(command).as<core::server::AddRootKey>(), std::move(done));
+}
+
+void Secrets::seal_items(core::server::SetVariable command, net::uv::Done<core::server::Command> done) {
+  if (const auto fits = core::model::check_variable_path(command.variable.path); !fits.ok())
+    return done(fits.error());
+  // A variable that was only locked has no items, also when it is encrypted again.
+  if (const auto fits = core::model::check_variable_items(command.items);
+      !command.items.empty() && !fits.ok())
+    return done(fits.error());
+  with_active(
+      [command = std::move(command), done = std::move(done)](const core::Result<Active>& now) mutable {
+        if (!now.ok()) return done(now.error());
+        const auto items = command.items.empty() ? "{}" : core::to_json(std::exchange(command.items, {}));
+        const auto sealed = net::secure::seal(
+            now->key.for_variables(), variable_context(command.variable.ns, command.variable.path), items);
+        command.sealed = {.key_id = now->meta->id, .bytes = core::to_base64(sealed)};
+        done(core::server::Command(std::move(command)));
+      });
+}
+
+net::uv::Worker& Secrets::worker() {
+  if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "tokens", .queue_max = 4096});
+  return *worker_;
+}
+
+// Ignores any key in the command: others may know a key that comes from outside.
+void Secrets::make_key(core::server::AddRootKey command, net::uv::Done<core::server::Command> done) {
+  wrapping_.secure(lifetime_.guard(
+      [this, command = std::move(command), done = std::move(done)](const core::Status& secure) {
+        if (!secure.ok()) return done(secure.error());
+        const auto made = lifetime_.guard([this, command, done](const core::Result<OpenedKey>& key) {
+          key.ok() ? seal_key(command, *key, done) : done(key.error());
+        });
+        if (const auto submitted = worker().submit([] { return OpenedKey::make(); }, made); !submitted.ok())
+          done(submitted.error());
+      }));
+}
+
+void Secrets::seal_key(core::server::AddRootKey command, const OpenedKey& key,
+                       const net::uv::Done<core::server::Command>& done) {
+  const auto bytes = key.to_bytes();
+  if (!bytes.ok()) return done(bytes.error());
+  const auto now = loop_.wall();
+  const auto publish = std::max(command.key.key.publish_time, now);
+  const auto id = net::secure::random_uuid();
+  const auto sealed = net::secure::seal(wrapping_.keys()->primary(), root_context(id), *bytes);
+  command.key.key = {.id = id,
+                     .sealed = core::to_base64(sealed),
+                     .create_time = now,
+                     .publish_time = publish,
+                     .rekeying = false,
+                     .create_index = {},
+                     .modify_index = {}};
+  done(core::server::Command(std::move(command)));
+}
+
+void Secrets::open_variable(QueryAnswer stored, net::uv::Done<QueryAnswer> done) {
+  const auto stored_variable = core::from_json<core::model::StoredVariable>(*stored.json);
+  if (!stored_variable.ok()) return done(Error{Errc::io, "the variable cannot be read"});
+  auto open = [variable = *stored_variable,
+               stored](const OpenedKey& key) mutable -> core::Result<QueryAnswer> {
+    const auto sealed = core::from_base64(variable.sealed.bytes).value_or("");
+    const auto plain = net::secure::open(key.for_variables(),
+                                         variable_context(variable.meta.ns, variable.meta.path), sealed);
+    if (!plain.ok()) return core::within("variable " + core::quoted(variable.meta.path), plain.error());
+    core::model::OpenVariable out{variable.meta, {}};
+    TRY(out.items, core::from_json<core::model::Items>(*plain));
+    stored.json = std::make_shared<const std::string>(core::to_json(out));
+    return stored;
+  };
+  const auto& id = stored_variable->sealed.key_id;
+  if (const auto key = opened(id); key.ok()) return done(open(*key));
+  wrapping_.gather(lifetime_.guard([this, open, id, done = std::move(done)](const core::Status&) mutable {
+    const auto key = opened(id);
+    key.ok() ? done(open(*key)) : done(key.error());
+  }));
+}
+
+void Secrets::sign(std::vector<std::string> claims, net::uv::Done<std::vector<std::string>> done) {
+  with_active(lifetime_.guard(
+      [this, claims = std::move(claims), done = std::move(done)](const core::Result<Active>& now) {
+        if (!now.ok()) return done(now.error());
+        const auto submitted = worker().submit(
+            [claims, key = now->key, id = now->meta->id]() -> core::Result<std::vector<std::string>> {
+              std::vector<std::string> tokens;
+              for (const auto& one : claims) {
+                TRY(auto token, key.sign(id, one));
+                tokens.push_back(std::move(token));
+              }
+              return tokens;
+            },
+            done);
+        if (!submitted.ok()) done(submitted.error());
+      }));
+}
+
+core::Result<std::string> Secrets::claims(std::string_view token) {
+  return net::secure::read_jwt(token, [this](const net::secure::JwtSignature& given) {
+    const auto key = opened(given.key_id);
+    return key.ok() && key->signed_by(given);
+  });
+}
+
+void Secrets::keys(const core::server::Query& query, net::uv::Done<QueryAnswer> done) {
+  if (query.ask != Ask::public_keys || !driver_.view()->root_keys().empty()) return done(present_keys(query));
+  with_active([this, query, done = std::move(done)](const core::Result<Active>& first) {
+    first.ok() ? done(present_keys(query)) : done(first.error());
+  });
+}
+
+core::Result<QueryAnswer> Secrets::present_keys(const core::server::Query& query) {
+  const auto view = driver_.view();
+  const auto all = view->root_keys();
+  const auto used = core::model::active_key(all, loop_.wall());
+  const auto index = view->index();  // not that of the newest key: a removal would not raise it
+  std::vector<KeyMeta> metas;
+  core::json::Writer open;
+  open.begin_object();
+  open.key("keys");
+  open.begin_array();
+  for (const auto& key : all) {
+    const auto state = key == used                                  ? "active"
+                       : key->publish_time > loop_.wall()           ? "prepublished"
+                       : key->rekeying && is_in_use(*view, key->id) ? "rekeying"
+                                                                    : "inactive";
+    metas.push_back({.id = key->id,
+                     .create_time = key->create_time,
+                     .publish_time = key->publish_time,
+                     .state = state,
+                     .create_index = key->create_index,
+                     .modify_index = key->modify_index});
+    if (const auto there = opened(*key); there.ok()) there->encode_public(open, key->id);
+  }
+  open.end_array();
+  open.end_object();
+  if (query.ask == Ask::public_keys) return in_json(open.take(), index);
+  TRY(const auto chosen, core::filter::selected(query.filter, std::move(metas)));
+  return in_json(chosen.empty() ? "[]" : core::to_json(chosen), index);
+}
+
+}  // namespace agent::server
