@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "tests/sim/checkers.h"
+#include "tests/sim/checks/checkers.h"
 
 namespace sim {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "tests/sim/membership.h"
 #include "tests/sim/network.h"
-#include "tests/sim/node.h"
+#include "tests/sim/server/node.h"
 
 namespace sim {
 

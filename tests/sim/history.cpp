@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/sim/checkers.h"
-#include "tests/sim/move_checkers.h"
+#include "tests/sim/checks/checkers.h"
+#include "tests/sim/checks/move_checkers.h"
 
 namespace sim {
 

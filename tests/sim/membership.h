@@ -13,7 +13,7 @@
 #include "core/server/cluster/autopilot.h"
 #include "core/server/cluster/forming.h"
 #include "tests/sim/network.h"
-#include "tests/sim/node.h"
+#include "tests/sim/server/node.h"
 #include "tests/support/gossip_world.h"
 
 namespace sim {

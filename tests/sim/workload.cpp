@@ -5,7 +5,7 @@
 
 #include "core/model/alloc/migration.h"
 #include "core/server/rpc/assignment_stream.h"
-#include "tests/sim/order_checkers.h"
+#include "tests/sim/checks/order_checkers.h"
 
 namespace sim {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "core/gossip/messages.h"
 #include "core/raft/messages.h"
-#include "tests/support/raft_builder.h"
+#include "tests/support/raft/builder.h"
 
 namespace test {
 

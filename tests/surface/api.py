@@ -21,7 +21,7 @@ Route = collections.namedtuple('Route', 'path methods right answerer pattern')
 ABSENT = '0badc0de-0000-4000-8000-000000000000'
 # The first succeeds once in the life of a cluster; a server answers the second from its own gossip.
 ASKED_ONCE = {'/v1/acl/bootstrap', '/v1/agent/members'}
-# Fails while servers have acl.enabled, as these do. tests/integration/access_rpc_test.cpp makes the good call.
+# Fails while servers have acl.enabled, as these do. tests/integration/access/access_rpc_test.cpp makes the good call.
 ONLY_REFUSED = {'DELETE /v1/acl/enforcement'}
 IDLE_CLIENT = CLIENT.replace('client {', 'client {\n  node_pool = "without-jobs"')
 WAIT_MS = 20

@@ -23,7 +23,7 @@
 #include <map>
 #include <set>
 
-#include "tests/support/raft_disk.h"
+#include "tests/support/raft/disk.h"
 #include "tests/transcripts/raft_words.h"
 #include "tests/transcripts/transcript.h"
 

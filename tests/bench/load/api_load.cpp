@@ -7,9 +7,9 @@
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/watchers.h"
-#include "tests/integration/cluster.h"
-#include "tests/integration/jobs.h"
-#include "tests/integration/secluded.h"
+#include "tests/integration/harness/cluster.h"
+#include "tests/integration/harness/jobs.h"
+#include "tests/integration/harness/secluded.h"
 
 namespace bench {
 namespace {

@@ -13,9 +13,9 @@
 #include "core/server/rpc/methods.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
-#include "tests/integration/gossip.h"
-#include "tests/integration/jobs.h"
-#include "tests/integration/servers.h"
+#include "tests/integration/harness/gossip.h"
+#include "tests/integration/harness/jobs.h"
+#include "tests/integration/harness/servers.h"
 
 namespace bench {
 namespace {

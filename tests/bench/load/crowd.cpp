@@ -8,8 +8,8 @@
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/watchers.h"
-#include "tests/integration/cluster.h"
-#include "tests/integration/jobs.h"
+#include "tests/integration/harness/cluster.h"
+#include "tests/integration/harness/jobs.h"
 
 namespace bench {
 namespace {

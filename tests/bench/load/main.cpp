@@ -24,9 +24,9 @@
 #include "tests/bench/load/recovery.h"
 #include "tests/bench/load/services.h"
 #include "tests/bench/load/workloads.h"
-#include "tests/integration/cluster.h"
-#include "tests/integration/jobs.h"
-#include "tests/integration/secluded.h"
+#include "tests/integration/harness/cluster.h"
+#include "tests/integration/harness/jobs.h"
+#include "tests/integration/harness/secluded.h"
 
 namespace {
 

@@ -12,7 +12,7 @@
 #include "tests/bench/load/clients.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
-#include "tests/integration/secluded.h"
+#include "tests/integration/harness/secluded.h"
 
 namespace bench {
 namespace {

@@ -15,8 +15,8 @@
 #include "core/server/rpc/methods.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
-#include "tests/integration/cluster.h"
-#include "tests/integration/jobs.h"
+#include "tests/integration/harness/cluster.h"
+#include "tests/integration/harness/jobs.h"
 
 namespace bench {
 namespace {

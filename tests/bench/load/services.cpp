@@ -14,7 +14,7 @@
 #include "net/uv/udp.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
-#include "tests/integration/jobs.h"
+#include "tests/integration/harness/jobs.h"
 #include "tests/support/dns_text.h"
 
 namespace bench {

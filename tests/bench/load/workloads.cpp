@@ -8,11 +8,11 @@
 
 #include "core/base/base64.h"
 #include "tests/bench/load/measure.h"
-#include "tests/integration/container_engine.h"
-#include "tests/integration/jobs.h"
-#include "tests/integration/other_process.h"
-#include "tests/integration/sockets.h"
-#include "tests/integration/work.h"
+#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/jobs.h"
+#include "tests/integration/harness/other_process.h"
+#include "tests/integration/harness/sockets.h"
+#include "tests/integration/harness/work.h"
 
 namespace bench {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "tests/support/raft_chaos.h"
+#include "tests/support/raft/chaos.h"
 
 TEST_CASE("no random trouble breaks a truth of figure 3, and peace always mends it",
           "[raft][raft-5.4.3][chaos]") {

@@ -3,8 +3,8 @@
 
 #include <catch2/catch.hpp>
 
-#include "tests/support/raft_builder.h"
-#include "tests/support/raft_printers.h"
+#include "tests/support/raft/builder.h"
+#include "tests/support/raft/printers.h"
 
 using core::Index;
 using core::Term;

@@ -2,9 +2,9 @@
 #include <catch2/catch.hpp>
 #include <functional>
 
-#include "tests/support/raft_builder.h"
-#include "tests/support/raft_cluster.h"
-#include "tests/support/raft_printers.h"
+#include "tests/support/raft/builder.h"
+#include "tests/support/raft/cluster.h"
+#include "tests/support/raft/printers.h"
 
 using namespace core::raft;
 using core::Index;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "tests/support/raft_builder.h"
-#include "tests/support/raft_cluster.h"
-#include "tests/support/raft_printers.h"
+#include "tests/support/raft/builder.h"
+#include "tests/support/raft/cluster.h"
+#include "tests/support/raft/printers.h"
 
 using namespace core::raft;
 using core::Index;
