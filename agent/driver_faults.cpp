@@ -19,7 +19,7 @@ core::Status check_config(const core::model::Task& task) {
   const auto known = client::option_names(task.driver);
   for (const auto& [name, value] : task.config) {
     if (known.empty() || std::find(known.begin(), known.end(), name) != known.end()) continue;
-    const auto near = core::jobspec::closest(name, known);
+    const auto near = core::hcl::closest(name, known);
     return core::invalid("unknown option " + core::quoted(name) +
                          (near.empty() ? "" : "; did you mean " + core::quoted(near) + "?"));
   }

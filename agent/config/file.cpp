@@ -101,11 +101,11 @@ core::Result<Config> of_environment() {
   out.vault.token.text = value("VAULT_TOKEN");
   out.vault.ns = value("VAULT_NAMESPACE");
   if (const auto ssl = value("CONSUL_HTTP_SSL"); !ssl.empty()) {
-    auto assigned = core::jobspec::assign(core::jobspec::Value(ssl), out.consul.ssl);
+    auto assigned = core::hcl::assign(core::hcl::Value(ssl), out.consul.ssl);
     if (!assigned.ok()) return core::within("CONSUL_HTTP_SSL", std::move(assigned).error());
   }
   if (const auto verify = value("CONSUL_HTTP_SSL_VERIFY"); !verify.empty()) {
-    auto assigned = core::jobspec::assign(core::jobspec::Value(verify), out.consul.verify_ssl.emplace());
+    auto assigned = core::hcl::assign(core::hcl::Value(verify), out.consul.verify_ssl.emplace());
     if (!assigned.ok()) return core::within("CONSUL_HTTP_SSL_VERIFY", std::move(assigned).error());
   }
   return out;

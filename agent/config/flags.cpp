@@ -10,7 +10,7 @@ namespace agent::config {
 
 using core::Status;
 using core::Unit;
-using core::jobspec::Value;
+using core::hcl::Value;
 
 namespace {
 
@@ -26,7 +26,7 @@ core::Error unusable(Given given, std::string_view why) {
 
 template <class T>
 Status set(T& member, Given given) {
-  const auto status = core::jobspec::assign(Value(std::string(given.value)), member);
+  const auto status = core::hcl::assign(Value(std::string(given.value)), member);
   return status.ok() ? Status(Unit{}) : unusable(given, status.error().detail);
 }
 Status set(Secret& member, Given given) {

@@ -90,8 +90,8 @@ constexpr Later kLater[] = {
 };
 
 // `false` and 0 ask for the behaviour without the setting.
-bool asks_nothing(const core::jobspec::Expr* value) {
-  const auto* literal = value == nullptr ? nullptr : value->as<core::jobspec::Literal>();
+bool asks_nothing(const core::hcl::Expr* value) {
+  const auto* literal = value == nullptr ? nullptr : value->as<core::hcl::Literal>();
   if (literal == nullptr) return false;
   const auto* flag = literal->value.boolean();
   const auto* number = literal->value.number();
@@ -100,7 +100,7 @@ bool asks_nothing(const core::jobspec::Expr* value) {
 
 }  // namespace
 
-void read_later(core::jobspec::BodyReader& in, std::string_view block, Texts& notes) {
+void read_later(core::hcl::BodyReader& in, std::string_view block, Texts& notes) {
   for (const auto& later : kLater) {
     if (later.block != block) continue;
     if (in.has(later.name) && !asks_nothing(in.expression(later.name))) {
@@ -116,7 +116,7 @@ void read_later(core::jobspec::BodyReader& in, std::string_view block, Texts& no
   }
 }
 
-void read_ignored(core::jobspec::BodyReader& in, std::string_view name, std::string_view full_name,
+void read_ignored(core::hcl::BodyReader& in, std::string_view name, std::string_view full_name,
                   Texts& notes) {
   if (in.has(name)) notes.push_back(std::string(full_name) + " has no effect, here as in Nomad");
   in.ignore(name);

@@ -13,10 +13,9 @@ namespace agent::config {
 
 // Reads these settings in `block` ("" is the top level, "client", "server.default_scheduler_config", ...).
 // Harmless ones are added to `notes`, the others are errors of `in`.
-void read_later(core::jobspec::BodyReader& in, std::string_view block, Texts& notes);
+void read_later(core::hcl::BodyReader& in, std::string_view block, Texts& notes);
 
 // Reads a setting that no release acts on. If it is given, adds a note with `full_name`.
-void read_ignored(core::jobspec::BodyReader& in, std::string_view name, std::string_view full_name,
-                  Texts& notes);
+void read_ignored(core::hcl::BodyReader& in, std::string_view name, std::string_view full_name, Texts& notes);
 
 }  // namespace agent::config

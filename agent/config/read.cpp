@@ -6,8 +6,8 @@
 
 namespace agent::config {
 
-using core::jobspec::BodyReader;
-using core::jobspec::Label;
+using core::hcl::BodyReader;
+using core::hcl::Label;
 
 namespace {
 
@@ -55,7 +55,7 @@ void read_top(BodyReader& in, Config& out, Texts& notes) {
 core::json::Raw free_form(BodyReader& in, std::string_view name) {
   auto members = in.free_form(name);
   if (members.empty()) return {};
-  return {core::jobspec::to_json(core::jobspec::Value(std::move(members)))};
+  return {core::hcl::to_json(core::hcl::Value(std::move(members)))};
 }
 
 void read_blocks(BodyReader& in, Config& out, Texts& notes) {
@@ -109,16 +109,16 @@ void read_blocks(BodyReader& in, Config& out, Texts& notes) {
 }
 
 core::Result<Config> read_text(std::string_view text, std::string_view filename, Texts& notes,
-                               core::jobspec::Survey* survey) {
-  using core::jobspec::Grammar;
-  const core::jobspec::Source source{.name = std::string(filename), .text = std::string(text)};
-  const auto grammar = core::jobspec::looks_like_json(text) ? Grammar::json_literal() : Grammar::hcl1();
-  core::jobspec::Diagnostics diagnostics;
-  const auto body = core::jobspec::parse_body(source, grammar, diagnostics);
+                               core::hcl::Survey* survey) {
+  using core::hcl::Grammar;
+  const core::hcl::Source source{.name = std::string(filename), .text = std::string(text)};
+  const auto grammar = core::hcl::looks_like_json(text) ? Grammar::json_literal() : Grammar::hcl1();
+  core::hcl::Diagnostics diagnostics;
+  const auto body = core::hcl::parse_body(source, grammar, diagnostics);
   if (!diagnostics.ok()) return diagnostics.to_error();
-  const core::jobspec::Outside nothing;
-  core::jobspec::Evaluator evaluator(source, grammar, diagnostics, nothing);
-  const core::jobspec::Scope scope;
+  const core::hcl::Outside nothing;
+  core::hcl::Evaluator evaluator(source, grammar, diagnostics, nothing);
+  const core::hcl::Scope scope;
   BodyReader in(evaluator, body, scope);
   if (survey != nullptr) in.survey_into(*survey);
   Config out;
@@ -135,8 +135,8 @@ core::Result<Config> parse(std::string_view text, std::string_view filename, Tex
   return read_text(text, filename, notes, nullptr);
 }
 
-core::jobspec::Survey all_keys() {
-  core::jobspec::Survey survey;
+core::hcl::Survey all_keys() {
+  core::hcl::Survey survey;
   Texts notes;
   static_cast<void>(read_text("", "", notes, &survey));  // empty blocks may lack what is required
   return survey;

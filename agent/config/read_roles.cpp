@@ -4,8 +4,8 @@
 
 namespace agent::config {
 
-using core::jobspec::BodyReader;
-using core::jobspec::Label;
+using core::hcl::BodyReader;
+using core::hcl::Label;
 
 namespace {
 

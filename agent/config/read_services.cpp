@@ -3,7 +3,7 @@
 
 namespace agent::config {
 
-using core::jobspec::BodyReader;
+using core::hcl::BodyReader;
 
 namespace {
 
@@ -164,7 +164,7 @@ void read_atlas_rendezvous(BodyReader& in, AtlasRendezvous& out) {
 void read_plugin(BodyReader& in, Plugin& out) {
   in.attribute("args", out.args);
   auto config = in.free_form("config");
-  if (!config.empty()) out.config.text = core::jobspec::to_json(core::jobspec::Value(std::move(config)));
+  if (!config.empty()) out.config.text = core::hcl::to_json(core::hcl::Value(std::move(config)));
 }
 
 }  // namespace agent::config

@@ -74,7 +74,7 @@ Status check_headers(const TextMap& headers) {
 
 Status check_range(std::string_view name, double value, double low, double high) {
   if (value >= low && value <= high) return Unit{};
-  const auto number = [](double n) { return core::jobspec::format_number(n); };
+  const auto number = [](double n) { return core::hcl::format_number(n); };
   return broken(std::string(name) + " cannot be " + number(value) + ". Must be between " + number(low) +
                 " and " + number(high));
 }

@@ -11,14 +11,12 @@ namespace agent::config {
 
 void encode(core::json::Writer& w, const Secret& v) { w.string(v.empty() ? "" : "<redacted>"); }
 
-core::Status assign(const core::jobspec::Value& value, Secret& out) {
-  return core::jobspec::assign(value, out.text);
-}
+core::Status assign(const core::hcl::Value& value, Secret& out) { return core::hcl::assign(value, out.text); }
 
 void encode(core::json::Writer& w, const Secrets& v) { w.string(v.empty() ? "" : "<redacted>"); }
 
-core::Status assign(const core::jobspec::Value& value, Secrets& out) {
-  TRY(core::jobspec::assign(value, out.texts));
+core::Status assign(const core::hcl::Value& value, Secrets& out) {
+  TRY(core::hcl::assign(value, out.texts));
   std::erase(out.texts, "");  // not given
   return core::Unit{};
 }
@@ -44,8 +42,6 @@ core::Result<std::size_t> Size::bytes() const {
 
 void encode(core::json::Writer& w, const Size& v) { w.string(v.text); }
 
-core::Status assign(const core::jobspec::Value& value, Size& out) {
-  return core::jobspec::assign(value, out.text);
-}
+core::Status assign(const core::hcl::Value& value, Size& out) { return core::hcl::assign(value, out.text); }
 
 }  // namespace agent::config

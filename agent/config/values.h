@@ -19,7 +19,7 @@ struct Secret {  // text that is never shown: JSON has "<redacted>" in its place
   friend bool operator==(const Secret&, const Secret&) = default;
 };
 void encode(core::json::Writer& w, const Secret& v);
-core::Status assign(const core::jobspec::Value& value, Secret& out);
+core::Status assign(const core::hcl::Value& value, Secret& out);
 
 struct Secrets {  // one such text, or a list of them
   Texts texts;
@@ -27,7 +27,7 @@ struct Secrets {  // one such text, or a list of them
   friend bool operator==(const Secrets&, const Secrets&) = default;
 };
 void encode(core::json::Writer& w, const Secrets& v);
-core::Status assign(const core::jobspec::Value& value, Secrets& out);
+core::Status assign(const core::hcl::Value& value, Secrets& out);
 
 // A number of bytes as people write it: "1M", "64 KiB", "1.5TB", "5000".
 struct Size {
@@ -37,7 +37,7 @@ struct Size {
   friend bool operator==(const Size&, const Size&) = default;
 };
 void encode(core::json::Writer& w, const Size& v);
-core::Status assign(const core::jobspec::Value& value, Size& out);
+core::Status assign(const core::hcl::Value& value, Size& out);
 
 // A setting that a later source can switch off, since "not given" differs from "false".
 using Switch = std::optional<bool>;

@@ -18,19 +18,19 @@ constexpr std::string_view kNamespaces = "Error retrieving namespaces";
 
 core::Result<Namespace> namespace_in(const std::string& text, const std::string& filename) {
   Namespace out;
-  TRY(core::jobspec::read_spec(text, filename, [&](core::jobspec::BodyReader& in) {
+  TRY(core::hcl::read_spec(text, filename, [&](core::hcl::BodyReader& in) {
     in.attribute("name", out.name);
     in.attribute("description", out.description);
     in.attribute("quota", out.quota);
     in.map("meta", out.meta);
-    in.block("capabilities", [&](core::jobspec::BodyReader& block) {
+    in.block("capabilities", [&](core::hcl::BodyReader& block) {
       auto& may = out.capabilities.emplace();
       block.attribute("enabled_task_drivers", may.enabled_drivers);
       block.attribute("disabled_task_drivers", may.disabled_drivers);
       block.attribute("enabled_network_modes", may.enabled_network_modes);
       block.attribute("disabled_network_modes", may.disabled_network_modes);
     });
-    in.block("node_pool_config", [&](core::jobspec::BodyReader& block) {
+    in.block("node_pool_config", [&](core::hcl::BodyReader& block) {
       core::model::NamespacePools pools;
       block.attribute("default", pools.default_pool);
       block.attribute("allowed", pools.allowed);

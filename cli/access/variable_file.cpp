@@ -11,18 +11,18 @@
 namespace cli {
 namespace {
 
-namespace js = core::jobspec;
+namespace hcl = core::hcl;
 using core::model::OpenVariable;
 
 core::Result<OpenVariable> parse_hcl(std::string_view text, const std::string& name) {
-  const js::Source source{.name = name, .text = std::string(text)};
-  js::Diagnostics diagnostics;
-  const auto body = js::parse_body(source, js::Grammar::hcl1(), diagnostics);
+  const hcl::Source source{.name = name, .text = std::string(text)};
+  hcl::Diagnostics diagnostics;
+  const auto body = hcl::parse_body(source, hcl::Grammar::hcl1(), diagnostics);
   if (!diagnostics.ok()) return diagnostics.to_error();
-  const js::Outside nothing;
-  js::Evaluator evaluator(source, js::Grammar::hcl1(), diagnostics, nothing);
-  const js::Scope scope;
-  js::BodyReader in(evaluator, body, scope);
+  const hcl::Outside nothing;
+  hcl::Evaluator evaluator(source, hcl::Grammar::hcl1(), diagnostics, nothing);
+  const hcl::Scope scope;
+  hcl::BodyReader in(evaluator, body, scope);
   OpenVariable out;
   out.ns.clear();
   in.attribute("namespace", out.ns);

@@ -24,7 +24,7 @@ namespace {
 
 using core::Errc;
 using core::Error;
-using core::jobspec::NamedValue;
+using core::hcl::NamedValue;
 
 core::Result<NamedValue> named(const std::string& text) {
   const auto equals = text.find('=');
@@ -65,9 +65,9 @@ core::Result<core::jobspec::Options> options_of(const JobFileOptions& given) {
 
 core::model::JobSubmission as_written(const std::string& text, const core::jobspec::Options& options) {
   core::model::JobSubmission out{.source = text,
-                                 .format = options.hcl1                           ? "hcl1"
-                                           : core::jobspec::looks_like_json(text) ? "json"
-                                                                                  : "hcl2",
+                                 .format = options.hcl1                       ? "hcl1"
+                                           : core::hcl::looks_like_json(text) ? "json"
+                                                                              : "hcl2",
                                  .variable_flags = {},
                                  .variables = {}};
   for (const auto& value : options.inputs.flags) out.variable_flags.insert_or_assign(value.name, value.value);

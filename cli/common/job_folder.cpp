@@ -54,12 +54,12 @@ core::Result<std::vector<std::string>> list(const files::path& folder, const std
 
 }  // namespace
 
-core::jobspec::Outside lend(const std::string& job_file, core::Rng& rng) {
+core::hcl::Outside lend(const std::string& job_file, core::Rng& rng) {
   std::error_code ignored;
   const auto folder =
       job_file == "-" ? files::current_path(ignored) : files::absolute(job_file, ignored).parent_path();
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  core::jobspec::Outside out;
+  core::hcl::Outside out;
   out.read_file = [folder](const std::string& path) { return read(folder, path); };
   out.list_files = [folder](const std::string& path) { return list(folder, path); };
   out.folder = folder.string();

@@ -11,6 +11,6 @@ namespace cli {
 
 // Relative paths are looked up in the job file's folder first, then in the working directory. `rng` must
 // outlive the result.
-core::jobspec::Outside lend(const std::string& job_file, core::Rng& rng);
+core::hcl::Outside lend(const std::string& job_file, core::Rng& rng);
 
 }  // namespace cli

@@ -47,7 +47,7 @@ core::Status add_files(const std::string& path, bool recursive, std::vector<std:
 
 core::Result<int> format_input(Call& call) {
   TRY(const auto text, read_file("-"));
-  TRY(const auto neat, core::jobspec::laid_out({.name = "stdin", .text = text}));
+  TRY(const auto neat, core::hcl::laid_out({.name = "stdin", .text = text}));
   if (call.has("check")) return text == neat ? 0 : 1;
   call.context.ui.raw(neat);
   return 0;
@@ -64,7 +64,7 @@ core::Result<int> format_files(Call& call) {
   int code = 0;
   for (const auto& path : files) {
     TRY(const auto text, read_file(path));
-    const auto neat = core::jobspec::laid_out({.name = path, .text = text});
+    const auto neat = core::hcl::laid_out({.name = path, .text = text});
     if (!neat.ok()) {
       call.err(neat.error().detail);
       code = 1;

@@ -17,13 +17,13 @@ constexpr std::string_view kPools = "Error retrieving node pools";
 core::Result<NodePool> pool_in(const std::string& text, const std::string& filename) {
   NodePool out;
   std::size_t pools = 0;
-  TRY(core::jobspec::read_spec(text, filename, [&](core::jobspec::BodyReader& in) {
-    in.labelled("node_pool", [&](const core::jobspec::Label& label, core::jobspec::BodyReader& block) {
+  TRY(core::hcl::read_spec(text, filename, [&](core::hcl::BodyReader& in) {
+    in.labelled("node_pool", [&](const core::hcl::Label& label, core::hcl::BodyReader& block) {
       ++pools;
       out.name = label.text;
       block.attribute("description", out.description);
       block.map("meta", out.meta);
-      block.block("scheduler_config", [&](core::jobspec::BodyReader& config) {
+      block.block("scheduler_config", [&](core::hcl::BodyReader& config) {
         core::model::PoolScheduling scheduling;
         config.attribute("scheduler_algorithm", scheduling.algorithm);
         config.attribute("memory_oversubscription_enabled", scheduling.memory_oversubscription);

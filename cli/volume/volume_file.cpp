@@ -10,7 +10,7 @@
 namespace cli {
 namespace {
 
-using core::jobspec::BodyReader;
+using core::hcl::BodyReader;
 using core::model::CsiTopology;
 
 void read_topologies(BodyReader& in, std::vector<CsiTopology>& out) {
@@ -47,7 +47,7 @@ void read_host_volume(BodyReader& in, core::model::MadeVolume& out) {
   read_capacity(in, "capacity_min", out.capacity_min);
   read_capacity(in, "capacity_max", out.capacity_max);
   read_capabilities(in, out.capabilities);
-  core::jobspec::read_constraints(in, out.constraints);
+  core::hcl::read_constraints(in, out.constraints);
   in.map("parameters", out.parameters);
 }
 
@@ -85,7 +85,7 @@ core::Result<AnyVolume> parse_volume(const std::string& text, const std::string&
   csi.ns.clear();
   host.ns.clear();
   std::string type = "csi";
-  TRY(core::jobspec::read_spec(text, name, [&](BodyReader& in) {
+  TRY(core::hcl::read_spec(text, name, [&](BodyReader& in) {
     in.attribute("type", type);
     if (type == "host") return read_host_volume(in, host);
     if (type != "csi") in.error("type", "unknown type of volume " + core::quoted(type));

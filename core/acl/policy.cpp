@@ -8,8 +8,8 @@
 namespace core::acl {
 namespace {
 
-using jobspec::BodyReader;
-using jobspec::Label;
+using hcl::BodyReader;
+using hcl::Label;
 using Names = std::span<const std::string_view>;
 
 constexpr auto kReadJobs = std::to_array<std::string_view>(
@@ -155,7 +155,7 @@ bool is_empty(const Policy& p) {
 
 Result<Policy> parse_policy(std::string_view text) {
   Policy out;
-  TRY(jobspec::read_spec(text, "policy", [&](BodyReader& in) { PolicyReader(out).read(in); }));
+  TRY(hcl::read_spec(text, "policy", [&](BodyReader& in) { PolicyReader(out).read(in); }));
   if (is_empty(out)) return invalid("Invalid policy: it has no rules");
   return out;
 }

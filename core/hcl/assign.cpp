@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 Error wanted(std::string_view what) { return Error{Errc::invalid, std::string(what)}; }
@@ -82,4 +82,4 @@ Status assign(const Value& value, std::map<std::string, std::string>& out) {
   return Unit{};
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -12,7 +12,7 @@
 #include "core/hcl/token.h"
 #include "core/hcl/value.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 struct Expr;
 using ExprPtr = std::unique_ptr<Expr>;
@@ -117,4 +117,4 @@ struct Block {
   Body body;
 };
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

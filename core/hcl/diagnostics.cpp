@@ -5,7 +5,7 @@
 
 #include "core/base/limits.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 constexpr std::size_t kShownWidthMax = 160;  // a longer source line is not quoted
@@ -134,4 +134,4 @@ std::string_view closest(std::string_view word, const std::vector<std::string_vi
   return best;
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -13,7 +13,7 @@
 
 #include "core/base/result.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 struct Range {  // bytes [begin, end) of a source
   std::uint32_t begin = 0;
@@ -60,4 +60,4 @@ class Diagnostics {
 // The name most similar to `word`, or "" if none is similar: for "Did you mean".
 std::string_view closest(std::string_view word, const std::vector<std::string_view>& names);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 
 #include "core/base/limits.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // The work that any expression counts for, in bytes read or copied.
@@ -290,4 +290,4 @@ std::optional<Value> Evaluator::unified(const Expr& e, Value value, const Expr& 
   return Value(*to_text(value));
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -17,7 +17,7 @@
 #include "core/hcl/ast.h"
 #include "core/hcl/lexer.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // What functions need from the environment. If a member is not set, functions that need it fail.
 struct Outside {
@@ -130,4 +130,4 @@ class Evaluator {
   bool exhausted_ = false;
 };
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -4,7 +4,7 @@
 #include "core/hcl/functions/functions.h"
 #include "core/hcl/type.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // The value of the first argument that evaluates without an error; nullopt if none does. Errors are
 // discarded.
@@ -90,4 +90,4 @@ std::optional<Value> Evaluator::eval(const Expr& e, const CallExpr& n, const Sco
   return std::move(result).value();
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -3,7 +3,7 @@
 #include "core/base/limits.h"
 #include "core/hcl/evaluate.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // The name of a splat's element in its scope; no source can contain it.
@@ -151,4 +151,4 @@ std::optional<Value> Evaluator::eval(const Expr& e, const ForExpr& n, const Scop
   return std::move(loop).result();
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 
 #include "core/hcl/parser.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // A token or a comment.
@@ -190,4 +190,4 @@ Result<std::string> laid_out(const Source& source) {
   return Layout(source.text).run();
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,9 +5,9 @@
 
 #include "core/hcl/diagnostics.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // Errc::invalid, with the place, if the text is not valid HCL.
 Result<std::string> laid_out(const Source& source);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -7,7 +7,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -231,4 +231,4 @@ Token Lexer::punctuation() {
   return bad(at_ + 1, "This character is not used within the language.");
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

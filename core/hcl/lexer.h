@@ -8,7 +8,7 @@
 
 #include "core/hcl/token.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // The HCL2 grammar also accepts HCL1's layout (several items on a line, quoted keys, `key = {}` for a block).
 // HCL1 has a separate grammar because its values differ.
@@ -51,4 +51,4 @@ class Lexer {
   std::string_view problem_;
 };
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -7,7 +7,7 @@
 #include "core/base/text/utf8.h"
 #include "core/hcl/parser_state.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 std::uint32_t after_byte_order_mark(std::string_view text) {
@@ -302,4 +302,4 @@ bool Parser::block(Body& body, Token type_token, std::string type) {
                     "\" opened on line " + std::to_string(line) + ".");
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

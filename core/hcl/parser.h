@@ -8,7 +8,7 @@
 #include "core/hcl/ast.h"
 #include "core/hcl/lexer.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // Parses a whole file. With a JSON grammar the file is one object, whose members become attributes.
 Body parse_body(const Source& source, Grammar grammar, Diagnostics& diagnostics);
@@ -22,4 +22,4 @@ ExprPtr parse_template(const Source& source, Diagnostics& diagnostics);
 // True if the first character that is not blank is '{'; Nomad and Consul use the same rule.
 bool looks_like_json(std::string_view text);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

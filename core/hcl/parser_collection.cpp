@@ -2,7 +2,7 @@
 // Literals, lists, objects, and `for` inside either.
 #include "core/hcl/parser_state.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // Parses a value of HCL1 or JSON.
 ExprPtr Parser::literal() {
@@ -224,4 +224,4 @@ ExprPtr Parser::for_expression(std::uint32_t begin, bool object) {
   return make({begin, last_end_}, std::move(out));
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 #include "core/base/limits.h"
 #include "core/hcl/parser_state.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 constexpr int kLevels = 6;
@@ -275,4 +275,4 @@ ExprPtr Parser::parenthesis() {
   return inner;
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

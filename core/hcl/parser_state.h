@@ -7,7 +7,7 @@
 
 #include "core/hcl/parser.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 class Parser {
  public:
@@ -130,4 +130,4 @@ class Parser {
 // The reference in `e`, if attributes and indexes after `e` may extend it; else null.
 Reference* open_reference(Expr& e);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 #include "core/hcl/parser_state.h"
 #include "core/hcl/quoting.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
@@ -262,4 +262,4 @@ ExprPtr Parser::quoted(const Token& token) {
   return make(token.range, Literal{Value(without_indent(raw, token.dedent ? common_indent(raw) : 0))});
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

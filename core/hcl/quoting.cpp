@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace core::jobspec {
+namespace core::hcl {
 
 void append_utf8(std::string& out, std::uint32_t c) {
   if (c < 0x80) {
@@ -117,4 +117,4 @@ std::string unescape(std::string_view raw, bool json) {
   return out;
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // REQUIRES: c is at most U+10FFFF.
 void append_utf8(std::string& out, std::uint32_t c);
@@ -25,4 +25,4 @@ std::size_t common_indent(std::string_view lines);
 bool is_blank_line(std::string_view text, std::size_t at);
 std::string without_indent(std::string_view lines, std::size_t indent);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -6,7 +6,7 @@
 
 #include "core/base/text/ascii.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 const std::string* constant_key(const ObjectItem& item) {
@@ -270,4 +270,4 @@ void BodyReader::each_object(const Entry& entry, const Expr& e, std::size_t labe
   }
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

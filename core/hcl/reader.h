@@ -14,7 +14,7 @@
 #include "core/base/time.h"
 #include "core/hcl/evaluate.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // Convert a value; the error says which type is required. Strings and numbers convert both ways, a single
 // value becomes a list of one, and a duration is a string ("30s") or a whole number of nanoseconds.
@@ -187,4 +187,4 @@ bool BodyReader::attribute(std::string_view name, T& out) {
   return found;
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

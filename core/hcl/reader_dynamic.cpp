@@ -2,7 +2,7 @@
 // `dynamic` blocks, which generate one block for each element of a collection.
 #include "core/hcl/reader.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // The `content` block of a dynamic block; null if it has none.
@@ -75,4 +75,4 @@ void BodyReader::dynamic_blocks(const Block& block, std::size_t labels_wanted, c
   }
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -2,7 +2,7 @@
 // Reads bodies with arbitrary names: maps of strings, and a driver's config.
 #include "core/hcl/reader.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // Appends the block's values to `out`. Each label becomes a nested map: [{"label": [{...}]}].
 void BodyReader::add_block_values(Value::List& out, const Entry& entry, Objects objects) {
@@ -89,4 +89,4 @@ void BodyReader::map(std::string_view name, std::map<std::string, std::string>& 
   }
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

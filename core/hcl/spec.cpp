@@ -4,7 +4,7 @@
 #include "core/base/text/utf8.h"
 #include "core/hcl/parser.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 Status read_spec(std::string_view text, std::string_view filename, const BodyReader::Read& read) {
   Source source{.name = std::string(filename), .text = utf8::unix_text(text)};
@@ -24,4 +24,4 @@ Status read_spec(std::string_view text, std::string_view filename, const BodyRea
   return Unit{};
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,10 +5,10 @@
 
 #include "core/hcl/reader.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // Calls `read` with the file's body. Attributes and blocks that it does not read are errors. Errors have
 // their place, as for job files.
 Status read_spec(std::string_view text, std::string_view filename, const BodyReader::Read& read);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -4,7 +4,7 @@
 
 #include "core/hcl/diagnostics.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 enum class TokenKind : std::uint8_t {
   end,
@@ -51,4 +51,4 @@ struct Token {
   bool dedent = false;  // heredoc written with <<-
 };
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -3,7 +3,7 @@
 
 #include <map>
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 Error wrong(std::string detail) { return Error{Errc::invalid, std::move(detail)}; }
@@ -139,4 +139,4 @@ Result<Value> convert(const Value& value, const Expr& type) {
   return convert_list(value, inner, call->name == "set");
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

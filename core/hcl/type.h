@@ -5,7 +5,7 @@
 
 #include "core/hcl/ast.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // An error with the reason if the constraint is invalid.
 Status check_type(const Expr& type);
@@ -15,4 +15,4 @@ Result<Value> convert(const Value& value, const Expr& type);
 // The type's name if it is a single word, such as "string".
 std::string_view plain_type(const Expr& type);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <cmath>
 
-namespace core::jobspec {
+namespace core::hcl {
 
 template <class T>
 void Value::Shared<T>::add(const Value& item) {
@@ -170,4 +170,4 @@ Value from_json(json::Value v) {
   UNREACHABLE();
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -14,7 +14,7 @@
 
 #include "core/base/json.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 // The x87 format (64 bits of mantissa) holds every 64-bit integer exactly; a wider one does too.
 using Number = long double;
@@ -78,4 +78,4 @@ void encode(json::Writer& out, const Value& v);
 std::string to_json(const Value& v);
 Value from_json(json::Value v);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 #include "core/hcl/parser.h"
 #include "core/hcl/type.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 struct Rule {
@@ -191,4 +191,4 @@ void read_variables(BodyReader& file, const Inputs& inputs, std::deque<Source>& 
   file.evaluator().finish_locals();
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

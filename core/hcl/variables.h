@@ -8,7 +8,7 @@
 
 #include "core/hcl/reader.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 struct NamedValue {
   std::string name;
@@ -27,4 +27,4 @@ struct Inputs {
 void read_variables(BodyReader& file, const Inputs& inputs, std::deque<Source>& sources,
                     Diagnostics& diagnostics);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

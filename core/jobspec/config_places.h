@@ -9,9 +9,13 @@
 
 #include "core/hcl/diagnostics.h"
 
+namespace core::hcl {
+struct Body;
+}
+
 namespace core::jobspec {
 
-struct Body;
+using namespace hcl;  // the job decoder is written in its terms
 
 struct ConfigPlace {
   Range block;                           // of the task, if it has no `config`

@@ -10,7 +10,7 @@ namespace agent::config {
 namespace {
 
 using core::Status;
-using core::jobspec::Value;
+using core::hcl::Value;
 
 constexpr core::Duration kLeastGrace = std::chrono::minutes(1);
 
@@ -21,12 +21,12 @@ struct DockerOption {
 
 template <auto member>
 Status option_of(const Value& value, DockerSettings& out) {
-  return core::jobspec::assign(value, out.*member);
+  return core::hcl::assign(value, out.*member);
 }
 template <auto member>
 Status list_of(const Value& value, DockerSettings& out) {
   std::string text;
-  TRY(core::jobspec::assign(value, text));
+  TRY(core::hcl::assign(value, text));
   out.*member = split_list(text);
   return core::ok_status();
 }

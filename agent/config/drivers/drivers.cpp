@@ -15,7 +15,7 @@ using core::Errc;
 using core::Error;
 using core::Result;
 using core::Status;
-using core::jobspec::Value;
+using core::hcl::Value;
 
 using Names = std::vector<std::string_view>;
 
@@ -65,7 +65,7 @@ void read(const TextMap& options, const Option& option, Texts& out) {
 Status read(const TextMap& options, const Option& option, bool& out) {
   const auto* text = find(options, option);
   if (text == nullptr || text->empty()) return core::ok_status();
-  if (core::jobspec::assign(Value(*text), out).ok()) return core::ok_status();
+  if (core::hcl::assign(Value(*text), out).ok()) return core::ok_status();
   return core::invalid("client.options " + core::quoted(option.name) + " must be true or false, not " +
                        core::quoted(*text));
 }

@@ -6,10 +6,10 @@
 namespace agent::config {
 
 using core::Status;
-using core::jobspec::Value;
+using core::hcl::Value;
 
 std::string suggestion(std::string_view word, const std::vector<std::string_view>& names) {
-  const auto near = core::jobspec::closest(word, names);
+  const auto near = core::hcl::closest(word, names);
   return near.empty() ? "" : "; did you mean " + core::quoted(near) + "?";
 }
 
@@ -17,7 +17,7 @@ PluginConfig::PluginConfig(const Plugin& plugin) : name_(plugin.name) {
   if (plugin.config.text.empty()) return;
   const auto document = core::json::parse(plugin.config.text);
   ASSERT(document.ok());  // written by our own reader
-  const auto value = core::jobspec::from_json(document->root());
+  const auto value = core::hcl::from_json(document->root());
   if (const auto* members = value.map()) members_ = *members;
 }
 
@@ -58,7 +58,7 @@ Status PluginConfig::read_block(std::string_view key,
 
 Status PluginConfig::read_rest(TextMap& out) {
   for (const auto& [name, value] : members_)
-    if (const auto status = core::jobspec::assign(value, out[name]); !status.ok())
+    if (const auto status = core::hcl::assign(value, out[name]); !status.ok())
       return refuse(name, status.error().detail);
   members_.clear();
   return core::ok_status();

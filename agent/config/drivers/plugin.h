@@ -25,7 +25,7 @@ class PluginConfig {
     const auto value = take(key);
     if (value.is_null()) return core::ok_status();
     T read{};
-    if (const auto status = core::jobspec::assign(value, read); !status.ok())
+    if (const auto status = core::hcl::assign(value, read); !status.ok())
       return core::invalid(where(key) + status.error().detail);
     out = std::move(read);
     return core::ok_status();
@@ -44,15 +44,15 @@ class PluginConfig {
   core::Status finish() const;
 
  private:
-  PluginConfig(std::string name, core::jobspec::Value::Map members)
+  PluginConfig(std::string name, core::hcl::Value::Map members)
       : name_(std::move(name)), members_(std::move(members)) {}
-  core::jobspec::Value take(std::string_view key);
+  core::hcl::Value take(std::string_view key);
   std::string where(std::string_view key) const {
     return "plugin " + core::quoted(name_) + ": " + inside_ + std::string(key) + ": ";
   }
 
   std::string name_, inside_;  // inside_: the enclosing blocks, as "gc."
-  core::jobspec::Value::Map members_;
+  core::hcl::Value::Map members_;
   std::vector<std::string_view> known_;
 };
 

@@ -5,7 +5,7 @@
 #include "core/base/base64.h"
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 Result<Value> base64_encode(Args args, const Outside&) {
@@ -126,4 +126,4 @@ constexpr Function kEncodingFunctions[] = {
 
 std::span<const Function> encoding_functions() { return kEncodingFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -8,7 +8,7 @@
 #include "core/hcl/functions/glob.h"
 #include "core/hcl/parser.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // Like Go's path.Clean: removes empty parts and ".", and each ".." with the part before it, if there is one.
@@ -122,4 +122,4 @@ constexpr Function kFileFunctions[] = {
 
 std::span<const Function> file_functions() { return kFileFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

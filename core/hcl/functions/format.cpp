@@ -6,7 +6,7 @@
 #include "core/base/json.h"
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 constexpr std::size_t kWidthMax = 1024;
@@ -215,4 +215,4 @@ constexpr Function kFormatFunctions[] = {{"format", 1, kAnyNumber, format},
 
 std::span<const Function> format_functions() { return kFormatFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

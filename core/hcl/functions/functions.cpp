@@ -3,7 +3,7 @@
 
 #include "core/base/limits.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 using Table = std::span<const Function> (*)();
@@ -67,4 +67,4 @@ Status within_growth(std::size_t bytes) {
                       " bytes");
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -7,7 +7,7 @@
 
 #include "core/hcl/evaluate.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 
 using Args = std::span<const Value>;
 
@@ -49,4 +49,4 @@ Result<const Value::Map*> map_at(Args args, std::size_t i);
 Status within_growth(std::size_t bytes);
 inline Error bad_argument(std::string detail) { return Error{Errc::invalid, std::move(detail)}; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

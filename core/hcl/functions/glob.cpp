@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // Limits the backtracking of patterns with many stars. A pattern that needs more steps matches nothing.
@@ -82,4 +82,4 @@ class Matcher {
 
 bool path_matches(std::string_view pattern, std::string_view path) { return Matcher().run(pattern, path); }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -9,7 +9,7 @@
 #include "core/base/text/utf8.h"
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 std::string as_uuid(std::string_view bytes) {
@@ -100,4 +100,4 @@ constexpr Function kHashFunctions[] = {
 
 std::span<const Function> hash_functions() { return kHashFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

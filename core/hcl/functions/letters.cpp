@@ -6,7 +6,7 @@
 
 #include "core/hcl/quoting.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 struct Letters {
@@ -74,4 +74,4 @@ std::string to_title(std::string_view text) {
   });
 }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

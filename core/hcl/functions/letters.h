@@ -6,11 +6,11 @@
 #include <string>
 #include <string_view>
 
-namespace core::jobspec {
+namespace core::hcl {
 
 std::string to_upper(std::string_view text);
 std::string to_lower(std::string_view text);
 // Converts the first letter of every word to upper case; a word consists of letters, digits and underscores.
 std::string to_title(std::string_view text);
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

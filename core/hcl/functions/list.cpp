@@ -5,7 +5,7 @@
 #include "core/base/limits.h"
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 Result<Value> chunk_list(Args args, const Outside&) {
@@ -185,4 +185,4 @@ constexpr Function kListFunctions[] = {
 
 std::span<const Function> list_functions() { return kListFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

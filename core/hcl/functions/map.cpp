@@ -2,7 +2,7 @@
 // Functions for maps.
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 Result<Value> lookup(Args args, const Outside&) {
@@ -61,4 +61,4 @@ constexpr Function kMapFunctions[] = {
 
 std::span<const Function> map_functions() { return kMapFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -7,7 +7,7 @@
 
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 using Bits = unsigned __int128;
@@ -123,4 +123,4 @@ constexpr Function kNetworkFunctions[] = {
 
 std::span<const Function> network_functions() { return kNetworkFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

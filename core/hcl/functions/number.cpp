@@ -6,7 +6,7 @@
 
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 template <class Operation>
@@ -78,4 +78,4 @@ constexpr Function kNumberFunctions[] = {
 
 std::span<const Function> number_functions() { return kNumberFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

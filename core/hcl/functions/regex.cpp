@@ -6,7 +6,7 @@
 
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 constexpr std::int64_t kPatternBytesMax = 1 << 20;
@@ -86,4 +86,4 @@ constexpr Function kRegexFunctions[] = {{"regex_replace", 3, 3, regex_replace}};
 
 std::span<const Function> regex_functions() { return kRegexFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 #include "core/base/limits.h"
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 using Set = std::map<std::string, Value>;
@@ -89,4 +89,4 @@ constexpr Function kSetFunctions[] = {
 
 std::span<const Function> set_functions() { return kSetFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -7,7 +7,7 @@
 #include "core/hcl/functions/functions.h"
 #include "core/hcl/functions/letters.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 bool continues(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
@@ -172,4 +172,4 @@ constexpr Function kTextFunctions[] = {
 
 std::span<const Function> text_functions() { return kTextFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

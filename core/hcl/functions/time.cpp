@@ -6,7 +6,7 @@
 #include "core/base/time.h"
 #include "core/hcl/functions/functions.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 struct Moment {
@@ -116,4 +116,4 @@ constexpr Function kTimeFunctions[] = {
 
 std::span<const Function> time_functions() { return kTimeFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -5,7 +5,7 @@
 #include "core/hcl/functions/functions.h"
 #include "core/hcl/functions/yaml_tree.h"
 
-namespace core::jobspec {
+namespace core::hcl {
 namespace {
 
 // ---- decoding ------------------------------------------------------------------------------------
@@ -134,4 +134,4 @@ constexpr Function kYamlFunctions[] = {{"yamldecode", 1, 1, yaml_decode}, {"yaml
 
 std::span<const Function> yaml_functions() { return kYamlFunctions; }
 
-}  // namespace core::jobspec
+}  // namespace core::hcl

@@ -6,9 +6,9 @@
 namespace core::tmpl {
 
 Result<Value> borrowed(std::string_view function, std::initializer_list<std::string> texts) {
-  std::vector<jobspec::Value> args;
+  std::vector<hcl::Value> args;
   for (const auto& text : texts) args.emplace_back(text);
-  TRY(const auto result, jobspec::find_function(function)->call(args, {}));
+  TRY(const auto result, hcl::find_function(function)->call(args, {}));
   return Value(*result.text());
 }
 

@@ -281,9 +281,9 @@ Result<Value> values_of(Args args, Context&) {
 Result<Value> pretty(Args args, Context&) { return Value(to_json(args[0], {.indent = "  "})); }
 
 constexpr Function kSprigFunctions[] = {
-    {"sprig_lower", "s", changed<jobspec::to_lower>},
-    {"sprig_upper", "s", changed<jobspec::to_upper>},
-    {"sprig_title", "s", changed<jobspec::to_title>},
+    {"sprig_lower", "s", changed<hcl::to_lower>},
+    {"sprig_upper", "s", changed<hcl::to_upper>},
+    {"sprig_title", "s", changed<hcl::to_title>},
     {"sprig_b64enc", "s", changed<to_base64>},
     {"sprig_b64dec", "s", base64_text},
     {"sprig_sha1sum", "s", hex_of_sha1},

@@ -156,9 +156,9 @@ Result<Value> hmac_sha256_hex(Args args, Context&) {
 }
 
 constexpr Function kTextFunctions[] = {
-    {"toLower", "s", cased<jobspec::to_lower>},
-    {"toUpper", "s", cased<jobspec::to_upper>},
-    {"toTitle", "s", cased<jobspec::to_title>},
+    {"toLower", "s", cased<hcl::to_lower>},
+    {"toUpper", "s", cased<hcl::to_upper>},
+    {"toTitle", "s", cased<hcl::to_title>},
     {"trimSpace", "s", trim_space},
     {"trim", "ss", cut<cut_both>},
     {"trimLeft", "ss", cut<cut_left>},

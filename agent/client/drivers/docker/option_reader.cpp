@@ -163,8 +163,7 @@ core::Status OptionReader::finish() {
   for (std::size_t i = 0; i < block_.size(); ++i) {
     const auto name = block_.name(i);
     if (std::find(known_.begin(), known_.end(), name) != known_.end()) continue;
-    const auto near =
-        core::jobspec::closest(name, std::vector<std::string_view>(known_.begin(), known_.end()));
+    const auto near = core::hcl::closest(name, std::vector<std::string_view>(known_.begin(), known_.end()));
     return core::invalid("unknown option " + at(name) +
                          (near.empty() ? "" : "; did you mean " + core::quoted(near) + "?"));
   }

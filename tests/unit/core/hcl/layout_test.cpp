@@ -3,7 +3,7 @@
 
 #include "core/hcl/layout.h"
 
-using core::jobspec::laid_out;
+using core::hcl::laid_out;
 
 namespace {
 
