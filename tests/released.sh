@@ -12,7 +12,7 @@ if ! "$kept" version >/dev/null 2>&1; then
   source=$(mktemp -d)
   trap 'rm -rf "$source"' EXIT
   git archive "$commit" | tar -x -C "$source"
-  env -u MAKEFLAGS -u MAKELEVEL make -C "$source" SAN= DEBUG= TOGETHER=96 build/nomad >/dev/null
+  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT make -C "$source" SAN= DEBUG= TOGETHER=96 build/nomad >/dev/null
   mkdir -p "$(dirname "$kept")"
   cp "$source/build/nomad" "$kept.$$"
   mv "$kept.$$" "$kept"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// The standard headers that nearly every file needs, compiled once and put before each of them by the
-// Makefile: a third of the build's time. Never included by name, and absent under SAN=..., where a file
-// that forgot an include of its own fails.
+// The standard headers that nearly every file needs, compiled once (.make/flags.mk): a third of the build's
+// time. Never included by name; `make standalone` finds files that lack an include of their own.
+
+#include <fmt/core.h>
 
 #include <algorithm>
 #include <array>

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: MPL-2.0
 # Puts each bug of tests/mutants into a copy of the files it touches, links a simulator with them and runs
 # seeds until one fails. Prints a table row for each bug, then "N passed, N failed"; a bug that no seed finds
-# and a patch that does not apply are failures. Called by `make mutants`, which sets CXX, CXXFLAGS, LDFLAGS,
+# and a patch that does not apply are failures. Called by `make mutants`, which sets COMPILE, LINK,
 # LIBS, OBJECTS (all that the simulator is linked of) and OUT (where to build).
 seeds=${SEEDS:-2000}
 jobs=${JOBS:-$(nproc)}
 passed=0
 failed=0
 
-# No patched file is in a group (see the Makefile). The new objects stand before the archives, which then need not
+# No patched file is in a group (.make/objects.mk). The new objects stand before the archives, which then need not
 # give theirs.
 build() {
   files=$(sed -n 's,^+++ b/,,p' "$patch")
@@ -18,9 +18,9 @@ build() {
   objects=$OBJECTS
   for file in $files; do
     objects="$dir/${file%.cpp}.o $(echo " $objects " | sed "s, $OUT/${file%.cpp}.o , ,")"
-    $CXX $CXXFLAGS -Wno-error -c "$dir/$file" -o "$dir/${file%.cpp}.o" || return 1
+    $COMPILE -Wno-error -c "$dir/$file" -o "$dir/${file%.cpp}.o" || return 1
   done
-  $CXX $LDFLAGS $objects $LIBS -o "$dir/sim"
+  $LINK $objects $LIBS -o "$dir/sim"
 }
 
 # What the first failing seed said, as table cells "seed | words".
@@ -33,9 +33,9 @@ verdict() {
 
 echo "| bug | servers | seed | what spoke |"
 echo "|---|---|---|---|"
-for patch in tests/mutants/*.patch; do
+for patch in tests/mutants/*/*.patch; do
   name=$(basename "$patch" .patch)
-  case $name in *"$MUTANT"*) ;; *) continue ;; esac
+  case $patch in *"$MUTANT"*) ;; *) continue ;; esac
   dir=$OUT/mutants/$name
   rm -rf "$dir"
   mkdir -p "$dir"

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: MPL-2.0
+# The variants of the build, and the flags for each object.
+#
+#   release    gcc, optimized and hardened, warnings are errors
+#   debug      clang -O0 -g, in small groups of files: the edit loop
+#   sanitized  clang with the sanitizers that SAN names
+
+comma := ,
+SAN ?=
+EDIT_GOALS := $(filter debug unit integration,$(MAKECMDGOALS))
+VARIANT ?= $(if $(EDIT_GOALS),debug,release)
+ifneq ($(SAN),)
+override VARIANT := sanitized
+endif
+OUT := build/$(if $(SAN),$(subst $(comma),-,$(SAN)),$(VARIANT))
+Q := $(if $(V),,@)
+FLAG_FILES := .make/flags.mk compile_flags.txt
+
+CCACHE := $(if $(shell command -v ccache),ccache)
+export CCACHE_SLOPPINESS := pch_defines,time_macros
+export CCACHE_SLOPPINESS += ,include_file_mtime,include_file_ctime
+export CCACHE_PCH_EXTSUM := true
+# Checkouts share their results: all paths are relative.
+export CCACHE_NOHASHDIR := true
+
+# $(call below,folders,object) is empty unless the object is in one of them.
+below = $(filter $(addsuffix /%,$(1)),$(2))
+
+# These use libraries that throw. The rest of the product is compiled without
+# exceptions, in a fifth less time.
+CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log/sink.cpp
+catches = $(filter tests/% $(CATCHING:.cpp=.o),$(1))
+
+# An object's profile selects its flags (FLAGS_<profile>) and the headers that
+# are precompiled for it (PCH_<profile>).
+PCH_BASE := core/base/precompiled.h
+PCH_MODEL := $(PCH_BASE) core/model/precompiled.h
+
+ifeq ($(VARIANT),release)
+COMPILER := g++
+CC := $(CCACHE) gcc
+DEPS := build/.deps
+# Templates are instantiated once for each group, so large groups are cheapest.
+GROUPS := -v depth=2 -v most=96 -v most_tests=32
+# What dpkg-buildflags gives Debian's packages with hardening=+all.
+HARDEN := -fstack-protector-strong -fstack-clash-protection \
+  -D_FORTIFY_SOURCE=2 -Wformat -Werror=format-security
+# No garbage collection in the compiler's first 500 MB saves a tenth of its time.
+OPT := -O2 -fno-plt $(HARDEN) --param=ggc-min-heapsize=500000 $(DEBUG)
+# gcc 12 at -O2 sees overlaps in std::string and unset std::optional members
+# that are not there (GCC bugs 105329, 105593).
+WARN := -Wall -Wextra -Werror -Wnon-virtual-dtor -Wshadow=compatible-local \
+  -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread \
+  -Wno-restrict -Wno-maybe-uninitialized -Wno-subobject-linkage
+# gold folds identical functions, as many instances of templates are.
+LINK := -fuse-ld=gold -Wl,--icf=safe
+
+# Code that waits for people, files or other processes is compiled for size.
+FOR_SIZE := cli agent core/jobspec core/hcl core/client core/cron net/grpc \
+  net/relay
+FOR_SPEED := agent/server agent/dns
+# These tests run for long, so they are optimized as the product is.
+LONG_TESTS := tests/sim tests/support tests/bench
+profile = $(strip \
+  $(if $(call catches,$(1)), \
+    $(if $(call below,tests,$(1)), \
+      $(if $(call below,$(LONG_TESTS),$(1)),catching,test),catching), \
+    $(if $(call below,$(FOR_SIZE),$(1)), \
+      $(if $(call below,$(FOR_SPEED),$(1)),fast,small),fast)))
+FLAGS_fast := -fno-exceptions
+# These passes take a quarter of the compiler's time and save 4 % of the size.
+FLAGS_small := -fno-exceptions -Os $(addprefix -fno-,code-hoisting \
+  devirtualize expensive-optimizations gcse ipa-bit-cp ipa-cp ipa-icf \
+  ipa-modref ipa-sra ipa-vrp partial-inlining schedule-insns2 thread-jumps \
+  tree-pre tree-pta tree-vectorize tree-vrp)
+FLAGS_test := -O1
+PCH_fast := $(PCH_BASE)
+PCH_small := $(PCH_BASE)
+PCH_catching := $(PCH_BASE)
+PCH_test := $(PCH_BASE) catch2/catch.hpp
+PROFILES := fast small catching test
+
+else ifneq ($(filter debug sanitized,$(VARIANT)),)
+COMPILER := clang++
+CC := $(CCACHE) clang
+COMPILER_PACKAGES := clang lld $(if $(SAN),libclang-rt-dev)
+DEPS := build/.deps-$(VARIANT)
+LINK := -fuse-ld=lld
+# Without a time stamp ccache can compare precompiled headers.
+PCH_OPTIONS := -fpch-instantiate-templates -Xclang -fno-pch-timestamp
+
+ifeq ($(VARIANT),debug)
+GROUPS := -v depth=9 -v most=16 -v most_tests=8
+# Split debug information is not copied by the linker.
+OPT := -O0 -g -gsplit-dwarf
+WARN := -Wall -Wextra
+# An edit of the model does not compile these again.
+WITHOUT_MODEL := net core/base core/cron core/filter core/gossip core/hcl \
+  core/metrics core/raft core/template store/log store/snapshot
+profile = $(strip \
+  $(if $(call catches,$(1)), \
+    $(if $(filter %_test.o,$(1))$(findstring /tests-,$(1)),test,catching), \
+    $(if $(call below,$(WITHOUT_MODEL),$(1)),base,model)))
+FLAGS_base := -fno-exceptions
+FLAGS_model := -fno-exceptions
+PCH_base := $(PCH_BASE)
+PCH_model := $(PCH_MODEL)
+PCH_catching := $(PCH_MODEL)
+PCH_test := $(PCH_MODEL) catch2/catch.hpp
+PROFILES := base model catching test
+
+else
+GROUPS := -v depth=2 -v most=96 -v most_tests=32
+SANITIZE := -fsanitize=$(SAN) -fno-sanitize-recover=all \
+  -fno-omit-frame-pointer -fsanitize-ignorelist=tests/sanitizers.ignore
+OPT := -O0 -g1 $(SANITIZE) -DSANITIZED
+WARN := -w
+LINK += $(SANITIZE)
+# tests/fuzz finds new inputs by these counters.
+COVERAGE := -fsanitize-coverage=inline-8bit-counters,pc-table,trace-cmp
+# Tests run these millions of times.
+HOT := core store tests/support tests/unit/core/gossip tests/unit/core/raft
+profile = $(if $(call catches,$(1)),catching,product)
+extra_flags = $(if $(call below,$(HOT),$(1)),-O1) \
+  $(if $(call below,core store net agent,$(1)),$(COVERAGE))
+FLAGS_product := -fno-exceptions
+endif
+
+else
+$(error VARIANT is release or debug, not $(VARIANT))
+endif
+
+CXX := $(CCACHE) $(COMPILER)
+SECTIONS := -ffunction-sections -fdata-sections
+# clangd and clang-tidy read compile_flags.txt too.
+CXXFLAGS := $(strip $(file <compile_flags.txt)) $(OPT) $(WARN) $(SECTIONS)
+CFLAGS := $(OPT) $(COVERAGE) -w -I/usr/share/include/llhttp $(SECTIONS)
+LDFLAGS := $(LINK) -Wl,--gc-sections -Wl,--as-needed -Wl,-z,relro,-z,now
+# -lresolv: tests read DNS answers with it.
+CORE_LIBS := -lsodium -lresolv -lre2 -lyaml -lcrypt -ldate-tz -lfmt
+LIBS := -luv -lssl -lcrypto -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 \
+  -lspdlog $(CORE_LIBS) -lpthread

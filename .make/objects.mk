@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: MPL-2.0
+# How sources become objects. Neighbouring files are compiled as one group,
+# because most of a file's time goes into templates that its neighbours need
+# too. So names in their unnamed namespaces must differ, except in tests.
+
+PARTS := core store net agent cli
+# A mutant replaces the object of the file that it changes.
+ifneq ($(filter mutants,$(MAKECMDGOALS)),)
+MUTATED := $(shell sed -n 's,^+++ b/,,p' tests/mutants/*/*.patch)
+endif
+# One word for each object, "object:source:source:...".
+OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' \
+  ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | \
+  awk $(GROUPS) -v apart='$(CATCHING)' -v mutated='$(MUTATED)' \
+    -v out=$(OUT) -f .make/groups.awk)
+object_of = $(firstword $(subst :, ,$(1)))
+sources_of = $(wordlist 2,999,$(subst :, ,$(1)))
+# $(call objects,folders): all objects of them, and of folders below.
+objects = $(foreach entry,$(call below,$(1),$(OBJECTS)), \
+  $(OUT)/$(call object_of,$(entry)))
+
+# Each step prints its number, "[31/138]". A dry run counts them.
+TOTAL = $(eval TOTAL := $(shell $(MAKE) -n $(MAKEOVERRIDES) TOTAL=0 \
+  $(MAKECMDGOALS) 2>/dev/null | grep -c '^echo "  '))$(TOTAL)
+STEPS :=
+step = $(if $(filter 0,$(TOTAL)),,$(eval STEPS += x)[$(words $(STEPS))/$(TOTAL)] )
+
+# Precompiled headers, one for each profile. The digest beside it lets ccache
+# compare a few bytes instead of 60 MB.
+pch = $(if $(PCH_$(1)),$(OUT)/pch/$(1).h.gch)
+$(PROFILES:%=$(OUT)/pch/%.h.gch): $(OUT)/pch/%.h.gch: $(FLAG_FILES) | $(DEPS)
+	@mkdir -p $(@D)
+	@printf '#include "%s"\n' $(PCH_$*) >$(@:.gch=)
+	$(Q)$(COMPILER) $(CXXFLAGS) $(FLAGS_$*) $(PCH_OPTIONS) -MMD -MP -MF $@.d \
+	  -x c++-header $(@:.gch=) -o $@
+	@{ $(COMPILER) $(CXXFLAGS) $(FLAGS_$*) -E $(@:.gch=); \
+	  echo $(CXXFLAGS) $(FLAGS_$*); } | sha256sum >$@.sum
+
+# $(call compiler,object): the command that compiles it, without its files.
+compiler = $(CXX) $(CXXFLAGS) $(FLAGS_$(call profile,$(1))) \
+  $(call extra_flags,$(1)) \
+  $(patsubst %.gch,-include %,$(call pch,$(call profile,$(1))))
+# Changed flags reach an object through its precompiled header.
+prerequisites = $(or $(call pch,$(call profile,$(1))),$(FLAG_FILES))
+
+# $(call group,object,sources)
+define group
+$(OUT)/$(1): $(2) $(OUT)/$(1:.o=.files) $(call prerequisites,$(1)) | $(DEPS)
+	@echo "  $$(step)$(VARIANT) $(dir $(1)): $(words $(2)) files"
+	@.make/group_source.sh $(2) >$$(@:.o=.cpp)
+	$(Q)$(call compiler,$(1)) -MMD -MP -c $$(@:.o=.cpp) -o $$@
+endef
+$(foreach entry,$(OBJECTS),$(if $(findstring -,$(entry)), \
+  $(eval $(call group,$(call object_of,$(entry)),$(call sources_of,$(entry))))))
+
+# One file by itself.
+.SECONDEXPANSION:
+$(OUT)/%.o: %.cpp $$(call prerequisites,$$*.o) | $(DEPS)
+	@mkdir -p $(@D)
+	@echo "  $(step)$(VARIANT) $<"
+	$(Q)$(call compiler,$*.o) -MMD -MP -c $< -o $@
+
+.PRECIOUS: $(OUT)/%.o
+-include $(shell find $(OUT) -name '*.d' 2>/dev/null)

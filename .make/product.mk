@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: MPL-2.0
+# The program, its libraries and its packages.
+
+all: build/nomad
+debug: build/debug/nomad
+
+# The stripped program is of the release variant, whatever this make builds.
+ifeq ($(VARIANT),release)
+build/nomad: $(OUT)/nomad
+	@strip -o $@.new $< && mv -f $@.new $@
+else
+build/nomad: FORCE
+	@$(MAKE) --no-print-directory SAN= VARIANT=release $@
+endif
+
+# $(call libs,parts): one thin archive for each.
+libs = $(patsubst %,$(OUT)/lib%.a,$(1))
+$(call libs,$(PARTS)): $(OUT)/lib%.a: $$(call objects,$$*)
+	@rm -f $@
+	@ar qcsT $@ $^
+
+# Of a template's copies the linker keeps the first, so those compiled for
+# speed come before those compiled for size.
+FIRST := $(filter-out $(call objects,$(FOR_SIZE)),$(call objects,$(PARTS))) \
+  $(call objects,$(FOR_SPEED))
+$(OUT)/nomad: $(FIRST) $(OUT)/cli/main.o $(call libs,cli agent net store core)
+	$(Q)$(CXX) $(LDFLAGS) $^ $(LIBS) -o $@
+
+# The commit that `nomad version` prints. Rewritten only when it has changed.
+COMMIT = $(shell git describe --always --dirty --exclude '*' --abbrev=10 \
+  2>/dev/null)
+$(OUT)/libcli.a: $(OUT)/cli/commit.o
+$(OUT)/cli/commit.cpp: FORCE
+	@mkdir -p $(@D)
+	@echo 'namespace cli { extern const char kCommit[] = "$(COMMIT)"; }' >$@.new
+	@cmp -s $@.new $@ && rm $@.new || mv $@.new $@
+$(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp | $(DEPS)
+	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
+
+# The web pages: bundled with Mithril, compressed, and linked as data.
+UI := $(OUT)/agent/ui
+$(OUT)/libagent.a: $(UI)/files.o
+$(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
+	@mkdir -p $(@D)
+	@echo "  $(step)$(VARIANT) agent/ui"
+	$(Q)NODE_PATH=/usr/lib/nodejs:/usr/share/nodejs esbuild \
+	  agent/ui/app.js agent/ui/app.css --bundle --minify --target=es2020 \
+	  --log-level=warning --outdir=$(UI)
+	@cp agent/ui/index.html agent/ui/icon.svg $(UI)
+	@for file in index.html app.js app.css icon.svg; do \
+	  gzip -9nc $(UI)/$$file >$(UI)/$$file.gz || exit; \
+	done
+	$(Q)gcc -c agent/ui/files.S -Wa,-I$(UI) -o $@
+
+# Debian ships llhttp as source. Its files are no prerequisites: on a new
+# machine they exist only once the packages are installed.
+LLHTTP := $(patsubst %,$(OUT)/llhttp/%.o,api http llhttp)
+$(OUT)/libnet.a: $(LLHTTP)
+$(LLHTTP): $(OUT)/llhttp/%.o: | $(DEPS)
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(CFLAGS) -c /usr/share/llhttp/$*.c -o $@
+
+dev: build/nomad
+	build/nomad agent -dev
+demo: build/nomad
+	@tests/demo.sh build/nomad
+install: build/nomad
+	@DESTDIR='$(DESTDIR)' $(if $(PREFIX),PREFIX='$(PREFIX)') \
+	  $(if $(SYSCONFDIR),SYSCONFDIR='$(SYSCONFDIR)') \
+	  agent/package/install.sh build/nomad
+deb: build/nomad
+	@VERSION='$(VERSION)' agent/package/deb.sh build/nomad build
+
+.PHONY: all debug dev demo install deb

@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: MPL-2.0
+# The test programs, and the targets that run them.
+
+link = $(Q)$(CXX) $(LDFLAGS) $^ $(1) -o $@
+SUPPORT := $(call objects,tests/support)
+export NAME
+
+# Catch2's main is the same in all variants: sanitized it would take minutes.
+CATCH := build/catch/main.o
+$(CATCH): tests/main.cpp | $(DEPS)
+	@mkdir -p $(@D)
+	$(Q)$(CCACHE) g++ -std=c++20 -O0 -I. -c $< -o $@
+
+# ---- unit tests ----
+# Each part links only what it may use, so the linker too proves `core` pure.
+
+UNIT_PARTS := $(PARTS) support
+USES_core := core
+USES_support := core
+USES_store := store core
+USES_net := net core
+USES_agent := agent net store core
+USES_cli := cli agent net store core
+
+# $(call unit_program,folder below tests/unit,its part)
+unit_name = $(OUT)/test-$(subst /,-,$(1))
+define unit_program
+$(call unit_name,$(1)): $(CATCH) $(call objects,tests/unit/$(1)) $(SUPPORT) \
+  $(call libs,$(USES_$(2)))
+	$$(call link,$(if $(filter core support,$(2)),$(CORE_LIBS),$(LIBS)))
+endef
+$(foreach folder,$(sort $(UNIT_PARTS) $(ONLY)),$(eval \
+  $(call unit_program,$(folder),$(firstword $(subst /, ,$(folder))))))
+UNIT_TESTS := $(foreach part,$(UNIT_PARTS),$(call unit_name,$(part)))
+
+unit: $(if $(ONLY),$(call unit_name,$(ONLY)),$(UNIT_TESTS))
+	@tests/run.sh $^
+
+$(OUT)/transcripts: $(call objects,tests/transcripts) $(SUPPORT) \
+  $(call libs,core)
+	$(call link,$(LIBS))
+
+# ---- simulators ----
+
+# The simulator recovers and repairs a server with the agent's own code.
+SIM_AGENT := $(patsubst %,$(OUT)/agent/server/%.o,repair/recovery \
+  repair/repair cluster/departed cluster/server_tags)
+SIM_OBJECTS := $(SIM_AGENT) $(call objects,tests/sim) $(SUPPORT) \
+  $(call libs,net store core)
+# Its objects and pages come and go all the time: faster with mimalloc.
+MIMALLOC := $(if $(SAN),,$(wildcard /usr/lib/*/libmimalloc.so.2))
+$(OUT)/sim: $(SIM_OBJECTS)
+	$(call link,$(MIMALLOC) $(LIBS))
+
+# SERVERS=3: so many, instead of as many as each seed draws.
+SERVERS ?= 0
+SIM_SEEDS ?= 200
+SIM_FROM ?= 1
+SEED_FLAGS := $(if $(SEED),--seed $(SEED),--seeds $(SIM_SEEDS) --from $(SIM_FROM))
+sim: $(OUT)/sim
+	$< --servers $(SERVERS) $(SEED_FLAGS)
+sim-gossip: $(OUT)/sim
+	$< --gossip --servers $(SERVERS) $(SEED_FLAGS)
+sim-client: $(OUT)/sim
+	$< --client $(SEED_FLAGS)
+mutants: $(OUT)/sim
+	@COMPILE='$(call compiler,core/raft/raft.o)' LINK='$(CXX) $(LDFLAGS)' \
+	  OBJECTS='$(SIM_OBJECTS)' LIBS='$(MIMALLOC) $(LIBS)' OUT='$(OUT)' \
+	  MUTANT='$(MUTANT)' tests/mutants/run.sh
+
+# ---- tests of the real program ----
+
+HARNESS := tests/integration/harness tests/integration/stand_ins
+INTEGRATION := $(OUT)/integration$(if $(ONLY),-$(subst /,-,$(ONLY)))
+$(INTEGRATION): $(CATCH) \
+  $(call objects,$(HARNESS) tests/integration$(if $(ONLY),/$(ONLY))) \
+  $(SUPPORT) $(call libs,net core)
+	$(call link,$(LIBS))
+
+# The last release, from which the tests upgrade.
+RELEASED := build/nomad-560dd308
+$(RELEASED): | $(DEPS)
+	@tests/released.sh $(@:build/nomad-%=%) $@
+
+PROGRAM := $(if $(filter release,$(VARIANT)),build/nomad,$(OUT)/nomad)
+WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
+  NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)'
+integration: $(INTEGRATION) $(PROGRAM) | $(RELEASED)
+	@$(WITH_PROGRAM) tests/run.sh $<
+
+TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(OUT)/sim $(INTEGRATION)
+test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
+test: test-programs | $(RELEASED)
+	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
+	  tests/surface/commands.py tests/install.sh tests/web/pages.sh
+
+guest-test: build/nomad
+	@tests/guest/run.sh build/nomad
+
+# ---- fuzzing ----
+
+# Seconds for each parser. Fuzzing needs the counters of sanitized code.
+FUZZ_SECONDS ?= 600
+$(OUT)/fuzz: $(call objects,tests/fuzz) $(SUPPORT) \
+  $(call libs,agent net store core)
+	$(call link,-fsanitize=fuzzer $(LIBS))
+ifneq ($(SAN),)
+fuzz: $(OUT)/fuzz
+	@tests/fuzz/run.sh $< $(FUZZ_SECONDS) $(FUZZ)
+else
+fuzz:
+	@$(MAKE) --no-print-directory SAN=address,undefined fuzz
+endif
+
+# ---- benchmarks ----
+
+LOAD := $(call objects,tests/bench/load)
+$(OUT)/bench: $(filter-out $(LOAD),$(call objects,tests/bench)) $(SUPPORT) \
+  $(call libs,agent net store core)
+	$(call link,$(LIBS))
+# The load generator drives real agents with the harness of the integration tests.
+$(OUT)/nomad-load: $(LOAD) $(patsubst %,$(OUT)/tests/integration/harness/%.o, \
+  cluster container_engine gossip jobs other_process servers sockets work) \
+  $(call libs,net core)
+	$(call link,$(LIBS))
+bench bench-save bench-compare: build/nomad
+	@$(MAKE) --no-print-directory SAN= VARIANT=release \
+	  build/release/nomad-load build/release/bench
+	@tests/bench/run.sh $@
+
+# ---- checks of the sources ----
+
+lint:
+	@tests/lint/all.sh
+standalone:
+	@tests/lint/standalone.sh
+check-all:
+	@tests/check_all.sh
+
+.PHONY: unit sim sim-gossip sim-client mutants integration test-programs test \
+  guest-test fuzz bench bench-save bench-compare lint standalone check-all
