@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # Runs each test program given, shows what it prints, and adds up their last lines into one:
 # "N passed, N failed". Lines "skipped: reason" and "failed: test" are shown again before it.
+# NAME: only the test cases that match. REQUIRE_PROGRAMS: a skip for a program that "is not installed" is a failure.
 passed=0
 failed=0
 out=$(mktemp)
@@ -10,7 +11,8 @@ trap 'rm -f "$out" "$notes"' EXIT
 for program in "$@"; do
   echo "== $(basename "$program")"
   case $program in
-  */integration) tests/integration/shards.sh "$program" >"$out" 2>&1 ;;
+  */integration | */integration-*) tests/integration/shards.sh "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
+  */test-*) "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
   *) "$program" >"$out" 2>&1 ;;
   esac
   code=$?
@@ -29,5 +31,8 @@ for program in "$@"; do
   failed=$((failed + bad))
 done
 sort -u "$notes"
+if [ -n "${REQUIRE_PROGRAMS:-}" ] && grep -a '^skipped: .* is not installed' "$notes" | sort -u | sed 's/^/failed: /' | grep .; then
+  failed=$((failed + 1))
+fi
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]

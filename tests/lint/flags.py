@@ -46,7 +46,8 @@ def function_of(command, words):
     return None
 
 
-files = {path: tokens(path) for path in glob.glob('cli/*.cpp') + glob.glob('cli/*.h')}
+files = {path: tokens(path) for path in glob.glob('cli/**/*.cpp', recursive=True) + glob.glob('cli/**/*.h', recursive=True)}
+of_commands = {path for path in files if path.endswith('.cpp') and path[:-4] + '.h' not in files}
 defined = {}
 for path, words in files.items():
     for name, body in definitions(words):
@@ -61,7 +62,7 @@ def reached(path, words):
         for name in set(words) & defined.keys():
             if (path, name) not in seen:
                 seen.add((path, name))
-                todo += [one for one in defined[name] if one[0] == path or not one[0].startswith('cli/cmd_')]
+                todo += [one for one in defined[name] if one[0] == path or one[0] not in of_commands]
     return found
 
 

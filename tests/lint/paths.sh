@@ -6,13 +6,13 @@ bad=0
 client="agent/client agent/http/node/client_fs.cpp agent/http/node/client_snapshot.cpp agent/http/streaming/file_source.cpp agent/http/streaming/file_stream.cpp"
 
 # These use only paths of the system (/proc, /sys, /etc, /dev), of the operator, or below the client's state_dir.
-trusted='fingerprint[a-z_]*|host_use|process_use|mounts_below|orphans|strays|home_cluster'
-trusted="$trusted|executor/(posix|cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
-trusted="$trusted|drivers/supervised|drivers/docker/(logins|use|health|container_session)|services/proxy_tokens"
+trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|posix'
+trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
+trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/proxy_tokens"
 
 # Single calls in files that also handle the paths of tasks, each as FILE:TEXT.
-allowed='alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(directory|::statvfs\(path)'     # alloc_dir and its entries
-allowed="$allowed|host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.*(\"/proc/|\"/dev/null\"|chdir\(\"/\"\)|read_file\(path\))"
+allowed='alloc_dir/alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(directory|::statvfs\(path)'     # alloc_dir and its entries
+allowed="$allowed|alloc_dir/host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.*(\"/proc/|\"/dev/null\"|chdir\(\"/\"\)|read_file\(path\))"
 allowed="$allowed|executor/isolation.cpp:.*(::open\(file|::mount\(nullptr, \"/\"|umount2\(\"\.\"|chdir\(\"/\"\))"
 allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(candidate|::chdir\(directory)" # only looks, or as the task's user
 allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:|artifacts/process.cpp:.*isolated_root"

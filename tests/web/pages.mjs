@@ -23,7 +23,7 @@ const tests = {
 
 const chromium = process.env.CHROMIUM || onPath('chromium');
 if (!chromium) {
-  console.log('skipped: there is no chromium, so nobody looks at the web pages\n0 passed, 0 failed');
+  console.log('skipped: chromium is not installed, so nobody looks at the web pages\n0 passed, 0 failed');
   process.exit(0);
 }
 const program = process.env.NOMAD_BIN || 'build/nomad';

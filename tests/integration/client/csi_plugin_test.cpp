@@ -22,7 +22,7 @@ std::string missing() {
   run({"tests/deps.sh", "python3-grpcio", "python3-protobuf"});
   return run({"/usr/bin/python3", "-c", "import grpc, google.protobuf"}).code == 0
              ? ""
-             : "there is no python3-grpcio";
+             : "python3-grpcio is not installed";
 }
 
 std::string read(const std::string& path) {

@@ -29,7 +29,7 @@ std::string hindrance() {
                   "DPkg::Lock::Timeout=300 "
                   "install -y --no-install-recommends docker.io iptables docker-registry apache2-utils "
                   ">/dev/null 2>&1") != 0)
-    return "docker.io cannot be installed";
+    return "docker.io is not installed, and installing it failed";
   return "";
 }
 

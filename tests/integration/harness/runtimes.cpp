@@ -21,7 +21,7 @@ std::string without(const std::string& probe, const std::string& packages) {
       "apt-get update -qq >/dev/null 2>&1; DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 "
       "install -y --no-install-recommends " +
       packages + " >/dev/null 2>&1";
-  return std::system(install.c_str()) == 0 ? "" : packages + " cannot be installed";
+  return std::system(install.c_str()) == 0 ? "" : packages + " is not installed, and installing it failed";
 }
 
 std::string bootable(std::string sector) {
