@@ -10,8 +10,8 @@
 
 #include "core/acl/identity.h"
 #include "core/server/cluster/peer_api.h"
+#include "core/server/commands/command.h"
 #include "core/server/queries/query.h"
-#include "core/server/types.h"
 #include "net/uv/done.h"
 #include "store/env.h"
 
@@ -29,11 +29,7 @@ struct SavedState {
 // Gives its next bytes at each call, and none at its end.
 using ByteSource = std::function<void(net::uv::Done<core::Bytes>)>;
 
-// A part of a server's log. Its indexes are those of the API (core/model/settings/epochs.h).
-struct LogPage {
-  std::vector<core::raft::Entry> entries;  // committed entries from the requested index on
-  core::Index committed;                   // the last committed entry
-};
+struct LogPage;  // agent/gateway_log.h
 
 class Gateway {
  public:

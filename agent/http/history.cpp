@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/gateway_history.h"
+#include "agent/gateway_log.h"
 #include "core/base/text/integer.h"
 
 namespace agent::http {

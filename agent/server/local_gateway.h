@@ -5,6 +5,7 @@
 #include <string>
 
 #include "agent/gateway.h"
+#include "agent/gateway_log.h"
 #include "agent/server/archives.h"
 #include "agent/server/cluster/membership.h"
 #include "agent/server/forwarder.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/leader/gc.h"
-#include "core/server/types.h"
+#include "core/server/worker_io.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 #include "net/uv/worker.h"

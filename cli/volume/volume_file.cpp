@@ -47,7 +47,7 @@ void read_host_volume(BodyReader& in, core::model::MadeVolume& out) {
   read_capacity(in, "capacity_min", out.capacity_min);
   read_capacity(in, "capacity_max", out.capacity_max);
   read_capabilities(in, out.capabilities);
-  core::hcl::read_constraints(in, out.constraints);
+  core::jobspec::read_constraints(in, out.constraints);
   in.map("parameters", out.parameters);
 }
 

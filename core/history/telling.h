@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/history/wording.h"
-#include "core/server/types.h"
+#include "core/server/applied.h"
 
 namespace core::history {
 

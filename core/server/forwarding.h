@@ -20,7 +20,7 @@
 #include <variant>
 
 #include "core/base/request_ids.h"
-#include "core/server/types.h"
+#include "core/server/commands/command.h"
 
 namespace core::server {
 

@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "core/base/containers/deadlines.h"
-#include "core/server/types.h"
+#include "core/server/commands/command.h"
+#include "core/server/watch_key.h"
 
 namespace core::server {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "core/model/job/usual_update.h"
 #include "core/model/log/needed_level.h"
-#include "core/sched/reconcile/deploying.h"
 
 namespace core::server {
 namespace {
@@ -14,7 +14,7 @@ bool begins_deployment(const model::Event& event) {
   const auto* registered = event.get_if<model::JobRegistered>();
   return registered != nullptr &&
          std::any_of(registered->job.groups.begin(), registered->job.groups.end(),
-                     [&](const auto& group) { return sched::update_of(registered->job, group).has_value(); });
+                     [&](const auto& group) { return model::update_of(registered->job, group).has_value(); });
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 
 #include "core/leader/gc.h"
 #include "core/sched/scheduler.h"
-#include "core/server/types.h"
+#include "core/server/worker_io.h"
 
 namespace core::server {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "core/server/types.h"
+#include "core/server/applied.h"
 #include "store/history/entries.h"
 #include "store/state/state_machine.h"
 

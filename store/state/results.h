@@ -6,7 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "core/server/types.h"
+#include "core/server/applied.h"
+#include "core/server/commands/command.h"
 #include "store/state/state_machine.h"
 
 namespace store::state {

@@ -36,6 +36,7 @@ void job_file(ByteView in) {
 }
 std::vector<core::Bytes> job_files() {
   auto out = literals_of("core/jobspec");
+  for (auto& text : literals_of("core/hcl")) out.push_back(std::move(text));
   for (const auto* name :
        {"tests/demo/web.nomad", "tests/demo/primes.nomad", "tests/guest/jobs/isolated.nomad"})
     out.push_back(read_file(name));

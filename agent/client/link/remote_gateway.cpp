@@ -5,6 +5,7 @@
 #include <utility>
 #include "net/rpc/answer.h"
 
+#include "agent/gateway_log.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/log/payload.h"

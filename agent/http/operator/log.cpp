@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/gateway_log.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "agent/offline/entry_line.h"

@@ -8,8 +8,8 @@
 #include <variant>
 
 #include "core/metrics/registry.h"
+#include "core/server/commands/command.h"
 #include "core/server/queries/query.h"
-#include "core/server/types.h"
 
 namespace agent::server {
 

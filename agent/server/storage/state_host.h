@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
+#include "core/server/applied.h"
 #include "core/server/storing.h"
-#include "core/server/types.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "core/model/job/usual_update.h"
 #include "core/model/log/needed_level.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/sched/reconcile/deploying.h"
 
 namespace core::sched {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 // without one.
 bool needs_health_reports(const model::StateView& view, const model::Job& job,
                           const model::TaskGroup& group) {
-  if (!update_of(job, group)) return false;
+  if (!model::update_of(job, group)) return false;
   const auto allocs = view.allocs_of(model::key(job));
   return std::none_of(allocs.begin(), allocs.end(), [&](const model::AllocPtr& alloc) {
     return alloc->job_version == job.version && alloc->deployment_id->empty();

@@ -7,12 +7,11 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
+#include "core/model/job/usual_update.h"
 #include "core/sched/reconcile/changes.h"
 
 namespace core::sched {
 namespace {
-
-constexpr Duration kMinHealthyTime = 10s, kHealthyDeadline = 5min, kProgressDeadline = 10min;
 
 // For system jobs `canary` is a percentage of the nodes that change.
 std::int64_t canary_nodes(const model::UpdateStrategy& update, std::size_t nodes) {
@@ -21,20 +20,6 @@ std::int64_t canary_nodes(const model::UpdateStrategy& update, std::size_t nodes
 }
 
 }  // namespace
-
-std::optional<model::UpdateStrategy> update_of(const model::Job& job, const model::TaskGroup& group) {
-  if (job.type != "service" && job.type != "system") return std::nullopt;
-  const auto& said = group.update ? *group.update : job.update;
-  if (said == model::UpdateStrategy{})
-    return model::UpdateStrategy{.stagger = 30s,
-                                 .max_parallel = 1,
-                                 .health_check = "checks",
-                                 .min_healthy_time = kMinHealthyTime,
-                                 .healthy_deadline = kHealthyDeadline,
-                                 .progress_deadline = kProgressDeadline};
-  if (said.max_parallel <= 0) return std::nullopt;
-  return said;
-}
 
 Deploying::Deploying(const model::Job* job, const model::JobKey& key, const model::StateView& view)
     : job_(job != nullptr && !job->stop ? job : nullptr) {
@@ -85,7 +70,7 @@ void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
                            known->healthy_allocs >= std::max(known->desired_total, known->desired_canaries));
   complete_ = complete_ && total == 0 && !work.waits && done;
 
-  const auto update = update_of(*job_, *work.group);
+  const auto update = model::update_of(*job_, *work.group);
   // Replacing lost allocations of the newest version is no update, and needs no deployment.
   if (!update || current_ || proven_ || total == 0 ||
       (work.known && work.update.empty() && work.replace.empty()))
@@ -109,7 +94,7 @@ void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
 }
 
 void Deploying::limit(GroupWork& work, const std::vector<model::AllocPtr>& allocs) {
-  const auto update = update_of(*job_, *work.group);
+  const auto update = model::update_of(*job_, *work.group);
   if (!update || proven_) return;
   if (job_->everywhere()) return limit_everywhere(work, *update);
   if (auto* made = made_group(work.group->name); made != nullptr && !work.replace.empty())

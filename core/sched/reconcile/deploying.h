@@ -17,10 +17,6 @@
 
 namespace core::sched {
 
-// The group's update block; without one, the default of Nomad 1.x: one at a time. Unset where updates need no
-// deployment: batch and sysbatch jobs, and max_parallel = 0, which replaces everything at once.
-std::optional<model::UpdateStrategy> update_of(const model::Job& job, const model::TaskGroup& group);
-
 // Used for one evaluation: begin() for each group, limit() for each once it is known what can be updated in
 // place, then finish() once all is placed.
 class Deploying {

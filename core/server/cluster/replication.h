@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/server/types.h"
+#include "core/server/commands/command.h"
 
 namespace core::server {
 

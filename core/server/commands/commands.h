@@ -10,7 +10,7 @@
 #include "core/base/uuid_order.h"
 #include "core/model/access/acl.h"
 #include "core/model/job/job_records.h"
-#include "core/server/types.h"
+#include "core/server/commands/command.h"
 
 namespace core::server {
 

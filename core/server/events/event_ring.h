@@ -10,9 +10,10 @@
 #include <optional>
 #include <vector>
 
+#include "core/server/applied.h"
+#include "core/server/commands/command.h"
 #include "core/server/events/events.h"
 #include "core/server/events/plugin_changes.h"
-#include "core/server/types.h"
 
 namespace core::server {
 

@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/server/types.h"
+#include "core/server/applied.h"
+#include "core/server/commands/command.h"
 
 namespace core::server {
 

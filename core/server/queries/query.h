@@ -13,7 +13,7 @@
 #include "core/model/access/workload.h"
 #include "core/model/shape.h"
 #include "core/server/queries/cancellation.h"
-#include "core/server/types.h"
+#include "core/server/watch_key.h"
 
 namespace core::server {
 

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "core/server/types.h"
+#include "core/server/commands/command.h"
 
 namespace core::server {
 

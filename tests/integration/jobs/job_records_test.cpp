@@ -79,7 +79,11 @@ TEST_CASE("a job's file, versions and actions are there for whoever did not writ
         "Tag \"first\" removed from job \"web\"\n");
   CHECK(agent.cli({"job", "tag", "unset", "-name", "first", "web"}).code == 1);
 
-  REQUIRE(await([&] { return client_status(agent, "web") == "running"; }));
+  const bool runs = await([&] { return client_status(agent, "web") == "running"; });
+  const auto* events =
+      "{{.ClientStatus}}{{range .TaskStates}}{{range .Events}}; {{.DisplayMessage}}{{end}}{{end}}";
+  INFO(agent.cli({"alloc", "status", "-t", events, newest_alloc(agent, "web")}).out);
+  REQUIRE(runs);
   const auto greeted = agent.cli({"action", "-job", "web", "greet"});
   CHECK(greeted.out == "hello world\n");
   CHECK(greeted.code == 3);

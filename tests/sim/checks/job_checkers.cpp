@@ -7,9 +7,9 @@
 
 #include "core/leader/launches.h"
 #include "core/model/alloc/chain.h"
+#include "core/model/job/usual_update.h"
 #include "core/model/settings/epochs.h"
 #include "core/sched/reconcile/changes.h"
-#include "core/sched/reconcile/deploying.h"
 #include "core/sched/reconcile/reschedule.h"
 
 namespace sim {
@@ -93,7 +93,7 @@ std::string check_pace(const core::model::Job& job, const core::model::StateView
       if (!before || *before->desired_description != core::model::desired::kUpdating ||
           std::min(alloc->create_index, before->alloc_modify_index) < deployment->create_index)
         continue;
-      if (++unhealthy > core::sched::update_of(*alloc->job, alloc->job->groups[0])->max_parallel)
+      if (++unhealthy > core::model::update_of(*alloc->job, alloc->job->groups[0])->max_parallel)
         return job.id.text + " has " + std::to_string(unhealthy) + " replacements that are not healthy";
     }
   }

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "agent/gateway_log.h"
 #include "core/base/fields.h"
 #include "tests/support/dns_text.h"
 #include "tests/support/test_loop.h"

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/gateway_log.h"
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
