@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "core/history/happening.h"
+#include "core/history/history_entry.h"
 #include "core/server/events/event_ring.h"
 #include "core/server/queries/query.h"
 #include "net/uv/done.h"
@@ -38,7 +38,7 @@ class History {
   // control.
   virtual void query(View view, core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) = 0;
   virtual void sql(View view, std::string sql, core::Duration allowed, Done done) = 0;
-  // The newest `count` happenings after `since`. The subject may also be the name of a node.
+  // The newest `count` history entries after `since`. The subject may also be the name of a node.
   virtual void changes(View view, core::history::Subject subject, std::optional<Moment> since,
                        std::size_t count, Done done) = 0;
   virtual void why(View view, core::history::Subject subject, Done done) = 0;

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/call.h"
-#include "core/history/happening.h"
+#include "core/history/history_entry.h"
 
 namespace cli {
 
@@ -22,7 +22,7 @@ struct HistoryReach {
 };
 
 struct HistoryPage {
-  std::vector<core::history::Happening> changes;
+  std::vector<core::history::HistoryEntry> changes;
   core::Index older, begins;
   bool truncated = false;
   template <class Visit>

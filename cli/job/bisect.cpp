@@ -11,14 +11,14 @@
 namespace cli {
 namespace {
 
-using core::history::Happening;
+using core::history::HistoryEntry;
 using core::history::Verdict;
 
 // As git bisect has it.
 constexpr int kCannotTell = 125, kBadMax = 127;
 
-core::Result<std::vector<Happening>> whole_history(const Call& call, const std::string& job) {
-  std::vector<Happening> out;
+core::Result<std::vector<HistoryEntry>> whole_history(const Call& call, const std::string& job) {
+  std::vector<HistoryEntry> out;
   for (Api::Parameters page;;) {
     TRY(const auto some,
         call.read<HistoryPage>(kHistoryFailing, "/v1/history/changes/" + path_id(job), page));
@@ -26,13 +26,13 @@ core::Result<std::vector<Happening>> whole_history(const Call& call, const std::
     if (some.older.value == 0) break;
     page = {{"at", to_string(some.older)}};
   }
-  std::erase_if(out, [&](const Happening& one) { return one.job != job; });
+  std::erase_if(out, [&](const HistoryEntry& one) { return one.job != job; });
   return out;
 }
 
 // A job that was purged and submitted again has had each number twice: the newest counts.
 core::Result<core::Index> bisect_end(const Call& call, const std::string& end,
-                                     const std::vector<Happening>& history) {
+                                     const std::vector<HistoryEntry>& history) {
   if (call.has(end + "-at")) {
     TRY(auto moment, api_moment(call.text(end + "-at"), call.context.now()));
     TRY(const auto reach,
@@ -43,7 +43,7 @@ core::Result<core::Index> bisect_end(const Call& call, const std::string& end,
   const auto version = core::parse_integer<std::uint64_t>(call.text(end));
   if (!version) return call.misused("-" + end + " needs the number of a version");
   const auto found = std::find_if(history.rbegin(), history.rend(),
-                                  [&](const Happening& one) { return one.version == version; });
+                                  [&](const HistoryEntry& one) { return one.version == version; });
   if (found == history.rend())
     return core::invalid("The history has no submission of version " + call.text(end));
   return found->index;

@@ -6,10 +6,10 @@
 namespace cli {
 namespace {
 
-using core::history::Happening;
+using core::history::HistoryEntry;
 using ObjectKind = core::history::Kind;
 
-std::string object_of(const Call& call, const Happening& one) {
+std::string object_of(const Call& call, const HistoryEntry& one) {
   const auto name = one.kind == ObjectKind::job ? one.id : one.name.empty() ? call.id(one.id) : one.name;
   return std::string(core::to_word(one.kind)) + " " + name;
 }
@@ -20,7 +20,7 @@ std::string asker_of(const Call& call, const core::model::Origin& by) {
   return "token " + call.id(by.accessor) + (by.address.empty() ? "" : " at " + by.address);
 }
 
-std::string cause_of(const Call& call, const Happening& one) {
+std::string cause_of(const Call& call, const HistoryEntry& one) {
   if (!one.by.empty()) return asker_of(call, one.by);
   if (one.event == "AllocsUpdatedByClient" && one.kind == ObjectKind::alloc)
     return "node " + call.id(one.node);
@@ -31,7 +31,7 @@ std::string cause_of(const Call& call, const Happening& one) {
   return one.event == "SnapshotRestored" ? "restored snapshot" : "";
 }
 
-std::string time_of(const Call& call, const Happening& one) {
+std::string time_of(const Call& call, const HistoryEntry& one) {
   return call.has("verbose") ? core::format_rfc3339(one.time.at) : local_time(one.time.at);
 }
 
@@ -41,7 +41,7 @@ core::Error nothing_known(const Call& call, const HistoryPage& page) {
   return {core::Errc::not_found, text + ". Name a job, a node, or at least 8 characters of an id."};
 }
 
-core::Result<int> show_happenings(Call& call) {
+core::Result<int> show_history_entries(Call& call) {
   Api::Parameters parameters;
   if (call.has("since")) {
     TRY(auto since, api_moment(call.text("since"), call.context.now()));
@@ -126,7 +126,7 @@ core::Result<int> run_at(Call& call) {
     arguments.insert(word + 1, flags.begin(), flags.end());
     return dispatch(call.context, arguments);
   }
-  return call.misused(core::quoted(name) + " is no command that can read an earlier state");
+  return call.misused(core::quoted(name) + " is not a command that can read an earlier state");
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ Commands history_commands() {
         "Lists the changes in order, each with who or what made it. The object is a job, the name of a "
         "node, or at "
         "least 8 characters of an id; it need not exist any more."},
-       show_happenings},
+       show_history_entries},
       {{"why",
         "Explains the state of an allocation or a job",
         {"object"},

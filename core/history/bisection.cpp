@@ -5,7 +5,7 @@
 
 namespace core::history {
 
-std::vector<Step> steps_between(std::span<const Happening> history, Index good, Index bad,
+std::vector<Step> steps_between(std::span<const HistoryEntry> history, Index good, Index bad,
                                 bool versions_only) {
   std::vector<Step> out;
   std::optional<std::uint64_t> version;

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "core/history/happening.h"
+#include "core/history/history_entry.h"
 
 namespace core::history {
 
@@ -15,7 +15,7 @@ struct Step {
 };
 // The entries after `good` and up to `bad` that changed anything, or with `versions_only` that submitted one.
 // `history` is in order.
-std::vector<Step> steps_between(std::span<const Happening> history, Index good, Index bad,
+std::vector<Step> steps_between(std::span<const HistoryEntry> history, Index good, Index bad,
                                 bool versions_only);
 
 enum class Verdict { good, bad, unknown };

@@ -49,7 +49,7 @@ std::vector<std::string> changed_settings(const model::Job& was, const model::Jo
   return out;
 }
 
-void compare_job(const model::JobPtr& was, const model::Job& now, Detail detail, Happenings& out) {
+void compare_job(const model::JobPtr& was, const model::Job& now, Detail detail, HistoryEntries& out) {
   const auto first = out.size();
   say_changed(was.get(), now, out);
   if (detail == Detail::brief || !was || was->job_modify_index == now.job_modify_index || out.size() == first)
@@ -64,7 +64,7 @@ void compare_job(const model::JobPtr& was, const model::Job& now, Detail detail,
 }
 
 void compare_work(const model::StateView& from, const model::StateView& to, const model::JobKey& key,
-                  Happenings& out) {
+                  HistoryEntries& out) {
   for (const auto& deployment : to.deployments_of(key))
     say_changed(from.deployment(deployment->id).get(), *deployment, out);
   for (const auto& alloc : to.allocs_of(key))
@@ -81,14 +81,14 @@ void compare_work(const model::StateView& from, const model::StateView& to, cons
 
 }  // namespace
 
-Happenings difference(const model::StateView& from, const model::StateView& to, const Sight& sight,
-                      Detail detail) {
+HistoryEntries difference(const model::StateView& from, const model::StateView& to, const Sight& sight,
+                          Detail detail) {
   std::set<model::JobKey> jobs;
   for (const auto* view : {&from, &to})
     view->each_job([&](const model::JobPtr& job) {
       if (!sight.jobs_in || sight.jobs_in(job->ns)) jobs.insert(model::key(*job));
     });
-  Happenings out;
+  HistoryEntries out;
   for (const auto& key : jobs) {
     if (out.size() > kDifferencesMax) return out;
     if (const auto now = to.job(key))

@@ -14,8 +14,8 @@ inline constexpr std::size_t kDifferencesMax = 20'000;
 enum class Detail { brief, full };
 
 // Job by job, each with its deployments and allocations, then the nodes; only what `sight` allows. It stops
-// soon after kDifferencesMax. The happenings have no index and time.
-Happenings difference(const model::StateView& from, const model::StateView& to, const Sight& sight,
-                      Detail detail);
+// soon after kDifferencesMax. The history entries have no index and time.
+HistoryEntries difference(const model::StateView& from, const model::StateView& to, const Sight& sight,
+                          Detail detail);
 
 }  // namespace core::history

@@ -18,9 +18,9 @@ std::string_view event_name(std::uint16_t type) {
 }
 
 // An allocation does not keep which evaluation stopped it; the plan in the entry does.
-void name_stoppers(const server::AppliedEntry& entry, std::span<Happening> happenings) {
-  std::map<std::string_view, Happening*> stopped;
-  for (auto& one : happenings)
+void name_stoppers(const server::AppliedEntry& entry, std::span<HistoryEntry> history_entries) {
+  std::map<std::string_view, HistoryEntry*> stopped;
+  for (auto& one : history_entries)
     if (one.kind == Kind::alloc && one.turn == Turn::ended && one.because.empty())
       stopped.emplace(one.id, &one);
   if (stopped.empty()) return;
@@ -32,23 +32,23 @@ void name_stoppers(const server::AppliedEntry& entry, std::span<Happening> happe
         found->second->because = plan.eval_id.text;
 }
 
-void stamp(const server::AppliedEntry& entry, std::span<Happening> happenings) {
-  if (happenings.empty()) return;
+void stamp(const server::AppliedEntry& entry, std::span<HistoryEntry> history_entries) {
+  if (history_entries.empty()) return;
   const auto event = event_name(entry.type);
   const auto by = model::origin_in(*entry.payload);
-  for (auto& one : happenings) {
+  for (auto& one : history_entries) {
     one.index = entry.id.index;
     one.time = {entry.time};
     one.event = event;
     one.by = by;
   }
-  if (entry.type == model::PlansApplied::kType) name_stoppers(entry, happenings);
+  if (entry.type == model::PlansApplied::kType) name_stoppers(entry, history_entries);
 }
 
 // Knows each object as it was before a change: from an earlier change of the batch, else from the state.
 class Teller {
  public:
-  Teller(const model::StateView& before, Happenings& out) : before_(before), out_(out) {}
+  Teller(const model::StateView& before, HistoryEntries& out) : before_(before), out_(out) {}
 
   void operator()(const model::JobChanged& fact) {
     const auto key = model::key(*fact.job);
@@ -89,7 +89,7 @@ class Teller {
   }
 
   const model::StateView& before_;
-  Happenings& out_;
+  HistoryEntries& out_;
   std::map<model::JobKey, const model::Job*> jobs_;
   ById<model::Node> nodes_;
   ById<model::Allocation> allocs_;
@@ -99,8 +99,8 @@ class Teller {
 
 }  // namespace
 
-Happenings tell(const model::StateView& before, const server::Applied& applied) {
-  Happenings out;
+HistoryEntries tell(const model::StateView& before, const server::Applied& applied) {
+  HistoryEntries out;
   if (applied.replaced) {
     ASSERT(applied.entries.size() == 1);
     out = difference(before, *applied.view, {}, Detail::brief);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Makes happenings of what applied entries changed. The result does not depend on how the entries are cut
-// into batches, so a running server and a later replay of its log tell the same.
+// Makes history entries of what applied entries changed. The result does not depend on how the entries are
+// cut into batches, so a running server and a later replay of its log tell the same.
 #pragma once
 
 #include <vector>
@@ -11,6 +11,6 @@
 namespace core::history {
 
 // `before`: the state before the batch. REQUIRES: a batch that replaced the state has only that one entry.
-Happenings tell(const model::StateView& before, const server::Applied& applied);
+HistoryEntries tell(const model::StateView& before, const server::Applied& applied);
 
 }  // namespace core::history

@@ -9,35 +9,35 @@ namespace {
 // True chains are much shorter, unless a blocked evaluation was followed by many others.
 constexpr std::size_t kLinksMax = 32;
 
-using Found = Result<std::optional<Happening>>;
-using Chain = std::vector<Happening>;
+using Found = Result<std::optional<HistoryEntry>>;
+using Chain = std::vector<HistoryEntry>;
 
 Found newest(const Walk& walk, std::string_view id, Index up_to, const Visitor& wanted) {
-  std::optional<Happening> found;
-  TRY(walk(id, up_to, [&](const Happening& one) {
+  std::optional<HistoryEntry> found;
+  TRY(walk(id, up_to, [&](const HistoryEntry& one) {
     if (wanted(one)) found = one;
     return !found;
   }));
   return found;
 }
 
-bool is_a(const Happening& one, Kind kind, Turn turn) { return one.kind == kind && one.turn == turn; }
-bool same_job(const Happening& a, const Happening& b) { return a.job == b.job && a.ns == b.ns; }
+bool is_a(const HistoryEntry& one, Kind kind, Turn turn) { return one.kind == kind && one.turn == turn; }
+bool same_job(const HistoryEntry& a, const HistoryEntry& b) { return a.job == b.job && a.ns == b.ns; }
 
 // What the present state of an object can be traced from.
-bool is_decisive(const Happening& one) {
+bool is_decisive(const HistoryEntry& one) {
   if (one.kind == Kind::eval || one.kind == Kind::deployment) return one.turn == Turn::failed;
   if (one.event == "Reaped") return false;  // forgetting changes nothing
   return one.turn != Turn::detail && !is_a(one, Kind::alloc, Turn::moved);
 }
 
 // How well something of the same entry explains an evaluation; 0: not at all.
-int weight(const Happening& one, const Chain& chain) {
+int weight(const HistoryEntry& one, const Chain& chain) {
   if (one.kind == Kind::eval) return 0;
   if (one.kind == Kind::node) return 5;
   if (one.turn == Turn::detail) return 1;
   if (one.kind != Kind::alloc) return one.kind == Kind::job ? 5 : 4;
-  const auto concerns = [&](const Happening& link) {
+  const auto concerns = [&](const HistoryEntry& link) {
     return link.id == one.id || link.what.ends_with(key_of(one.id));  // "instead of"
   };
   return std::any_of(chain.begin(), chain.end(), concerns) ? 3 : 2;
@@ -46,8 +46,8 @@ int weight(const Happening& one, const Chain& chain) {
 // An evaluation is created by the same entry as the change that it is to deal with.
 Found occasion_of(const Walk& walk, const Chain& chain) {
   const auto& eval = chain.back();
-  std::optional<Happening> best;
-  const auto weigh = [&](const Happening& one) {
+  std::optional<HistoryEntry> best;
+  const auto weigh = [&](const HistoryEntry& one) {
     if (one.index != eval.index) return false;
     const bool related = one.kind == Kind::node ? one.id == eval.node : same_job(one, eval);
     if (related && weight(one, chain) > (best ? weight(*best, chain) : 0)) best = one;
@@ -59,9 +59,9 @@ Found occasion_of(const Walk& walk, const Chain& chain) {
 }
 
 // An evaluation follows another because of what that could not place.
-Found named_by(const Walk& walk, const Happening& effect) {
+Found named_by(const Walk& walk, const HistoryEntry& effect) {
   const bool follows = is_a(effect, Kind::eval, Turn::begun);
-  return newest(walk, effect.because, effect.index, [&](const Happening& one) {
+  return newest(walk, effect.because, effect.index, [&](const HistoryEntry& one) {
     return one.id == effect.because &&
            (one.turn == Turn::begun || (follows && is_a(one, Kind::eval, Turn::failed)));
   });
@@ -78,13 +78,13 @@ Found cause_of_eval(const Walk& walk, const Chain& chain) {
 }
 
 // The allocation's own failure, or the drain of its node if one was under way.
-Found reason_to_move(const Walk& walk, const Happening& alloc) {
-  const auto own_failure = [&](const Happening& one) {
+Found reason_to_move(const Walk& walk, const HistoryEntry& alloc) {
+  const auto own_failure = [&](const HistoryEntry& one) {
     return one.id == alloc.id && one.turn == Turn::failed;
   };
   TRY(auto failure, newest(walk, alloc.id, alloc.index, own_failure));
   if (failure) return failure;
-  const auto of_drain = [&](const Happening& one) {
+  const auto of_drain = [&](const HistoryEntry& one) {
     return one.id == alloc.node && (one.turn == Turn::moved || one.turn == Turn::ended);
   };
   TRY(auto found, newest(walk, alloc.node, alloc.index, of_drain));
@@ -96,32 +96,32 @@ Found cause_of(const Walk& walk, const Chain& chain) {
   const auto& effect = chain.back();
   if (is_a(effect, Kind::eval, Turn::begun)) return cause_of_eval(walk, chain);
   if (!effect.because.empty()) return named_by(walk, effect);
-  if (!effect.by.empty()) return std::optional<Happening>();
+  if (!effect.by.empty()) return std::optional<HistoryEntry>();
   if (is_a(effect, Kind::alloc, Turn::moved)) return reason_to_move(walk, effect);
   if (is_a(effect, Kind::deployment, Turn::failed)) {
-    const auto failure = [&](const Happening& one) {
+    const auto failure = [&](const HistoryEntry& one) {
       return same_job(one, effect) &&
              (is_a(one, Kind::alloc, Turn::failed) || (one.id == effect.id && one.turn == Turn::begun));
     };
     return newest(walk, effect.job, effect.index, failure);
   }
   if (is_a(effect, Kind::deployment, Turn::begun))
-    return newest(walk, effect.job, effect.index, [&](const Happening& one) {
+    return newest(walk, effect.job, effect.index, [&](const HistoryEntry& one) {
       return same_job(one, effect) && is_a(one, Kind::job, Turn::begun);
     });
   if (is_a(effect, Kind::job, Turn::begun) && effect.event == "DeploymentStatusSet")  // reverted
-    return newest(walk, effect.job, effect.index, [&](const Happening& one) {
+    return newest(walk, effect.job, effect.index, [&](const HistoryEntry& one) {
       return same_job(one, effect) && is_a(one, Kind::deployment, Turn::failed);
     });
-  return std::optional<Happening>();
+  return std::optional<HistoryEntry>();
 }
 
 }  // namespace
 
-Result<Page> happenings_of(const Walk& walk, const Inquiry& inquiry) {
+Result<Page> history_entries_of(const Walk& walk, const Inquiry& inquiry) {
   Page page;
-  auto& found = page.happenings;
-  TRY(walk(inquiry.subject.id, inquiry.up_to, [&](const Happening& one) {
+  auto& found = page.history_entries;
+  TRY(walk(inquiry.subject.id, inquiry.up_to, [&](const HistoryEntry& one) {
     if (!inquiry.subject.has(one) || !inquiry.sight.sees(one)) return true;
     if (!found.empty() && found.size() >= inquiry.count && one.index != found.back().index) {
       page.older = one.index;
@@ -134,10 +134,10 @@ Result<Page> happenings_of(const Walk& walk, const Inquiry& inquiry) {
   return page;
 }
 
-Result<std::vector<Happening>> why(const Walk& walk, const Inquiry& inquiry) {
+Result<std::vector<HistoryEntry>> why(const Walk& walk, const Inquiry& inquiry) {
   const auto& subject = inquiry.subject;
   const auto& sight = inquiry.sight;
-  const auto explains = [&](const Happening& one) {
+  const auto explains = [&](const HistoryEntry& one) {
     if (!sight.sees(one)) return false;
     if (subject.is(one)) return one.turn == Turn::begun || is_decisive(one);
     return one.job == subject.id && subject.has(one) && is_decisive(one);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// The questions that are answered from happenings: what happened to an object, and why it is as it is.
+// The questions that are answered from history entries: what happened to an object, and why it is as it is.
 #pragma once
 
 #include <vector>
 
-#include "core/history/happening.h"
+#include "core/history/history_entry.h"
 
 namespace core::history {
 
@@ -12,19 +12,19 @@ struct Inquiry {
   Subject subject;
   Sight sight;
   Index up_to = {};
-  std::size_t count = 0;  // of happenings on a page; those of one entry are never parted
+  std::size_t count = 0;  // of history entries on a page; those of one entry are never parted
 };
 
 struct Page {
-  std::vector<Happening> happenings;  // oldest first
-  Index older;                        // `up_to` of the page before; 0: there is none
+  std::vector<HistoryEntry> history_entries;  // oldest first
+  Index older;                                // `up_to` of the page before; 0: there is none
 };
-// The newest happenings of the subject.
-Result<Page> happenings_of(const Walk& walk, const Inquiry& inquiry);
+// The newest history entries of the subject.
+Result<Page> history_entries_of(const Walk& walk, const Inquiry& inquiry);
 
 // The last decisive thing that happened to the subject, then its cause, then the cause of that, and so on.
 // The chain ends at somebody's request, at what a node reported, where the history begins, or before what the
 // asker may not see. Empty: nothing of the subject is known.
-Result<std::vector<Happening>> why(const Walk& walk, const Inquiry& inquiry);
+Result<std::vector<HistoryEntry>> why(const Walk& walk, const Inquiry& inquiry);
 
 }  // namespace core::history

@@ -13,26 +13,26 @@ using model::ClientStatus;
 // Messages of drivers may be pages long.
 constexpr std::size_t kWordsMax = 400;
 
-// Adds happenings of one object.
+// Adds history entries of one object.
 struct Sayer {
-  Happenings& out;
+  HistoryEntries& out;
   Kind kind;
   const std::string &id, &ns, &job;
 
-  Happening& operator()(Turn turn, std::string what) const {
+  HistoryEntry& operator()(Turn turn, std::string what) const {
     if (what.size() > kWordsMax) {
       auto end = kWordsMax;
       while (end > 0 && (static_cast<unsigned char>(what[end]) & 0xc0) == 0x80) --end;
       what.replace(end, what.npos, "...");
     }
-    auto& happening = out.emplace_back();
-    happening.kind = kind;
-    happening.turn = turn;
-    happening.id = id;
-    happening.ns = ns;
-    happening.job = job;
-    happening.what = std::move(what);
-    return happening;
+    auto& history_entry = out.emplace_back();
+    history_entry.kind = kind;
+    history_entry.turn = turn;
+    history_entry.id = id;
+    history_entry.ns = ns;
+    history_entry.job = job;
+    history_entry.what = std::move(what);
+    return history_entry;
   }
 };
 
@@ -168,7 +168,7 @@ bool was_promoted(const model::Deployment& was, const model::Deployment& now) {
 
 }  // namespace
 
-void say_changed(const model::Job* was, const model::Job& now, Happenings& out) {
+void say_changed(const model::Job* was, const model::Job& now, HistoryEntries& out) {
   const Sayer say{out, Kind::job, now.id.text, now.ns, now.id.text};
   if (was != nullptr && was->create_index != now.create_index) was = nullptr;
   const auto version = "version " + std::to_string(now.version);
@@ -187,7 +187,7 @@ void say_changed(const model::Job* was, const model::Job& now, Happenings& out) 
     say(Turn::detail, "dead");
 }
 
-void say_changed(const model::Node* was, const model::Node& now, Happenings& out) {
+void say_changed(const model::Node* was, const model::Node& now, HistoryEntries& out) {
   const Sayer sayer{out, Kind::node, now.id.text, kNoJob, kNoJob};
   const auto say = [&](Turn turn, std::string what) { sayer(turn, std::move(what)).name = now.name; };
   const auto status = to_word(now.status);
@@ -203,7 +203,7 @@ void say_changed(const model::Node* was, const model::Node& now, Happenings& out
     say(Turn::detail, "its attributes, metadata or drivers changed");
 }
 
-void say_changed(const model::Allocation* was, const model::Allocation& now, Happenings& out) {
+void say_changed(const model::Allocation* was, const model::Allocation& now, HistoryEntries& out) {
   const Sayer say{out, Kind::alloc, now.id.text, now.ns, now.job_id.text};
   const auto before = out.size();
   model::Allocation fresh;
@@ -214,7 +214,7 @@ void say_changed(const model::Allocation* was, const model::Allocation& now, Hap
   for (auto i = before; i < out.size(); ++i) out[i].node = now.node_id.text;
 }
 
-void say_changed(const model::Evaluation* was, const model::Evaluation& now, Happenings& out) {
+void say_changed(const model::Evaluation* was, const model::Evaluation& now, HistoryEntries& out) {
   const Sayer say{out, Kind::eval, now.id.text, now.ns, now.job_id.text};
   if (was == nullptr) {
     auto& created =
@@ -231,7 +231,7 @@ void say_changed(const model::Evaluation* was, const model::Evaluation& now, Hap
     say(Turn::detail, with_reason(to_word(now.status), now.status_description));
 }
 
-void say_changed(const model::Deployment* was, const model::Deployment& now, Happenings& out) {
+void say_changed(const model::Deployment* was, const model::Deployment& now, HistoryEntries& out) {
   const Sayer say{out, Kind::deployment, now.id.text, now.ns, now.job_id.text};
   if (was == nullptr) say(Turn::begun, "begun for version " + std::to_string(now.job_version));
   if (was != nullptr && was_promoted(*was, now)) say(Turn::promoted, "promoted");
@@ -244,11 +244,11 @@ void say_changed(const model::Deployment* was, const model::Deployment& now, Hap
     say(Turn::detail, told.starts_with("cancelled") ? told : std::string(to_word(now.status)));
 }
 
-void say_removed(const model::JobKey& job, Happenings& out) {
+void say_removed(const model::JobKey& job, HistoryEntries& out) {
   Sayer{out, Kind::job, job.id.text, job.ns, job.id.text}(Turn::ended, "removed");
 }
 
-void say_removed(const NodeId& node, const std::string& name, Happenings& out) {
+void say_removed(const NodeId& node, const std::string& name, HistoryEntries& out) {
   Sayer{out, Kind::node, node.text, kNoJob, kNoJob}(Turn::ended, "removed").name = name;
 }
 

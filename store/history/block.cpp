@@ -12,7 +12,7 @@ namespace {
 
 using core::Bytes;
 using core::ByteView;
-using core::history::Happening;
+using core::history::HistoryEntry;
 using core::history::key_of;
 
 constexpr std::size_t kPackedUuidBytes = 16;
@@ -98,23 +98,24 @@ std::vector<StoredText> read_texts(BlockReader& in, std::string_view key) {
 
 }  // namespace
 
-std::array<std::string_view, 4> keys_of(const Happening& happening) {
-  return {key_of(happening.id), key_of(happening.job), key_of(happening.node), key_of(happening.because)};
+std::array<std::string_view, 4> keys_of(const HistoryEntry& history_entry) {
+  return {key_of(history_entry.id), key_of(history_entry.job), key_of(history_entry.node),
+          key_of(history_entry.because)};
 }
 
 // Index and time are stored as differences. One that is negative wraps around, and only takes more bytes.
-Bytes encode_block(std::span<const Happening> happenings) {
-  std::unordered_map<std::string_view, std::uint64_t> numbers(4 * happenings.size());
+Bytes encode_block(std::span<const HistoryEntry> history_entries) {
+  std::unordered_map<std::string_view, std::uint64_t> numbers(4 * history_entries.size());
   Bytes texts, records;
   std::uint64_t index = 0, time = 0;
-  for (const auto& happening : happenings) {
-    const auto now = static_cast<std::uint64_t>(happening.time.at.ns);
-    put_number(records, happening.index.value - std::exchange(index, happening.index.value));
+  for (const auto& history_entry : history_entries) {
+    const auto now = static_cast<std::uint64_t>(history_entry.time.at.ns);
+    put_number(records, history_entry.index.value - std::exchange(index, history_entry.index.value));
     put_number(records, now - std::exchange(time, now));
-    put_number(records, static_cast<std::uint64_t>(happening.kind) * kTurns +
-                            static_cast<std::uint64_t>(happening.turn));
-    put_number(records, happening.version ? *happening.version + 1 : 0);
-    for (const auto* const text : texts_of(happening)) {
+    put_number(records, static_cast<std::uint64_t>(history_entry.kind) * kTurns +
+                            static_cast<std::uint64_t>(history_entry.turn));
+    put_number(records, history_entry.version ? *history_entry.version + 1 : 0);
+    for (const auto* const text : texts_of(history_entry)) {
       if (text->empty()) {
         put_number(records, 0);
         continue;
@@ -129,11 +130,11 @@ Bytes encode_block(std::span<const Happening> happenings) {
   return out + texts + records;
 }
 
-core::Result<std::vector<Happening>> decode_block(ByteView block, std::string_view key) {
+core::Result<std::vector<HistoryEntry>> decode_block(ByteView block, std::string_view key) {
   BlockReader in{block};
   const auto texts = read_texts(in, key);
-  std::vector<Happening> out;
-  Happening next;
+  std::vector<HistoryEntry> out;
+  HistoryEntry next;
   const auto members = texts_of(next);
   while (!in.rest.empty() && !in.broken) {
     next.index.value += in.number();

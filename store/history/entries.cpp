@@ -10,13 +10,13 @@ constexpr std::size_t kBytesAtOnce = 2 * core::limits::kMiB;
 
 }  // namespace
 
-Result<std::vector<log::Entry>> Entries::read(const Shelf& shelf, Index from, Index last) {
-  const auto& segment = shelf.holding(from);
+Result<std::vector<log::Entry>> Entries::read(const Archive& archive, Index from, Index last) {
+  const auto& segment = archive.holding(from);
   const auto& header = segment.header;
-  if (&segment != &shelf.segments().back()) last = std::min(last, (&segment + 1)->header.first.prev());
+  if (&segment != &archive.segments().back()) last = std::min(last, (&segment + 1)->header.first.prev());
   if (segment_ != header.first || at_.index > from) at_ = {log::kHeaderBytes, header.first, header.previous};
   segment_ = header.first;
-  TRY(const auto file, shelf.open(segment));
+  TRY(const auto file, archive.open(segment));
   log::RecordReader reader(*file, log::salt_of(header), at_, segment.bytes);
   std::vector<log::Entry> entries;
   for (std::size_t bytes = 0; at_.index <= last && bytes < kBytesAtOnce;) {
@@ -30,15 +30,15 @@ Result<std::vector<log::Entry>> Entries::read(const Shelf& shelf, Index from, In
   return entries;
 }
 
-Result<Index> index_at(const Shelf& shelf, core::WallTime time, Index last) {
-  auto found = shelf.begin();
-  for (const auto& segment : shelf.segments())
+Result<Index> index_at(const Archive& archive, core::WallTime time, Index last) {
+  auto found = archive.begin();
+  for (const auto& segment : archive.segments())
     if (segment.begun.set() && segment.begun <= time) found = std::max(found, segment.header.first.prev());
   for (Entries entries; found < last;) {
-    TRY(const auto some, entries.read(shelf, found.next(), last));
+    TRY(const auto some, entries.read(archive, found.next(), last));
     const auto later =
         std::find_if(some.begin(), some.end(), [&](const log::Entry& entry) { return entry.time > time; });
-    if (later == some.begin() && found == shelf.begin() && found > Index{})
+    if (later == some.begin() && found == archive.begin() && found > Index{})
       return Error{Errc::not_found,
                    "the history of this server begins at " + core::format_rfc3339(later->time)};
     if (later != some.end()) return later->id.index.prev();

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-// Reads committed entries from the segments on a shelf, on another thread than the one that writes the log.
-// Each entry is verified by the chain of digests. No file stays open between two calls.
+// Reads committed entries from the segments on an archive, on another thread than the one that writes the
+// log. Each entry is verified by the chain of digests. No file stays open between two calls.
 #pragma once
 
 #include <vector>
 
-#include "store/history/shelf.h"
+#include "store/history/archive.h"
 #include "store/log/record_reader.h"
 
 namespace store::history {
@@ -13,8 +13,8 @@ namespace store::history {
 class Entries {
  public:
   // Entries from `from` on, none after `last`: at least one, and about two megabytes at most. It is
-  // fastest if it continues the call before. REQUIRES: shelf.begin() < from <= last, and `last` is applied.
-  Result<std::vector<log::Entry>> read(const Shelf& shelf, Index from, Index last);
+  // fastest if it continues the call before. REQUIRES: archive.begin() < from <= last, and `last` is applied.
+  Result<std::vector<log::Entry>> read(const Archive& archive, Index from, Index last);
 
  private:
   Index segment_;  // its first entry
@@ -22,7 +22,7 @@ class Entries {
 };
 
 // The last entry that was proposed at or before `time`, by the leader's clock. Errc::not_found: that is
-// before the shelf begins.
-Result<Index> index_at(const Shelf& shelf, core::WallTime time, Index last);
+// before the archive begins.
+Result<Index> index_at(const Archive& archive, core::WallTime time, Index last);
 
 }  // namespace store::history

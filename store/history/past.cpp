@@ -10,7 +10,8 @@ namespace {
 
 // Two moments can be looked at in turns.
 constexpr std::size_t kReplicasMax = 2;
-// What a state needs of memory and of disk, by the size of its mark: for itself, and for what the log adds.
+// What a state needs of memory and of disk, by the size of its checkpoint: for itself, and for what the log
+// adds.
 constexpr std::uint64_t kNeedPerMarkByte = 3, kNeedLeast = 64 * core::limits::kMiB;
 
 const Error kUnfinished{Errc::timeout, "the log is still being read"};
@@ -24,7 +25,7 @@ std::string scratch_directory(const std::string& directory) {
 Past::Past(Env& env, Options options, Journal journal, state::Omitted omitted)
     : env_(env),
       options_(std::move(options)),
-      shelf_(env, options_.directory),
+      archive_(env, options_.directory),
       journal_(std::move(journal)),
       omitted_(std::move(omitted)) {}
 
@@ -36,28 +37,28 @@ Result<std::unique_ptr<Past>> Past::open(Env& env, Options options) {
   TRY(const auto left, env.list(scratch));
   for (const auto& name : left) TRY(env.remove(scratch + "/" + name));
   TRY(auto journal,
-      Journal::open(env, history_directory(options.directory), options.last, options.chapter_bytes));
+      Journal::open(env, history_directory(options.directory), options.last, options.index_file_bytes));
   TRY(auto omitted, state::Omitted::read(env, options.directory));
   std::unique_ptr<Past> out(new Past(env, std::move(options), std::move(journal), std::move(omitted)));
-  TRY(out->shelf_.forget_after(out->options_.last));
+  TRY(out->archive_.forget_after(out->options_.last));
   return out;
 }
 
 Status Past::look(Index last) {
   last_ = last;
-  return shelf_.look(last);
+  return archive_.look(last);
 }
 
 // A command makes several requests for the same moment.
 Result<Index> Past::index_at(core::WallTime time) {
   if (last_moment_ && last_moment_->first == time) return last_moment_->second;
-  TRY(const auto index, history::index_at(shelf_, time, last_));
+  TRY(const auto index, history::index_at(archive_, time, last_));
   if (index < last_) last_moment_ = {time, index};
   return index;
 }
 
-Result<std::unique_ptr<Replica>> Past::load(const Mark& mark) {
-  const auto need = kNeedLeast + kNeedPerMarkByte * mark.bytes;
+Result<std::unique_ptr<Replica>> Past::load(const Checkpoint& checkpoint) {
+  const auto need = kNeedLeast + kNeedPerMarkByte * checkpoint.bytes;
   const auto short_of_memory = [&] { return options_.free_memory && options_.free_memory() < need; };
   if (replicas_.size() == kReplicasMax) replicas_.erase(replicas_.begin());
   if (short_of_memory()) replicas_.clear();
@@ -67,33 +68,33 @@ Result<std::unique_ptr<Replica>> Past::load(const Mark& mark) {
                                  " MiB of " + (free < need ? "disk" : "memory") +
                                  ", which this server cannot spare"};
   const auto path = scratch_directory(options_.directory) + "/" + std::to_string(++loaded_) + ".db";
-  auto loaded = Replica::load(env_, shelf_, mark, path, omitted_);
+  auto loaded = Replica::load(env_, archive_, checkpoint, path, omitted_);
   if (loaded.ok() || loaded.error().code != Errc::corrupt) return loaded;
-  shelf_.pass_over(mark);  // the next try begins at the mark before
+  archive_.pass_over(checkpoint);  // the next try begins at the checkpoint before
   return kUnfinished;
 }
 
-// The one that has the least left to apply, from a mark that is not after `newest_start`.
+// The one that has the least left to apply, from a checkpoint that is not after `newest_start`.
 Result<Replica*> Past::replica_for(Index index, Index newest_start) {
-  const auto& mark = shelf_.mark_at(newest_start);
+  const auto& checkpoint = archive_.checkpoint_at(newest_start);
   auto best = replicas_.end();
   for (auto one = replicas_.begin(); one != replicas_.end(); ++one) {
     const auto at = (*one)->applied();
-    const bool fits = at >= mark.last.index && at <= index && (*one)->loaded_at() <= newest_start &&
-                      (!(*one)->crosses_upgrade() || (*one)->loaded_at() == mark.last.index);
+    const bool fits = at >= checkpoint.last.index && at <= index && (*one)->loaded_at() <= newest_start &&
+                      (!(*one)->crosses_upgrade() || (*one)->loaded_at() == checkpoint.last.index);
     if (fits && (best == replicas_.end() || at > (*best)->applied())) best = one;
   }
   if (best != replicas_.end()) {
     std::rotate(best, std::next(best), replicas_.end());
   } else {
-    TRY(auto loaded, load(mark));
+    TRY(auto loaded, load(checkpoint));
     replicas_.push_back(std::move(loaded));
   }
   return replicas_.back().get();
 }
 
 Result<core::server::Applied> Past::advance(Index last) {
-  auto applied = replicas_.back()->advance(shelf_, last);
+  auto applied = replicas_.back()->advance(archive_, last);
   if (!applied.ok()) replicas_.pop_back();
   return applied;
 }
@@ -102,11 +103,11 @@ Result<Replica*> Past::state_at(Index index, const Late& late, bool replayed) {
   if (index > last_)
     return Error{Errc::not_found,
                  "there is no entry " + to_string(index) + " yet: the log ends with " + to_string(last_)};
-  if (index < shelf_.begin())
+  if (index < archive_.begin())
     return Error{Errc::not_found, "the state at entry " + to_string(index) +
                                       " is not kept: the history of this server begins with entry " +
-                                      to_string(shelf_.begin())};
-  TRY(auto* const replica, replica_for(index, replayed && index > shelf_.begin() ? index.prev() : index));
+                                      to_string(archive_.begin())};
+  TRY(auto* const replica, replica_for(index, replayed && index > archive_.begin() ? index.prev() : index));
   while (replica->applied() < index) {
     TRY(advance(index));
     if (replica->applied() < index && late()) return kUnfinished;
@@ -137,8 +138,8 @@ Status Past::fill(Journal::Range gap, const Late& late) {
   return core::ok_status();
 }
 
-Result<core::history::Walk> Past::happenings_from(Index first, const Late& late) {
-  first = std::max(first, shelf_.begin().next());
+Result<core::history::Walk> Past::history_entries_from(Index first, const Late& late) {
+  first = std::max(first, archive_.begin().next());
   while (const auto gap = journal_.gap_in({first, last_})) TRY(fill(*gap, late));
   return core::history::Walk([this, first](std::string_view id, Index up_to, const Visitor& visit) -> Status {
     auto walked = journal_.walk(id, {first, up_to}, visit);
@@ -148,8 +149,8 @@ Result<core::history::Walk> Past::happenings_from(Index first, const Late& late)
 }
 
 Status Past::prune(core::WallTime now) {
-  TRY(shelf_.prune(options_.retention, now, journal_.bytes()));
-  return journal_.forget_through(shelf_.begin());
+  TRY(archive_.prune(options_.retention, now, journal_.bytes()));
+  return journal_.forget_through(archive_.begin());
 }
 
 }  // namespace store::history

@@ -26,7 +26,7 @@ class Past {
     std::string directory;  // of the server
     Retention retention = {};
     Index last = {};  // of the log when the server started
-    std::size_t chapter_bytes = 2 * core::limits::kMiB;
+    std::size_t index_file_bytes = 2 * core::limits::kMiB;
     std::function<std::uint64_t()> free_memory = {};  // in bytes; unset: there is enough
   };
   // `env` outlives it.
@@ -36,22 +36,22 @@ class Past {
 
   // Call before any other use, and whenever more entries are to be seen. REQUIRES: `last` is applied.
   Status look(Index last);
-  const Shelf& shelf() const { return shelf_; }
+  const Archive& archive() const { return archive_; }
   Index last() const { return last_; }
 
   // See index_at() in entries.h.
   Result<Index> index_at(core::WallTime time);
   // The state after this entry, until the next call. Errc::not_found: it is not kept, or not there yet. With
-  // `replayed` it is made from a mark before the entry, even if there is one at it.
+  // `replayed` it is made from a checkpoint before the entry, even if there is one at it.
   Result<Replica*> state_at(Index index, const Late& late, bool replayed = false);
   // What some entries after this one did. Errors as above. REQUIRES: index < last().
   Result<core::server::Applied> applied_after(Index index, const Late& late);
 
   // Adds to the index what the server has just applied to the state `before`.
   Status note(const core::model::StateView& before, const core::server::Applied& applied);
-  // Walks through the happenings from this entry on. It fails with Errc::timeout if it finds the index
+  // Walks through the history entries from this entry on. It fails with Errc::timeout if it finds the index
   // damaged.
-  Result<core::history::Walk> happenings_from(Index first, const Late& late);
+  Result<core::history::Walk> history_entries_from(Index first, const Late& late);
 
   // Removes files that the retention does not ask for.
   Status prune(core::WallTime now);
@@ -61,13 +61,13 @@ class Past {
  private:
   Past(Env& env, Options options, Journal journal, state::Omitted omitted);
   Result<Replica*> replica_for(Index index, Index newest_start);
-  Result<std::unique_ptr<Replica>> load(const Mark& mark);
+  Result<std::unique_ptr<Replica>> load(const Checkpoint& checkpoint);
   Result<core::server::Applied> advance(Index last);
   Status fill(Journal::Range gap, const Late& late);
 
   Env& env_;
   Options options_;
-  Shelf shelf_;
+  Archive archive_;
   Journal journal_;
   state::Omitted omitted_;
   Index last_;

@@ -16,18 +16,19 @@ namespace {
 // Changes that are not written yet take memory; rows that change often are written once for so many entries.
 constexpr std::uint64_t kUnwrittenMax = 65536;
 
-Status copy_mark(Env& env, File& mark, const std::string& path) {
-  TRY(const auto trailer, snapshot::read_trailer(mark));
+Status copy_mark(Env& env, File& checkpoint, const std::string& path) {
+  TRY(const auto trailer, snapshot::read_trailer(checkpoint));
   TRY(const auto copy, env.open(path, Open::replace));
   for (std::uint64_t at = 0; at < trailer.database_bytes; at += snapshot::kPieceBytes) {
-    TRY(const auto piece,
-        mark.read_exactly(at, std::min<std::uint64_t>(snapshot::kPieceBytes, trailer.database_bytes - at)));
+    TRY(const auto piece, checkpoint.read_exactly(at, std::min<std::uint64_t>(snapshot::kPieceBytes,
+                                                                              trailer.database_bytes - at)));
     TRY(copy->write_at(at, piece));
     // SQLite would sync all of it at once, and the log would wait for the disk meanwhile.
     if (at > 0 && at % (8 * snapshot::kUnsyncedBytesMax) == 0) TRY(copy->sync());
   }
   TRY(const auto digest, snapshot::digest_of(*copy, trailer.database_bytes));
-  if (digest != trailer.digest) return Error{Errc::corrupt, mark.path() + ": does not match its digest"};
+  if (digest != trailer.digest)
+    return Error{Errc::corrupt, checkpoint.path() + ": does not match its digest"};
   return copy->close();
 }
 
@@ -50,19 +51,19 @@ bool is_of_first_release(const log::Entry& entry) {
 
 }  // namespace
 
-Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Shelf& shelf, const Mark& mark,
+Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Archive& archive, const Checkpoint& checkpoint,
                                                std::string path, const state::Omitted& omitted) {
-  std::unique_ptr<Replica> out(new Replica(env, std::move(path), mark.last.index));
-  if (mark.last.index == Index{}) {
+  std::unique_ptr<Replica> out(new Replica(env, std::move(path), checkpoint.last.index));
+  if (checkpoint.last.index == Index{}) {
     TRY(state::create_empty(env, out->path_));
   } else {
-    TRY(const auto file, shelf.open(mark));
+    TRY(const auto file, archive.open(checkpoint));
     TRY(copy_mark(env, *file, out->path_));
   }
   TRY(out->machine_, state::StateMachine::open(out->path_));
-  if (out->machine_->applied() != mark.last)
+  if (out->machine_->applied() != checkpoint.last)
     return Error{Errc::corrupt,
-                 "the snapshot of entry " + to_string(mark.last.index) + " is of another entry"};
+                 "the snapshot of entry " + to_string(checkpoint.last.index) + " is of another entry"};
   out->machine_->omit(omitted);
   out->crosses_upgrade_ = out->machine_->migrated();
   return out;
@@ -74,10 +75,10 @@ Replica::~Replica() {
 }
 
 // Decoding is a quarter of the work, so a second thread does it for the next call.
-Result<core::server::Applied> Replica::advance(const Shelf& shelf, Index last) {
+Result<core::server::Applied> Replica::advance(const Archive& archive, Index last) {
   auto entries = std::exchange(ahead_, {});
   if (entries.empty() || entries.back().id.index > last) {
-    TRY(entries, entries_.read(shelf, applied().next(), last));
+    TRY(entries, entries_.read(archive, applied().next(), last));
   }
   if (core::raft::chain_digest(machine_->meta().digest, entries.front()) != entries.front().digest)
     return Error{Errc::corrupt,
@@ -90,7 +91,7 @@ Result<core::server::Applied> Replica::advance(const Shelf& shelf, Index last) {
   if (unwritten_ >= kUnwrittenMax) TRY(database());
   unwritten_ += entries.size();
   const auto end = entries.back().id.index;
-  auto next = end < last ? entries_.read(shelf, end.next(), last)
+  auto next = end < last ? entries_.read(archive, end.next(), last)
                          : Result<std::vector<log::Entry>>(std::vector<log::Entry>());
   if (!next.ok() || next->empty())
     return state::advance(*machine_, entries);  // the next call meets the error

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A state machine of its own, on a scratch copy of a mark, to which the log is applied once more.
+// A state machine of its own, on a scratch copy of a checkpoint, to which the log is applied once more.
 #pragma once
 
 #include <memory>
@@ -14,14 +14,14 @@ namespace store::history {
 
 class Replica {
  public:
-  // `path` is the scratch file; it is removed with the object. Errc::corrupt: the mark is damaged.
-  static Result<std::unique_ptr<Replica>> load(Env& env, const Shelf& shelf, const Mark& mark,
+  // `path` is the scratch file; it is removed with the object. Errc::corrupt: the checkpoint is damaged.
+  static Result<std::unique_ptr<Replica>> load(Env& env, const Archive& archive, const Checkpoint& checkpoint,
                                                std::string path, const state::Omitted& omitted);
   Replica(const Replica&) = delete;
   ~Replica();
 
   Index loaded_at() const { return loaded_at_; }
-  // Whether an earlier release, whose rows had another form, has applied entries after the mark on this
+  // Whether an earlier release, whose rows had another form, has applied entries after the checkpoint on this
   // server. The replica's rows are then not those that the server has stored.
   bool crosses_upgrade() const { return crosses_upgrade_; }
   Index applied() const { return machine_->applied().index; }
@@ -29,8 +29,8 @@ class Replica {
   const std::string& path() const { return path_; }
 
   // Applies some more entries, none after `last`. One that restores a snapshot is a batch of its own. After
-  // an error the object is of no use. REQUIRES: shelf.begin() <= applied() < last.
-  Result<core::server::Applied> advance(const Shelf& shelf, Index last);
+  // an error the object is of no use. REQUIRES: archive.begin() <= applied() < last.
+  Result<core::server::Applied> advance(const Archive& archive, Index last);
   // The database, with all that was applied.
   Result<Connection*> database();
 

@@ -9,19 +9,20 @@
 
 namespace store::history {
 
-Result<Stored> stored_after(const Shelf& shelf, Index after, const std::string& database) {
-  const auto& marks = shelf.marks();
-  const auto mark =
-      std::find_if(marks.begin(), marks.end(), [&](const Mark& one) { return one.last.index > after; });
+Result<Stored> stored_after(const Archive& archive, Index after, const std::string& database) {
+  const auto& checkpoints = archive.checkpoints();
+  const auto checkpoint = std::find_if(checkpoints.begin(), checkpoints.end(),
+                                       [&](const Checkpoint& one) { return one.last.index > after; });
   auto path = database;
-  if (mark != marks.end()) {
-    TRY(const auto file, shelf.open(*mark));
+  if (checkpoint != checkpoints.end()) {
+    TRY(const auto file, archive.open(*checkpoint));
     path = file->path();
   }
   TRY(auto db, state::open_reader(path));
   TRY(const auto transaction, Transaction::begin(db, Transaction::Kind::read));
   TRY(const auto version, db.user_version());
-  if (version != state::kSchemaVersion && mark != marks.end()) return Stored{mark->last.index, std::nullopt};
+  if (version != state::kSchemaVersion && checkpoint != checkpoints.end())
+    return Stored{checkpoint->last.index, std::nullopt};
   TRY(const auto meta, state::read_meta(db));
   TRY(const auto digest, state::digest_of(db));
   return Stored{meta.last.index, digest};

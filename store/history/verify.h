@@ -8,13 +8,13 @@
 
 namespace store::history {
 
-// A stored state: a mark, or the server's database.
+// A stored state: a checkpoint, or the server's database.
 struct Stored {
   Index index;
   std::optional<core::Digest> digest;  // unset: of an earlier release, whose tables were others
 };
-// The first one after this entry. Without a mark there, the database. Reads the whole state.
-Result<Stored> stored_after(const Shelf& shelf, Index after, const std::string& database);
+// The first one after this entry. Without a checkpoint there, the database. Reads the whole state.
+Result<Stored> stored_after(const Archive& archive, Index after, const std::string& database);
 
 struct Replayed {
   core::Digest log, state;  // the chain up to the entry; all rows after it

@@ -81,17 +81,17 @@ Subject with_node_named(Subject subject, const core::model::StateView& now,
 }
 
 // An empty list is "[]", not null.
-std::string happenings_json(const core::history::Happenings& happenings) {
-  return happenings.empty() ? "[]" : core::to_compact_json(happenings);
+std::string history_entries_json(const core::history::HistoryEntries& history_entries) {
+  return history_entries.empty() ? "[]" : core::to_compact_json(history_entries);
 }
 
 std::string changes_json(const store::history::Past& past, core::history::Page page, const Epochs& epochs) {
-  for (auto& one : page.happenings) one.index = epochs.index_of(one.index);
+  for (auto& one : page.history_entries) one.index = epochs.index_of(one.index);
   core::json::Writer w(true);
   core::JsonMembers(w)
-      .raw("Changes", happenings_json(page.happenings))
+      .raw("Changes", history_entries_json(page.history_entries))
       .add("Older", epochs.index_of(page.older))
-      .add("Begins", epochs.index_of(past.shelf().begin()));
+      .add("Begins", epochs.index_of(past.archive().begin()));
   return w.take();
 }
 
@@ -130,7 +130,7 @@ class Historian final : public History {
                        core::json::Writer w;
                        core::JsonMembers(w)
                            .add("Index", epochs.index_of(at))
-                           .add("Begins", epochs.index_of(past.shelf().begin()))
+                           .add("Begins", epochs.index_of(past.archive().begin()))
                            .add("Ends", epochs.index_of(past.last()));
                        return w.take();
                      });
@@ -170,9 +170,9 @@ class Historian final : public History {
                      [=, now = driver_.view(), epochs = epochs()](store::history::Past& past, Index at,
                                                                   const Late& late) -> Result<std::string> {
                        TRY(const auto first, first_after(past, since, epochs));
-                       TRY(const auto walk, past.happenings_from(first, late));
+                       TRY(const auto walk, past.history_entries_from(first, late));
                        TRY(const auto page,
-                           core::history::happenings_of(
+                           core::history::history_entries_of(
                                walk, {with_node_named(subject, *now, view.sight), view.sight, at, count}));
                        return changes_json(past, page, epochs);
                      });
@@ -182,7 +182,7 @@ class Historian final : public History {
     ask<std::string>(view, std::move(done),
                      [=, now = driver_.view(), epochs = epochs()](store::history::Past& past, Index at,
                                                                   const Late& late) -> Result<std::string> {
-                       TRY(const auto walk, past.happenings_from({}, late));
+                       TRY(const auto walk, past.history_entries_from({}, late));
                        TRY(auto chain, core::history::why(walk, {with_node_named(subject, *now, view.sight),
                                                                  view.sight, at}));
                        return changes_json(past, {std::move(chain), {}}, epochs);
@@ -207,7 +207,7 @@ class Historian final : public History {
           core::JsonMembers(w)
               .add("From", epochs.index_of(since))
               .add("To", epochs.index_of(at))
-              .raw("Changes", happenings_json(changes))
+              .raw("Changes", history_entries_json(changes))
               .add("Truncated", changes.size() > core::history::kDifferencesMax);
           return w.take();
         });
@@ -245,7 +245,7 @@ class Historian final : public History {
                     store::history::Past& past, Index, const Late& late) mutable -> Result<std::string> {
       if (!stored) {
         TRY(stored,
-            store::history::stored_after(past.shelf(), std::max(after, past.shelf().begin()), database));
+            store::history::stored_after(past.archive(), std::max(after, past.archive().begin()), database));
       }
       if (stored->index > past.last())
         return core::Error{core::Errc::timeout, "the log is still being applied"};

@@ -25,7 +25,7 @@ constexpr int kNiceness = 10;
 
 }  // namespace
 
-struct PastThread::Desk {
+struct PastThread::ThreadState {
   store::Env& env;
   store::history::Past::Options options;
   std::unique_ptr<store::history::Past> past;
@@ -50,26 +50,26 @@ PastThread::PastThread(net::uv::Loop& loop, store::Env& env, store::history::Pas
     : loop_(loop),
       log_(std::move(logger)),
       retention_(options.retention.time),
-      desk_(std::make_shared<Desk>(Desk{env, std::move(options), nullptr})),
-      last_(desk_->options.last),
+      state_(std::make_shared<ThreadState>(ThreadState{env, std::move(options), nullptr})),
+      last_(state_->options.last),
       before_(follows() ? std::move(view) : nullptr),
       hand_over_(loop, [this] { hand_over(); }),
       tidy_(loop, [this] { tidy(); }) {
-  const auto left = env.exists(store::history::history_directory(desk_->options.directory));
+  const auto left = env.exists(store::history::history_directory(state_->options.directory));
   if (follows() || (left.ok() && *left)) tidy();
 }
 
 PastThread::~PastThread() {
   hand_over();
-  if (worker_) run([](Desk& desk) { return desk.past.reset(), core::ok_status(); }, {});
+  if (worker_) run([](ThreadState& state) { return state.past.reset(), core::ok_status(); }, {});
 }
 
-void PastThread::run(std::function<core::Status(Desk&)> work, net::uv::Done<core::Unit> done) {
+void PastThread::run(std::function<core::Status(ThreadState&)> work, net::uv::Done<core::Unit> done) {
   if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "history"});
   if (!done) done = [](const core::Status&) {};
   done = lifetime_.guard(std::move(done));
   const auto submitted =
-      worker_->submit([desk = desk_, work = std::move(work)] { return work(*desk); }, done);
+      worker_->submit([state = state_, work = std::move(work)] { return work(*state); }, done);
   if (!submitted.ok()) loop_.defer([done, submitted] { done(submitted); });
 }
 
@@ -102,8 +102,8 @@ void PastThread::hand_over() {
   if (handed_ > kHandedMax) return;
   handed_ += size;
   run(
-      [before = std::move(before), batch = std::move(batch)](Desk& desk) -> core::Status {
-        TRY(auto* const past, desk.opened());
+      [before = std::move(before), batch = std::move(batch)](ThreadState& state) -> core::Status {
+        TRY(auto* const past, state.opened());
         return past->note(*before, batch);
       },
       [this, size](const core::Status& noted) {
@@ -123,9 +123,9 @@ void PastThread::ask(Question question, net::uv::Done<core::Unit> done) {
 void PastThread::run_slice() {
   hand_over();
   run(
-      [question = asked_.front().question, last = last_](Desk& desk) -> core::Status {
+      [question = asked_.front().question, last = last_](ThreadState& state) -> core::Status {
         const auto end = std::chrono::steady_clock::now() + kSliceTime;
-        TRY(auto* const past, desk.looking_at(last));
+        TRY(auto* const past, state.looking_at(last));
         auto status = (*question)(*past, [end] { return std::chrono::steady_clock::now() > end; });
         if (status.ok() || status.error().code != core::Errc::timeout) *question = nullptr;
         return status;
@@ -151,9 +151,9 @@ void PastThread::tidy() {
   const bool rest = rest_at_ && loop_.now() >= *rest_at_;
   if (rest) rest_at_.reset();
   run(
-      [rest, last = last_, now = loop_.wall()](Desk& desk) -> core::Status {
-        if (rest && desk.past) desk.past->rest();
-        TRY(auto* const past, desk.looking_at(last));
+      [rest, last = last_, now = loop_.wall()](ThreadState& state) -> core::Status {
+        if (rest && state.past) state.past->rest();
+        TRY(auto* const past, state.looking_at(last));
         return past->prune(now);
       },
       [this](const core::Status& pruned) {

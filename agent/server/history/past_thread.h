@@ -35,14 +35,14 @@ class PastThread {
   void ask(Question question, net::uv::Done<core::Unit> done);
 
  private:
-  struct Desk;  // what only the thread touches
+  struct ThreadState;  // what only the thread touches
   struct Asked {
     std::shared_ptr<Question> question;  // shared with the slice under way
     net::uv::Done<core::Unit> done;
     core::Instant give_up;
   };
   bool follows() const { return retention_ > core::Duration::zero(); }
-  void run(std::function<core::Status(Desk&)> work, net::uv::Done<core::Unit> done);
+  void run(std::function<core::Status(ThreadState&)> work, net::uv::Done<core::Unit> done);
   void hand_over();
   void run_slice();
   void end_slice(core::Status status);
@@ -52,7 +52,7 @@ class PastThread {
   net::uv::Loop& loop_;
   core::Logger log_;
   core::Duration retention_;
-  std::shared_ptr<Desk> desk_;  // shared with jobs under way
+  std::shared_ptr<ThreadState> state_;  // shared with jobs under way
   core::Index last_;
   std::shared_ptr<const core::model::StateView> before_;  // the state before `gathered_`
   core::server::Applied gathered_;                        // not handed over yet

@@ -100,7 +100,7 @@ core::Result<std::string> compare_past(const Node& node, const std::vector<core:
   TRY(const auto past, store::history::Past::open(*disk, {.directory = node.name(), .last = last}));
   for (;;) {
     TRY(past->look(last));
-    const auto begin = past->shelf().begin().value;
+    const auto begin = past->archive().begin().value;
     const core::Index index{begin + core::checksum(entries.back().digest.view()) % (last.value - begin + 1)};
     const auto replica = past->state_at(index, [] { return false; });
     if (!replica.ok() && replica.error().code == core::Errc::timeout) continue;  // a snapshot is damaged

@@ -49,7 +49,7 @@ TEST_CASE("skipped steps just before the first bad one stay suspects", "[history
 }
 
 TEST_CASE("steps are versions or all entries, each with the version in force", "[history]") {
-  std::vector<Happening> history(5);
+  std::vector<HistoryEntry> history(5);
   for (std::size_t i = 0; i < history.size(); ++i) history[i].index.value = std::array{3, 5, 5, 8, 9}[i];
   history[0].version = 0;
   history[1].version = 1;

@@ -23,7 +23,7 @@ std::string failure_after(std::vector<model::TaskEvent> all) {
   states["t"].failed = true;
   states["t"].events = std::move(all);
   now.task_states = states;
-  history::Happenings said;
+  history::HistoryEntries said;
   history::say_changed(&was, now, said);
   REQUIRE(said.size() == 1);
   return said[0].what;

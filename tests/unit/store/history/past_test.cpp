@@ -19,7 +19,7 @@
 
 using namespace core;
 using namespace store::history;
-using core::history::Happenings;
+using core::history::HistoryEntries;
 
 namespace {
 
@@ -83,7 +83,7 @@ struct Served {
     auto past =
         Past::open(
             env,
-            {.directory = directory.path(), .retention = retention, .last = last(), .chapter_bytes = 2000})
+            {.directory = directory.path(), .retention = retention, .last = last(), .index_file_bytes = 2000})
             .value();
     REQUIRE(past->look(last()).ok());
     return past;
@@ -97,20 +97,20 @@ struct Served {
       if (replica.error().code != Errc::timeout) return replica.error();
     }
   }
-  Happenings found(Past& past, const std::string& id) {
+  HistoryEntries found(Past& past, const std::string& id) {
     for (;;) {
-      Happenings out;
-      const auto walk = past.happenings_from({}, [] { return true; });
+      HistoryEntries out;
+      const auto walk = past.history_entries_from({}, [] { return true; });
       const auto walked =
-          walk.ok() ? (*walk)(id, last(), [&](const Happening& one) { return out.push_back(one), true; })
+          walk.ok() ? (*walk)(id, last(), [&](const HistoryEntry& one) { return out.push_back(one), true; })
                     : walk.error();
       if (walked.ok()) return {out.rbegin(), out.rend()};
       REQUIRE(walked.error().code == Errc::timeout);
     }
   }
-  Happenings expected(const std::string& id) const {
+  HistoryEntries expected(const std::string& id) const {
     auto out = told;
-    std::erase_if(out, [&](const Happening& one) {
+    std::erase_if(out, [&](const HistoryEntry& one) {
       const auto keys = keys_of(one);
       return std::count(keys.begin(), keys.end(), core::history::key_of(id)) == 0;
     });
@@ -133,7 +133,7 @@ struct Served {
   std::string kept = history_directory(directory.path()), database = directory / "state.db";
   std::vector<raft::Entry> log;
   std::vector<Digest> digests;  // of the state after each entry, from 0 on
-  Happenings told;
+  HistoryEntries told;
 };
 
 }  // namespace
@@ -166,20 +166,20 @@ TEST_CASE("the index is made of the log, outlives a restart, and is made again w
   const auto node = test::uuid(1);
   REQUIRE(served.expected("job-1").size() > 10);
   CHECK(served.found(*served.open(), "job-1") == served.expected("job-1"));
-  const auto chapters = served.files(".idx");
-  REQUIRE_FALSE(chapters.empty());
+  const auto index_files = served.files(".idx");
+  REQUIRE_FALSE(index_files.empty());
   SECTION("no state is loaded for it again") {
     served.env.free = 0;
     CHECK(served.found(*served.open(), node) == served.expected(node));
   }
   SECTION("a byte of a block, of the table or of the end") {
-    const auto size = std::filesystem::file_size(served.kept + "/" + chapters[0]);
-    served.damage(chapters[0], GENERATE_COPY(std::uint64_t{40}, size - 50, size - 20));
+    const auto size = std::filesystem::file_size(served.kept + "/" + index_files[0]);
+    served.damage(index_files[0], GENERATE_COPY(std::uint64_t{40}, size - 50, size - 20));
     CHECK(served.found(*served.open(), node) == served.expected(node));
   }
   SECTION("removed while the server runs") {
     const auto past = served.open();
-    REQUIRE(served.env.remove(served.kept + "/" + chapters[0]).ok());
+    REQUIRE(served.env.remove(served.kept + "/" + index_files[0]).ok());
     CHECK(served.found(*past, "job-1") == served.expected("job-1"));
   }
   SECTION("the log was cut off") {
@@ -189,23 +189,23 @@ TEST_CASE("the index is made of the log, outlives a restart, and is made again w
   }
 }
 
-TEST_CASE("a chapter of many blocks and pages finds each id", "[history]") {
-  Chapter chapter;
+TEST_CASE("an index file of many blocks and pages finds each id", "[history]") {
+  IndexFile index_file;
   Rng rng(1);
-  Happenings all(3000);
+  HistoryEntries all(3000);
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i].index.value = i / 3;
     all[i].time.at.ns = static_cast<std::int64_t>(rng.below(1'000'000));  // clocks go back, too
     all[i].id = make_uuid(rng);
     all[i].job = "job-" + std::to_string(i % 7);
-    chapter.add(all[i]);
+    index_file.add(all[i]);
   }
   test::TempDir directory;
   store::PosixEnv env;
   const auto file = env.open(directory / "1.idx", store::Open::create).value();
   const auto check = [&](const std::function<Result<bool>(std::string_view, const Visitor&)>& walk) {
-    Happenings found;
-    const auto keep = [&](const Happening& one) { return found.push_back(one), true; };
+    HistoryEntries found;
+    const auto keep = [&](const HistoryEntry& one) { return found.push_back(one), true; };
     for (const auto& one : all) REQUIRE(walk(core::history::key_of(one.id), keep).value());
     CHECK(found == all);
     found.clear();
@@ -213,15 +213,15 @@ TEST_CASE("a chapter of many blocks and pages finds each id", "[history]") {
     CHECK(found.size() == 429);
     CHECK(found.front() == all[2999]);
   };
-  check([&](std::string_view key, const Visitor& visit) { return chapter.walk(key, visit); });
-  REQUIRE(file->write_at(0, chapter.finish()).ok());
-  check([&](std::string_view key, const Visitor& visit) { return walk_chapter(*file, key, visit); });
+  check([&](std::string_view key, const Visitor& visit) { return index_file.walk(key, visit); });
+  REQUIRE(file->write_at(0, index_file.finish()).ok());
+  check([&](std::string_view key, const Visitor& visit) { return walk_index_file(*file, key, visit); });
   const auto block = encode_block(std::span(all).first(5));
   CHECK(decode_block(ByteView(block).substr(0, block.size() - 1), "job-1").error().code == Errc::corrupt);
 }
 
 TEST_CASE("retention removes the oldest files, and what is left is whole", "[history]") {
-  // Segments that are larger than marks, so that no mark is thinned out.
+  // Segments that are larger than checkpoints, so that no checkpoint is thinned out.
   Served served(5);
   for (const auto& name : served.files(".seg"))
     std::filesystem::resize_file(served.kept + "/" + name, 4 << 20);
@@ -231,7 +231,7 @@ TEST_CASE("retention removes the oldest files, and what is left is whole", "[his
     REQUIRE(past->prune(now).ok());
     REQUIRE(past->look(served.last()).ok());
     served.env.free = UINT64_MAX;
-    const auto begin = past->shelf().begin().value;
+    const auto begin = past->archive().begin().value;
     CHECK(served.digest_at(*past, begin + 1).value() == served.digests[begin + 1]);
     if (begin > 0) CHECK(served.digest_at(*past, begin - 1).error().code == Errc::not_found);
     if (begin > 0) CHECK(past->index_at(served.log[0].time).error().code == Errc::not_found);
@@ -255,7 +255,8 @@ TEST_CASE("retention removes the oldest files, and what is left is whole", "[his
   }
 }
 
-TEST_CASE("marks that are larger than the log between them go, and no state is lost by that", "[history]") {
+TEST_CASE("checkpoints that are larger than the log between them go, and no state is lost by that",
+          "[history]") {
   Served served(6);
   const auto past = served.open();
   REQUIRE(past->prune(served.log.back().time).ok());
@@ -263,8 +264,9 @@ TEST_CASE("marks that are larger than the log between them go, and no state is l
   CHECK(served.digest_at(*past, 130).value() == served.digests[130]);
 }
 
-TEST_CASE("a damaged mark is passed over, a damaged entry is named, and a state without room is refused",
-          "[history]") {
+TEST_CASE(
+    "a damaged checkpoint is passed over, a damaged entry is named, and a state without room is refused",
+    "[history]") {
   Served served(7);
   served.damage("120-1.db", 5000);
   CHECK(served.digest_at(*served.open(), 125).value() == served.digests[125]);
@@ -287,7 +289,7 @@ TEST_CASE("a replay gives what is stored, and notices a database that was change
   const auto past = served.open();
   std::vector<std::uint64_t> compared;
   for (Index after; after < served.last(); compared.push_back(after.value)) {
-    const auto stored = stored_after(past->shelf(), after, served.database).value();
+    const auto stored = stored_after(past->archive(), after, served.database).value();
     CHECK(replay_to(*past, stored.index, kNever).value().state == stored.digest);
     after = stored.index;
   }
@@ -297,5 +299,5 @@ TEST_CASE("a replay gives what is stored, and notices a database that was change
               .execute("UPDATE table_index SET last_index = 1")
               .ok());
   CHECK(replay_to(*past, served.last(), kNever).value().state !=
-        stored_after(past->shelf(), Index{300}, served.database).value().digest);
+        stored_after(past->archive(), Index{300}, served.database).value().digest);
 }

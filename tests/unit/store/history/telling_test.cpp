@@ -19,15 +19,15 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
-Lines lines_of(const Happenings& happenings) {
+Lines lines_of(const HistoryEntries& history_entries) {
   Lines out;
-  for (const auto& one : happenings) out.push_back(std::string(to_word(one.kind)) + " " + one.what);
+  for (const auto& one : history_entries) out.push_back(std::string(to_word(one.kind)) + " " + one.what);
   return out;
 }
 
-Happenings told_in_batches(const std::vector<raft::Entry>& log, std::size_t size) {
+HistoryEntries told_in_batches(const std::vector<raft::Entry>& log, std::size_t size) {
   test::Fed fed;
-  Happenings out;
+  HistoryEntries out;
   for (std::size_t at = 0; at < log.size(); at += size) {
     const auto before = fed.state.view();
     const auto applied =
@@ -184,12 +184,16 @@ TEST_CASE("pages of a history join up, and do not part an entry", "[history]") {
   Story story;
   story.done(story.placing(0, 3));
   story.done(story.reporting(1, ClientStatus::running));
-  const auto newest = happenings_of(story.walk(), {{"default", "web"}, {}, story.feed.last(), 2}).value();
-  CHECK(newest.happenings.size() == 4);
-  const auto rest = happenings_of(story.walk(), {{"default", "web"}, {}, newest.older, 2}).value();
-  CHECK(lines_of(rest.happenings) == Lines{"job version 0 submitted", "evaluation created for job-register"});
+  const auto newest =
+      history_entries_of(story.walk(), {{"default", "web"}, {}, story.feed.last(), 2}).value();
+  CHECK(newest.history_entries.size() == 4);
+  const auto rest = history_entries_of(story.walk(), {{"default", "web"}, {}, newest.older, 2}).value();
+  CHECK(lines_of(rest.history_entries) ==
+        Lines{"job version 0 submitted", "evaluation created for job-register"});
   CHECK(rest.older == Index{});
-  CHECK(happenings_of(story.walk(), {{"other", "web"}, {}, story.feed.last(), 2}).value().happenings.empty());
+  CHECK(history_entries_of(story.walk(), {{"other", "web"}, {}, story.feed.last(), 2})
+            .value()
+            .history_entries.empty());
 }
 
 TEST_CASE("a difference names settings, but no value that may be a password", "[history]") {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The files that a server's past is made of: segments of the log, and snapshots as marks in it. Those that
-// Raft still needs are in <directory>/log and <directory>/snapshots; other threads move them to
+// The files that a server's past is made of: segments of the log, and snapshots as checkpoints in it. Those
+// that Raft still needs are in <directory>/log and <directory>/snapshots; other threads move them to
 // <directory>/history at any time. Only files there are ever removed here.
 #pragma once
 
@@ -18,14 +18,14 @@ using core::Index;
 
 std::string history_directory(const std::string& directory);
 
-struct ShelvedSegment {
+struct ArchivedSegment {
   log::SegmentHeader header;
   core::WallTime begun;  // of its first entry; not set if it has none
   std::uint64_t bytes = 0;
   bool retired = false;
 };
 // A state from which the log can be applied. That at index 0 is the empty state, and has no file.
-struct Mark {
+struct Checkpoint {
   log::EntryId last;
   std::uint64_t bytes = 0;
   bool retired = false;
@@ -36,33 +36,35 @@ struct Retention {
   std::uint64_t bytes = 0;
 };
 
-class Shelf {
+class Archive {
  public:
   // `env` outlives it.
-  Shelf(Env& env, std::string directory) : env_(env), directory_(std::move(directory)) {}
+  Archive(Env& env, std::string directory) : env_(env), directory_(std::move(directory)) {}
 
   // Lists the files again, without those behind `last`, the newest applied entry. Errc::not_found: no state
   // is left from which the log continues.
   Status look(Index last);
 
-  // In order and without a hole; the first mark is not before the first segment. REQUIRES: look() succeeded.
-  const std::vector<ShelvedSegment>& segments() const { return segments_; }
-  const std::vector<Mark>& marks() const { return marks_; }
+  // In order and without a hole; the first checkpoint is not before the first segment. REQUIRES: look()
+  // succeeded.
+  const std::vector<ArchivedSegment>& segments() const { return segments_; }
+  const std::vector<Checkpoint>& checkpoints() const { return checkpoints_; }
   // The oldest state that can be shown.
-  Index begin() const { return marks_.front().last.index; }
+  Index begin() const { return checkpoints_.front().last.index; }
   // REQUIRES: index > begin().
-  const ShelvedSegment& holding(Index index) const;
+  const ArchivedSegment& holding(Index index) const;
   // The newest one that is not after `index`. REQUIRES: index >= begin().
-  const Mark& mark_at(Index index) const;
+  const Checkpoint& checkpoint_at(Index index) const;
 
-  // look() leaves this mark out from now on.
-  void pass_over(const Mark& damaged) { damaged_.insert(damaged.last.index); }
+  // look() leaves this checkpoint out from now on.
+  void pass_over(const Checkpoint& damaged) { damaged_.insert(damaged.last.index); }
 
-  Result<std::unique_ptr<File>> open(const ShelvedSegment& segment) const;
-  Result<std::unique_ptr<File>> open(const Mark& mark) const;
+  Result<std::unique_ptr<File>> open(const ArchivedSegment& segment) const;
+  Result<std::unique_ptr<File>> open(const Checkpoint& checkpoint) const;
 
-  // Removes the oldest files that `retention` does not ask for, more if the disk is nearly full, and marks
-  // that are larger than the log since the mark before. `other_bytes` count towards the retention too.
+  // Removes the oldest files that `retention` does not ask for, more if the disk is nearly full, and
+  // checkpoints that are larger than the log since the checkpoint before. `other_bytes` count towards the
+  // retention too.
   Status prune(const Retention& retention, core::WallTime now, std::uint64_t other_bytes);
   // Removes retired files that begin after `last`: the log was cut off there, and goes on in another way.
   Status forget_after(Index last);
@@ -70,7 +72,7 @@ class Shelf {
  private:
   using Names = std::vector<std::string>;
   Result<std::unique_ptr<File>> open_either(const char* live, const std::string& name) const;
-  Result<ShelvedSegment> describe(Index first, bool retired);
+  Result<ArchivedSegment> describe(Index first, bool retired);
   Status list_segments(const Names& live, const Names& retired, Index last);
   Status list_marks(const Names& live, const Names& retired, Index last);
   Status remove_before(Index begin);
@@ -79,10 +81,10 @@ class Shelf {
 
   Env& env_;
   std::string directory_;
-  std::vector<ShelvedSegment> segments_;
-  std::vector<Mark> marks_;
+  std::vector<ArchivedSegment> segments_;
+  std::vector<Checkpoint> checkpoints_;
   std::set<Index> damaged_;
-  std::map<Index, ShelvedSegment> retired_;  // these do not change, so each is read once
+  std::map<Index, ArchivedSegment> retired_;  // these do not change, so each is read once
 };
 
 }  // namespace store::history

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// One thing that happened to one object, in words: a line of `nomad history`. Happenings are derived from the
-// changes that entries of the log made (telling.h), so what was refused or repeated is none.
+// One thing that happened to one object, in words: a line of `nomad history`. History entries are derived
+// from the changes that entries of the log made (telling.h), so what was refused or repeated is none.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@ enum class Kind : std::uint8_t { job, node, alloc, eval, deployment };
 constexpr std::array<std::string_view, 5> words(Kind) {
   return {"job", "node", "allocation", "evaluation", "deployment"};
 }
-// What a happening means for the search of causes (why.h).
+// What a history entry means for the search of causes (why.h).
 enum class Turn : std::uint8_t {
   detail,    // follows from others, and causes nothing by itself
   begun,     // a version was submitted, an allocation placed, an evaluation or a deployment created
@@ -32,7 +32,7 @@ enum class Turn : std::uint8_t {
   promoted,  // of a deployment
 };
 
-struct Happening {
+struct HistoryEntry {
   Index index;  // of the entry in the log
   Timestamp time;
   Kind kind = Kind::job;
@@ -47,31 +47,31 @@ struct Happening {
   std::string event;                     // the type of the entry
   model::Origin by;
 
-  friend bool operator==(const Happening&, const Happening&) = default;
+  friend bool operator==(const HistoryEntry&, const HistoryEntry&) = default;
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Index", &Happening::index);
-    visit("Time", &Happening::time);
-    visit("Kind", &Happening::kind);
-    visit("ID", &Happening::id);
-    visit("Name", &Happening::name);
-    visit("Namespace", &Happening::ns);
-    visit("JobID", &Happening::job);
-    visit("NodeID", &Happening::node);
-    visit("What", &Happening::what);
-    visit("Version", &Happening::version);
-    visit("Because", &Happening::because);
-    visit("Event", &Happening::event);
-    visit("By", &Happening::by);
+    visit("Index", &HistoryEntry::index);
+    visit("Time", &HistoryEntry::time);
+    visit("Kind", &HistoryEntry::kind);
+    visit("ID", &HistoryEntry::id);
+    visit("Name", &HistoryEntry::name);
+    visit("Namespace", &HistoryEntry::ns);
+    visit("JobID", &HistoryEntry::job);
+    visit("NodeID", &HistoryEntry::node);
+    visit("What", &HistoryEntry::what);
+    visit("Version", &HistoryEntry::version);
+    visit("Because", &HistoryEntry::because);
+    visit("Event", &HistoryEntry::event);
+    visit("By", &HistoryEntry::by);
   }
 };
 
 // What an id is looked up by: of a UUID its first eight digits, since people type no more.
 std::string_view key_of(std::string_view id);
 
-// Visits happenings up to an index, newest first, until `visit` returns false: those whose `id`, `job`,
+// Visits history entries up to an index, newest first, until `visit` returns false: those whose `id`, `job`,
 // `node` or `because` has the same key as `id`.
-using Visitor = std::function<bool(const Happening&)>;
+using Visitor = std::function<bool(const HistoryEntry&)>;
 using Walk = std::function<Status(std::string_view id, Index up_to, const Visitor& visit)>;
 
 // What somebody may see today.
@@ -81,18 +81,18 @@ struct Sight {
   bool askers = true;         // who asked for a change
   std::string accessor = {};  // its own requests it always sees
 
-  bool sees(const Happening& happening) const;
-  // Without what is hidden. REQUIRES: sees(happening).
-  Happening shown(Happening happening) const;
+  bool sees(const HistoryEntry& history_entry) const;
+  // Without what is hidden. REQUIRES: sees(history entry).
+  HistoryEntry shown(HistoryEntry history_entry) const;
 };
 
 // An object as a user names it: a job's id, or at least eight characters of any other id.
 struct Subject {
   std::string ns, id;
 
-  bool is(const Happening& happening) const;  // it happened to the object itself
+  bool is(const HistoryEntry& history_entry) const;  // it happened to the object itself
   // Also: to what belongs to the job, to what is on the node, and what the evaluation led to.
-  bool has(const Happening& happening) const;
+  bool has(const HistoryEntry& history_entry) const;
 };
 
 }  // namespace core::history

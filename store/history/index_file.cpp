@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "store/history/chapter.h"
+#include "store/history/index_file.h"
 
 #include <algorithm>
 
@@ -11,12 +11,12 @@
 namespace store::history {
 namespace {
 
-constexpr std::size_t kBlockHappenings = 256;
+constexpr std::size_t kBlockHistoryEntries = 256;
 constexpr std::size_t kPagePostings = 511;  // with their checksum 4 KiB
 constexpr std::size_t kWordBytes = sizeof(std::uint64_t);
 constexpr std::size_t kPageBytes = (kPagePostings + 1) * kWordBytes;
-constexpr std::string_view kChapterMagic = "NMHIST01";
-constexpr std::size_t kChapterFootBytes = 2 * kWordBytes + kChapterMagic.size();
+constexpr std::string_view kIndexFileMagic = "NMHIST01";
+constexpr std::size_t kIndexFileFootBytes = 2 * kWordBytes + kIndexFileMagic.size();
 constexpr std::size_t kLengthBytes = sizeof(std::uint32_t);
 constexpr std::size_t kBlockBytesUsual = 16 * core::limits::kKiB;
 constexpr std::size_t kBlockBytesMax = 16 * core::limits::kMiB;
@@ -60,9 +60,9 @@ struct Table {
 
 Result<Table> table_of(File& file) {
   TRY(const auto size, file.size());
-  if (size < kChapterFootBytes + kWordBytes) return Error{Errc::corrupt, file.path() + ": is cut short"};
-  TRY(const auto foot, read_checked(file, size - kChapterFootBytes - kWordBytes, kChapterFootBytes));
-  if (!foot.ends_with(kChapterMagic)) return Error{Errc::corrupt, file.path() + ": is of another format"};
+  if (size < kIndexFileFootBytes + kWordBytes) return Error{Errc::corrupt, file.path() + ": is cut short"};
+  TRY(const auto foot, read_checked(file, size - kIndexFileFootBytes - kWordBytes, kIndexFileFootBytes));
+  if (!foot.ends_with(kIndexFileMagic)) return Error{Errc::corrupt, file.path() + ": is of another format"};
   core::Reader in(foot);
   const auto offset = in.u64().value();
   return Table{file, offset, in.u64().value()};
@@ -91,15 +91,15 @@ Result<bool> walk_block(ByteView block, std::string_view key, const Visitor& vis
 
 }  // namespace
 
-void Chapter::add(Happening happening) {
-  newest_.push_back(std::move(happening));
-  if (newest_.size() == kBlockHappenings) end_block();
+void IndexFile::add(HistoryEntry history_entry) {
+  newest_.push_back(std::move(history_entry));
+  if (newest_.size() == kBlockHistoryEntries) end_block();
 }
 
-void Chapter::end_block() {
+void IndexFile::end_block() {
   const auto first = static_cast<std::ptrdiff_t>(postings_.size());
-  for (const auto& happening : newest_)
-    for (const auto key : keys_of(happening))
+  for (const auto& history_entry : newest_)
+    for (const auto key : keys_of(history_entry))
       if (!key.empty()) postings_.push_back(std::uint64_t{hash_of(key)} << 32 | blocks_.size());
   std::sort(postings_.begin() + first, postings_.end());
   postings_.erase(std::unique(postings_.begin() + first, postings_.end()), postings_.end());
@@ -109,7 +109,7 @@ void Chapter::end_block() {
   newest_.clear();
 }
 
-Result<bool> Chapter::walk(std::string_view key, const Visitor& visit) const {
+Result<bool> IndexFile::walk(std::string_view key, const Visitor& visit) const {
   for (auto one = newest_.rbegin(); one != newest_.rend(); ++one) {
     const auto keys = keys_of(*one);
     if (std::find(keys.begin(), keys.end(), key) != keys.end() && !visit(*one)) return false;
@@ -124,13 +124,13 @@ Result<bool> Chapter::walk(std::string_view key, const Visitor& visit) const {
   return true;
 }
 
-Bytes Chapter::finish() {
+Bytes IndexFile::finish() {
   if (!newest_.empty()) end_block();
   std::sort(postings_.begin(), postings_.end());
   core::Writer foot;
   foot.u64(blocks_.size());
   foot.u64(postings_.size());
-  foot.raw(kChapterMagic);
+  foot.raw(kIndexFileMagic);
   auto out = std::move(blocks_);
   for (std::size_t at = 0; at < postings_.size(); at += kPagePostings) {
     core::Writer page;
@@ -144,13 +144,13 @@ Bytes Chapter::finish() {
 }
 
 // Where a read begins depends on the one before: foot, table, blocks. So all files take each step together.
-void read_ahead(std::span<const std::unique_ptr<File>> chapters, std::string_view key) {
+void read_ahead(std::span<const std::unique_ptr<File>> index_files, std::string_view key) {
   const auto hash = hash_of(key);
-  for (const auto& file : chapters)
+  for (const auto& file : index_files)
     if (const auto size = file->size(); size.ok())
       file->read_ahead(*size - std::min<std::uint64_t>(*size, kPageBytes), kPageBytes);
   std::vector<Table> tables;
-  for (const auto& file : chapters) {
+  for (const auto& file : index_files) {
     const auto table = table_of(*file);
     if (!table.ok()) continue;
     const auto before = std::max<std::uint64_t>(table->likely_page(hash), 1) - 1;
@@ -162,7 +162,7 @@ void read_ahead(std::span<const std::unique_ptr<File>> chapters, std::string_vie
       for (const auto offset : *offsets) table.file.read_ahead(offset, kBlockBytesUsual);
 }
 
-Result<bool> walk_chapter(File& file, std::string_view key, const Visitor& visit) {
+Result<bool> walk_index_file(File& file, std::string_view key, const Visitor& visit) {
   TRY(const auto table, table_of(file));
   TRY(const auto offsets, blocks_with(table, hash_of(key)));
   for (auto offset = offsets.rbegin(); offset != offsets.rend(); ++offset) {
