@@ -93,7 +93,7 @@ ifeq ($(VARIANT),debug)
 GROUPS := -v depth=9 -v most=16 -v most_tests=8
 # Split debug information is not copied by the linker.
 OPT := -O0 -g -gsplit-dwarf
-WARN := -Wall -Wextra
+WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
 # An edit of the model does not compile these again.
 WITHOUT_MODEL := net core/base core/cron core/filter core/gossip core/hcl \
   core/metrics core/raft core/template store/log store/snapshot
@@ -132,11 +132,9 @@ endif
 
 CXX := $(CCACHE) $(COMPILER)
 SECTIONS := -ffunction-sections -fdata-sections
-# clangd and clang-tidy read compile_flags.txt too.
-CXXFLAGS := $(strip $(file <compile_flags.txt)) $(OPT) $(WARN) $(SECTIONS)
+# clangd and clang-tidy read compile_flags.txt too. They need its -xc++ for
+# headers; g++ would link after precompiling one.
+CXXFLAGS := $(filter-out -xc++,$(strip $(file <compile_flags.txt))) $(OPT) \
+  $(WARN) $(SECTIONS)
 CFLAGS := $(OPT) $(COVERAGE) -w -I/usr/share/include/llhttp $(SECTIONS)
 LDFLAGS := $(LINK) -Wl,--gc-sections -Wl,--as-needed -Wl,-z,relro,-z,now
-# -lresolv: tests read DNS answers with it.
-CORE_LIBS := -lsodium -lresolv -lre2 -lyaml -lcrypt -ldate-tz -lfmt
-LIBS := -luv -lssl -lcrypto -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 \
-  -lspdlog $(CORE_LIBS) -lpthread
