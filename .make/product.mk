@@ -13,6 +13,11 @@ build/nomad: FORCE
 	@$(MAKE) --no-print-directory SAN= VARIANT=release $@
 endif
 
+# -lresolv: tests read DNS answers with it.
+CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -ldate-tz -lfmt
+LIBS := -luv -lssl -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 -lspdlog \
+  $(CORE_LIBS) -lpthread
+
 # $(call libs,parts): one thin archive for each.
 libs = $(patsubst %,$(OUT)/lib%.a,$(1))
 $(call libs,$(PARTS)): $(OUT)/lib%.a: $$(call objects,$$*)
@@ -51,6 +56,12 @@ $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 	  gzip -9nc $(UI)/$$file >$(UI)/$$file.gz || exit; \
 	done
 	$(Q)gcc -c agent/ui/files.S -Wa,-I$(UI) -o $@
+
+PAUSE := $(OUT)/agent/client/drivers/docker/pause_program.o
+$(OUT)/libagent.a: $(PAUSE)
+$(PAUSE): $(OUT)/%.o: %.S | $(DEPS)
+	@mkdir -p $(@D)
+	$(Q)$(CC) -c $< -o $@
 
 # Debian ships llhttp as source. Its files are no prerequisites: on a new
 # machine they exist only once the packages are installed.

@@ -5,8 +5,8 @@
 #include <charconv>
 #include <iterator>
 
-#include "core/base/base64.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "net/http/client.h"
 
 namespace cli {

@@ -114,7 +114,7 @@ core::Result<std::string> own_node(const Api& api) {
   if (const auto found = reply.body.root().find("stats"); found.present && !found.value.is_null())
     TRY(core::decode(found.value, stats));
   const auto& id = stats["client"]["node_id"];
-  if (id.empty()) return Error{Errc::not_found, "The agent at " + api.address() + " is no client"};
+  if (id.empty()) return Error{Errc::not_found, "The agent at " + api.address() + " is not a client"};
   return id;
 }
 

@@ -48,9 +48,10 @@ core::Result<std::string> api_moment(std::string_view typed, core::WallTime now)
   if (const auto ago = core::parse_duration(typed == "now" ? "0s" : typed); ago.ok() && ago->count() >= 0)
     return core::format_rfc3339(now + -*ago);
   if (const auto time = typed_local_time(std::string(typed), now)) return core::format_rfc3339(*time);
-  return core::invalid(core::quoted(typed) +
-                       " is no moment: expected an index, a time such as 14:05 or \"2026-11-22 14:05\", or a "
-                       "duration such as 10m");
+  return core::invalid(
+      core::quoted(typed) +
+      " is not a moment: expected an index, a time such as 14:05 or \"2026-11-22 14:05\", or a "
+      "duration such as 10m");
 }
 
 std::string local_time(core::WallTime time) {

@@ -314,7 +314,8 @@ Result<Connection> Connection::open(const std::string& path, const SqliteOptions
   if (options.draft) TRY(db.execute("PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY"));
   if (options.application_id != 0) TRY(check_application(db, options));
   if (!options.draft) TRY(set_journal(db, options));
-  TRY(db.get_integer("SELECT count(*) FROM sqlite_schema"));  // the first read: fails if this is no database
+  TRY(db.get_integer(
+      "SELECT count(*) FROM sqlite_schema"));  // the first read: fails if this is not a database
   return db;
 }
 

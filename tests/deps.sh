@@ -5,7 +5,7 @@
 set -eu
 packages="g++ make libuv1-dev libsqlitecpp-dev libsqlite3-dev sqlite3 rapidjson-dev libsodium-dev libre2-dev libyaml-dev libcrypt-dev libhowardhinnant-date-dev catch2 node-llhttp libwslay-dev libnghttp2-dev libssl-dev zlib1g-dev
   libspdlog-dev libfmt-dev ccache curl iproute2 busybox-static procps python3
-  libcurl4-openssl-dev libarchive-dev nettle-dev git containernetworking-plugins iptables
+  libcurl4-openssl-dev libarchive-dev git containernetworking-plugins iptables
   esbuild node-mithril node-xterm"
 faster="libmimalloc2.0"
 

@@ -39,7 +39,7 @@ Bits last_usable(const Network& n) { return n.last() - (n.ipv4() && n.width - n.
 Result<Network> calculated(std::string_view operation, std::string_view value, Network network) {
   const bool is_signed = value.starts_with('+') || value.starts_with('-');
   const auto number = core::parse_integer<std::int64_t>(value.starts_with('+') ? value.substr(1) : value);
-  if (!number) return core::invalid(core::quoted(value) + " is no number");
+  if (!number) return core::invalid(core::quoted(value) + " is not a number");
   if (operation == "mask") {
     if (*number < 0 || *number > network.width)
       return core::invalid("no mask has " + std::string(value) + " bits here");

@@ -80,7 +80,7 @@ Result<Holds> in_networks(std::string_view wanted) {
   std::vector<Network> networks;
   for (const auto& text : parts(wanted, '|')) {
     const auto network = parse_network(text);
-    if (!network) return core::invalid(core::quoted(text) + " is no network");
+    if (!network) return core::invalid(core::quoted(text) + " is not a network");
     networks.push_back(*network);
   }
   return Holds([networks](const HostAddress& address) {
@@ -233,7 +233,7 @@ Result<List> unique(std::string_view name, const List& list) {
 }
 
 Result<List> limit(std::int64_t count, const List& list) {
-  if (count < 0) return core::invalid("a limit is not negative");
+  if (count < 0) return core::invalid("the count of limit must not be negative");
   return List(list.begin(),
               list.begin() + std::min<std::int64_t>(count, static_cast<std::int64_t>(list.size())));
 }

@@ -1,201 +1,156 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/addresses/template.h"
 
-#include <optional>
+#include <any>
 
 #include "agent/addresses/choose.h"
-#include "agent/addresses/template_tree.h"
+#include "core/template/functions/function.h"
 
 namespace agent::addresses {
 namespace {
 
-using core::Errc;
-using core::Error;
 using core::Result;
+using core::tmpl::Args;
+using core::tmpl::Context;
+using core::tmpl::text_at;
+using core::tmpl::Value;
 
-using Value = std::variant<std::string, std::int64_t, HostAddress, List>;
-using Values = std::vector<Value>;
+constexpr std::pair<std::string_view, bool Flags::*> kFlagFields[] = {
+    {"Up", &Flags::up},
+    {"Broadcast", &Flags::broadcast},
+    {"Loopback", &Flags::loopback},
+    {"PointToPoint", &Flags::point_to_point},
+    {"Multicast", &Flags::multicast}};
 
-std::string text_of(const Value& value) {
-  if (const auto* text = std::get_if<std::string>(&value)) return *text;
-  if (const auto* number = std::get_if<std::int64_t>(&value)) return std::to_string(*number);
-  if (const auto* address = std::get_if<HostAddress>(&value)) return format_network(address->network);
-  return join("string", " ", std::get<List>(value)).value();
+const Host& host_of(const Context& context) { return *std::any_cast<const Host*>(context.outside.extension); }
+
+Value to_value(const HostAddress& address) {
+  Value::Record record{
+      .fields = {{"Name", Value(address.interface)}, {"SockAddr", Value(format_network(address.network))}},
+      .text_field = "SockAddr"};
+  for (const auto& [name, flag] : kFlagFields) record.fields.emplace_back(name, Value(address.flags.*flag));
+  return Value(std::move(record), "sockaddr.IfAddr");
 }
 
-bool is_empty(const Value& value) {
-  if (const auto* text = std::get_if<std::string>(&value)) return text->empty();
-  if (const auto* number = std::get_if<std::int64_t>(&value)) return *number == 0;
-  const auto* list = std::get_if<List>(&value);
-  return list != nullptr && list->empty();
+Result<Value> to_value(const Result<List>& list) {
+  if (!list.ok()) return list.error();
+  Value::List values;
+  for (const auto& address : *list) values.push_back(to_value(address));
+  return Value(std::move(values), "sockaddr.IfAddrs");
 }
 
-// The arguments of one call, taken in order. Remembers the first one that has the wrong type.
-class Arguments {
- public:
-  Arguments(const std::string& function, Values values) : function_(function), values_(std::move(values)) {}
+Result<Value> to_value(const Result<std::string>& text) {
+  if (!text.ok()) return text.error();
+  return Value(*text);
+}
 
-  template <class T>
-  T next() {
-    if (at_ < values_.size())
-      if (auto* value = std::get_if<T>(&values_[at_++])) return std::move(*value);
-    bad_ = true;
-    return {};
+// The last argument of a function. A single address counts as a list of one.
+Result<List> addresses_in(Args args) {
+  const auto& given = args.back();
+  List list;
+  for (const auto& value : given.list() != nullptr ? *given.list() : Value::List{given}) {
+    if (value.type() != "sockaddr.IfAddr")
+      return core::invalid("the last argument must be a list of addresses");
+    const auto& record = *value.record();
+    list.push_back({*record.find("Name")->text(), {}, *parse_network(*record.find("SockAddr")->text())});
+    for (const auto& [name, flag] : kFlagFields) list.back().flags.*flag = *record.find(name)->boolean();
   }
-  // A list. A single address becomes a list of one.
-  List list() {
-    if (at_ < values_.size())
-      if (auto* one = std::get_if<HostAddress>(&values_[at_])) return ++at_, List{std::move(*one)};
-    return next<List>();
-  }
-  core::Status done() const {
-    if (!bad_ && at_ == values_.size()) return core::ok_status();
-    return core::invalid("the arguments of " + function_ + " do not suit");
-  }
+  return list;
+}
 
- private:
-  const std::string& function_;
-  Values values_;
-  std::size_t at_ = 0;
-  bool bad_ = false;
+Result<std::string> first_of(std::string_view name, const List& list) {
+  return list.empty() ? Result<std::string>(std::string()) : attribute(name, list.front());
+}
+
+List all_addresses(const Host& host) { return host.addresses; }
+
+List default_addresses(const Host& host) {
+  auto list = host.addresses;
+  std::erase_if(list,
+                [&](const HostAddress& address) { return address.interface != host.default_interface; });
+  return list;
+}
+
+template <List (*select)(const Host&)>
+Result<Value> interfaces(Args, Context& context) {
+  return to_value(Result<List>(select(host_of(context))));
+}
+
+template <bool all>
+Result<Value> ips_of(const Result<List>& list) {
+  if (!list.ok()) return list.error();
+  return to_value(all ? join("address", " ", *list) : first_of("address", *list));
+}
+
+template <List (*select)(const Host&), bool all>
+Result<Value> ips(Args, Context& context) {
+  return ips_of<all>(select(host_of(context)));
+}
+
+template <bool all>
+Result<Value> interface_ips(Args args, Context& context) {
+  return ips_of<all>(addresses_of(text_at(args, 0), host_of(context)));
+}
+
+template <auto function>
+Result<Value> with_text(Args args, Context&) {
+  TRY(const auto list, addresses_in(args));
+  return to_value(function(text_at(args, 0), list));
+}
+
+template <auto function>
+Result<Value> with_texts(Args args, Context&) {
+  TRY(const auto list, addresses_in(args));
+  return to_value(function(text_at(args, 0), text_at(args, 1), list));
+}
+
+template <auto function>
+Result<Value> with_count(Args args, Context&) {
+  TRY(const auto list, addresses_in(args));
+  return to_value(function(*args[0].whole(), list));
+}
+
+Result<Value> sorted(Args args, Context& context) {
+  TRY(auto list, addresses_in(args));
+  return to_value(sort(text_at(args, 0), std::move(list), host_of(context).default_interface));
+}
+
+constexpr core::tmpl::Function kAddressFunctions[] = {
+    {"GetAllInterfaces", "", interfaces<all_addresses>},
+    {"GetDefaultInterfaces", "", interfaces<default_addresses>},
+    {"GetPrivateInterfaces", "", interfaces<private_addresses>},
+    {"GetPublicInterfaces", "", interfaces<public_addresses>},
+    {"GetPrivateIP", "", ips<private_addresses, false>},
+    {"GetPrivateIPs", "", ips<private_addresses, true>},
+    {"GetPublicIP", "", ips<public_addresses, false>},
+    {"GetPublicIPs", "", ips<public_addresses, true>},
+    {"GetInterfaceIP", "s", interface_ips<false>},
+    {"GetInterfaceIPs", "s", interface_ips<true>},
+    {"include", "ssa", with_texts<include>},
+    {"exclude", "ssa", with_texts<exclude>},
+    {"join", "ssa", with_texts<join>},
+    {"math", "ssa", with_texts<math>},
+    {"attr", "sa", with_text<first_of>},
+    {"unique", "sa", with_text<unique>},
+    {"sort", "sa", sorted},
+    {"limit", "ia", with_count<limit>},
+    {"offset", "ia", with_count<offset>},
 };
 
-Result<Value> to_value(Result<List> list) {
-  if (!list.ok()) return std::move(list).error();
-  return Value(std::move(list).value());
+// The caller quotes the whole template, which is one line.
+core::Error without_position(core::Error error) {
+  constexpr std::string_view kPosition = "parse: template: :1: ";
+  if (error.detail.starts_with(kPosition)) error.detail.erase(0, kPosition.size());
+  return error;
 }
-Result<Value> to_value(Result<std::string> text) {
-  if (!text.ok()) return std::move(text).error();
-  return Value(std::move(text).value());
-}
-
-Result<std::string> first_address(const List& list) {
-  return list.empty() ? Result<std::string>(std::string()) : attribute("address", list.front());
-}
-
-class Renderer {
- public:
-  explicit Renderer(const Host& host) : host_(host) {}
-
-  Result<std::string> render(const std::vector<Part>& parts, const Value& dot) {
-    std::string out;
-    for (const auto& part : parts) {
-      if (part.kind == Part::Kind::text) {
-        out += part.text;
-        continue;
-      }
-      TRY(const auto value, evaluate(part.pipeline, dot));
-      TRY(const auto text,
-          part.kind == Part::Kind::value ? Result<std::string>(text_of(value)) : block(part, value, dot));
-      out += text;
-    }
-    return out;
-  }
-
- private:
-  Result<std::string> block(const Part& part, const Value& value, const Value& dot) {
-    if (is_empty(value)) return render(part.otherwise, dot);
-    if (part.kind == Part::Kind::when) return render(part.body, dot);
-    if (part.kind == Part::Kind::with) return render(part.body, value);
-    const auto* list = std::get_if<List>(&value);
-    if (list == nullptr) return core::invalid("range needs a list");
-    std::string out;
-    for (const auto& address : *list) {
-      TRY(const auto text, render(part.body, Value(address)));
-      out += text;
-    }
-    return out;
-  }
-
-  Result<Value> evaluate(const Pipeline& pipeline, const Value& dot) {
-    std::optional<Value> value;
-    for (const auto& call : pipeline) {
-      Values values;
-      for (const auto& operand : call.operands) {
-        TRY(auto argument, evaluate(operand, dot));
-        values.push_back(std::move(argument));
-      }
-      if (call.function.empty()) {
-        if (value) return core::invalid("a function is expected behind |");
-        value = std::move(values.front());
-        continue;
-      }
-      if (value) values.push_back(std::move(*value));
-      TRY(value, this->call(call.function, std::move(values)));
-    }
-    return std::move(*value);
-  }
-
-  Result<Value> evaluate(const Operand& operand, const Value& dot) {
-    if (const auto* text = std::get_if<std::string>(&operand)) return Value(*text);
-    if (const auto* number = std::get_if<std::int64_t>(&operand)) return Value(*number);
-    if (const auto* inner = std::get_if<Pipeline>(&operand)) return evaluate(*inner, dot);
-    const auto* field = std::get_if<Field>(&operand);
-    if (field == nullptr) return dot;
-    const auto* address = std::get_if<HostAddress>(&dot);
-    if (address != nullptr && field->name == "Name") return Value(address->interface);
-    return core::invalid("there is no field ." + field->name + " here");
-  }
-
-  Result<Value> call(const std::string& function, Values values) {
-    Arguments a(function, std::move(values));
-    auto result = source(function, a);
-    if (!result) result = filter(function, a);
-    if (!result) return core::invalid("function \"" + function + "\" not defined");
-    TRY(a.done());
-    return std::move(*result);
-  }
-
-  // Functions that return addresses of the host; nullopt: it is another function.
-  std::optional<Result<Value>> source(const std::string& function, Arguments& a) {
-    if (function == "GetAllInterfaces") return Value(host_.addresses);
-    if (function == "GetDefaultInterfaces") {
-      List out;
-      for (const auto& address : host_.addresses)
-        if (address.interface == host_.default_interface) out.push_back(address);
-      return Value(std::move(out));
-    }
-    if (function == "GetPrivateInterfaces") return Value(private_addresses(host_));
-    if (function == "GetPublicInterfaces") return Value(public_addresses(host_));
-    if (function == "GetPrivateIP") return to_value(first_address(private_addresses(host_)));
-    if (function == "GetPublicIP") return to_value(first_address(public_addresses(host_)));
-    if (function == "GetPrivateIPs") return to_value(join("address", " ", private_addresses(host_)));
-    if (function == "GetPublicIPs") return to_value(join("address", " ", public_addresses(host_)));
-    if (function != "GetInterfaceIP" && function != "GetInterfaceIPs") return std::nullopt;
-    const auto found = addresses_of(a.next<std::string>(), host_);
-    if (!found.ok()) return Result<Value>(found.error());
-    return to_value(function == "GetInterfaceIP" ? first_address(*found) : join("address", " ", *found));
-  }
-
-  std::optional<Result<Value>> filter(const std::string& function, Arguments& a) {
-    // Take one argument after the other: C++ does not fix the order in which the operands of a call
-    // are evaluated.
-    if (function == "limit" || function == "offset") {
-      const auto count = a.next<std::int64_t>();
-      return to_value(function == "limit" ? limit(count, a.list()) : offset(count, a.list()));
-    }
-    const bool two =
-        function == "include" || function == "exclude" || function == "join" || function == "math";
-    if (!two && function != "sort" && function != "unique" && function != "attr") return std::nullopt;
-    const auto first = a.next<std::string>(), second = two ? a.next<std::string>() : std::string();
-    auto list = a.list();
-    if (function == "include") return to_value(include(first, second, list));
-    if (function == "exclude") return to_value(exclude(first, second, list));
-    if (function == "join") return to_value(join(first, second, list));
-    if (function == "math") return to_value(math(first, second, list));
-    if (function == "sort") return to_value(sort(first, std::move(list), host_.default_interface));
-    if (function == "unique") return to_value(unique(first, list));
-    return to_value(list.empty() ? Result<std::string>(std::string()) : attribute(first, list.front()));
-  }
-
-  const Host& host_;
-};
 
 }  // namespace
 
 Result<std::string> render(std::string_view text, const Host& host) {
-  TRY(const auto parts, parse_template(text));
-  return Renderer(host).render(parts, Value(host.addresses));
+  const auto parsed = core::tmpl::Template::parse(text, {.own_functions = kAddressFunctions});
+  if (!parsed.ok()) return without_position(parsed.error());
+  TRY(auto rendering, parsed->render({}, {.extension = &host}, *to_value(Result<List>(host.addresses))));
+  return std::move(rendering.text);
 }
 
 }  // namespace agent::addresses

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Renders the templates that address settings may contain: text with {{ ... }}, which holds pipelines of
-// functions over the host's addresses, and `range`, `with` and `if`. The dot is the list of all addresses.
+// Renders the templates that address settings may contain: Go templates (core/template) with the functions of
+// go-sockaddr. The dot is the list of the host's addresses.
 #pragma once
 
 #include <string>

@@ -315,17 +315,15 @@ core::Status ClientRole::connect(const config::Config& config, Lent& lent, const
 // The steps before a task's start, in their order.
 core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
                                    NodeDriver::Options& options) {
-  identities_ = std::make_unique<IdentityRole>(loop_, *link_, rng.fork(), logger);
   TRY(auto vault, vault::Api::open(loop_, config.vault));
-  vault_ = std::make_unique<VaultRole>(loop_, std::move(vault), *link_, logger);
+  hooks_ = std::make_unique<TaskHookDriver>(loop_, config, std::move(vault), *link_, *gateway_, rng.fork(),
+                                            logger);
   sockets_ = std::make_unique<TaskSockets>(loop_, logger);
   options.steps.push_back(close_secrets(loop_, config.client.alloc_dir));
-  options.steps.push_back(identities_->step());
   options.steps.push_back(sockets_->step());
-  options.steps.push_back(vault_->step());
+  options.steps.push_back(hooks_->step(hooks::Stage::tokens));
   for (auto& step : make_steps(config)) options.steps.push_back(std::move(step));
-  templates_ = std::make_unique<TemplateRole>(loop_, config, *gateway_, *vault_, rng.fork(), logger);
-  options.steps.push_back(templates_->step());
+  options.steps.push_back(hooks_->step(hooks::Stage::templates));
   csi_ = std::make_unique<csi::CsiRole>(loop_, config.client.state_dir + "/csi", *link_, logger);
   options.steps.push_back(csi_->step());
   options.volumes = &csi_->volumes();
@@ -333,16 +331,15 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
 }
 
 void ClientRole::begin(const config::Config& config, const core::Logger& logger) {
-  identities_->serve(*driver_);
+  hooks_->serve(*driver_);
   sockets_->serve(*driver_);
-  vault_->serve(*driver_);
-  templates_->serve(*driver_);
   csi_->serve(*driver_);
-  services_ = std::make_unique<services::ServiceRole>(loop_, config.consul, *driver_, *gateway_, logger);
+  services_ = std::make_unique<services::ServiceDriver>(
+      loop_, discovery::consul_options(config.consul), *driver_, *gateway_,
+      [this](bool present) { hooks_->on_consul(present); }, logger);
   link_->follow_restores([this] {
-    if (services_) services_->resend();
+    if (services_) services_->on_servers_ready();
   });
-  services_->follow_consul([this](bool there) { templates_->consul_is(there); });
   const auto consul = config::consul_url(config.consul);
   mesh_ = std::make_unique<services::MeshSockets>(
       loop_, config.consul.grpc_address,
@@ -353,14 +350,16 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
 }
 
 void ClientRole::follow_proxies() {
-  const auto sweep = [this](const std::vector<core::AllocId>&) {
+  const auto sweep = [this] {
     proxy_tokens_->sweep([this](const core::AllocId& alloc) {
-      const auto runner = driver_->runners().find(alloc);
-      return runner != driver_->runners().end() && !runner->second.done();
+      const auto* runner = driver_->runner(alloc);
+      return runner != nullptr && !runner->done();
     });
   };
-  driver_->follow(sweep);
-  sweep({});
+  driver_->follow_tasks([sweep](const core::client::TaskTransition& transition) {
+    if (transition.kind == core::client::TaskTransition::Kind::stopped) sweep();
+  });
+  sweep();
 }
 
 void ClientRole::make_gauges(const config::Config& config, core::metrics::Registry& metrics) {
@@ -412,6 +411,7 @@ std::vector<std::string> ClientRole::servers() const {
 
 void ClientRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
+  if (std::holds_alternative<cc::Registered>(input)) services_->on_servers_ready();
   if (std::holds_alternative<cc::Registered>(input) || std::holds_alternative<cc::HeartbeatAnswered>(input))
     unanswered_ = false;
   if (std::holds_alternative<cc::RegisterFailed>(input) || std::holds_alternative<cc::HeartbeatFailed>(input))
@@ -422,7 +422,7 @@ void ClientRole::servers_found(const std::vector<std::string>& servers) {
   const auto known = link_->servers().size();
   const auto found = link_->found(servers);
   if (!found.ok())
-    LOG(log_, debug, "what was found is no server", {"error", found.error()});
+    LOG(log_, debug, "a discovered address is not a server", {"error", found.error()});
   else if (link_->servers().size() > known)
     LOG(log_, info, "servers were found", {"servers", link_->servers().size()});
 }

@@ -14,16 +14,15 @@
 #include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/fingerprint/host_networks.h"
 #include "agent/client/host_volumes/host_volume_role.h"
-#include "agent/client/identities/identity_role.h"
 #include "agent/client/link/leaving.h"
 #include "agent/client/link/remote_gateway.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
 #include "agent/client/services/mesh_sockets.h"
 #include "agent/client/services/proxy_tokens.h"
-#include "agent/client/services/service_role.h"
+#include "agent/client/services/service_driver.h"
+#include "agent/client/task_hooks.h"
 #include "agent/client/task_sockets.h"
-#include "agent/client/templates/template_role.h"
 #include "agent/client/usage/host_gauges.h"
 #include "agent/client/usage/node_gauges.h"
 #include "agent/client/usage/task_counters.h"
@@ -120,10 +119,8 @@ class ClientRole {
   std::unique_ptr<Launcher> launcher_;
   std::unique_ptr<ServerLink> link_;
   std::unique_ptr<RemoteGateway> gateway_;
-  std::unique_ptr<IdentityRole> identities_;
   std::unique_ptr<TaskSockets> sockets_;
-  std::unique_ptr<VaultRole> vault_;
-  std::unique_ptr<TemplateRole> templates_;
+  std::unique_ptr<TaskHookDriver> hooks_;
   std::unique_ptr<csi::CsiRole> csi_;
   std::unique_ptr<HostVolumeRole> made_volumes_;
   std::unique_ptr<services::ProxyTokens> proxy_tokens_;  // null if the agent has no token for Consul
@@ -141,7 +138,7 @@ class ClientRole {
   std::unique_ptr<HostGauges> host_gauges_;  // null: host metrics are not published
   UseReadings use_{loop_};
   std::unique_ptr<TaskCounters> task_counters_;
-  std::unique_ptr<services::ServiceRole> services_;
+  std::unique_ptr<services::ServiceDriver> services_;
   std::unique_ptr<services::MeshSockets> mesh_;
 };
 

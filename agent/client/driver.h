@@ -17,8 +17,9 @@
 
 #include "agent/client/paths/beneath.h"
 #include "core/base/bytes.h"
-#include "core/client/env.h"
+#include "core/client/env/env.h"
 #include "core/client/io.h"
+#include "core/client/task_address.h"
 #include "core/model/node/node.h"
 
 namespace agent::client {
@@ -80,12 +81,7 @@ struct TaskUse {
   std::map<std::int32_t, std::uint64_t> pids;  // process id -> resident bytes
 };
 
-// The address of a task that is not reached at its node's address.
-struct TaskAddress {
-  std::string ip;
-  bool advertised = false;                          // services use this address by default
-  std::map<std::string, std::uint16_t> ports = {};  // label -> port, unless ports are mapped for the group
-};
+using core::client::TaskAddress;
 
 // Reads files in /proc and control groups, so call it on a worker and not on the loop. Returns an error if
 // the task has ended.

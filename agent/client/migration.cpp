@@ -105,7 +105,7 @@ void Migration::on_list(const core::Result<net::http::Response>& answer) {
   const auto roots = data_roots(*alloc_);
   for (const auto& entry : entries_)
     if (!is_data(roots, entry.path))
-      return end(Error{Errc::denied, entry.path + " is no data of an allocation"});
+      return end(Error{Errc::denied, entry.path + " is not data of an allocation"});
   next();
 }
 

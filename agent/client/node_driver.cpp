@@ -8,7 +8,7 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/drivers/signals.h"
 #include "agent/client/fingerprint/fingerprint.h"
-#include "core/client/host_env.h"
+#include "core/client/env/host_env.h"
 
 extern char** environ;
 
@@ -19,14 +19,6 @@ namespace cc = core::client;
 
 // Enough for one job per allocation that is added or removed, plus one save.
 constexpr std::size_t kDiskJobsMax = 65536;
-
-const core::model::Task* find_task(const core::model::Allocation& alloc, std::string_view name) {
-  const auto* group = alloc.job->group(alloc.task_group);
-  if (group == nullptr) return nullptr;
-  const auto it = std::find_if(group->tasks.begin(), group->tasks.end(),
-                               [&](const auto& task) { return task.name == name; });
-  return it == group->tasks.end() ? nullptr : &*it;
-}
 
 bool ends_task(const cc::Input& input) {
   return std::holds_alternative<cc::TaskExited>(input) ||
@@ -51,7 +43,9 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
       saves_(loop, disk_, db_, log_, options_.on_failed),
       removals_(loop, {.name = "client-remove", .queue_max = kDiskJobsMax, .threads = 2}),
       networks_(loop, options_.networks, log_),
-      cores_(options_.cores) {
+      cores_(options_.cores),
+      setup_(
+          loop, [this](AllocSetup::Output& out) { carry_out(out); }, log_) {
   for (auto& driver : drivers) {
     const std::string name(driver->name());
     drivers_.emplace(name, std::move(driver));
@@ -111,15 +105,16 @@ void NodeDriver::tell(cc::Input input) {
     const auto next = std::move(inputs_.front());
     inputs_.pop_front();
     auto out = client_.step(next, now());
+    for (const auto& transition : out.transitions)
+      for (const auto& follower : task_followers_) follower(transition);
     carry_out(out);
-    if (options_.volumes != nullptr)
-      for (const auto& id : out.looked_at)
-        if (const auto* runner = client_.alloc(id);
-            runner != nullptr && runner->preparing() && runner->stopping())
-          options_.volumes->give_up(id);
+    for (const auto& id : out.looked_at)
+      if (const auto* runner = client_.alloc(id);
+          runner != nullptr && runner->preparing() && runner->stopping())
+        setup_.tell(AllocSetup::Stopping{id});
     share_cores(out.looked_at);
-    if (!out.looked_at.empty())
-      for (const auto& follower : followers_) follower(out.looked_at);
+    for (const auto& id : out.looked_at)
+      for (const auto& follower : alloc_followers_) follower(id, client_.alloc(id));
   }
   stepping_ = false;
   if (const auto deadline = client_.next_deadline())
@@ -128,6 +123,10 @@ void NodeDriver::tell(cc::Input input) {
     timer_.disarm();
   end_collections();
   if (when_empty_ && client_.allocs().empty()) std::exchange(when_empty_, {})();
+}
+
+void NodeDriver::tell_soon(cc::Input input) {
+  loop_.defer(lifetime_.guard([this, input = std::move(input)] { tell(input); }));
 }
 
 void NodeDriver::carry_out(cc::Output& out) {
@@ -159,7 +158,7 @@ void NodeDriver::share_cores(const std::vector<core::AllocId>& looked_at) {
 
 cc::TaskEnv NodeDriver::env(const core::model::AllocPtr& alloc, const std::string& name) {
   static const core::model::Task kNone;
-  const auto* task = find_task(*alloc, name);
+  const auto* task = cc::task_of(*alloc, name);
   const auto* driver = driver_of(alloc, name);
   const bool own_root = driver != nullptr && driver->has_own_root();
   const auto dirs = directory(alloc->id).dirs_of(name);
@@ -220,7 +219,7 @@ std::optional<TaskAddress> NodeDriver::address(const cc::TaskId& task) const {
 }
 
 TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::model::AllocPtr& alloc) {
-  const auto* task = find_task(*alloc, id.task);
+  const auto* task = cc::task_of(*alloc, id.task);
   ASSERT(task != nullptr);
   const auto* driver = driver_of(alloc, id.task);
   const auto* network = networks_.find(alloc->id);
@@ -241,7 +240,7 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
 }
 
 Driver* NodeDriver::driver_of(const core::model::AllocPtr& alloc, const std::string& task_name) {
-  const auto* task = find_task(*alloc, task_name);
+  const auto* task = cc::task_of(*alloc, task_name);
   const auto it = task == nullptr ? drivers_.end() : drivers_.find(task->driver);
   return it == drivers_.end() ? nullptr : it->second.get();
 }

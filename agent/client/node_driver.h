@@ -23,12 +23,14 @@
 #include "agent/client/link/server_link.h"
 #include "agent/client/local_node.h"
 #include "agent/client/migration.h"
-#include "agent/client/networks/network_keeper.h"
+#include "agent/client/networks/network_manager.h"
 #include "agent/client/state/save_queue.h"
 #include "agent/client/task_start.h"
+#include "core/client/alloc_setup.h"
 #include "core/client/client.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
+#include "net/uv/step_driver.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"
 #include "store/client_state/client_db.h"
@@ -64,12 +66,18 @@ class NodeDriver final : public LocalNode {
 
   void begin();
   void tell(core::client::Input input);
+  void tell_soon(core::client::Input input);  // in the next turn of the loop
   // Calls `change`; if it returns true, sends the changed node to the servers.
   void change_node(const std::function<bool(core::model::Node&)>& change);
-  // Adds a function that is called after each step with the allocations that may have changed.
-  void follow(std::function<void(const std::vector<core::AllocId>&)> follower) {
-    followers_.push_back(std::move(follower));
+  // Adds a function that is told the life cycle of every task.
+  void follow_tasks(std::function<void(const core::client::TaskTransition&)> follower) {
+    task_followers_.push_back(std::move(follower));
   }
+  // Adds a function that is called after each step for the allocations that may have changed; `runner` is
+  // null for one that is gone.
+  using AllocFollower =
+      std::function<void(const core::AllocId& alloc, const core::client::AllocRunner* runner)>;
+  void follow_allocs(AllocFollower follower) { alloc_followers_.push_back(std::move(follower)); }
   // Sets the source of check results.
   void know_checks(std::function<core::model::CheckResults(const core::AllocId&)> checks) {
     checks_ = std::move(checks);
@@ -105,6 +113,7 @@ class NodeDriver final : public LocalNode {
   void collect(const core::AllocId& only, std::function<void()> done) override;
 
   const std::map<core::AllocId, core::client::AllocRunner>& runners() const { return client_.allocs(); }
+  const core::client::AllocRunner* runner(const core::AllocId& id) const { return client_.alloc(id); }
   // For work that may wait for a disk and is not urgent.
   net::uv::Worker& slow_worker() { return removals_; }
   std::size_t allocations() const { return client_.allocs().size(); }
@@ -113,6 +122,7 @@ class NodeDriver final : public LocalNode {
   core::Duration heartbeat_ttl() const { return ttl_; }
 
  private:
+  using AllocSetup = core::client::AllocSetup;
   // A user's garbage collection that is not answered yet.
   struct Collection {
     std::vector<core::AllocId> left;
@@ -130,9 +140,11 @@ class NodeDriver final : public LocalNode {
   void on(core::client::SignalTask& action);
   void on(core::client::Report& action);
   void on(core::client::MeasureDisk& action);
-  void migrate(const core::model::AllocPtr& alloc, std::vector<std::string> tasks);
-  void prepared(const core::AllocId& alloc, core::Status status, std::string note = {});
-  void mount(const core::model::AllocPtr& alloc, std::string note);
+  void carry_out(AllocSetup::Output& out);
+  void set_up(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done);
+  void write_directories(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done);
+  void migrate(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done);
+  void mount(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done);
   TaskSpec spec(const core::client::TaskId& id, std::uint64_t run, const core::model::AllocPtr& alloc);
   Driver* driver_of(const core::model::AllocPtr& alloc, const std::string& task);
   void told_by_task(core::client::Input input);
@@ -154,18 +166,20 @@ class NodeDriver final : public LocalNode {
   core::Duration ttl_{};
   std::vector<Collection> collections_;
   std::function<void()> when_empty_;
-  std::vector<std::function<void(const std::vector<core::AllocId>&)>> followers_;
+  std::vector<std::function<void(const core::client::TaskTransition&)>> task_followers_;
+  std::vector<AllocFollower> alloc_followers_;
   std::function<core::model::CheckResults(const core::AllocId&)> checks_;
   std::map<std::string, std::unique_ptr<Driver>, std::less<>> drivers_;
   net::uv::Timer timer_;
   net::uv::Worker disk_;  // saves state and creates directories
   SaveQueue saves_;
   net::uv::Worker removals_;  // separate, because removals may take long
-  NetworkKeeper networks_;
+  NetworkManager networks_;
   std::map<core::AllocId, MountedVolumes> volumes_;  // only for groups with such volumes
   std::map<core::client::TaskId, std::unique_ptr<RunningTask>> tasks_;
   CoreShares cores_;
   std::map<core::AllocId, std::unique_ptr<Migration>> migrations_;  // by new allocation
+  net::uv::StepDriver<AllocSetup> setup_;
   net::uv::Lifetime lifetime_;
 };
 

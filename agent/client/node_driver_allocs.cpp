@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What an allocation needs before its tasks start, in this order: directories, the data of the allocation
-// that it replaces, its network, its volumes. And their removal.
+// Carries out the requests of core::client::AllocSetup, and the removal of allocations.
 #include <utility>
 
 #include "agent/client/alloc_dir/dispatch_payload.h"
@@ -16,92 +15,80 @@ AllocDir NodeDriver::directory(const core::AllocId& id) const {
 }
 
 void NodeDriver::on(cc::PrepareAlloc& action) {
+  setup_.tell(AllocSetup::Prepare{action, client_.alloc(*action.alloc->previous_allocation) != nullptr});
+}
+
+void NodeDriver::on(cc::ReleaseAlloc& action) { setup_.tell(action); }
+
+void NodeDriver::carry_out(AllocSetup::Output& out) {
+  for (const auto& call : out.calls.started)
+    set_up(call.request, setup_.reply_to<AllocSetup::Replied>(call.id));
+  for (const auto& alloc : out.abort_mounts)
+    if (options_.volumes != nullptr) options_.volumes->give_up(alloc);
+  for (const auto& alloc : out.release) {
+    volumes_.erase(alloc);
+    if (options_.volumes != nullptr) options_.volumes->unmount(alloc);
+    networks_.release(alloc);
+  }
+  for (auto& prepared : out.prepared) tell(std::move(prepared));
+}
+
+void NodeDriver::set_up(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done) {
+  switch (request.stage) {
+    case AllocSetup::Stage::building:
+    case AllocSetup::Stage::inheriting:
+    case AllocSetup::Stage::clearing:
+      return write_directories(request, done);
+    case AllocSetup::Stage::migrating:
+      return migrate(request.alloc, done);
+    case AllocSetup::Stage::connecting:
+      return networks_.connect(request.alloc, options_.node, options_.region, done);
+    case AllocSetup::Stage::mounting:
+      return mount(request.alloc, done);
+  }
+}
+
+void NodeDriver::write_directories(const AllocSetup::Request& request,
+                                   const net::uv::Done<core::Unit>& done) {
   std::vector<std::string> tasks;
-  const auto* group = action.alloc->job->group(action.alloc->task_group);
   Guests guests;
-  if (group != nullptr)
+  if (const auto* group = cc::group_of(*request.alloc))
     for (const auto& task : group->tasks) {
       tasks.push_back(task.name);
       guests.containers |= task.driver == "docker" || task.driver == "podman";
       guests.other_users |= task.driver == "raw_exec" && !task.user.empty();
     }
-  const auto& before = *action.alloc->previous_allocation;
-  const bool here = action.inherits && client_.alloc(before) != nullptr;
-  const bool elsewhere = action.inherits && !here && group->ephemeral_disk->migrate;
-  const auto answer = lifetime_.guard([this, alloc = action.alloc, tasks, elsewhere](core::Status built) {
-    if (elsewhere && built.ok()) return migrate(alloc, tasks);
-    prepared(alloc->id, std::move(built));
-  });
   const auto submitted = disk_.submit(
-      [directory = this->directory(action.alloc->id), previous = this->directory(before),
-       alloc = action.alloc, tasks, guests, here]() -> core::Status {
-        TRY(directory.build(tasks, guests));
-        if (here) TRY(directory.inherit(previous, tasks));
-        return put_payload(directory, *alloc);
+      [own = directory(request.alloc->id), previous = directory(*request.alloc->previous_allocation), request,
+       tasks, guests]() -> core::Status {
+        TRY(request.stage == AllocSetup::Stage::clearing ? own.clear_data(tasks) : own.build(tasks, guests));
+        if (request.stage == AllocSetup::Stage::inheriting) TRY(own.inherit(previous, tasks));
+        return put_payload(own, *request.alloc);
       },
-      answer);
-  if (!submitted.ok()) prepared(action.alloc->id, submitted);
+      done);
+  if (!submitted.ok()) done(submitted);
 }
 
-void NodeDriver::prepared(const core::AllocId& alloc, core::Status status, std::string note) {
-  const auto* runner = client_.alloc(alloc);
-  if (status.ok() && runner != nullptr && asks_for_network(*runner->alloc()) &&
-      networks_.find(alloc) == nullptr)
-    return networks_.connect(runner->alloc(), options_.node, options_.region,
-                             lifetime_.guard([this, alloc, note](core::Status connected) {
-                               prepared(alloc, std::move(connected), note);
-                             }));
-  if (status.ok() && runner != nullptr && asks_for_volumes(*runner->alloc()) && !volumes_.contains(alloc))
-    return mount(runner->alloc(), std::move(note));
-  tell(cc::AllocPrepared{.alloc = alloc, .status = std::move(status), .note = std::move(note)});
-}
-
-// May take long: other allocations may have to release the volumes first.
-void NodeDriver::mount(const core::model::AllocPtr& alloc, std::string note) {
-  if (options_.volumes == nullptr)
-    return tell(
-        cc::AllocPrepared{.alloc = alloc->id,
-                          .status = core::Error{core::Errc::unsupported, "this node mounts no volumes"},
-                          .note = std::move(note)});
-  options_.volumes->mount(
-      alloc, lifetime_.guard([this, id = alloc->id, note](const core::Result<MountedVolumes>& mounted) {
-        if (mounted.ok()) volumes_[id] = *mounted;
-        prepared(id, mounted.ok() ? core::ok_status() : core::Status(mounted.error()), note);
-      }));
-}
-
-void NodeDriver::on(cc::ReleaseAlloc& action) {
-  volumes_.erase(action.alloc);
-  if (options_.volumes != nullptr) options_.volumes->unmount(action.alloc);
-  networks_.release(action.alloc);
-}
-
-// If the data cannot be copied, the allocation starts without it and reports that, instead of failing.
-void NodeDriver::migrate(const core::model::AllocPtr& alloc, std::vector<std::string> tasks) {
-  const auto directory = this->directory(alloc->id);
+void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done) {
   migrations_[alloc->id] = std::make_unique<Migration>(
-      loop_, link_, options_.node, removals_, alloc, directory,
+      loop_, link_, options_.node, removals_, alloc, directory(alloc->id),
       options_.other_agents ? options_.other_agents() : nullptr,
-      [this, alloc, directory, tasks = std::move(tasks)](const core::Status& brought) {
-        auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(alloc->id));
+      [this, id = alloc->id, done](const core::Status& copied) {
+        auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(id));
         loop_.defer([over] {});  // the Migration is still executing this callback
-        if (brought.ok())
-          return prepared(alloc->id, core::ok_status(),
-                          "Data of allocation " + alloc->previous_allocation->text + " was brought along");
-        LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", alloc->id},
-            {"error", brought.error()});
-        auto note = "Begins without the data of allocation " + alloc->previous_allocation->text + ": " +
-                    brought.error().detail;
-        const auto submitted = disk_.submit(
-            [directory, tasks, alloc]() -> core::Status {
-              TRY(directory.clear_data(tasks));
-              return put_payload(directory, *alloc);
-            },
-            lifetime_.guard([this, alloc, note](core::Status cleared) {
-              prepared(alloc->id, std::move(cleared), note);
-            }));
-        if (!submitted.ok()) prepared(alloc->id, submitted);
+        done(copied);
       });
+}
+
+void NodeDriver::mount(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done) {
+  if (options_.volumes == nullptr)
+    return done(core::Error{core::Errc::unsupported, "this node mounts no volumes"});
+  options_.volumes->mount(
+      alloc, lifetime_.guard([this, id = alloc->id, done](const core::Result<MountedVolumes>& mounted) {
+        if (!mounted.ok()) return done(mounted.error());
+        volumes_[id] = *mounted;
+        done(core::Unit{});
+      }));
 }
 
 void NodeDriver::on(cc::RemoveAlloc& action) {

@@ -26,7 +26,7 @@ Owner socket_owner(const core::model::Task& task) {
 MakeStep TaskSockets::step() {
   return [this](TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
     if (const auto opened = open(spec.id, *spec.task, spec.dirs); !opened.ok()) {
-      outlets.tell("Task API", "It has no socket: " + opened.error().detail);
+      outlets.tell("Task API", "Cannot open the Task API socket: " + opened.error().detail);
       return nullptr;
     }
     const auto secrets = spec.env.variables().find("NOMAD_SECRETS_DIR");
@@ -38,30 +38,19 @@ MakeStep TaskSockets::step() {
 
 void TaskSockets::serve(NodeDriver& node) {
   node_ = &node;
-  node.follow([this](const std::vector<core::AllocId>& allocs) {
-    for (const auto& alloc : allocs) look_at(alloc);
-  });
+  node.follow_tasks([this](const core::client::TaskTransition& transition) { on_transition(transition); });
 }
 
-void TaskSockets::look_at(const core::AllocId& id) {
-  const auto found = node_->runners().find(id);
-  const auto* runner = found == node_->runners().end() ? nullptr : &found->second;
-  std::erase_if(sockets_, [&](const auto& entry) {
-    const auto* task = runner == nullptr ? nullptr : runner->task(entry.first.task);
-    return entry.first.alloc == id && (task == nullptr || task->dead());
-  });
-  const auto* group = runner == nullptr || !runner->alloc()->job
-                          ? nullptr
-                          : runner->alloc()->job->group(runner->alloc()->task_group);
-  if (group == nullptr) return;
-  for (const auto& task : group->tasks) {
-    const auto* running = runner->task(task.name);
-    if (running == nullptr || running->dead() || !running->has_process()) continue;
-    if (const auto opened = open({id, task.name}, task, node_->directory(id).dirs_of(task.name));
-        !opened.ok())
-      LOG(log_, warn, "a task has no socket for the HTTP API", {"alloc_id", id}, {"task", task.name},
-          {"error", opened.error()});
-  }
+// A task that this agent has started has its socket already.
+void TaskSockets::on_transition(const core::client::TaskTransition& transition) {
+  using Kind = core::client::TaskTransition::Kind;
+  const auto& id = transition.task;
+  if (transition.kind == Kind::stopped) sockets_.erase(id);
+  const auto* task = core::client::task_of(*transition.alloc, id.task);
+  if (transition.kind != Kind::started || task == nullptr) return;
+  if (const auto opened = open(id, *task, node_->directory(id.alloc).dirs_of(id.task)); !opened.ok())
+    LOG(log_, warn, "a task has no socket for the HTTP API", {"alloc_id", id.alloc}, {"task", id.task},
+        {"error", opened.error()});
 }
 
 core::Status TaskSockets::open(const core::client::TaskId& id, const core::model::Task& task,

@@ -32,7 +32,7 @@ class TaskSockets {
   void on_connection(OnConnection answer) { answer_ = std::move(answer); }
 
  private:
-  void look_at(const core::AllocId& id);
+  void on_transition(const core::client::TaskTransition& transition);
   core::Status open(const core::client::TaskId& id, const core::model::Task& task, const TaskDirs& dirs);
 
   net::uv::Loop& loop_;

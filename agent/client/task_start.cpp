@@ -54,9 +54,10 @@ void TaskStart::give_up_start() {
   if (!step_) return;
   step_.reset();
   lifetime_.renew();
-  const auto word = cc::events::setup("Its start was given up", loop_.wall());
+  const auto word = cc::events::setup("Task start cancelled", loop_.wall());
   loop_.defer(lifetime_.guard([this, word] {
-    fail({.error = {core::Errc::unavailable, "not wanted any more"}, .recoverable = false, .event = word});
+    fail(
+        {.error = {core::Errc::unavailable, "the start was cancelled"}, .recoverable = false, .event = word});
   }));
 }
 

@@ -59,8 +59,9 @@ Status complete_advertised(const std::string& name, std::string& text, std::int6
   const auto address = net::uv::parse_host_port(text, static_cast<std::uint16_t>(port));
   if (!address.ok()) return core::within(name, address.error());
   if (is_wildcard(address->host))
-    return core::invalid(name + " = \"" + text +
-                         "\" is no address that others can reach: name one of this host's, or leave it out");
+    return core::invalid(
+        name + " = \"" + text +
+        "\" is not an address that others can reach: name one of this host's, or leave it out");
   text = net::uv::join_host_port(address->host, address->port);
   return core::ok_status();
 }
@@ -107,7 +108,7 @@ Status check_joined(const Config& c) {
       if (!address.ok()) return core::within(name, address.error());
       if (address->host.empty() || address->host.find_first_of(" \t\r\n=/{}\"'") != text.npos)
         return core::invalid(std::string(name) + ": \"" + text +
-                             "\" is no address: a host is expected, with or without a port");
+                             "\" is not an address: a host is expected, with or without a port");
     }
   }
   return core::ok_status();

@@ -64,7 +64,7 @@ Status check_headers(const TextMap& headers) {
   };
   for (const auto& [name, value] : headers) {
     if (name.empty() || !std::all_of(name.begin(), name.end(), usable))
-      return broken("http_api_response_headers: \"" + name + "\" is no name of a header");
+      return broken("http_api_response_headers: \"" + name + "\" is not a name of a header");
     for (const auto own : kOwnHeaders)
       if (net::http::same_name(name, own))
         return broken("http_api_response_headers: " + name + " is set by the agent itself");
@@ -293,13 +293,13 @@ Status check_autopilot(const Autopilot& a) {
 
 Status check_dns(const Dns& d) {
   TRY(check_range("dns.port", static_cast<double>(d.port), 1, 65535));
-  if (!net::uv::is_ip(d.address)) return broken("dns.address: \"" + d.address + "\" is no IP address");
+  if (!net::uv::is_ip(d.address)) return broken("dns.address: \"" + d.address + "\" is not an IP address");
   const auto fits = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '.';
   };
   if (!std::all_of(d.domain.begin(), d.domain.end(), fits) || d.domain.starts_with('.') ||
       d.domain.ends_with('.') || d.domain.find("..") != d.domain.npos)
-    return broken("dns.domain: \"" + d.domain + "\" is no domain, as \"nomad\" is one");
+    return broken("dns.domain: \"" + d.domain + "\" is not a domain, as \"nomad\" is one");
   return Unit{};
 }
 

@@ -36,7 +36,7 @@ core::Result<std::size_t> Size::bytes() const {
   }
   if (read.ec != std::errc() || read.ptr != text.data() + end || !unit.empty() || number >= 0x1p63)
     return core::invalid(core::quoted(text) +
-                         " is no size: expected a number of bytes, or one like 1M or 64KiB");
+                         " is not a size: expected a number of bytes, or one like 1M or 64KiB");
   return static_cast<std::size_t>(number + 0.5);
 }
 

@@ -84,7 +84,8 @@ struct Registered {
 template <class T>
 core::Result<T> decoded(core::ByteView body) {
   auto out = core::from_json<T>(body);
-  if (!out.ok()) return core::Error{core::Errc::corrupt, "Consul says something else: " + out.error().detail};
+  if (!out.ok())
+    return core::Error{core::Errc::corrupt, "cannot parse Consul's response: " + out.error().detail};
   return out;
 }
 
@@ -94,7 +95,7 @@ core::Result<ConsulSelf> decode_consul_self(core::ByteView body) {
   TRY(auto reply, decoded<SelfReply>(body));
   auto& config = reply.config;
   if (config.version.empty() && config.datacenter.empty())
-    return core::Error{core::Errc::corrupt, "Consul says nothing of itself"};
+    return core::Error{core::Errc::corrupt, "Consul's response to /v1/agent/self has no datacenter"};
   ConsulSelf out{.version = std::move(config.version),
                  .revision = std::move(config.revision),
                  .datacenter = std::move(config.datacenter),
@@ -110,7 +111,8 @@ core::Result<ConsulSelf> decode_consul_self(core::ByteView body) {
     out.segment = segment->second;
   for (const auto* word : {&out.version, &out.revision, &out.datacenter, &out.name, &out.segment, &out.envoy})
     if (word->size() > kWordBytesMax)
-      return core::Error{core::Errc::corrupt, "Consul says too much of itself"};
+      return core::Error{core::Errc::corrupt,
+                         "Consul's response to /v1/agent/self has a value that is too long"};
   return out;
 }
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 
 namespace agent::discovery {
 core::Result<HttpService::Options> consul_options(const config::Consul& config) {

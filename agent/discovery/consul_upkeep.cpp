@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr core::Duration kEvery = 30s, kAfterFailure = 1s;
+constexpr core::Duration kEvery = 30s;
 
 struct Kind {
   std::string role, name, tag, check_name;
@@ -83,13 +83,10 @@ std::vector<ConsulService> ConsulUpkeep::missing(const std::map<std::string, Con
 }
 
 void ConsulUpkeep::succeeded(core::Instant now) {
-  failures_ = 0;
+  retry_.reset();
   next_round_ = now + kEvery;
 }
 
-void ConsulUpkeep::failed(core::Instant now) {
-  ++failures_;
-  next_round_ = now + std::min<core::Duration>(kAfterFailure * failures_, kEvery);
-}
+void ConsulUpkeep::failed(core::Instant now) { next_round_ = now + retry_.next(); }
 
 }  // namespace agent::discovery

@@ -9,6 +9,7 @@
 
 #include "agent/config/config.h"
 #include "agent/discovery/consul_messages.h"
+#include "core/base/backoff.h"
 #include "core/base/time.h"
 
 namespace agent::discovery {
@@ -33,7 +34,7 @@ class ConsulUpkeep {
  private:
   std::vector<ConsulService> services_;
   core::Instant next_round_;
-  int failures_ = 0;  // in a row
+  core::Backoff retry_{std::chrono::seconds(1), std::chrono::seconds(30)};
 };
 
 }  // namespace agent::discovery

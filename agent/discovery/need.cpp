@@ -22,9 +22,8 @@ bool Need::look(bool alone, core::Instant now) {
 
 void Need::answered(bool failed, core::Instant now) {
   asking_ = false;
-  next_look_ = not_before_ = now + (failed ? after_failure_ : rules_.pause);
-  after_failure_ =
-      failed ? std::min(after_failure_ * 2, rules_.pause_after_failures) : rules_.pause_after_failure;
+  next_look_ = not_before_ = now + (failed ? retry_.next() : rules_.pause);
+  if (!failed) retry_.reset();
 }
 
 std::optional<core::Instant> Need::next_look() const {

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <optional>
 
+#include "core/base/backoff.h"
 #include "core/base/time.h"
 
 namespace agent::discovery {
@@ -22,7 +23,10 @@ class Need {
     core::Duration pause_after_failures = std::chrono::seconds(9);
   };
   Need(Rules rules, core::Instant now)
-      : rules_(rules), after_failure_(rules.pause_after_failure), next_look_(now), not_before_(now) {}
+      : rules_(rules),
+        retry_(rules.pause_after_failure, rules.pause_after_failures),
+        next_look_(now),
+        not_before_(now) {}
 
   // Whether to ask now. `alone`: no server is known. If this returns true, call answered() afterwards.
   [[nodiscard]] bool look(bool alone, core::Instant now);
@@ -32,7 +36,7 @@ class Need {
 
  private:
   Rules rules_;
-  core::Duration after_failure_;  // the pause after the next failure
+  core::Backoff retry_;
   bool asking_ = false;
   bool known_ = false;  // a server was known at some time
   std::optional<core::Instant> alone_since_;

@@ -21,7 +21,8 @@ constexpr core::Duration kLeavePatience = 1s;
 core::Result<RendezvousHeard> decode_rendezvous(core::ByteView body) {
   auto answer = core::from_json<RendezvousAnswer>(body);
   if (!answer.ok())
-    return core::Error{core::Errc::corrupt, "the rendezvous says something else: " + answer.error().detail};
+    return core::Error{core::Errc::corrupt,
+                       "cannot parse the rendezvous service's response: " + answer.error().detail};
   RendezvousHeard out{.others = {}, .ttl = std::clamp(answer->ttl, kTtlMin, kTtlMax)};
   for (auto& peer : answer->peers)
     if (out.others.size() < kAddressesMax && usable_address(peer.address))

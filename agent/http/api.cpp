@@ -215,7 +215,7 @@ core::Result<std::optional<core::Index>> cas_parameter(const Request& request) {
   const auto text = request.query.get("cas");
   if (!text) return std::optional<core::Index>();
   const auto index = core::parse_integer<std::uint64_t>(*text);
-  if (!index) return core::invalid("can not parse cas: " + core::quoted(*text) + " is no index");
+  if (!index) return core::invalid("can not parse cas: " + core::quoted(*text) + " is not an index");
   return std::optional(core::Index{*index});
 }
 

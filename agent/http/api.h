@@ -241,6 +241,24 @@ class Call {
   std::shared_ptr<Gateway> past_;  // shared by the copies of the call; null: it is about the present
 };
 
+// The function of a route. It answers its Call, at once or later; or it returns an error instead, which is
+// then the answer. One that has no error to return may return nothing.
+class Handler {
+ public:
+  constexpr Handler(core::Status (*fallible)(const Call&)) : fallible_(fallible) {}
+  constexpr Handler(void (*plain)(const Call&)) : plain_(plain) {}
+
+  void operator()(const Call& call) const {
+    if (plain_ != nullptr) return plain_(call);
+    if (const auto status = fallible_(call); !status.ok()) call.fail(status.error());
+  }
+  friend bool operator==(const Handler&, const Handler&) = default;
+
+ private:
+  core::Status (*fallible_)(const Call&) = nullptr;
+  void (*plain_)(const Call&) = nullptr;
+};
+
 // Adds the headers that tell how fresh the answer to a read is.
 void add_meta(net::http::Headers& headers, const core::server::QueryAnswer& answer);
 // Whether the request asks for indented JSON.

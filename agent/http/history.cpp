@@ -62,7 +62,7 @@ core::history::Sight sight_of(const Asker& asker) {
 
 core::Result<History::View> view_of(const Call& call) {
   if (call.api().history == nullptr)
-    return core::Error{core::Errc::unsupported, "this agent is no server: it has no history"};
+    return core::Error{core::Errc::unsupported, "this agent is not a server: it has no history"};
   TRY(const auto at, moment_in(call.request(), "at"));
   return History::View{.at = at.value_or(Moment{}),
                        .stale = call.request().query.get("stale").value_or("false") != "false",
@@ -141,46 +141,46 @@ void sql_of_the_past(const Call& call, std::string sql, core::Duration allowed) 
   call.api().history->sql(std::move(*view), std::move(sql), allowed, answering(call));
 }
 
-void history_reach(const Call& call) {
-  auto view = view_of(call);
-  if (!view.ok()) return call.fail(view.error());
-  call.api().history->locate(std::move(*view), answering(call));
+core::Status history_reach(const Call& call) {
+  TRY(auto view, view_of(call));
+  call.api().history->locate(std::move(view), answering(call));
+  return core::ok_status();
 }
 
-void history_changes(const Call& call) {
-  auto view = view_of(call);
-  if (!view.ok()) return call.fail(view.error());
-  const auto since = moment_in(call.request(), "since");
-  if (!since.ok()) return call.fail(since.error());
-  const auto count = changes_per_page(call.request());
-  if (!count.ok()) return call.fail(count.error());
-  call.api().history->changes(std::move(*view), {call.ns(), call.id()}, *since, *count, answering(call));
+core::Status history_changes(const Call& call) {
+  TRY(auto view, view_of(call));
+  TRY(const auto since, moment_in(call.request(), "since"));
+  TRY(const auto count, changes_per_page(call.request()));
+  call.api().history->changes(std::move(view), {call.ns(), call.id()}, since, count, answering(call));
+  return core::ok_status();
 }
 
-void history_why(const Call& call) {
-  auto view = view_of(call);
-  if (!view.ok()) return call.fail(view.error());
-  call.api().history->why(std::move(*view), {call.ns(), call.id()}, answering(call));
+core::Status history_why(const Call& call) {
+  TRY(auto view, view_of(call));
+  call.api().history->why(std::move(view), {call.ns(), call.id()}, answering(call));
+  return core::ok_status();
 }
 
-void history_diff(const Call& call) {
-  auto view = view_of(call);
-  if (!view.ok()) return call.fail(view.error());
-  const auto since = moment_in(call.request(), "since");
-  if (!since.ok()) return call.fail(since.error());
-  if (!*since) return call.fail(400, "missing since: the moment to compare with");
-  call.api().history->difference(std::move(*view), **since, answering(call));
+core::Status history_diff(const Call& call) {
+  TRY(auto view, view_of(call));
+  TRY(const auto since, moment_in(call.request(), "since"));
+  if (!since) return core::invalid("missing since: the moment to compare with");
+  call.api().history->difference(std::move(view), *since, answering(call));
+  return core::ok_status();
 }
 
-void operator_replay(const Call& call) {
-  auto view = view_of(call);
-  if (!view.ok()) return call.fail(view.error());
+core::Status operator_replay(const Call& call) {
+  TRY(auto view, view_of(call));
   const auto after = call.request().query.get("verify_after");
-  if (!after) return call.api().history->replay(std::move(*view), answering(call));
+  if (!after) {
+    call.api().history->replay(std::move(view), answering(call));
+    return core::ok_status();
+  }
   const auto index = core::parse_integer<std::uint64_t>(*after);
   if (!index || call.request().query.has("at"))
-    return call.fail(400, "verify_after must be an index, and does not go with at");
+    return core::invalid("verify_after must be an index, and does not go with at");
   call.api().history->verify(core::Index{*index}, answering(call));
+  return core::ok_status();
 }
 
 }  // namespace agent::http

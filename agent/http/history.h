@@ -12,10 +12,10 @@ void answer_at_its_moment(const Call& call, const Route& route, void (*answer)(c
 // For a request with `at`.
 void sql_of_the_past(const Call& call, std::string sql, core::Duration allowed);
 
-void history_reach(const Call& call);
-void history_changes(const Call& call);
-void history_why(const Call& call);
-void history_diff(const Call& call);
-void operator_replay(const Call& call);
+core::Status history_reach(const Call& call);
+core::Status history_changes(const Call& call);
+core::Status history_why(const Call& call);
+core::Status history_diff(const Call& call);
+core::Status operator_replay(const Call& call);
 
 }  // namespace agent::http

@@ -25,21 +25,21 @@ template <Ask ask>
 void job(const Call& call) {
   call.read(ask, call.id(), ask == Ask::job && may_name_action(call) ? kNoJobOrAction : "job not found");
 }
-void list_jobs(const Call& call) {
-  auto query = call.query(Ask::jobs, "");
-  if (!query.ok()) return call.fail(query.error());
+core::Status list_jobs(const Call& call) {
+  TRY(auto query, call.query(Ask::jobs, ""));
   const auto meta = bool_parameter(call.request(), "meta", false);
-  if (!meta.ok()) return call.fail(400, meta.error().detail);
-  query->resources = *meta;
-  call.read(std::move(*query), "");
+  if (!meta.ok()) return core::invalid(meta.error().detail);
+  query.resources = *meta;
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
-void list_nodes(const Call& call) {
-  auto query = call.query(Ask::nodes, "");
-  if (!query.ok()) return call.fail(query.error());
+core::Status list_nodes(const Call& call) {
+  TRY(auto query, call.query(Ask::nodes, ""));
   const auto os = bool_parameter(call.request(), "os", false);
-  if (!os.ok()) return call.fail(400, os.error().detail);
-  if (*os) query->wish = "os";
-  call.read(std::move(*query), "");
+  if (!os.ok()) return core::invalid(os.error().detail);
+  if (*os) query.wish = "os";
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
 void node_use(const Call& call) { call.read(Ask::node_use, "", ""); }
 void node(const Call& call) { call.read(Ask::node, call.id(), "node not found"); }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// All routes of the API in one table (routes.cpp): path, methods, the right they need, and the handler. A
-// handler answers its Call, at once or later.
+// All routes of the API in one table (routes.cpp): path, methods, the right they need, and the handler.
 #pragma once
 
 #include <span>
@@ -43,7 +42,7 @@ struct Route {
   std::string_view path;
   net::http::Methods methods;
   Right right;
-  void (*handle)(const Call&);
+  Handler handle;
   // Query parameters besides those of all routes. A "*" marks parameters that may be repeated.
   std::string_view parameters = "";
   For answers = For::region;
@@ -80,79 +79,79 @@ void delete_pool(const Call& call);
 void pool_nodes(const Call& call);
 void pool_jobs(const Call& call);
 // agent/http/streaming/event_hub.cpp
-void event_stream(const Call& call);
+core::Status event_stream(const Call& call);
 // agent/http/access/policies.cpp
 void list_policies(const Call& call);
 void get_policy(const Call& call);
-void set_policy(const Call& call);
+core::Status set_policy(const Call& call);
 void delete_policy(const Call& call);
 void list_roles(const Call& call);
 void get_role(const Call& call);
-void get_role_by_name(const Call& call);
-void set_role(const Call& call);
+core::Status get_role_by_name(const Call& call);
+core::Status set_role(const Call& call);
 void delete_role(const Call& call);
 // agent/http/access/tokens.cpp
 void stop_enforcing_acls(const Call& call);
-void bootstrap_acl(const Call& call);
-void list_tokens(const Call& call);
+core::Status bootstrap_acl(const Call& call);
+core::Status list_tokens(const Call& call);
 void get_token(const Call& call);
 void get_own_token(const Call& call);
-void set_token(const Call& call);
+core::Status set_token(const Call& call);
 void delete_token(const Call& call);
 // agent/http/access/auth_methods.cpp
 void list_auth_methods(const Call& call);
 void get_auth_method(const Call& call);
-void set_auth_method(const Call& call);
+core::Status set_auth_method(const Call& call);
 void delete_auth_method(const Call& call);
 void list_binding_rules(const Call& call);
 void get_binding_rule(const Call& call);
-void set_binding_rule(const Call& call);
+core::Status set_binding_rule(const Call& call);
 void delete_binding_rule(const Call& call);
 // agent/http/access/login.cpp
-void log_in(const Call& call);
-void begin_oidc_login(const Call& call);
-void complete_oidc_login(const Call& call);
+core::Status log_in(const Call& call);
+core::Status begin_oidc_login(const Call& call);
+core::Status complete_oidc_login(const Call& call);
 // agent/http/access/one_time.cpp
 void make_one_time_token(const Call& call);
-void exchange_one_time_token(const Call& call);
+core::Status exchange_one_time_token(const Call& call);
 // agent/http/jobs/deployments.cpp
-void fail_deployment(const Call& call);
-void pause_deployment(const Call& call);
-void promote_deployment(const Call& call);
+core::Status fail_deployment(const Call& call);
+core::Status pause_deployment(const Call& call);
+core::Status promote_deployment(const Call& call);
 void unblock_deployment(const Call& call);
-void set_alloc_health(const Call& call);
+core::Status set_alloc_health(const Call& call);
 
 // agent/http/jobs/jobs.cpp
-void register_job(const Call& call);
-void deregister_job(const Call& call);
+core::Status register_job(const Call& call);
+core::Status deregister_job(const Call& call);
 bool purges_job(const Call& call);
-void evaluate_job(const Call& call);
-void plan_job(const Call& call);
-void job_versions(const Call& call);
-void validate_job(const Call& call);
-void parse_job(const Call& call);
+core::Status evaluate_job(const Call& call);
+core::Status plan_job(const Call& call);
+core::Status job_versions(const Call& call);
+core::Status validate_job(const Call& call);
+core::Status parse_job(const Call& call);
 // agent/http/jobs/children.cpp
-void dispatch_job(const Call& call);
+core::Status dispatch_job(const Call& call);
 void dispatch_payload(const Call& call);
 void force_periodic(const Call& call);
 // agent/http/jobs/job_changes.cpp
-void revert_job(const Call& call);
-void set_job_stability(const Call& call);
-void scale_job(const Call& call);
+core::Status revert_job(const Call& call);
+core::Status set_job_stability(const Call& call);
+core::Status scale_job(const Call& call);
 // agent/http/jobs/job_records.cpp
-void job_submission(const Call& call);
-void tag_version(const Call& call);
+core::Status job_submission(const Call& call);
+core::Status tag_version(const Call& call);
 void untag_version(const Call& call);
 void job_actions(const Call& call);
 // agent/http/node/nodes.cpp
-void node_allocations(const Call& call);
+core::Status node_allocations(const Call& call);
 void evaluate_node(const Call& call);
 void purge_node(const Call& call);
-void drain_node(const Call& call);
-void set_eligibility(const Call& call);
+core::Status drain_node(const Call& call);
+core::Status set_eligibility(const Call& call);
 // agent/http/jobs/allocs.cpp
 void list_allocations(const Call& call);
-void stop_allocation(const Call& call);
+core::Status stop_allocation(const Call& call);
 // agent/http/operator/metrics.cpp
 void metrics(const Call& call);
 // agent/http/jobs/services.cpp
@@ -161,39 +160,40 @@ void delete_service(const Call& call);
 // agent/http/access/variables.cpp
 void variables(const Call& call);
 void variable(const Call& call);
-void set_variable(const Call& call);
-void delete_variable(const Call& call);
+core::Status set_variable(const Call& call);
+core::Status delete_variable(const Call& call);
 void rotate_root_key(const Call& call);
 void remove_root_key(const Call& call);
 void public_keys(const Call& call);
 void openid_configuration(const Call& call);
 // agent/http/volumes/volumes.cpp
-void list_volumes(const Call& call);
+core::Status list_volumes(const Call& call);
 bool lists_host_volumes(const Call& call);
 void read_volume(const Call& call);
 void register_volume(const Call& call);
 void create_volume(const Call& call);
-void deregister_volume(const Call& call);
-void delete_volume(const Call& call);
+core::Status deregister_volume(const Call& call);
+core::Status delete_volume(const Call& call);
 void detach_volume(const Call& call);
-void list_external_volumes(const Call& call);
+core::Status list_external_volumes(const Call& call);
 void read_node_identity(const Call& call);  // agent/http/node/node_identity.cpp, like the next two
 void renew_node_identity(const Call& call);
 void introduce_node(const Call& call);
-void agent_profile(const Call& call);            // agent/http/operator/profiles.cpp
-void check_vault_identities(const Call& call);   // agent/http/operator/upgrade_check.cpp
-void create_volume_snapshots(const Call& call);  // agent/http/volumes/volume_snapshots.cpp, like the next two
-void delete_volume_snapshot(const Call& call);
-void list_volume_snapshots(const Call& call);
-void list_plugins(const Call& call);
-void read_plugin(const Call& call);
+void agent_profile(const Call& call);           // agent/http/operator/profiles.cpp
+void check_vault_identities(const Call& call);  // agent/http/operator/upgrade_check.cpp
+core::Status create_volume_snapshots(
+    const Call& call);  // agent/http/volumes/volume_snapshots.cpp, like the next two
+core::Status delete_volume_snapshot(const Call& call);
+core::Status list_volume_snapshots(const Call& call);
+core::Status list_plugins(const Call& call);
+core::Status read_plugin(const Call& call);
 // agent/http/volumes/host_volumes.cpp
 void list_host_volumes(const Call& call);
 void read_host_volume(const Call& call);
 void create_host_volume(const Call& call);
 void register_host_volume(const Call& call);
-void delete_host_volume(const Call& call);
-void list_volume_claims(const Call& call);
+core::Status delete_host_volume(const Call& call);
+core::Status list_volume_claims(const Call& call);
 void delete_volume_claim(const Call& call);
 // agent/http/node/client_fs.cpp, agent/http/node/client_alloc.cpp, agent/http/node/client_node.cpp,
 // agent/http/node/exec.cpp
@@ -206,7 +206,7 @@ void task_logs(const Call& call);
 void allocation_stats(const Call& call);
 void allocation_checks(const Call& call);
 void restart_tasks(const Call& call);
-void exec_in_task(const Call& call);
+core::Status exec_in_task(const Call& call);
 void run_action(const Call& call);
 void alloc_snapshot(const Call& call);
 void signal_tasks(const Call& call);
@@ -217,14 +217,14 @@ void client_gc(const Call& call);
 void read_node_meta(const Call& call);
 void change_node_meta(const Call& call);
 // agent/http/jobs/evals.cpp
-void evaluation(const Call& call);
-void count_evaluations(const Call& call);
-void delete_evaluations(const Call& call);
+core::Status evaluation(const Call& call);
+core::Status count_evaluations(const Call& call);
+core::Status delete_evaluations(const Call& call);
 // agent/http/operator/own_agent.cpp
 void agent_host(const Call& call);
 void agent_schedulers(const Call& call);
 void schedulers_config(const Call& call);
-void set_schedulers_config(const Call& call);
+core::Status set_schedulers_config(const Call& call);
 // agent/http/operator/agent.cpp
 void agent_join(const Call& call);
 void agent_force_leave(const Call& call);
@@ -246,26 +246,26 @@ void status_leader(const Call& call);
 void status_peers(const Call& call);
 void regions(const Call& call);
 void system_gc(const Call& call);
-void plan_rebalance(const Call& call);
-void apply_rebalance(const Call& call);
-void simulate(const Call& call);
+core::Status plan_rebalance(const Call& call);
+core::Status apply_rebalance(const Call& call);
+core::Status simulate(const Call& call);
 void reconcile_summaries(const Call& call);
 // agent/http/operator/autopilot.cpp
 void autopilot_configuration(const Call& call);
-void set_autopilot_configuration(const Call& call);
+core::Status set_autopilot_configuration(const Call& call);
 void autopilot_health(const Call& call);
 // agent/http/operator/raft.cpp
 void raft_configuration(const Call& call);
-void remove_raft_peer(const Call& call);
-void transfer_leadership(const Call& call);
+core::Status remove_raft_peer(const Call& call);
+core::Status transfer_leadership(const Call& call);
 // agent/http/operator/scheduler_config.cpp
-void get_scheduler_config(const Call& call);
-void set_scheduler_config(const Call& call);
+core::Status get_scheduler_config(const Call& call);
+core::Status set_scheduler_config(const Call& call);
 // agent/http/operator/operator.cpp, agent/http/operator/log.cpp, agent/http/operator/sql.cpp
 void save_snapshot(const Call& call);
 void restore_snapshot(const Call& call);
-void operator_log(const Call& call);
-void operator_sql(const Call& call);
+core::Status operator_log(const Call& call);
+core::Status operator_sql(const Call& call);
 // routing.cpp: "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.
 bool may_name_action(const Call& call);
 inline constexpr std::string_view kNoJobOrAction = "job not found, and jobs have no such action";
@@ -273,12 +273,12 @@ inline constexpr std::string_view kNoJobOrAction = "job not found, and jobs have
 void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);
 // search.cpp, search_state.cpp
-void search(const Call& call);
+core::Status search(const Call& call);
 // Whether the asker may search the context ("jobs", "vars", ...) in the namespace; true for unknown contexts.
 bool may_search(const Asker& asker, std::string_view context, std::string_view ns);
-void scaling_policies(const Call& call);
-void scaling_policy(const Call& call);
-void search_fuzzy(const Call& call);
-void job_statuses(const Call& call);
+core::Status scaling_policies(const Call& call);
+core::Status scaling_policy(const Call& call);
+core::Status search_fuzzy(const Call& call);
+core::Status job_statuses(const Call& call);
 
 }  // namespace agent::http

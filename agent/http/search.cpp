@@ -158,16 +158,15 @@ bool may_search(const Asker& asker, std::string_view context, std::string_view n
   return may(asker, known->right, ns);
 }
 
-void search(const Call& call) {
-  auto given = body_as<Body>(call);
-  if (!given.ok()) return call.fail(given.error());
-  auto& body = *given;
+core::Status search(const Call& call) {
+  TRY(auto body, body_as<Body>(call));
   const bool all = body.context.empty() || body.context == "all";
   std::vector<Context> wanted;
   std::copy_if(kContexts.begin(), kContexts.end(), std::back_inserter(wanted),
                [&](const Context& c) { return all || c.name == body.context; });
-  if (wanted.empty()) return call.fail(500, unknown_context(body.context));
-  if (!may_search(call.asker(), body.context, call.ns())) return call.fail(403, "Permission denied");
+  if (wanted.empty()) return core::Error{core::Errc::rejected, unknown_context(body.context)};
+  if (!may_search(call.asker(), body.context, call.ns()))
+    return core::Error{core::Errc::denied, "Permission denied"};
   auto search = std::make_shared<Search>(Search{.call = call,
                                                 .prefix = std::move(body.prefix),
                                                 .matches = {},
@@ -187,6 +186,7 @@ void search(const Call& call) {
     look(search, context);
   }
   if (--search->waiting == 0) answer(*search);
+  return core::ok_status();
 }
 
 }  // namespace agent::http

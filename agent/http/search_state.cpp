@@ -58,47 +58,46 @@ core::Result<core::server::StatusesWish> statuses_wish(const Call& call) {
 
 }  // namespace
 
-void job_statuses(const Call& call) {
-  const auto wish = statuses_wish(call);
-  if (!wish.ok()) return call.fail(wish.error());
-  auto query = call.query(Ask::job_statuses, "");
-  if (!query.ok()) return call.fail(query.error());
-  query->wish = core::to_compact_json(*wish);
-  call.read(std::move(*query), "");
+core::Status job_statuses(const Call& call) {
+  TRY(const auto wish, statuses_wish(call));
+  TRY(auto query, call.query(Ask::job_statuses, ""));
+  query.wish = core::to_compact_json(wish);
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
 
-void scaling_policies(const Call& call) {
-  auto query = call.query(Ask::scaling, "");
-  if (!query.ok()) return call.fail(query.error());
-  query->wish = call.request().query.get("type").value_or("");
-  call.read(std::move(*query), "");
+core::Status scaling_policies(const Call& call) {
+  TRY(auto query, call.query(Ask::scaling, ""));
+  query.wish = call.request().query.get("type").value_or("");
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
 
 // Looks in all namespaces that the asker may read.
-void scaling_policy(const Call& call) {
-  auto query = query_from(call.request(), Ask::scaling, call.id());
-  if (!query.ok()) return call.fail(query.error());
-  query->ns = "*";
-  call.narrow(*query);
-  call.read(std::move(*query), "policy not found");
+core::Status scaling_policy(const Call& call) {
+  TRY(auto query, query_from(call.request(), Ask::scaling, call.id()));
+  query.ns = "*";
+  call.narrow(query);
+  call.read(std::move(query), "policy not found");
+  return core::ok_status();
 }
 
-void search_fuzzy(const Call& call) {
+core::Status search_fuzzy(const Call& call) {
   const auto& limits = call.api().search;
-  if (!limits.enabled) return call.fail(500, "fuzzy search is not enabled");
-  auto given = body_as<FuzzyBody>(call);
-  if (!given.ok()) return call.fail(given.error());
-  auto& body = *given;
+  if (!limits.enabled) return core::Error{core::Errc::rejected, "fuzzy search is not enabled"};
+  TRY(auto body, body_as<FuzzyBody>(call));
   if (body.context.empty()) body.context = "all";
   if (call.ns() != "*" && !may_search(call.asker(), body.context, call.ns()))
-    return call.fail(403, "Permission denied");
+    return core::Error{core::Errc::denied, "Permission denied"};
   if (body.text.size() < limits.term_length)
-    return call.fail(500, "fuzzy search query must be at least " + std::to_string(limits.term_length) +
-                              " characters, got " + std::to_string(body.text.size()));
+    return core::Error{core::Errc::rejected, "fuzzy search query must be at least " +
+                                                 std::to_string(limits.term_length) + " characters, got " +
+                                                 std::to_string(body.text.size())};
   if (!core::server::is_fuzzy_context(body.context))
-    return call.fail(
-        500, "context must be one of those of jobs, nodes, namespaces or 'all' for all contexts; got \"" +
-                 body.context + "\"");
+    return core::Error{
+        core::Errc::rejected,
+        "context must be one of those of jobs, nodes, namespaces or 'all' for all contexts; got \"" +
+            body.context + "\""};
   using core::model::RecordKind;
   const auto searched = [&](Right right) {
     auto names = call.names_with(RecordKind::name_space, right);
@@ -122,6 +121,7 @@ void search_fuzzy(const Call& call) {
   if (!call.asker().free()) query.filter = listable_variables_filter(call.asker());
   query.wish = core::to_compact_json(wish);
   call.read(std::move(query), "");
+  return core::ok_status();
 }
 
 }  // namespace agent::http

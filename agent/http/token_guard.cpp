@@ -138,7 +138,7 @@ class Guard final : public net::http::Exchange,
 
 }  // namespace
 
-void guard_answer(const Call& call, Entitled entitled, void (*handler)(const Call&),
+void guard_answer(const Call& call, Entitled entitled, Handler handler,
                   std::function<void(const Call&)> again) {
   const auto guard = std::make_shared<Guard>(call, std::move(entitled), std::move(again));
   guard->follow_client();

@@ -22,7 +22,7 @@ namespace agent::http {
 
 // Calls `handler` with a call that is answered through the guard. `again` gets the call that is begun anew;
 // it has to check the token. REQUIRES: the request only reads.
-void guard_answer(const Call& call, Entitled entitled, void (*handler)(const Call&),
+void guard_answer(const Call& call, Entitled entitled, Handler handler,
                   std::function<void(const Call&)> again);
 
 }  // namespace agent::http

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/base64.h"
 #include "core/base/digests/digest_stream.h"
 #include "core/base/id.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "store/snapshot/snapshots.h"

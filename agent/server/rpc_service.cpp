@@ -190,7 +190,7 @@ void RpcService::derive(core::ByteView body, Done done) {
           : core::model::vault_access(*task);
   if (!access.ok() || !*access) return done(Error{Errc::not_found, "the task has no vault block"});
   vault_.make(*alloc, asked->task, **access,
-              [done = std::move(done)](const core::Result<cs::VaultGrant>& grant) {
+              [done = std::move(done)](const core::Result<core::vault::Grant>& grant) {
                 if (grant.ok())
                   done(core::to_json(*grant));
                 else

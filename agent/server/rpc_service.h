@@ -19,7 +19,7 @@
 #include <string_view>
 
 #include "agent/gateway_acl.h"
-#include "agent/server/csi_desk.h"
+#include "agent/server/csi_service.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
 #include "agent/server/keys/vault_tokens.h"
@@ -107,7 +107,7 @@ class RpcService {
   Secrets& secrets_;
   VaultTokens& vault_;
   core::server::IdentitySettings tokens_;
-  CsiDesk csi_;
+  CsiService csi_;
   core::server::AllocPacker packer_;
 };
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/base64.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "core/filter/filter.h"
 #include "net/secure/jwt.h"
 
@@ -18,13 +18,7 @@ using core::Error;
 using core::server::Ask;
 using core::server::QueryAnswer;
 
-// Nomad's root_key_rotation_threshold.
-constexpr core::Duration kRotateAfter = std::chrono::hours(720);
-// How often the leader checks the age of the key, and each server whether it lacks keys; and the first pause
-// before missing keys are asked for again.
-constexpr core::Duration kLookEvery = std::chrono::minutes(10), kGatherAgain = std::chrono::seconds(1);
-
-constexpr unsigned kGatheredInVain = 4;
+constexpr core::Duration kRootKeyWatch = std::chrono::minutes(10);
 
 std::string root_context(const std::string& id) { return "root key\n" + id; }
 std::string variable_context(const std::string& ns, const std::string& path) {
@@ -55,6 +49,12 @@ QueryAnswer in_json(std::string json, core::Index index) {
   return out;
 }
 
+net::uv::Done<core::server::Answer> without_answer(net::uv::Done<core::Unit> done) {
+  return [done = std::move(done)](const core::Result<core::server::Answer>& answer) {
+    done(answer.ok() ? core::ok_status() : core::Status(answer.error()));
+  };
+}
+
 bool is_in_use(const core::model::StateView& view, const std::string& id) {
   bool used = false;
   view.each_variable(
@@ -72,12 +72,13 @@ Secrets::Secrets(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder
       wrapping_(wrapping),
       log_(std::move(logger)),
       barrier_(loop, driver),
-      again_(loop, [this] { look(); }) {
+      duties_(
+          loop, [this](Duties::Output& calls) { carry_out(calls); }, [this] { return observe(); }, log_) {
   forwarder_.complete_with([this](core::server::Command command, net::uv::Done<core::server::Command> done) {
     complete(std::move(command), std::move(done));
   });
   watch();
-  again_.arm(loop_.now());
+  duties_.tell_soon(Duties::Changed{});
 }
 
 Secrets::~Secrets() {
@@ -86,86 +87,52 @@ Secrets::~Secrets() {
 }
 
 void Secrets::watch() {
-  watched_ = driver_.watch({core::server::Topic::root_keys, ""}, kLookEvery, [this] {
+  watched_ = driver_.watch({core::server::Topic::root_keys, ""}, kRootKeyWatch, [this] {
     watched_ = 0;
     watch();
-    again_.arm(loop_.now());
+    duties_.tell_soon(Duties::Changed{});
   });
 }
 
-// Fetches missing keys ahead of time: a server that joins late needs them before the first request that uses
-// them, and before the servers that have them are gone.
-void Secrets::look() {
-  again_.arm(loop_.now() + kLookEvery);
-  const auto keys = driver_.view()->root_keys();
-  const bool lacks =
-      std::any_of(keys.begin(), keys.end(), [&](const auto& key) { return !opened(*key).ok(); });
-  if (!lacks) gathered_ = 0;
-  if (lacks && !std::exchange(gathering_, true))
-    wrapping_.gather(lifetime_.guard([this](const core::Status&) {
-      gathering_ = false;
-      if (++gathered_ == kGatheredInVain)
-        LOG(log_, warn,
-            "there are root keys that no server can open: variables sealed with them cannot be read without "
-            "the "
-            "secrets.keyring of the cluster they are from");
-      again_.arm(loop_.now() +
-                 std::min(kGatherAgain * (std::int64_t{1} << std::min(gathered_, 9U)), kLookEvery));
-    }));
-  if (driver_.leads()) do_duties();
+Secrets::Duties::ServerState Secrets::observe() {
+  Duties::ServerState state{driver_.view(), {}, driver_.leads()};
+  for (const auto& key : state.view->root_keys())
+    if (opened(*key).ok()) state.readable.insert(key->id);
+  return state;
 }
 
-void Secrets::do_duties() {
-  const auto now = active();
-  if (!now.ok()) return;  // no key was needed yet
-  if (loop_.wall() - now->meta->publish_time > kRotateAfter && !std::exchange(rotating_, true))
-    forwarder_.submit(core::server::AddRootKey{},
-                      lifetime_.guard([this](const core::Result<core::server::Answer>& rotated) {
-                        rotating_ = false;
-                        if (rotated.ok())
-                          LOG(log_, info, "rotated the root key");
-                        else
-                          LOG(log_, warn, "cannot rotate the root key", {"error", rotated.error()});
-                      }));
-  if (!std::exchange(sealing_anew_, true)) seal_next_anew();
-}
-
-// Encrypts one variable after the other with the active key, as there is no hurry. Variables that are written
-// meanwhile get that key anyway.
-void Secrets::seal_next_anew() {
-  const auto view = driver_.view();
-  std::map<std::string, bool> rekeying;
-  for (const auto& key : view->root_keys()) rekeying[key->id] = key->rekeying;
-  core::model::VariablePtr next;
-  view->each_variable([&](const core::model::VariablePtr& variable) {
-    if (!next && rekeying[variable->sealed.key_id]) next = variable;
-  });
-  const auto root = next ? opened(next->sealed.key_id) : core::Result<OpenedKey>(Error{Errc::not_found, ""});
-  if (!next || !root.ok() || !driver_.leads()) {
-    sealing_anew_ = false;
-    return;
+void Secrets::carry_out(Duties::Output& calls) {
+  for (const auto& call : calls.started) {
+    // Never in the same turn of the loop: there may be many variables that fail at once.
+    const net::uv::Done<core::Unit> done = lifetime_.guard([this, id = call.id](const core::Status& status) {
+      duties_.tell_soon(status.ok() ? Duties::Replied{id, {core::Unit{}}}
+                                    : Duties::Replied{id, status.error()});
+    });
+    std::visit(core::Overloaded{
+                   [&](const Duties::FetchWrappingKeys&) { wrapping_.gather(done); },
+                   [&](const Duties::Rotate&) {
+                     forwarder_.submit(core::server::AddRootKey{}, without_answer(done));
+                   },
+                   [&](const Duties::Reencrypt& request) { reencrypt(*request.variable, done); },
+               },
+               call.request);
   }
-  const auto sealed = core::from_base64(next->sealed.bytes).value_or("");
+}
+
+void Secrets::reencrypt(const core::model::Variable& variable, net::uv::Done<core::Unit> done) {
+  const auto root = opened(variable.sealed.key_id);
+  if (!root.ok()) return done(root.error());
   const auto plain =
-      net::secure::open(root->for_variables(), variable_context(next->key.ns, next->key.path), sealed);
-  const auto items = plain.ok() ? core::from_json<core::model::Items>(*plain)
-                                : core::Result<core::model::Items>(plain.error());
-  if (!items.ok()) {
-    sealing_anew_ = false;
-    LOG(log_, error, "cannot decrypt a variable to encrypt it with the new key", {"path", next->key.path},
-        {"key", next->sealed.key_id});
-    return;
-  }
-  forwarder_.submit(core::server::SetVariable{.variable = next->key,
+      net::secure::open(root->for_variables(), variable_context(variable.key.ns, variable.key.path),
+                        core::from_base64(variable.sealed.bytes).value_or(""));
+  const auto items = core::from_json<core::model::Items>(plain.ok() ? *plain : "");
+  if (!items.ok()) return done(Error{Errc::corrupt, "the variable cannot be decrypted"});
+  forwarder_.submit(core::server::SetVariable{.variable = variable.key,
                                               .items = *items,
                                               .sealed = {},
-                                              .check_index = next->modify_index,
-                                              .lock_id = next->holder()},
-                    lifetime_.guard([this](const core::Result<core::server::Answer>& done) {
-                      if (done.ok() || done.error().code == Errc::conflict)
-                        return loop_.defer(lifetime_.guard([this] { seal_next_anew(); }));
-                      sealing_anew_ = false;
-                    }));
+                                              .check_index = variable.modify_index,
+                                              .lock_id = variable.holder()},
+                    without_answer(std::move(done)));
 }
 
 core::Result<OpenedKey> Secrets::opened(const core::model::RootKey& sealed) {

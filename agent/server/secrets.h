@@ -6,8 +6,8 @@
 //   items <─ open_variable() <──────── encrypted, from the state
 //
 // The root keys are stored in the state as well, encrypted with keys that only exist in the servers' own
-// files (agent/server/keys/wrapping_keys.h). The first root key is made when it is first needed. The leader
-// makes a new one every 30 days, and encrypts variables again when an operator retires their key.
+// files (agent/server/keys/wrapping_keys.h). The first root key is made when it is first needed.
+// core/server/root_key_duties.h decides on their upkeep.
 #pragma once
 
 #include <map>
@@ -21,8 +21,9 @@
 #include "agent/server/server_driver.h"
 #include "core/base/log.h"
 #include "core/server/queries/query.h"
+#include "core/server/root_key_duties.h"
 #include "net/uv/lifetime.h"
-#include "net/uv/timer.h"
+#include "net/uv/step_driver.h"
 #include "net/uv/worker.h"
 
 namespace agent::server {
@@ -35,7 +36,7 @@ class Secrets {
   ~Secrets();
 
   // Call when another server has become leader.
-  void look();
+  void on_leader_changed() { duties_.tell(Duties::Changed{}); }
   // For Forwarder::complete_with(): encrypts the items of SetVariable, and adds a new key to AddRootKey.
   void complete(core::server::Command command, net::uv::Done<core::server::Command> done);
   // Decrypts a stored variable for the API.
@@ -50,6 +51,7 @@ class Secrets {
   void keys(const core::server::Query& query, net::uv::Done<core::server::QueryAnswer> done);
 
  private:
+  using Duties = core::server::RootKeyDuties;
   struct Active {
     core::model::RootKeyPtr meta;
     OpenedKey key;
@@ -68,8 +70,9 @@ class Secrets {
                 const net::uv::Done<core::server::Command>& done);
   net::uv::Worker& worker();
   void watch();
-  void do_duties();
-  void seal_next_anew();
+  Duties::ServerState observe();
+  void carry_out(Duties::Output& calls);
+  void reencrypt(const core::model::Variable& variable, net::uv::Done<core::Unit> done);
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;
@@ -80,10 +83,8 @@ class Secrets {
   std::map<std::string, OpenedKey> opened_;
   std::vector<net::uv::Done<Active>> await_first_;
   core::server::Ticket watched_ = 0;
-  unsigned gathered_ = 0;  // failed attempts in a row to get missing keys
-  bool gathering_ = false, sealing_anew_ = false, rotating_ = false;
-  net::uv::Timer again_;
   std::optional<net::uv::Worker> worker_;  // makes RSA keys and signs with them; created for the first one
+  net::uv::StepDriver<Duties> duties_;
   net::uv::Lifetime lifetime_;
 };
 

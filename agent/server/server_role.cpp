@@ -143,7 +143,7 @@ void ServerRole::start_raft(const config::Config& config, Recovered recovered, M
                 if (formation_) formation_->look();
                 if (departures_) departures_->look();
                 if (autopilot_) autopilot_->look();
-                if (secrets_) secrets_->look();
+                if (secrets_) secrets_->on_leader_changed();
               },
           .on_configuration =
               [this](const core::raft::Configuration& peers) {

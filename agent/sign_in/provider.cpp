@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/base64.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "net/http/client.h"
 #include "net/http/target.h"
 
@@ -35,7 +35,8 @@ struct Place {
 core::Result<Place> place_of(const std::string& url) {
   const auto scheme = url.find("://");
   const auto path = scheme == url.npos ? url.npos : std::min(url.find_first_of("/?", scheme + 3), url.size());
-  if (path == url.npos || path == scheme + 3) return core::invalid(core::quoted(url) + " is no web address");
+  if (path == url.npos || path == scheme + 3)
+    return core::invalid(core::quoted(url) + " is not a web address");
   TRY(auto at, net::http::parse_url(url.substr(0, path), url.starts_with("https://") ? kHttpsPort : kHttpPort,
                                     net::http::Schemes::http_and_https));
   const auto target = url.substr(path, url.find('#', path) - path);

@@ -78,7 +78,7 @@ core::Result<WallTime> time_in(Value claims, const char* name) {
   if (!found) return WallTime{};
   const double seconds = found->kind() == Kind::number ? found->number() : -1;
   if (!(seconds > 0 && seconds < kSecondsMost))
-    return denied("its claim " + core::quoted(name) + " is no time");
+    return denied("its claim " + core::quoted(name) + " is not a time");
   return WallTime{static_cast<std::int64_t>(seconds * 1e9)};
 }
 
@@ -189,7 +189,7 @@ core::Result<std::string> verified_claims(std::string_view token, const SigningK
                                           const Demands& demands, WallTime now) {
   auto parts = net::secure::jwt_parts(token);
   const auto header = core::from_json<Header>(parts ? parts->header : "");
-  if (!header.ok()) return denied("it is no signed JSON Web Token");
+  if (!header.ok()) return denied("it is not a signed JSON Web Token");
   if (const auto name = repeated_name(core::json::parse(parts->header)->root()))
     return denied("its header has " + core::quoted(*name) + " twice");
   const auto& algorithms = demands.algorithms.empty() ? Texts{"RS256"} : demands.algorithms;

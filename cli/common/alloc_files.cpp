@@ -5,8 +5,8 @@
 
 #include "cli/common/alloc_stub.h"
 #include "cli/lookup.h"
-#include "core/base/base64.h"
 #include "core/base/fields.h"
+#include "core/base/text/base64.h"
 #include "core/model/node/advertised.h"
 #include "core/model/node/node.h"
 
@@ -200,7 +200,7 @@ void FramePrinter::print(std::string_view text) { unread_ = unread_ || !ui_.raw(
 
 core::Status FramePrinter::finish() {
   if (holding_) release();
-  if (broken_) return Error{Errc::corrupt, "the answer is no stream of frames"};
+  if (broken_) return Error{Errc::corrupt, "the answer is not a stream of frames"};
   return core::ok_status();
 }
 

@@ -29,7 +29,7 @@ using core::hcl::NamedValue;
 core::Result<NamedValue> named(const std::string& text) {
   const auto equals = text.find('=');
   if (equals == std::string::npos || equals == 0)
-    return Error{Errc::invalid, "-var wants 'name=value', found '" + text + "'"};
+    return Error{Errc::invalid, "-var expects 'name=value', found '" + text + "'"};
   return NamedValue{text.substr(0, equals), text.substr(equals + 1)};
 }
 

@@ -49,7 +49,7 @@ core::Result<int> scale_job(Call& call) {
   constexpr auto kFailing = "Error submitting scaling request";
   const auto wanted = call.words.back();
   const auto count = core::parse_integer<std::int64_t>(wanted);
-  if (!count) return call.misused("\"" + wanted + "\" is no count");
+  if (!count) return call.misused("\"" + wanted + "\" is not a count");
   TRY(const auto id, call.resolve(kFailing, kJobs));
   TRY(const auto group, group_of(call, id));
   core::json::Writer w;

@@ -5,7 +5,7 @@
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
 #include "cli/common/web_page.h"
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/model/job/job.h"
 
 namespace cli {

@@ -317,7 +317,7 @@ int status_by(const Call& call, const std::string& topic, const std::string& id)
     if (std::any_of(known.begin(), known.end(), [&](const Flag& one) { return one.name == flag.name; }))
       hand_on(flag);
     else
-      call.err("Warning: -" + std::string(flag.name) + " changes nothing: this is no job");
+      call.err("Warning: -" + std::string(flag.name) + " changes nothing: this is not a job");
   }
   arguments.insert(arguments.end(), {"--", id});
   return dispatch(call.context, arguments);

@@ -21,7 +21,7 @@ core::Result<std::string> tag_name(const Call& call) {
 core::Result<std::uint64_t> version_to_tag(const Call& call, const std::string& job) {
   if (call.has("version")) {
     const auto number = core::parse_integer<std::uint64_t>(call.text("version"));
-    if (!number) return call.misused("\"" + call.text("version") + "\" is no version of a job");
+    if (!number) return call.misused("\"" + call.text("version") + "\" is not a version of a job");
     return *number;
   }
   TRY(const auto current, call.read<core::model::Job>("Error querying job", "/v1/job/" + path_id(job)));

@@ -48,7 +48,7 @@ core::Result<net::http::Method> method_called(const std::string& name) {
 core::Result<std::pair<std::string, std::string>> header_in(const std::string& text) {
   const auto colon = text.find(':');
   if (colon == std::string::npos || colon == 0)
-    return core::Error{core::Errc::invalid, "-H wants 'Name: value', found '" + text + "'"};
+    return core::Error{core::Errc::invalid, "-H expects 'Name: value', found '" + text + "'"};
   const auto value = text.find_first_not_of(' ', colon + 1);
   return std::pair{text.substr(0, colon), value == std::string::npos ? std::string() : text.substr(value)};
 }

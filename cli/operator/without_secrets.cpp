@@ -5,7 +5,7 @@
 
 #include "core/base/json.h"
 #include "core/base/text/url_login.h"
-#include "core/client/host_env.h"
+#include "core/client/env/host_env.h"
 
 namespace cli {
 namespace {

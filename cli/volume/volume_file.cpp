@@ -102,7 +102,7 @@ core::Result<std::int64_t> bytes_in(const std::string& text) {
   std::string_view unit(end, text.data() + text.size());
   while (unit.starts_with(' ')) unit.remove_prefix(1);
   const auto wrong =
-      core::invalid(core::quoted(text) + " is no size: write it like \"10GiB\", \"200G\" or 1048576");
+      core::invalid(core::quoted(text) + " is not a size: write it like \"10GiB\", \"200G\" or 1048576");
   if (error != std::errc() || number < 0) return wrong;
   if (!unit.empty() && unit != "B") {
     const char first = unit[0] >= 'a' && unit[0] <= 'z' ? static_cast<char>(unit[0] - 32) : unit[0];

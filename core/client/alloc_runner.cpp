@@ -45,9 +45,7 @@ AllocRunner::AllocRunner(RestoredAlloc restored, Options options, Rng rng, Now n
   anew_ = any([](const Member& m) { return m.runner.begins_anew(); });
 }
 
-const model::TaskGroup* AllocRunner::group() const {
-  return alloc_->job == nullptr ? nullptr : alloc_->job->group(alloc_->task_group);
-}
+const model::TaskGroup* AllocRunner::group() const { return group_of(*alloc_); }
 
 // max_run_duration counts from the placement, including waits and restarts.
 void AllocRunner::limit_time(Now now) {
@@ -389,6 +387,18 @@ std::vector<TaskSaved> AllocRunner::take_changed() {
   for (auto& [name, member] : tasks_)
     if (member.runner.take_changed()) changed.push_back({{alloc_->id, name}, member.runner.record()});
   return changed;
+}
+
+void AllocRunner::take_transitions(std::vector<TaskTransition>& out) {
+  using Kind = TaskTransition::Kind;
+  for (auto& [name, member] : tasks_) {
+    const auto& task = member.runner;
+    const auto now = task.dead() ? Kind::stopped : task.has_process() ? Kind::started : Kind::exited;
+    const auto before = std::exchange(member.told, now);
+    if (before == now || (before == Kind::stopped && now == Kind::exited)) continue;
+    if (before == Kind::started && now == Kind::stopped) out.push_back({Kind::exited, task.id(), alloc_});
+    out.push_back({now, task.id(), alloc_, task.state().started_at.at});
+  }
 }
 
 model::ClientStatus AllocRunner::status() const {

@@ -102,6 +102,8 @@ class AllocRunner {
   model::ClientStatus status() const;
   // Records of the tasks that changed since the last call.
   std::vector<TaskSaved> take_changed();
+  // Adds the transitions of its tasks since the last call.
+  void take_transitions(std::vector<TaskTransition>& out);
 
  private:
   enum class Stage { preparing, working, removing, gone };
@@ -109,6 +111,7 @@ class AllocRunner {
     TaskRunner runner;
     Role role;
     bool leader = false;
+    TaskTransition::Kind told = TaskTransition::Kind::exited;
   };
 
   Member make_member(const model::Task& task, TaskRunner runner) const;

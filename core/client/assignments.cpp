@@ -7,12 +7,6 @@
 #include "core/base/limits.h"
 
 namespace core::client {
-namespace {
-
-constexpr Duration kRetryFirst = 500ms;
-constexpr Duration kRetryMost = 30s;
-
-}  // namespace
 
 bool Assignments::on_cluster(const std::string& cluster_id) {
   if (cluster_id.empty() || cluster_id == seen_.cluster_id) return false;
@@ -29,7 +23,7 @@ bool Assignments::on_cluster(const std::string& cluster_id) {
 }
 
 bool Assignments::on_assigned(Assigned in) {
-  watch_failures_ = 0;
+  watch_retry_.reset();
   if (in.index < seen_.index) return false;
   seen_.index = in.index;
   listed_ = std::move(in.allocs);
@@ -72,23 +66,17 @@ bool Assignments::accept(const model::Allocation& alloc) {
 void Assignments::on_fetched(std::size_t accepted, Now now) {
   if (accepted == 0) return on_fetch_failed(now);
   fetching_ = false;
-  fetch_failures_ = 0;
+  fetch_retry_.reset();
 }
 
 void Assignments::on_fetch_failed(Now now) {
   fetching_ = false;
-  fetch_at_ = now.at + backoff(fetch_failures_);
+  fetch_at_ = now.at + fetch_retry_.next(rng_);
 }
 
 void Assignments::on_watch_ended(Now now) {
   watching_ = false;
-  watch_at_ = now.at + backoff(watch_failures_);
-}
-
-Duration Assignments::backoff(int& failures) {
-  const auto base = std::min<Duration>(kRetryFirst * (1 << std::min(failures, 10)), kRetryMost);
-  ++failures;
-  return base + rng_.jitter(base);
+  watch_at_ = now.at + watch_retry_.next(rng_);
 }
 
 void Assignments::wake(Now now, bool registered, std::vector<Request>& send) {

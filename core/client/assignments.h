@@ -9,6 +9,7 @@
 #include <set>
 #include <vector>
 
+#include "core/base/backoff.h"
 #include "core/base/rng.h"
 #include "core/client/io.h"
 
@@ -51,7 +52,6 @@ class Assignments {
 
  private:
   void find_missing();
-  Duration backoff(int& failures);
 
   Rng rng_;
   SeenSaved seen_;
@@ -62,8 +62,7 @@ class Assignments {
   bool contacted_ = false;
   bool watching_ = false;
   bool fetching_ = false;
-  int watch_failures_ = 0;
-  int fetch_failures_ = 0;
+  Backoff watch_retry_{1s, 1min}, fetch_retry_{1s, 1min};
   Instant watch_at_ = Instant::min();
   Instant fetch_at_ = Instant::min();
 };

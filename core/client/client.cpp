@@ -95,6 +95,7 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
   out.looked_at.push_back(id);
   auto* runner = find(id);
   if (runner == nullptr) return;
+  runner->take_transitions(out.transitions);
   if (runner->done() || (runner->stopping() && order_.holds(id))) order_.on_change();
   const bool over = runner->removing() ? runner->gone() : runner->done();
   if (over && runner->wanted_again() && !leaving_) {

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "core/base/base64.h"
 #include "core/base/fields.h"
 #include "core/base/json.h"
+#include "core/base/text/base64.h"
 
 namespace core::client {
 namespace {
@@ -73,7 +73,7 @@ void write_part(json::Writer& w, std::string_view name, ByteView data, bool clos
 
 Result<Bytes> bytes_in(const StreamPart& part) {
   auto bytes = from_base64(part.data);
-  if (!bytes) return Error{Errc::invalid, "data is no base64"};
+  if (!bytes) return Error{Errc::invalid, "data is not base64"};
   return std::move(*bytes);
 }
 

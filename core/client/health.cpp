@@ -52,7 +52,8 @@ void Health::watch(const model::Allocation& alloc, Now now) {
   if (group == nullptr) return;
   const auto terms = id.empty() ? model::migrate_of(alloc) : terms_of_deployment(alloc);
   judged_ = id.empty() ? model::is_replacement(alloc) : terms.health_check != "manual";
-  needs_checks_ = terms.health_check != "task_states" && has_checks(*group);
+  uses_services_ = terms.health_check != "task_states";
+  needs_checks_ = uses_services_ && has_checks(*group);
   min_healthy_time_ = terms.min_healthy_time;
   healthy_deadline_ = terms.healthy_deadline;
   begin(now);
@@ -65,7 +66,7 @@ void Health::look(const Tasks& tasks, Now now) {
     return;
   }
   if (verdict_.healthy) return;
-  if (!tasks.running || (needs_checks_ && !checks_good_)) {
+  if (!tasks.running || (uses_services_ && !checks_good_.value_or(!needs_checks_))) {
     good_since_.reset();
   } else if (!good_since_) {
     // Without checks, the time since the last task started counts, even if no agent was watching. The

@@ -42,7 +42,9 @@ class Health {
 
   std::optional<DeploymentId> deployment_;  // as of the last watch(); an empty id if there is none
   bool judged_ = false;                     // not with health_check = "manual", where users set the health
-  bool needs_checks_ = false, checks_good_ = false;
+  bool uses_services_ = false;              // health_check is not "task_states"
+  bool needs_checks_ = false;
+  std::optional<bool> checks_good_;  // also false while Consul refuses a service
   Duration min_healthy_time_{}, healthy_deadline_{};
   Instant give_up_at_ = Instant::max();
   std::optional<Instant> good_since_;

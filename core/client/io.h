@@ -20,6 +20,7 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "core/client/records.h"
+#include "core/client/task_life.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/cluster/predecessors.h"
 #include "core/model/log/event.h"
@@ -136,7 +137,8 @@ struct TaskUnhealthy {
   std::string reason;
   bool for_good = false;  // it has failed, whatever its restart policy says
 };
-// Whether all checks of the allocation's services exist and pass; sent when that changes.
+// Whether all checks of the allocation's services exist and pass, and Consul has refused none of them; sent
+// when that changes.
 struct ChecksJudged {
   AllocId alloc;
   bool good = false;
@@ -253,7 +255,8 @@ struct Save {
 struct Output {
   std::vector<Request> send;
   Save save;
-  std::vector<AllocId> looked_at;  // allocations that may have changed or are gone
+  std::vector<TaskTransition> transitions;  // to be passed on before `save.then` is carried out
+  std::vector<AllocId> looked_at;           // allocations that may have changed or are gone
 };
 
 }  // namespace core::client

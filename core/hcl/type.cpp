@@ -96,7 +96,7 @@ Status check_call(const CallExpr& call) {
     for (const auto& type : types->items) TRY(check_type(*type));
     return Unit{};
   }
-  if (call.name != "object") return wrong("\"" + call.name + "\" is no type");
+  if (call.name != "object") return wrong("\"" + call.name + "\" is not a type");
   const auto* members = inner->as<ObjectExpr>();
   if (members == nullptr) return wrong("object takes names and their types in braces");
   for (const auto& member : members->items) {

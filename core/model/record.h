@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/base64.h"
 #include "core/base/digests/digest.h"
 #include "core/base/fields.h"
+#include "core/base/text/base64.h"
 
 namespace core::model {
 

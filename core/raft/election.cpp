@@ -37,7 +37,7 @@ void start_pre_election(State& s, Output& out) {
   s.leader.reset();
   s.votes = {s.config.self};
   refuse_forwarded(s, out);
-  LOG(s.logger, debug, "heard of no leader, asking around", {"term", s.hard.term});
+  LOG(s.logger, debug, "no leader is known, starting a pre-vote", {"term", s.hard.term});
   for (auto& envelope : to_voters(s, PreVoteRequest{s.hard.term, s.log.last()}))
     send_durably(s, envelope.to, std::move(envelope.message), Index{}, out);
 }
@@ -88,7 +88,7 @@ void count_vote(State& s, const ServerId& from, Output& out) {
 bool needs_timer(const State& s) { return !s.lead && (s.may_stand() || s.leader.has_value()); }
 
 void forget_leader(State& s, Output& out) {
-  LOG(s.logger, debug, "heard of no leader, and may not stand", {"term", s.hard.term});
+  LOG(s.logger, debug, "no leader is known, and this server cannot be a candidate", {"term", s.hard.term});
   s.election_deadline.reset();
   s.leader.reset();
   refuse_forwarded(s, out);

@@ -60,7 +60,8 @@ bool Context::contains_secret(const Need& need) {
 }
 
 Status Context::charge(std::size_t work) {
-  if (work > limits::kTemplateWorkMax - work_) return Error{Errc::too_large, "the template does too much"};
+  if (work > limits::kTemplateWorkMax - work_)
+    return Error{Errc::too_large, "the template exceeds its work limit"};
   work_ += work;
   return ok_status();
 }

@@ -15,7 +15,10 @@ using Kind = Token::Kind;
 
 class Parser {
  public:
-  Parser(std::string_view text, std::vector<Token> tokens) : tokens_(std::move(tokens)) { tree_.text = text; }
+  Parser(std::string_view text, const Settings& settings)
+      : own_functions_(settings.own_functions), tokens_(tokens(text, settings.delimiters)) {
+    tree_.text = text;
+  }
 
   Result<Tree> all() && {
     while (peek().kind != Kind::end) {
@@ -297,7 +300,7 @@ class Parser {
       case Kind::left:
         return pipeline("parenthesized pipeline", Kind::right);
       case Kind::word:
-        if (find_function(token.text) == nullptr)
+        if (find_function(token.text, own_functions_) == nullptr)
           return wrong("function " + quoted_as_go(token.text) + " not defined");
         return out.kind = Node::Kind::function, out;
       case Kind::variable:
@@ -314,6 +317,7 @@ class Parser {
     return out;
   }
 
+  std::span<const Function> own_functions_;
   std::vector<Token> tokens_;
   Tree tree_;
   std::size_t at_ = 0, seen_ = 0;
@@ -359,8 +363,8 @@ std::string to_text(const Node& node) {
   return out;
 }
 
-Result<Tree> parse_tree(std::string_view text, const Delimiters& delimiters) {
-  return Parser(text, tokens(text, delimiters)).all();
+Result<Tree> parse_tree(std::string_view text, const Settings& settings) {
+  return Parser(text, settings).all();
 }
 
 }  // namespace core::tmpl

@@ -3,10 +3,11 @@
 #pragma once
 
 #include "core/template/lexer.h"
+#include "core/template/template.h"
 #include "core/template/tree.h"
 
 namespace core::tmpl {
 
-Result<Tree> parse_tree(std::string_view text, const Delimiters& delimiters);
+Result<Tree> parse_tree(std::string_view text, const Settings& settings);
 
 }  // namespace core::tmpl

@@ -137,7 +137,7 @@ class Run final : public Context {
     if (out.size() + text.size() > limits::kTemplateBytesMax)
       return wrong("the text is larger than " + std::to_string(limits::kTemplateBytesMax) + " bytes");
     out += text;
-    return charge(text.size()).ok() ? ok_status() : Status(wrong("the template does too much"));
+    return charge(text.size()).ok() ? ok_status() : Status(wrong("the template exceeds its work limit"));
   }
 
   Status range(const Part& part, const Value& dot) {
@@ -355,7 +355,7 @@ class Run final : public Context {
                      const Value* last) {
     look(node);
     if (node.text == "and" || node.text == "or") return choose(node, args, dot, last);
-    return call(*find_function(node.text), node, whole, args, dot, last, nullptr);
+    return call(*find_function(node.text, settings_.own_functions), node, whole, args, dot, last, nullptr);
   }
 
   Result<Value> call(const Function& function, const Node&, const Node& whole, std::span<const Node> args,
@@ -385,7 +385,7 @@ class Run final : public Context {
                           std::any_of(args.begin(), args.end(),
                                       [](const Node& arg) { return arg.kind != Node::Kind::literal; });
     auto result = charge(size).ok() ? invoke(function, values, computed)
-                                    : Result<Value>(invalid("the template does too much"));
+                                    : Result<Value>(invalid("the template exceeds its work limit"));
     if (result.ok() && result->weight() > limits::kTemplateBytesMax)
       result = invalid("the result is too large");
     if (result.ok() && result->depth() > limits::kTemplateDepthMax)
@@ -451,7 +451,7 @@ Result<Template> Template::parse(std::string_view text, Settings settings) {
   const Delimiters usual;
   if (settings.delimiters.left.empty()) settings.delimiters.left = usual.left;
   if (settings.delimiters.right.empty()) settings.delimiters.right = usual.right;
-  TRY(auto tree, parse_tree(text, settings.delimiters));
+  TRY(auto tree, parse_tree(text, settings));
   return Template(std::move(tree), std::move(settings));
 }
 

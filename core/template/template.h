@@ -9,9 +9,11 @@
 // Work and memory are bounded by limits.h, whatever the text.
 #pragma once
 
+#include <any>
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,12 +31,17 @@ struct Outside {
   std::function<Result<std::string>(const std::string& text)> addresses = {};  // for sockaddr
   std::optional<WallTime> now = std::nullopt;
   bool shows_secrets = false;  // errors may quote secrets: the data is the user's own
+  std::any extension = {};     // for Settings::own_functions
 };
+
+struct Function;
 
 struct Settings {
   Delimiters delimiters = {};
   bool error_on_missing_key = false;
   std::set<std::string, std::less<>> denied = {};  // functions that fail
+  // If given, these replace the functions of consul-template. Those of text/template remain.
+  std::span<const Function> own_functions = {};
 };
 
 struct Rendering {

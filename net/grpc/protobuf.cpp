@@ -78,7 +78,7 @@ core::Result<std::string> text_of(const WireField& field) {
   if (field.type != WireType::bytes) return wrong_type(field);
   if (core::utf8::find_invalid(field.bytes) != core::ByteView::npos)
     return core::Error{core::Errc::corrupt,
-                       "field " + std::to_string(field.number) + " of the message is no text"};
+                       "field " + std::to_string(field.number) + " of the message is not text"};
   return std::string(field.bytes);
 }
 

@@ -74,7 +74,7 @@ core::Result<BodyFraming> body_framing(const Headers& headers, bool http_1_0) {
   }
   if (length.count == 0) return BodyFraming{};
   const auto bytes = core::parse_integer<std::uint64_t>(length.value);
-  if (length.count > 1 || !bytes) return refused("Content-Length is no length");
+  if (length.count > 1 || !bytes) return refused("Content-Length is not a length");
   return BodyFraming{.chunked = false, .length = *bytes};
 }
 

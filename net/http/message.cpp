@@ -9,6 +9,8 @@ std::string_view to_string(Method method) {
   switch (method) {
     case Method::get:
       return "GET";
+    case Method::connect:
+      return "CONNECT";
     case Method::head:
       return "HEAD";
     case Method::post:

@@ -14,7 +14,7 @@
 
 namespace net::http {
 
-enum class Method : unsigned char { get, head, post, put, delete_, options, patch, other };
+enum class Method : unsigned char { get, head, post, put, delete_, options, patch, other, connect };
 std::string_view to_string(Method method);
 
 // Whether another agent forwarded this request to us (net/relay), and whether it may be forwarded again.

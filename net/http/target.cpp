@@ -11,11 +11,6 @@ int hex_value(char c) {
   return -1;
 }
 
-bool unreserved(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
-         c == '.' || c == '~';
-}
-
 // Removes "http://host".
 std::string_view without_origin(std::string_view target) {
   const auto scheme = target.find("://");
@@ -83,23 +78,6 @@ std::optional<std::string> percent_decode(std::string_view text, bool plus_is_sp
       if (high < 0 || low < 0) return std::nullopt;
       out.push_back(static_cast<char>(high * 16 + low));
       i += 2;
-    }
-  }
-  return out;
-}
-
-std::string percent_encode(std::string_view text, bool keep_slash) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  // Unescaped, "." and ".." would be taken for dot segments.
-  if (text == ".") return "%2E";
-  if (text == "..") return "%2E%2E";
-  std::string out;
-  for (const char c : text) {
-    if (unreserved(c) || (keep_slash && c == '/')) {
-      out.push_back(c);
-    } else {
-      const auto byte = static_cast<unsigned char>(c);
-      out.append({'%', kHex[byte >> 4], kHex[byte & 15]});
     }
   }
   return out;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/base/text/url.h"
 
 namespace net::http {
 
@@ -40,8 +41,7 @@ struct Target {
 core::Result<Target> parse_target(std::string_view text);
 // "a%2Fb" to "a/b"; no value if a '%' is not followed by two hex digits.
 std::optional<std::string> percent_decode(std::string_view text, bool plus_is_space = false);
-// Encodes all but unreserved characters; '/' stays if `keep_slash`.
-std::string percent_encode(std::string_view text, bool keep_slash = false);
+using core::percent_encode;
 // Resolves "//", "/./" and "/../", never above "/"; a final slash is kept.
 std::string clean_path(std::string_view path);
 

@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "core/base/base64.h"
 #include "core/base/digests/old_digests.h"
+#include "core/base/text/base64.h"
 
 namespace net::http {
 namespace {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/backoff.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/tcp.h"
 #include "net/uv/timer.h"
@@ -22,8 +23,8 @@ struct Dialed {
   std::optional<uv::Timer> limit;          // on the time from dialing to up
   core::Instant not_before{};              // no new attempt before this time
   std::string why;                         // why the last attempt or connection failed
-  core::Duration backoff{};
-  std::vector<CallId> waiting;  // calls that wait for the outcome of this attempt
+  std::optional<core::Backoff> backoff;    // unset while it answers
+  std::vector<CallId> waiting;             // calls that wait for the outcome of this attempt
 };
 
 struct PoolCall {
@@ -151,7 +152,7 @@ void ClientPool::State::up(const uv::Address& address) {
   auto& server = servers[address];
   server.admitted = true;
   server.limit.reset();
-  server.backoff = core::Duration(0);
+  server.backoff.reset();
   const auto waiting = std::exchange(server.waiting, {});
   // On a later turn, because this runs while the connection reads.
   loop.defer(lifetime.guard([this, waiting] {
@@ -162,9 +163,10 @@ void ClientPool::State::up(const uv::Address& address) {
 
 void ClientPool::State::down(const uv::Address& address, const core::Error& error) {
   auto& server = servers[address];
-  server.backoff = std::clamp(server.backoff * 2, options.backoff_min, options.backoff_max);
+  if (!server.backoff) server.backoff.emplace(options.backoff_min, options.backoff_max);
+  const auto delay = server.backoff->next();
   server.why = error.detail;
-  server.not_before = loop.now() + server.backoff / 2 + rng.jitter(server.backoff);
+  server.not_before = loop.now() + delay / 2 + rng.jitter(delay);
   server.dial.reset();
   server.limit.reset();
   const auto gone = std::move(server.connection);

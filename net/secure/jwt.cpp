@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/base/base64.h"
 #include "core/base/fields.h"
+#include "core/base/text/base64.h"
 
 namespace net::secure {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 
 namespace net::secure {
 namespace {

@@ -58,7 +58,7 @@ Status check_name(const std::string& name) {
   const bool fine = !name.empty() && std::all_of(name.begin(), name.end(), [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_' || c == '*';
   });
-  return fine ? core::ok_status() : Status(core::invalid(core::quoted(name) + " is no DNS name"));
+  return fine ? core::ok_status() : Status(core::invalid(core::quoted(name) + " is not a DNS name"));
 }
 
 Status add_subject(X509* certificate, const std::string& part, const std::string& value) {

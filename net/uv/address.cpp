@@ -3,7 +3,6 @@
 
 #include <cstring>
 
-#include "core/base/text/integer.h"
 #include "net/uv/error.h"
 #include "net/uv/native.h"
 
@@ -14,45 +13,11 @@ core::Error bad(std::string_view text) {
   return {core::Errc::invalid, "bad address \"" + std::string(text) + "\""};
 }
 
-core::Result<std::uint16_t> parse_port(std::string_view text, std::string_view whole) {
-  if (const auto port = core::parse_integer<std::uint16_t>(text)) return *port;
-  return bad(whole);
-}
-
 }  // namespace
-
-std::string join_host_port(const std::string& host, std::uint16_t port) {
-  const bool v6 = host.find(':') != std::string::npos;
-  return (v6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
-}
 
 std::string to_string(const Address& address) { return join_host_port(address.ip, address.port); }
 
 bool is_ip(std::string_view text) { return to_sockaddr({std::string(text), 0}).ok(); }
-
-core::Result<HostPort> parse_host_port(std::string_view text, std::uint16_t default_port) {
-  std::string_view host = text;
-  std::string_view port;
-  bool has_port = false;
-  if (text.starts_with('[')) {
-    const auto close = text.find(']');
-    if (close == std::string_view::npos) return bad(text);
-    host = text.substr(1, close - 1);
-    const auto rest = text.substr(close + 1);
-    has_port = !rest.empty();
-    if (has_port && rest.front() != ':') return bad(text);
-    if (has_port) port = rest.substr(1);
-  } else if (const auto colon = text.find(':');
-             colon != std::string_view::npos && text.find(':', colon + 1) == std::string_view::npos) {
-    host = text.substr(0, colon);
-    port = text.substr(colon + 1);
-    has_port = true;
-  }
-  if (host.empty()) return bad(text);
-  if (!has_port) return HostPort{std::string(host), default_port};
-  TRY(const auto number, parse_port(port, text));
-  return HostPort{std::string(host), number};
-}
 
 core::Result<Address> parse_address(std::string_view text) {
   // parse_host_port() returns 0 both for "no port" and for an explicit port 0, so check that the text has a

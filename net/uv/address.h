@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "core/base/result.h"
+#include "core/base/text/url.h"
 
 namespace net::uv {
 
@@ -26,16 +27,8 @@ core::Result<Address> parse_address(std::string_view text);
 // Whether `text` is a numeric IPv4 or IPv6 address.
 bool is_ip(std::string_view text);
 
-struct HostPort {
-  std::string host;  // a name or an address, without brackets
-  std::uint16_t port = 0;
-
-  friend auto operator<=>(const HostPort&, const HostPort&) = default;
-};
-// "host:port", "[::1]:port".
-std::string join_host_port(const std::string& host, std::uint16_t port);
-// The inverse: "host", "host:port", "1.2.3.4:port", "[::1]:port", "::1"; without a port, `default_port` is
-// used.
-core::Result<HostPort> parse_host_port(std::string_view text, std::uint16_t default_port);
+using core::HostPort;
+using core::join_host_port;
+using core::parse_host_port;
 
 }  // namespace net::uv

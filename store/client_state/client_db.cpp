@@ -162,7 +162,7 @@ Result<std::uint64_t> ClientDb::last_index() {
   TRY(const auto text, value(kLastIndex));
   if (!text) return 0;
   if (const auto index = core::parse_integer<std::uint64_t>(*text)) return *index;
-  return Error{Errc::corrupt, state_->db.path() + ": last_index is no number"};
+  return Error{Errc::corrupt, state_->db.path() + ": last_index is not a number"};
 }
 
 Status ClientDb::put_last_index(std::uint64_t index) {

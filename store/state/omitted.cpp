@@ -40,8 +40,8 @@ Result<Omitted> Omitted::read(Env& env, const std::string& directory) {
     at = end + 1;
     if (line.empty()) continue;
     if (!is_line(line))
-      return Error{Errc::invalid,
-                   path + ": \"" + line + "\" is no index and digest of an entry, as a server gives them"};
+      return Error{Errc::invalid, path + ": \"" + line +
+                                      "\" is not an index and digest of an entry, as a server gives them"};
     out.lines_.push_back(line);
   }
   return out;

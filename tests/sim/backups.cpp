@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/backups.h"
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/model/settings/cluster_level.h"
 #include "store/snapshot/format.h"
 

@@ -8,12 +8,12 @@ namespace sim {
 namespace {
 
 using namespace std::chrono_literals;
-using Kind = test::FaultyDisk::Operation::Kind;
+using DiskCall = test::FaultyDisk::Operation::Kind;
 
 constexpr core::Duration kDownMost = 1s, kDownLongMost = 6s, kFullMost = 3s, kApartMost = 5s;
 constexpr core::Duration kBehindMost = 8s, kStallsOn = 2s;
-constexpr Kind kFailing[] = {Kind::read,   Kind::write,  Kind::sync, Kind::sync_directory,
-                             Kind::rename, Kind::remove, Kind::open, Kind::resize};
+constexpr DiskCall kFailing[] = {DiskCall::read,   DiskCall::write,  DiskCall::sync, DiskCall::sync_directory,
+                                 DiskCall::rename, DiskCall::remove, DiskCall::open, DiskCall::resize};
 
 }  // namespace
 
@@ -104,7 +104,7 @@ void Faults::strike(Node& node, core::Rng& rng) {
     pause(leader != nullptr ? *leader : node, rng);
   } else if (options_.errors && rng.chance(400)) {
     const auto kind = kFailing[rng.below(std::size(kFailing))];
-    node.fail_disk(kind, rng.below(kind == Kind::read ? 100 : 10));
+    node.fail_disk(kind, rng.below(kind == DiskCall::read ? 100 : 10));
   } else if (options_.full && rng.chance(200)) {
     node.set_full(true);
     world_.after(rng.jitter(kFullMost), [&node] { node.set_full(false); });

@@ -19,7 +19,7 @@ using core::server::Greeting;
 using core::server::JoinCluster;
 
 // How often a server's process is looked at: whether it has ended or is paused, and what forming has to do.
-constexpr core::Duration kLook = 20ms;
+constexpr core::Duration kMembershipPoll = 20ms;
 constexpr core::Duration kLookForOthers = 1s, kLookAfterServers = 1s, kJoinTimeout = 5s;
 // Short, so that servers are promoted and removed while there are faults.
 constexpr core::Duration kStable = 1s;
@@ -143,7 +143,7 @@ void Membership::repeat(Member number, core::Duration pause, std::function<void(
 }
 
 void Membership::follow(Member number) {
-  world_.after(kLook, [this, number, life = servers_[number].life] {
+  world_.after(kMembershipPoll, [this, number, life = servers_[number].life] {
     const auto& self = servers_[number];
     if (self.life != life) return;
     if (!self.runs()) return gossip_.crash(number);

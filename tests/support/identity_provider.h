@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/base64.h"
 #include "core/base/digests/digest.h"
+#include "core/base/text/base64.h"
 #include "net/http/message.h"
 #include "net/http/target.h"
 #include "tests/support/token_signer.h"

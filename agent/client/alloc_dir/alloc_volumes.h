@@ -33,7 +33,4 @@ class AllocVolumes {
   virtual void unmount(const core::AllocId& alloc) = 0;
 };
 
-// Whether the allocation's group uses volumes of this kind.
-bool asks_for_volumes(const core::model::Allocation& alloc);
-
 }  // namespace agent::client

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/alloc_dir/dispatch_payload.h"
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 
 namespace agent::client {
 namespace {

@@ -36,7 +36,7 @@ Result<std::map<std::string, core::model::HostVolume>> host_volumes(
   for (const auto& volume : configured) {
     if (!volume.path.starts_with('/'))
       return core::invalid("host volume " + core::quoted(volume.name) + ": " + core::quoted(volume.path) +
-                           " is no absolute path");
+                           " is not an absolute path");
     given[volume.name] = {volume.name, volume.path, volume.read_only};
   }
   for (const auto& [name, volume] : given) {

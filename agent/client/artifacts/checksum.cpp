@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/artifacts/checksum.h"
 
-#include <nettle/nettle-meta.h>
+#include <openssl/evp.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <memory>
 #include <vector>
 
 #include "agent/client/posix.h"
-#include "agent/process/library.h"
 #include "core/base/digests/digest.h"
 
 namespace agent::client {
@@ -59,24 +59,24 @@ std::string_view entry_for(std::string_view line, std::string_view name) {
 }  // namespace
 
 Result<std::string> checksum_of(int file, const std::string& type) {
-  TRY(const auto library, Library::load({"libnettle.so.8"}, "libnettle8"));
-  const nettle_hash* hash = nullptr;
-  for (auto* each = library.get<const nettle_hash* const*()>("nettle_get_hashes")(); *each != nullptr; ++each)
-    if (type == (*each)->name) hash = *each;
-  if (hash == nullptr) return Error{Errc::invalid, "unsupported checksum type: " + type};
-  std::vector<std::max_align_t> context(hash->context_size / sizeof(std::max_align_t) + 1);
-  hash->init(context.data());
+  auto name = type;
+  std::replace(name.begin(), name.end(), '_', '-');  // "sha3_256"
+  const auto* hash = EVP_get_digestbyname(name.c_str());
+  const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(), EVP_MD_CTX_free);
+  if (hash == nullptr || !context || EVP_DigestInit(context.get(), hash) != 1)
+    return Error{Errc::invalid, "unsupported checksum type: " + type};
   std::vector<std::uint8_t> buffer(1 << 16);
   for (off_t at = 0;;) {
     const auto n = ::pread(file, buffer.data(), buffer.size(), at);
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) return posix::failure("read the artifact");
     if (n == 0) break;
-    hash->update(context.data(), static_cast<std::size_t>(n), buffer.data());
+    EVP_DigestUpdate(context.get(), buffer.data(), static_cast<std::size_t>(n));
     at += n;
   }
-  hash->digest(context.data(), hash->digest_size, buffer.data());
-  return core::hex({reinterpret_cast<const char*>(buffer.data()), hash->digest_size});
+  unsigned size = 0;
+  EVP_DigestFinal(context.get(), buffer.data(), &size);
+  return core::hex({reinterpret_cast<const char*>(buffer.data()), size});
 }
 
 Status compare_checksum(int file, const std::string& type, std::string_view wanted) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Compares files with checksums such as "sha256:<hex>", using Nettle.
+// Compares files with checksums such as "sha256:<hex>".
 #pragma once
 
 #include <string>

@@ -37,7 +37,7 @@ core::Result<paths::Descriptor> make_destination(int base, const std::string& pa
 Status deliver_file(int from, const std::string& name, const Fetched& what, const FetchOrder& order) {
   if (what.mode == "dir")
     return core::invalid(
-        "it is a single file, and mode \"dir\" wants an archive, a directory or a repository");
+        "it is a single file, and mode \"dir\" needs an archive, a directory or a repository");
   const auto [parent, new_name] =
       paths::split_last(what.mode == "file" ? what.destination : what.destination + "/");
   TRY(const auto target, make_destination(what.base, parent, order));
@@ -64,7 +64,7 @@ Status deliver(const Fetched& what, const FetchOrder& order) {
   if (is_file || what.mode == "file") {
     const auto names = paths::list(content.number());
     if (names.size() != 1 || paths::find_directory(content.number(), names.front()).ok())
-      return core::invalid("it is no single file, which mode \"file\" wants");
+      return core::invalid("it is not a single file, which mode \"file\" needs");
     return deliver_file(content.number(), names.front(), what, order);
   }
   TRY(const auto target, make_destination(what.base, what.destination, order));

@@ -18,7 +18,7 @@
 #include "agent/client/artifacts/http.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/posix.h"
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/url_login.h"
 
 namespace agent::client {
@@ -189,7 +189,7 @@ Status clone(const core::model::ArtifactSource& source, const std::string& name,
   const auto ref = source.option("ref"), depth = source.option("depth");
   TRY(check_word(ref, "ref"));
   if (!depth.empty() && depth.find_first_not_of("0123456789") != std::string::npos)
-    return Error{Errc::invalid, "depth " + core::quoted(depth) + " is no number"};
+    return Error{Errc::invalid, "depth " + core::quoted(depth) + " is not a number"};
   Git git(home, insecure);
   TRY(git.prepare(source.option("sshkey")));
   TRY(const auto url, git.take_login(source.url));

@@ -25,6 +25,7 @@
 #include "agent/client/paths/node_file.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/base/digests/digest.h"
 
 namespace agent::client {
 namespace {
@@ -36,8 +37,7 @@ using core::Status;
 using core::model::Getter;
 using posix::Descriptor;
 
-constexpr const char* kWork = ".artifact";        // in the directory tmp
-constexpr const char* kWorkInRoot = "/artifact";  // the same in the isolated root
+constexpr const char* kWorkInRoot = "/artifact";  // the work directory in the isolated root
 // Directories that the process needs for programs, libraries, name resolution and certificates.
 constexpr const char* kSystem[] = {
     "/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf", "/run/systemd/resolve", "/sbin", "/usr"};
@@ -95,9 +95,11 @@ class Worker {
     const auto [alloc, name] = paths::split_last(within);
     TRY(const auto base, paths::find_directory({alloc, name}));
     TRY(const auto tmp, paths::make_directory(base.number(), "tmp", {.mode = 01777, .uid = {}, .gid = {}}));
-    TRY(paths::remove_tree(tmp.number(), kWork));
+    // The tasks of a group share alloc/tmp, and fetch at the same time.
+    const auto work_name = ".artifact-" + core::to_hex(core::digest({order_.task_dir}));
+    TRY(paths::remove_tree(tmp.number(), work_name));
     TRY(const auto work,
-        paths::make_directory(tmp.number(), kWork, {.mode = 0700, .uid = order_.uid, .gid = order_.gid}));
+        paths::make_directory(tmp.number(), work_name, {.mode = 0700, .uid = order_.uid, .gid = order_.gid}));
     auto done = fetch_in_time(source, work.number());
     if (done.ok()) {
       const auto destination = paths::place_below(within, artifact_.destination).path;
@@ -108,7 +110,7 @@ class Worker {
                       .destination = destination},
                      order_);
     }
-    (void)paths::remove_tree(tmp.number(), kWork);
+    (void)paths::remove_tree(tmp.number(), work_name);
     if (!order_.isolated_root.empty()) (void)paths::remove_tree(order_.isolated_root);
     return done;
   }
@@ -174,7 +176,7 @@ class Worker {
     if (order_.uid) TRY(become({*order_.uid, *order_.gid, {}}));
     TRY(forbid_new_privileges());
     ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-    if (::getppid() != parent) return Error{Errc::unavailable, "it is not wanted any more"};
+    if (::getppid() != parent) return Error{Errc::unavailable, "the download was cancelled"};
     ::alarm(static_cast<unsigned>(std::chrono::ceil<std::chrono::seconds>(order_.limits.time).count()));
     return core::ok_status();
   }

@@ -126,7 +126,7 @@ class Unpacking {
     api_.write_disk_set_options(
         out_.get(), ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM | ARCHIVE_EXTRACT_SECURE_SYMLINKS |
                         ARCHIVE_EXTRACT_SECURE_NODOTDOT | ARCHIVE_EXTRACT_SECURE_NOABSOLUTEPATHS);
-    TRY(check(in_, api_.read_open_fd(in_.get(), file, kBlockBytes), "it is no archive"));
+    TRY(check(in_, api_.read_open_fd(in_.get(), file, kBlockBytes), "it is not an archive"));
     for (archive_entry* entry = nullptr;;) {
       const int next = api_.read_next_header(in_.get(), &entry);
       if (next == ARCHIVE_EOF) break;

@@ -31,13 +31,4 @@ void Calls::send(const char* method, core::Bytes message, core::Duration timeout
       });
 }
 
-core::Error without_secrets(core::Error error, const Texts& secrets) {
-  for (const auto& [_, secret] : secrets) {
-    if (secret.empty()) continue;
-    for (auto at = error.detail.find(secret); at != std::string::npos; at = error.detail.find(secret, at + 3))
-      error.detail.replace(at, secret.size(), "***");
-  }
-  return error;
-}
-
 }  // namespace agent::client::csi

@@ -43,7 +43,4 @@ class Calls {
   std::map<std::uint64_t, net::grpc::Call> calls_;
 };
 
-// Removes secrets from an error text, because a plugin may repeat its input in error messages.
-core::Error without_secrets(core::Error error, const Texts& secrets);
-
 }  // namespace agent::client::csi

@@ -12,7 +12,7 @@ using core::server::CsiVerb;
 using core::server::CsiWork;
 using core::server::ReportCsiWork;
 
-constexpr core::Duration kAskAgain = std::chrono::seconds(1), kAskAgainMax = std::chrono::seconds(30);
+constexpr core::Duration kAskAgain = std::chrono::seconds(1);
 constexpr core::Duration kDetachAgain = std::chrono::minutes(1);
 
 }  // namespace
@@ -22,7 +22,7 @@ struct ControllerWork::Job {
   std::unique_ptr<Calls> calls;
   ReportCsiWork outcome;
   bool wanted = true;  // listed in the servers' last answer
-  unsigned failures = 0;
+  core::Backoff retry{std::chrono::seconds(2), std::chrono::seconds(30)};
   bool to_report = false;
   net::uv::Timer again;
 
@@ -58,11 +58,11 @@ void ControllerWork::fetch() {
 // Requests that the servers no longer list are done or cancelled, so they are dropped here too.
 void ControllerWork::fetched(const core::Result<core::server::FetchedCsiWork>& answer) {
   if (!answer.ok()) {
-    if (failures_++ == 0)
-      LOG(log_, debug, "no work is heard of for controller plugins", {"error", answer.error()});
-    return again_.arm(loop_.now() + pause_after(failures_, kAskAgainMax));
+    if (retry_.failures() == 0)
+      LOG(log_, debug, "cannot get the work of controller plugins from a server", {"error", answer.error()});
+    return again_.arm(loop_.now() + retry_.next());
   }
-  failures_ = 0;
+  retry_.reset();
   const bool news = std::exchange(seen_, answer->index) != answer->index;
   std::set<std::string> named;
   for (const auto& work : answer->work) {
@@ -123,12 +123,11 @@ void ControllerWork::report(Job& job) {
 
 void ControllerWork::reported(const std::string& id, const core::Status& heard) {
   auto& job = *jobs_.at(id);
-  if (!heard.ok() && may_pass(heard.error().code))
-    return job.again.arm(loop_.now() + pause_after(++job.failures, kAskAgainMax));
+  if (!heard.ok() && may_pass(heard.error().code)) return job.again.arm(loop_.now() + job.retry.next());
   if (!heard.ok())
     LOG(log_, warn, "cannot report a controller plugin's result to the servers", {"error", heard.error()});
   job.to_report = false;
-  job.failures = 0;
+  job.retry.reset();
   // A disk that stays attached cannot be used elsewhere, so detaching is retried until it works or the
   // request is cancelled.
   if (job.work.verb == CsiVerb::detach && !job.outcome.error.empty())

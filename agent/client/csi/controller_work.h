@@ -11,6 +11,7 @@
 
 #include "agent/client/csi/calls.h"
 #include "agent/client/csi/servers.h"
+#include "core/base/backoff.h"
 #include "core/base/log.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
@@ -45,7 +46,7 @@ class ControllerWork {
   core::Logger log_;
   bool wanted_ = false, asking_ = false;
   core::Index seen_;
-  unsigned failures_ = 0;
+  core::Backoff retry_{std::chrono::seconds(2), std::chrono::seconds(30)};
   std::map<std::string, std::unique_ptr<Job>> jobs_;
   net::uv::Timer again_;
   net::uv::Lifetime lifetime_;

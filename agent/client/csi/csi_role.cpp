@@ -9,14 +9,10 @@ CsiRole::CsiRole(net::uv::Loop& loop, const std::string& root, ServerLink& link,
     : places_(root),
       servers_(link),
       plugins_(loop, places_, logger.named("csi")),
-      volumes_(
-          loop, servers_, places_,
-          {.plugin = [this](const std::string& id) { return plugins_.node_plugin(id); },
-           .tell =
-               [this](const core::AllocId& alloc, const std::string& text) {
-                 node_->tell(core::client::TaskRemark{.task = {alloc, ""}, .type = "Volumes", .text = text});
-               }},
-          logger.named("csi")),
+      volumes_(loop, servers_, places_,
+               {.plugin = [this](const std::string& id) { return plugins_.node_plugin(id); },
+                .emit = [this](const core::client::TaskRemark& remark) { node_->tell(remark); }},
+               logger.named("csi")),
       work_(
           loop, servers_, [this](const std::string& id) { return plugins_.controller(id); },
           logger.named("csi")) {}

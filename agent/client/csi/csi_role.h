@@ -6,9 +6,9 @@
 #include <string>
 
 #include "agent/client/csi/controller_work.h"
+#include "agent/client/csi/mount_driver.h"
 #include "agent/client/csi/plugin_role.h"
 #include "agent/client/csi/server_calls.h"
-#include "agent/client/csi/volume_keeper.h"
 #include "agent/client/link/server_link.h"
 
 namespace agent::client::csi {
@@ -31,7 +31,7 @@ class CsiRole {
   Places places_;
   ServerCalls servers_;
   PluginRole plugins_;
-  VolumeKeeper volumes_;
+  MountDriver volumes_;
   ControllerWork work_;
 };
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/csi/mount_steps.h"
 #include "agent/client/csi/places.h"
 #include "core/base/log.h"
+#include "core/client/csi/mount_steps.h"
 
 namespace agent::client::csi {
 

@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/client/csi/names.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/job/csi.h"
 
@@ -19,8 +20,7 @@ namespace agent::client::csi {
 
 inline constexpr const char* kSocket = "csi.sock";
 
-// Converts an id to a file name; characters that a file name cannot contain are replaced by their codes.
-std::string file_name(std::string_view id);
+using namespace core::client::csi;
 
 class Places {
  public:
@@ -36,11 +36,5 @@ class Places {
  private:
   std::string root_;
 };
-
-// "rw-file-system-single-node-writer": a volume is staged separately for each use.
-std::string use_of(const core::model::CsiClaim& claim);
-// Relative to the directory for the plugin's mounts.
-std::string staging_path(std::string_view ns, std::string_view volume, std::string_view use);
-std::string target_path(std::string_view alloc, std::string_view volume, std::string_view use);
 
 }  // namespace agent::client::csi

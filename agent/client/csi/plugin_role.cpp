@@ -135,9 +135,8 @@ MakeStep PluginRole::step() {
 void PluginRole::serve(NodeDriver& node, std::function<void()> changed) {
   node_ = &node;
   changed_ = std::move(changed);
-  node.follow([this](const std::vector<core::AllocId>& allocs) {
-    for (const auto& alloc : allocs) look_at(alloc);
-  });
+  node.follow_tasks([this](const cc::TaskTransition& transition) { on_transition(transition); });
+  node.follow_allocs([this](const auto& alloc, const auto* runner) { on_alloc(alloc, runner); });
   clean_up();
 }
 
@@ -157,26 +156,24 @@ void PluginRole::clean_up() {
       [](const core::Status&) {});
 }
 
-void PluginRole::look_at(const core::AllocId& id) {
-  const auto runner = node_->runners().find(id);
-  const bool here = runner != node_->runners().end();
-  const auto runs = [&](const std::string& task) {
-    const auto* found = here ? runner->second.task(task) : nullptr;
-    return found != nullptr && found->phase() == cc::Phase::running;
+void PluginRole::on_transition(const cc::TaskTransition& transition) {
+  if (transition.kind != cc::TaskTransition::Kind::started) return;
+  for (auto& [task, config] : plugins_in(transition.alloc))
+    if (task == transition.task.task) watch(transition.task, transition.alloc, std::move(config));
+}
+
+// A plugin gets no more calls once its task is asked to stop.
+void PluginRole::on_alloc(const core::AllocId& id, const cc::AllocRunner* runner) {
+  const auto stopping = [&](const auto& watch) {
+    if (watch.first.alloc != id) return false;
+    const auto* task = runner == nullptr ? nullptr : runner->task(watch.first.task);
+    return task == nullptr || task->phase() != cc::Phase::running;
   };
-  if (std::erase_if(watches_, [&](const auto& watch) {
-        return watch.first.alloc == id && !runs(watch.first.task);
-      }) > 0)
-    tell_soon_.schedule();
-  if (!here) {
-    if (const auto over = directories_.extract(id))
-      for (const auto& directory : over.mapped())
-        on_disk([directory] { return paths::remove_tree(directory); }, [](const core::Status&) {});
-    return;
-  }
-  for (auto& [task, config] : plugins_in(runner->second.alloc()))
-    if (runs(task) && !watches_.contains({id, task}))
-      watch({id, task}, runner->second.alloc(), std::move(config));
+  if (std::erase_if(watches_, stopping) > 0) tell_soon_.schedule();
+  if (runner != nullptr) return;
+  if (const auto over = directories_.extract(id))
+    for (const auto& directory : over.mapped())
+      on_disk([directory] { return paths::remove_tree(directory); }, [](const core::Status&) {});
 }
 
 void PluginRole::watch(const cc::TaskId& id, const core::model::AllocPtr& alloc, CsiPluginConfig config) {

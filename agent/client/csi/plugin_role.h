@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "agent/client/csi/mount_driver.h"
 #include "agent/client/csi/places.h"
 #include "agent/client/csi/plugin_watch.h"
-#include "agent/client/csi/volume_keeper.h"
 #include "agent/client/node_driver.h"
 #include "agent/client/task_start.h"
 #include "core/base/log.h"
@@ -43,7 +43,8 @@ class PluginRole {
  private:
   class Preparation;
   void clean_up();
-  void look_at(const core::AllocId& alloc);
+  void on_transition(const core::client::TaskTransition& transition);
+  void on_alloc(const core::AllocId& alloc, const core::client::AllocRunner* runner);
   void watch(const core::client::TaskId& id, const core::model::AllocPtr& alloc,
              core::model::CsiPluginConfig config);
   void tell_node();

@@ -3,12 +3,10 @@
 // and secret.
 #pragma once
 
-#include <algorithm>
-#include <chrono>
 #include <string>
 
+#include "core/client/csi/mounts.h"
 #include "core/server/commands/csi_api.h"
-#include "core/server/retries.h"
 #include "net/uv/done.h"
 
 namespace agent::client::csi {
@@ -24,13 +22,7 @@ class Servers {
   virtual void report(core::server::ReportCsiWork report, net::uv::Done<core::Unit> done) = 0;
 };
 
-// Whether a retry may succeed, because no server answered or none can answer now.
-inline bool may_pass(core::Errc code) {
-  return core::server::unanswered(code) || code == core::Errc::no_leader || code == core::Errc::busy;
-}
-// The pause before the retry: 2, 4, 8 ... seconds.
-inline core::Duration pause_after(unsigned failures, core::Duration longest) {
-  return std::min<core::Duration>(std::chrono::seconds(1) * (1 << std::min(failures, 6U)), longest);
-}
+using core::client::csi::may_pass;
+using core::client::csi::without_secrets;
 
 }  // namespace agent::client::csi

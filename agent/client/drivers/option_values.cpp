@@ -69,7 +69,7 @@ void check_port_map(OptionReader& in, std::string_view key) {
   for (const auto& [label, text] : option_value<docker::TextMap>(in, key)) {
     const auto port = core::parse_integer<std::int64_t>(text).value_or(0);
     if ((port < 1 || port > core::model::kPortMax) && !is_unfilled(text))
-      in.refuse(key, "has " + core::quoted(text) + " for " + core::quoted(label) + ", which is no port");
+      in.refuse(key, "has " + core::quoted(text) + " for " + core::quoted(label) + ", which is not a port");
   }
 }
 

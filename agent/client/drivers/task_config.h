@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/client/env.h"
+#include "core/client/env/env.h"
 
 namespace agent::client {
 

@@ -64,7 +64,7 @@ Result<Rights> rights_of(std::int32_t pid) {
   const auto uid = status_words(status, "Uid"), gid = status_words(status, "Gid"),
              bound = status_words(status, "CapBnd");
   if (uid.empty() || gid.empty() || bound.empty())
-    return core::Error{core::Errc::corrupt, proc(pid, "status") + " says nothing of users"};
+    return core::Error{core::Errc::corrupt, proc(pid, "status") + " has no line of user ids"};
   Rights out;
   out.user.uid = core::parse_integer<std::uint32_t>(uid[0]).value_or(0);
   out.user.gid = core::parse_integer<std::uint32_t>(gid[0]).value_or(0);

@@ -185,7 +185,7 @@ Identity with_own_group(Identity user, int unique) {
 
 Status become(const Identity& user) {
   if (user.uid == UINT32_MAX || user.gid == UINT32_MAX)  // the kernel would leave this process root
-    return core::invalid(std::to_string(UINT32_MAX) + " is no user or group number");
+    return core::invalid(std::to_string(UINT32_MAX) + " is not a user or group number");
   const std::vector<gid_t> groups(user.groups.begin(), user.groups.end());
   if (::setgroups(groups.size(), groups.data()) != 0) return failure("setgroups");
   if (::setresgid(user.gid, user.gid, user.gid) != 0) return failure("setgid " + std::to_string(user.gid));

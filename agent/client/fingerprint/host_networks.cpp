@@ -27,7 +27,7 @@ core::Result<Prefix> address_bytes(const std::string& ip) {
   out.family = ip.find(':') == std::string::npos ? AF_INET : AF_INET6;
   out.bits = out.family == AF_INET ? 32 : 128;
   if (::inet_pton(out.family, ip.c_str(), out.bytes.data()) != 1)
-    return core::invalid(core::quoted(ip) + " is no address");
+    return core::invalid(core::quoted(ip) + " is not an address");
   return out;
 }
 
@@ -37,7 +37,7 @@ core::Result<Prefix> parse_cidr(const std::string& text) {
   if (slash == std::string::npos) return out;
   const auto bits = core::parse_integer<unsigned>(text.substr(slash + 1));
   if (!bits || *bits > out.bits)
-    return core::invalid(core::quoted(text) + " is no network like \"10.0.0.0/8\"");
+    return core::invalid(core::quoted(text) + " is not a network like \"10.0.0.0/8\"");
   out.bits = *bits;
   return out;
 }

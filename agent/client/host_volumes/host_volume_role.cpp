@@ -89,17 +89,17 @@ void HostVolumeRole::end(bool well) {
   busy_ = false;
   work_.clear();
   if (well) {
-    failures_ = 0;
+    retry_.reset();
     return fetch();
   }
   known_.reset();
-  const auto pause = std::chrono::seconds(1) * (1U << std::min(failures_++, 6U));
+  const auto pause = retry_.next();
   again_.arm(loop_.now() + std::min<core::Duration>(pause, kPauseMax));
 }
 
 void HostVolumeRole::fetched(const core::Result<core::server::FetchedHostVolumes>& answer) {
   if (!answer.ok()) {
-    if (failures_ == 0)
+    if (retry_.failures() == 0)
       LOG(log_, debug, "servers do not list the host volumes of this node", {"error", answer.error()});
     return end(false);
   }

@@ -17,6 +17,7 @@
 #include "agent/client/host_volumes/volume_records.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
+#include "core/base/backoff.h"
 #include "core/server/commands/host_volume_api.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
@@ -63,7 +64,8 @@ class HostVolumeRole {
   bool busy_ = false;      // fetching, or working on what was fetched
   std::deque<Work> work_;  // the first one is under way
   bool well_ = true;       // whether all volumes succeeded since the last list
-  unsigned failures_ = 0;  // consecutive ones, of requests or of volumes that have to be offered
+  core::Backoff retry_{std::chrono::seconds(1),
+                       std::chrono::seconds(64)};  // of requests or of volumes that have to be offered
   net::uv::Lifetime lifetime_;
   net::uv::Timer again_;
   std::optional<net::uv::Worker> worker_;  // most nodes never need its thread

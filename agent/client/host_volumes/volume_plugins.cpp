@@ -95,11 +95,11 @@ Result<FolderRules> folder_rules(const MadeVolume& volume) {
       char* end = nullptr;
       const auto mode = std::strtoul(text.c_str(), &end, 8);
       if (text.empty() || text[0] < '0' || text[0] > '7' || *end != '\0' || mode > 07777)
-        return core::invalid(wrong.detail + " is no octal mode like \"0700\"");
+        return core::invalid(wrong.detail + " is not an octal mode like \"0700\"");
       out.mode = static_cast<unsigned>(mode);
     } else if (name == "uid" || name == "gid") {
       const auto id = core::parse_integer<unsigned>(text);
-      if (!id) return core::invalid(wrong.detail + " is no number");
+      if (!id) return core::invalid(wrong.detail + " is not a number");
       (name == "uid" ? out.uid : out.gid) = *id;
     } else {
       return core::invalid("plugin mkdir has no parameter " + core::quoted(name) + ": mode, uid, gid");
@@ -195,10 +195,10 @@ core::Result<VolumePlugins::Made> VolumePlugins::ask(const MadeVolume& volume,
 
 core::Status VolumePlugins::check_directory(const std::string& path) const {
   struct stat info {};
-  if (!path.starts_with('/')) return core::invalid(core::quoted(path) + " is no absolute path");
+  if (!path.starts_with('/')) return core::invalid(core::quoted(path) + " is not an absolute path");
   TRY(const auto folder, real_folder(path));
   if (::stat(path.c_str(), &info) != 0) return posix::failure(path);
-  if (!S_ISDIR(info.st_mode)) return core::invalid(path + " is no directory");
+  if (!S_ISDIR(info.st_mode)) return core::invalid(path + " is not a directory");
   const auto wrong = core::invalid(path + " cannot be a volume: the agent has its own files there");
   if (const auto volumes = real_folder(places_.volumes); volumes.ok()) {
     if (volumes->starts_with(folder)) return wrong;  // it would show all other volumes
@@ -212,7 +212,7 @@ core::Status VolumePlugins::check_directory(const std::string& path) const {
 }
 
 core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) const {
-  if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is no UUID");
+  if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id == kMkdir) return make_folder(places_.volumes, volume);
   if (volume.plugin_id.empty()) {
     TRY(check_directory(volume.host_path));
@@ -230,7 +230,7 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
 }
 
 core::Status VolumePlugins::remove(const MadeVolume& volume) const {
-  if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is no UUID");
+  if (!core::is_uuid(volume.id)) return core::invalid("the volume's id is not a UUID");
   if (volume.plugin_id.empty()) return core::ok_status();
   if (volume.plugin_id == kMkdir) return paths::remove_tree(places_.volumes + "/" + volume.id);
   TRY(ask(volume, "delete"));

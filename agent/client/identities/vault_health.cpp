@@ -46,8 +46,8 @@ VaultHealth::VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node,
 }
 
 void VaultHealth::ask() {
-  api_.ask({.method = "GET", .path = "sys/health?standbyok=true&perfstandbyok=true"},
-           lifetime_.guard([this](const core::Result<std::string>& answer) { hear(answer); }));
+  api_.send({.path = "sys/health?standbyok=true&perfstandbyok=true"},
+            lifetime_.guard([this](const core::Result<std::string>& answer) { hear(answer); }));
 }
 
 void VaultHealth::hear(const core::Result<std::string>& answer) {

@@ -96,23 +96,23 @@ void RemoteGateway::leader(bool stale, net::uv::Done<std::string> done) {
 }
 
 void RemoteGateway::save_state(bool, net::uv::Done<SavedState> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is no server: ask one for a snapshot"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: ask one for a snapshot"});
 }
 
 void RemoteGateway::restore_state(ByteSource, net::uv::Done<core::Index> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is no server: give the snapshot to one"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: give the snapshot to one"});
 }
 
 void RemoteGateway::read_log(core::Index, net::uv::Done<LogPage> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is no server: it has no log"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: it has no log"});
 }
 
 void RemoteGateway::remove_server(cs::ServerName, net::uv::Done<core::Unit> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is no server: ask one to remove another"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: ask one to remove another"});
 }
 
 void RemoteGateway::hand_over(cs::ServerName, net::uv::Done<cs::HandedOver> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is no server: ask one to hand leadership over"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: ask one to hand leadership over"});
 }
 
 // Sends only the digest of a token's secret to the servers. The identity of a task, which has dots, they

@@ -235,12 +235,12 @@ void ServerLink::sign(std::vector<cs::IdentityWanted> identities, net::uv::Done<
       });
 }
 
-void ServerLink::derive(const cc::TaskId& task, net::uv::Done<cs::VaultGrant> done) {
+void ServerLink::derive(const cc::TaskId& task, net::uv::Done<core::vault::Grant> done) {
   call(
       cs::DeriveVaultToken{
           .node = node_.id, .secret_id = node_.secret_id, .alloc = task.alloc, .task = task.task},
       [done = std::move(done)](const core::Result<core::Bytes>& body) {
-        done(net::rpc::decoded<cs::VaultGrant>(body));
+        done(net::rpc::decoded<core::vault::Grant>(body));
       });
 }
 

@@ -51,7 +51,7 @@ class ServerLink {
   void sign(std::vector<core::server::IdentityWanted> identities,
             net::uv::Done<core::server::SignedIdentities> done);
   // Gets a Vault token for a task from the servers.
-  void derive(const core::client::TaskId& task, net::uv::Done<core::server::VaultGrant> done);
+  void derive(const core::client::TaskId& task, net::uv::Done<core::vault::Grant> done);
   // Sends any other request that may safely be sent twice; fills in the node's id and secret. Timeout zero:
   // no limit.
   template <class Request>

@@ -13,8 +13,6 @@ using namespace std::chrono_literals;
 
 constexpr core::Duration kRefresh = 60s;
 // Retry delay for a name that cannot be resolved; grows from min to max.
-constexpr core::Duration kRetryMin = 1s;
-constexpr core::Duration kRetryMax = 30s;
 
 }  // namespace
 
@@ -27,7 +25,8 @@ core::Result<std::vector<ServerNames::Name>> ServerNames::read(const std::vector
     Name name;
     TRY(name.host, net::uv::parse_host_port(text, config::kRpcPort));
     if (name.host.port == 0)
-      return core::Error{core::Errc::invalid, "\"" + text + "\" is no server's address: port 0 is not valid"};
+      return core::Error{core::Errc::invalid,
+                         "\"" + text + "\" is not a server's address: port 0 is not valid"};
     name.numeric = name.tried = net::uv::is_ip(name.host.host);
     if (name.numeric) name.addresses = {{name.host.host, name.host.port}};
     names.push_back(std::move(name));
@@ -38,7 +37,7 @@ core::Result<std::vector<ServerNames::Name>> ServerNames::read(const std::vector
 void ServerNames::use(std::vector<Name> names) {
   const bool was_looking = looking();
   names_ = std::move(names);
-  retry_ = kRetryMin;
+  retry_.reset();
   again_.disarm();
   look_up();
   if (was_looking && !looking() && on_known_) on_known_();
@@ -125,8 +124,8 @@ void ServerNames::answered(std::size_t at, core::Result<std::vector<net::uv::Add
   if (!busy) {
     const bool failed =
         std::any_of(names_.begin(), names_.end(), [](const Name& other) { return other.failed; });
-    again_.arm(loop_.now() + (failed ? retry_ : kRefresh));
-    retry_ = failed ? std::min(retry_ * 2, kRetryMax) : kRetryMin;
+    again_.arm(loop_.now() + (failed ? retry_.next() : kRefresh));
+    if (!failed) retry_.reset();
   }
   if (was_looking && !looking() && on_known_) on_known_();
 }

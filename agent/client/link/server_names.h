@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/backoff.h"
 #include "core/base/log.h"
 #include "net/uv/addresses/resolver.h"
 #include "net/uv/timer.h"
@@ -56,7 +57,7 @@ class ServerNames {
   net::uv::Loop& loop_;
   core::Logger log_;
   std::function<void()> on_known_;
-  core::Duration retry_{};
+  core::Backoff retry_{std::chrono::seconds(1), std::chrono::seconds(30)};
   std::vector<Name> names_;
   std::optional<Change> change_;
   net::uv::Timer again_;

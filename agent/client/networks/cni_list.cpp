@@ -61,7 +61,7 @@ Result<CniList> parse_cni_list(std::string_view text) {
     list.plugins.push_back(std::move(plugin));
     return list;
   }
-  if (plugins.value.kind() != Kind::array) return core::invalid("plugins is no list");
+  if (plugins.value.kind() != Kind::array) return core::invalid("plugins is not a list");
   for (std::size_t i = 0; i < plugins.value.size(); ++i) {
     TRY(auto plugin, plugin_of(plugins.value.element(i)));
     list.plugins.push_back(std::move(plugin));

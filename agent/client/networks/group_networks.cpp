@@ -86,11 +86,6 @@ struct GroupNetworks::Record {
   }
 };
 
-bool asks_for_network(const core::model::Allocation& alloc) {
-  const auto* network = network_of(alloc);
-  return network != nullptr && (is_own(*network) || network->dns.filled());
-}
-
 bool GroupNetworks::any() const { return !posix::list(options_.records).empty(); }
 
 std::vector<std::string> GroupNetworks::modes() const {

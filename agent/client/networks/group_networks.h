@@ -10,6 +10,7 @@
 
 #include "agent/client/driver.h"
 #include "agent/client/networks/cni.h"
+#include "core/client/alloc_setup.h"
 #include "core/model/alloc/alloc.h"
 
 namespace agent::client {
@@ -23,8 +24,7 @@ struct NetworkOptions {
   std::string name_spaces = "/var/run/netns";  // where `ip netns` looks for them
 };
 
-// Whether the group has its own network or its own DNS settings.
-bool asks_for_network(const core::model::Allocation& alloc);
+using core::client::asks_for_network;
 
 class GroupNetworks {
  public:

@@ -48,7 +48,7 @@ Result<Descriptor> resolve_beneath(int root, const std::string& path, int flags,
 Result<std::uint32_t> owner_number(const std::optional<std::int64_t>& given, const std::string& shown) {
   if (!given || *given < 0) return UINT32_MAX;
   if (*given >= UINT32_MAX)
-    return core::invalid("chown " + shown + ": " + std::to_string(*given) + " is no user or group number");
+    return core::invalid("chown " + shown + ": " + std::to_string(*given) + " is not a user or group number");
   return static_cast<std::uint32_t>(*given);
 }
 

@@ -28,21 +28,17 @@ MeshSockets::MeshSockets(net::uv::Loop& loop, std::string grpc, std::string http
       http_(std::move(http)),
       node_(node),
       log_(logger.named("services")) {
-  node_.follow([this](const std::vector<core::AllocId>& allocs) {
-    for (const auto& alloc : allocs) look_at(alloc);
-  });
-  for (const auto& [alloc, runner] : node_.runners()) look_at(alloc);
+  node_.follow_allocs([this](const auto& alloc, const auto* runner) { reconcile(alloc, runner); });
 }
 
-void MeshSockets::look_at(const core::AllocId& alloc) {
-  const auto found = node_.runners().find(alloc);
-  if (found == node_.runners().end() || found->second.done()) {
+void MeshSockets::reconcile(const core::AllocId& alloc, const core::client::AllocRunner* runner) {
+  if (runner == nullptr || runner->done()) {
     sockets_.erase(alloc);
     return;
   }
-  if (found->second.preparing() || sockets_.contains(alloc)) return;
+  if (runner->preparing() || sockets_.contains(alloc)) return;
   auto& sockets = sockets_[alloc];
-  const auto& placed = *found->second.alloc();
+  const auto& placed = *runner->alloc();
   if (any_task(placed, [](const auto& task, const auto& group) {
         return core::model::proxied_by(task, group) != nullptr;
       }))

@@ -22,7 +22,7 @@ class MeshSockets {
 
  private:
   using Sockets = std::vector<std::unique_ptr<SocketRelay>>;
-  void look_at(const core::AllocId& alloc);
+  void reconcile(const core::AllocId& alloc, const core::client::AllocRunner* runner);
   void open(const core::AllocId& alloc, const char* name, const std::string& consul, std::uint16_t port,
             Sockets& out);
 

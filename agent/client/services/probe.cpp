@@ -21,14 +21,14 @@ Method method_of(const std::string& name) {
 }
 
 // The body is kept only if the status is not a success.
-Seen seen_of(int status, const core::Result<net::http::Response>& answer) {
+CheckOutcome seen_of(int status, const core::Result<net::http::Response>& answer) {
   if (status / 100 == 2) return {CheckStatus::success, status, "nomad: http ok"};
   if (!answer.ok()) return {CheckStatus::failure, status, "nomad: " + answer.error().detail};
   return {answer->status < 400 ? CheckStatus::success : CheckStatus::failure, answer->status,
           std::string(answer->body.text().substr(0, kProbeOutputMax))};
 }
 
-Seen seen_of(CommandEnd end, core::Duration timeout) {
+CheckOutcome seen_of(CommandEnd end, core::Duration timeout) {
   if (end.timed_out)
     return {CheckStatus::failure, 0,
             "nomad: no end within " + core::format_duration(timeout) + ": " + end.output};
@@ -54,7 +54,7 @@ struct HealthResponse {
   }
 };
 
-Seen seen_of(const core::Result<core::Bytes>& answer) {
+CheckOutcome seen_of(const core::Result<core::Bytes>& answer) {
   const auto health = answer.ok() ? net::grpc::from_protobuf<HealthResponse>(*answer) : answer.error();
   if (!health.ok()) return {CheckStatus::failure, 0, "nomad: " + health.error().detail};
   if (health->status == HealthResponse::Status::serving) return {CheckStatus::success, 0, "nomad: grpc ok"};
@@ -65,12 +65,15 @@ Seen seen_of(const core::Result<core::Bytes>& answer) {
 
 }  // namespace
 
-net::tls::ContextPtr CheckTls::of(const core::model::ServiceCheck& check) {
+net::tls::ContextPtr CheckTls::of(const core::model::ServiceCheck& check, core::Instant now) {
   if (check.type == "grpc" ? !check.grpc_use_tls : check.type != "http" || check.protocol != "https")
     return nullptr;
-  std::erase_if(made_, [](const auto& item) { return item.second.expired(); });
+  if (now >= expires_) {
+    made_.clear();
+    expires_ = now + kCheckTlsLifetime;
+  }
   auto& shared = made_[{check.tls_skip_verify, check.tls_server_name}];
-  if (auto known = shared.lock()) return known;
+  if (shared) return shared;
   net::tls::ClientOptions options{.skip_verify = check.tls_skip_verify};
   if (!check.tls_server_name.empty()) options.names = {check.tls_server_name};
   auto made = net::tls::Context::of_client(options);
@@ -92,7 +95,7 @@ Probe::Probe(net::uv::Loop& loop, const Check& check, net::tls::ContextPtr tls, 
     run(check, run_inside);
 }
 
-void Probe::later(Seen seen) {
+void Probe::later(CheckOutcome seen) {
   loop_.defer(lifetime_.guard([this, seen = std::move(seen)] { done_(seen); }));
 }
 

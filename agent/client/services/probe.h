@@ -9,7 +9,7 @@
 #include <string>
 
 #include "agent/client/driver.h"
-#include "agent/client/services/instance.h"
+#include "core/client/services/io.h"
 #include "core/model/alloc/check.h"
 #include "net/grpc/call.h"
 #include "net/http/client.h"
@@ -18,26 +18,25 @@
 
 namespace agent::client::services {
 
-struct Seen {
-  core::model::CheckStatus status = core::model::CheckStatus::failure;
-  std::int64_t status_code = 0;
-  std::string output;
-};
+using namespace core::client::services;
+
+inline constexpr core::Duration kCheckTlsLifetime = std::chrono::minutes(5);
 
 // The TLS contexts of checks. Checks with the same settings share one, because loading the host's authorities
-// takes many milliseconds.
+// takes many milliseconds. They are loaded again after kCheckTlsLifetime, to follow changes of the host.
 class CheckTls {
  public:
   // Null if the check does not use TLS.
-  net::tls::ContextPtr of(const core::model::ServiceCheck& check);
+  net::tls::ContextPtr of(const core::model::ServiceCheck& check, core::Instant now);
 
  private:
-  std::map<std::pair<bool, std::string>, std::weak_ptr<const net::tls::Context>> made_;
+  core::Instant expires_ = core::Instant::min();
+  std::map<std::pair<bool, std::string>, net::tls::ContextPtr> made_;
 };
 
 class Probe {
  public:
-  using Done = std::function<void(Seen)>;
+  using Done = std::function<void(CheckOutcome)>;
   // Runs a command in a task; see RunningTask::run_inside().
   using RunInside = std::function<core::Result<std::unique_ptr<CommandRun>>(
       InsideCommand command, std::function<void(CommandEnd)> done)>;
@@ -52,7 +51,7 @@ class Probe {
   void call(const Check& check, net::tls::ContextPtr tls);
   void connect(const Check& check);
   void run(const Check& check, const RunInside& run_inside);
-  void later(Seen seen);
+  void later(CheckOutcome seen);
 
   net::uv::Loop& loop_;
   Done done_;

@@ -9,8 +9,8 @@
 #include <optional>
 #include <utility>
 
-#include "agent/client/services/mesh.h"
 #include "agent/client/templates/place.h"
+#include "core/client/services/mesh.h"
 #include "core/client/task_events.h"
 #include "core/model/job/connect.h"
 #include "net/uv/pipe.h"

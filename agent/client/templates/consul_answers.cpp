@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "core/base/base64.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
 #include "core/template/answers.h"
 
@@ -256,8 +256,8 @@ std::optional<std::string> consul_target(const Need& need, std::uint64_t index, 
          "&wait=" + std::to_string(std::chrono::duration_cast<std::chrono::seconds>(wait).count()) + "s";
 }
 
-core::Result<SourceAnswer> consul_answer(const Need& need, const net::http::Response& response) {
-  SourceAnswer out;
+core::Result<SourceData> consul_answer(const Need& need, const net::http::Response& response) {
+  SourceData out;
   const auto index = response.headers.find("X-Consul-Index");
   out.index = index ? core::parse_integer<std::uint64_t>(*index).value_or(0) : 0;
   const bool of_keys = need.source == Need::Source::key || need.source == Need::Source::keys;

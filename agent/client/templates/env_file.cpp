@@ -114,7 +114,7 @@ core::Result<std::map<std::string, std::string>> parse_env_file(std::string_view
       return core::invalid(where + " holds a carriage return; lines must end with a line feed");
     if (line.empty() || line.starts_with('#')) continue;
     const auto sign = line.find('=');
-    if (sign == line.npos) return core::invalid(where + " is no KEY=value");
+    if (sign == line.npos) return core::invalid(where + " is not KEY=value");
     auto name = core::ascii::trim(line.substr(0, sign));
     if (name.starts_with("export ") || name.starts_with("export\t")) name = core::ascii::trim(name.substr(6));
     if (!is_name(name)) return core::invalid(where + " has no valid name before \"=\"");

@@ -16,7 +16,7 @@ core::Result<Owner> owner_of(const core::model::Template& wanted) {
   const auto& text = wanted.perms;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
   if (code != std::errc{} || end != text.data() + text.size() || mode > 07777)
-    return core::invalid("perms: " + core::quoted(text) + " is no octal mode");
+    return core::invalid("perms: " + core::quoted(text) + " is not an octal mode");
   return Owner{.mode = mode, .uid = wanted.uid, .gid = wanted.gid};
 }
 

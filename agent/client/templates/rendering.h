@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/client/driver.h"
+#include "core/client/hooks/io.h"
 #include "core/template/template.h"
 
 namespace agent::client {
@@ -24,12 +25,7 @@ struct TemplateJob {
   std::function<bool()> abandoned = {};  // polled on the worker: nobody waits for the result any more
 };
 
-struct RenderedFiles {
-  std::vector<bool> written;  // all data was known, so the file was written
-  std::vector<bool> changed;  // its text has changed, or the task has not read it yet
-  std::set<core::tmpl::Need> needs, missing;
-  std::map<std::string, std::string> env;  // from all templates with `env`, once nothing is missing
-};
+using core::client::hooks::RenderedFiles;
 // The error says which template failed, and why.
 core::Result<RenderedFiles> render_files(const TemplateJob& job, const core::tmpl::Known& known);
 

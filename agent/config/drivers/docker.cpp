@@ -107,7 +107,7 @@ Status read_docker_config(PluginConfig& in, DockerSettings& out) {
   for (const auto& device : out.allowed_devices)
     if ((device != "*" && !device.starts_with('/')) || device.find('*') < device.size() - 1)
       return in.refuse("allowed_devices",
-                       core::quoted(device) + " is no absolute path, with at most a * at its end");
+                       core::quoted(device) + " is not an absolute path, with at most a * at its end");
   TRY(in.read("pids_limit", out.pids_limit));
   TRY(in.read("pull_activity_timeout", out.pull_activity_timeout));
   TRY(in.read("image_pull_timeout", out.image_pull_timeout));

@@ -80,25 +80,25 @@ void get_auth_method(const Call& call) {
   find_acl_object(call, RecordKind::acl_auth_method, call.id(), "ACL auth-method not found", answer_with);
 }
 
-void set_auth_method(const Call& call) {
-  auto method = body_as<AuthMethod>(call);
-  if (!method.ok()) return call.fail(method.error());
-  if (!call.id().empty() && method->name.empty()) method->name = call.id();
-  if (!call.id().empty() && method->name != call.id())
-    return call.fail(400, "ACL auth method name does not match request path");
+core::Status set_auth_method(const Call& call) {
+  TRY(auto method, body_as<AuthMethod>(call));
+  if (!call.id().empty() && method.name.empty()) method.name = call.id();
+  if (!call.id().empty() && method.name != call.id())
+    return core::invalid("ACL auth method name does not match request path");
   std::string secret;
-  if (auto& config = method->config) {
+  if (auto& config = method.config) {
     if (const auto usable = check_keys(*config); !usable.ok())
-      return call.fail(core::within("auth method 0 invalid", usable.error()));
+      return core::within("auth method 0 invalid", usable.error());
     if (!config->client_secret.empty() && config->client_secret != core::model::kRedacted)
       secret = std::exchange(config->client_secret, std::string(core::model::kRedacted));
-    if (config->client_secret.empty() && method->type == core::model::kOidcMethod)
+    if (config->client_secret.empty() && method.type == core::model::kOidcMethod)
       secret = net::secure::random_uuid();
   }
-  store_acl_object(call, {.only_if = {}, .records = {core::model::to_record(*method)}, .removed = {}},
-                   [method = *method, secret](const Call& c, const QueryAnswer& stored) {
+  store_acl_object(call, {.only_if = {}, .records = {core::model::to_record(method)}, .removed = {}},
+                   [method = method, secret](const Call& c, const QueryAnswer& stored) {
                      secret.empty() ? answer_with(c, stored) : keep_client_secret(c, stored, method, secret);
                    });
+  return core::ok_status();
 }
 
 void delete_auth_method(const Call& call) {
@@ -125,22 +125,24 @@ void get_binding_rule(const Call& call) {
   find_acl_object(call, RecordKind::acl_binding_rule, call.id(), "ACL binding rule not found", answer_with);
 }
 
-void set_binding_rule(const Call& call) {
-  auto rule = body_as<BindingRule>(call);
-  if (!rule.ok()) return call.fail(rule.error());
+core::Status set_binding_rule(const Call& call) {
+  TRY(auto rule, body_as<BindingRule>(call));
   const bool named = !call.id().empty();
-  if (named && rule->id.empty()) rule->id = call.id();
-  if (named && rule->id != call.id())
-    return call.fail(400, "ACL binding rule ID does not match request path");
-  if (!named && !rule->id.empty()) return call.fail(400, "an ACL binding rule is changed under its own path");
-  if (!named) rule->id = net::secure::random_uuid();
-  const auto write = [rule = *rule](const Call& c) {
+  if (named && rule.id.empty()) rule.id = call.id();
+  if (named && rule.id != call.id()) return core::invalid("ACL binding rule ID does not match request path");
+  if (!named && !rule.id.empty()) return core::invalid("an ACL binding rule is changed under its own path");
+  if (!named) rule.id = net::secure::random_uuid();
+  const auto write = [rule = rule](const Call& c) {
     store_acl_object(c, {.only_if = {}, .records = {core::model::to_record(rule)}, .removed = {}},
                      answer_with);
   };
-  if (!named) return write(call);
-  find_acl_object(call, RecordKind::acl_binding_rule, rule->id, "ACL binding rule not found",
+  if (!named) {
+    write(call);
+    return core::ok_status();
+  }
+  find_acl_object(call, RecordKind::acl_binding_rule, rule.id, "ACL binding rule not found",
                   [write](const Call& c, const QueryAnswer&) { write(c); });
+  return core::ok_status();
 }
 
 void delete_binding_rule(const Call& call) {

@@ -153,39 +153,39 @@ void with_oidc(const Call& call, const OidcBody& body,
 
 }  // namespace
 
-void log_in(const Call& call) {
-  const auto body = body_as<LoginBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (body->token.empty()) return call.fail(400, "missing login token");
+core::Status log_in(const Call& call) {
+  TRY(const auto body, body_as<LoginBody>(call));
+  if (body.token.empty()) return core::invalid("missing login token");
   with_method(
-      call, body->method, core::model::kJwtMethod, [call, token = body->token](const AuthMethod& method) {
+      call, body.method, core::model::kJwtMethod, [call, token = body.token](const AuthMethod& method) {
         call.api().sign_in->verify(method, token, [call, method](const core::Result<std::string>& claims) {
           log_in_as(call, method, claims);
         });
       });
+  return core::ok_status();
 }
 
-void begin_oidc_login(const Call& call) {
-  const auto body = body_as<OidcBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  with_oidc(call, *body, [call, body = *body](const AuthMethod& method, const std::string& secret) {
+core::Status begin_oidc_login(const Call& call) {
+  TRY(const auto body, body_as<OidcBody>(call));
+  with_oidc(call, body, [call, body = body](const AuthMethod& method, const std::string& secret) {
     call.api().sign_in->begin(method, secret, body.request(), [call](const core::Result<std::string>& url) {
       url.ok() ? call.ok("{\"AuthURL\":" + core::to_json(*url) + "}") : call.fail(url.error());
     });
   });
+  return core::ok_status();
 }
 
-void complete_oidc_login(const Call& call) {
-  const auto body = body_as<OidcReturnBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (body->state.empty()) return call.fail(400, "missing state");
-  if (body->code.empty()) return call.fail(400, "missing code");
-  with_oidc(call, *body, [call, body = *body](const AuthMethod& method, const std::string& secret) {
+core::Status complete_oidc_login(const Call& call) {
+  TRY(const auto body, body_as<OidcReturnBody>(call));
+  if (body.state.empty()) return core::invalid("missing state");
+  if (body.code.empty()) return core::invalid("missing code");
+  with_oidc(call, body, [call, body = body](const AuthMethod& method, const std::string& secret) {
     call.api().sign_in->complete(
         method, secret,
         {.request = body.request(), .state = body.state, .code = body.code, .issuer = body.issuer},
         [call, method](const core::Result<std::string>& claims) { log_in_as(call, method, claims); });
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

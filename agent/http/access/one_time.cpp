@@ -7,7 +7,7 @@
 #include "agent/http/access/acl_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/streams.h"
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "net/secure/at_rest.h"
 #include "net/secure/keys.h"
 
@@ -97,15 +97,13 @@ void make_one_time_token(const Call& call) {
 }
 
 // Whoever is first gets the token: the record is removed before the token is told.
-void exchange_one_time_token(const Call& call) {
-  const auto body = body_as<ExchangeBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  const core::model::RecordKey key{RecordKind::acl_secret, one_time_name(body->secret)};
-  auto query = call.query(core::server::Ask::record, key.name);
-  if (!query.ok()) return call.fail(query.error());
-  query->kind = key.kind;
-  call.gateway().query(std::move(*query), [call, key,
-                                           secret = body->secret](const core::Result<QueryAnswer>& found) {
+core::Status exchange_one_time_token(const Call& call) {
+  TRY(const auto body, body_as<ExchangeBody>(call));
+  const core::model::RecordKey key{RecordKind::acl_secret, one_time_name(body.secret)};
+  TRY(auto query, call.query(core::server::Ask::record, key.name));
+  query.kind = key.kind;
+  call.gateway().query(std::move(query), [call, key,
+                                          secret = body.secret](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
     const auto token = found->json ? core::from_json<AclOneTime>(*found->json)
                                    : core::Result<AclOneTime>(core::Error{core::Errc::denied, ""});
@@ -122,6 +120,7 @@ void exchange_one_time_token(const Call& call) {
           call.fail(removed.error());
         });
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -52,18 +52,18 @@ void get_policy(const Call& call) {
                   [](const Call& c, const QueryAnswer& found) { c.ok(with_rules(*found.json), found); });
 }
 
-void set_policy(const Call& call) {
-  auto policy = body_as<AclPolicy>(call);
-  if (!policy.ok()) return call.fail(policy.error());
-  if (policy->name != call.id()) return call.fail(400, "ACL policy name does not match request path");
-  const auto rules = core::acl::parse_policy(policy->rules);
-  if (!rules.ok()) return call.fail(400, "policy 0 invalid: " + rules.error().detail);
+core::Status set_policy(const Call& call) {
+  TRY(auto policy, body_as<AclPolicy>(call));
+  if (policy.name != call.id()) return core::invalid("ACL policy name does not match request path");
+  const auto rules = core::acl::parse_policy(policy.rules);
+  if (!rules.ok()) return core::invalid("policy 0 invalid: " + rules.error().detail);
   if (rules->operators && rules->operators->lists_capabilities &&
       !all_servers_parse_operator_capabilities(call))
-    return call.fail(400,
-                     "policy 0 invalid: servers of the previous release cannot read capabilities in "
-                     "an operator block; upgrade all servers first");
-  call.change({.only_if = {}, .records = {core::model::to_record(std::move(*policy))}, .removed = {}});
+    return core::invalid(
+        "policy 0 invalid: servers of the previous release cannot read capabilities in "
+        "an operator block; upgrade all servers first");
+  call.change({.only_if = {}, .records = {core::model::to_record(std::move(policy))}, .removed = {}});
+  return core::ok_status();
 }
 
 void delete_policy(const Call& call) {
@@ -79,12 +79,11 @@ void get_role(const Call& call) {
   find_acl_object(call, RecordKind::acl_role, call.id(), "ACL role not found", answer_with);
 }
 
-void get_role_by_name(const Call& call) {
-  auto query = call.query(core::server::Ask::records, "");
-  if (!query.ok()) return call.fail(query.error());
-  query->kind = RecordKind::acl_role;
-  query->filter = "Name == " + filter_value(call.id());
-  call.gateway().query(std::move(*query), [call](const core::Result<QueryAnswer>& found) {
+core::Status get_role_by_name(const Call& call) {
+  TRY(auto query, call.query(core::server::Ask::records, ""));
+  query.kind = RecordKind::acl_role;
+  query.filter = "Name == " + filter_value(call.id());
+  call.gateway().query(std::move(query), [call](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
     const auto document = core::json::parse(found->json ? *found->json : "[]");
     const bool exists = document.ok() && document->root().size() > 0;
@@ -93,26 +92,29 @@ void get_role_by_name(const Call& call) {
     if (!exists) return call.fail(404, "ACL role not found");
     call.ok(document->root().element(0).text(), *found);
   });
+  return core::ok_status();
 }
 
-void set_role(const Call& call) {
-  auto role = body_as<AclRole>(call);
-  if (!role.ok()) return call.fail(role.error());
+core::Status set_role(const Call& call) {
+  TRY(auto role, body_as<AclRole>(call));
   const bool named = !call.id().empty();
-  if (named && role->id.empty()) role->id = call.id();
-  if (named && role->id != call.id()) return call.fail(400, "ACL role ID does not match request path");
-  if (!named && !role->id.empty()) return call.fail(400, "an ACL role is changed under its own path");
-  const auto write = [role = *role](const Call& c) {
+  if (named && role.id.empty()) role.id = call.id();
+  if (named && role.id != call.id()) return core::invalid("ACL role ID does not match request path");
+  if (!named && !role.id.empty()) return core::invalid("an ACL role is changed under its own path");
+  const auto write = [role = role](const Call& c) {
     store_acl_object(c, {.only_if = {}, .records = {core::model::to_record(role)}, .removed = {}},
                      answer_with);
   };
-  if (named)
-    return find_acl_object(call, RecordKind::acl_role, role->id, "ACL role not found",
-                           [write](const Call& c, const QueryAnswer&) { write(c); });
-  auto made = *role;
+  if (named) {
+    find_acl_object(call, RecordKind::acl_role, role.id, "ACL role not found",
+                    [write](const Call& c, const QueryAnswer&) { write(c); });
+    return core::ok_status();
+  }
+  auto made = role;
   made.id = net::secure::random_uuid();
   store_acl_object(call, {.only_if = {}, .records = {core::model::to_record(std::move(made))}, .removed = {}},
                    answer_with);
+  return core::ok_status();
 }
 
 void delete_role(const Call& call) {

@@ -108,25 +108,24 @@ std::string token_of_all(const std::string& accessor, const std::string& name) {
 
 }  // namespace
 
-void bootstrap_acl(const Call& call) {
+core::Status bootstrap_acl(const Call& call) {
   BootstrapBody body;
   if (!call.request().body.empty()) {
-    auto given = body_as<BootstrapBody>(call);
-    if (!given.ok()) return call.fail(given.error());
-    body = std::move(*given);
+    TRY(auto given, body_as<BootstrapBody>(call));
+    body = std::move(given);
   }
-  if (!body.secret.empty() && !core::is_uuid(body.secret)) return call.fail(400, "invalid acl token");
+  if (!body.secret.empty() && !core::is_uuid(body.secret)) return core::invalid("invalid acl token");
   const auto secret = body.secret.empty() ? net::secure::random_uuid() : body.secret;
-  auto query = call.query(core::server::Ask::record, core::model::kBootstrapRecord.name);
-  if (!query.ok()) return call.fail(query.error());
-  query->kind = core::model::kBootstrapRecord.kind;
-  call.gateway().query(std::move(*query), [call, secret](const core::Result<QueryAnswer>& done) {
+  TRY(auto query, call.query(core::server::Ask::record, core::model::kBootstrapRecord.name));
+  query.kind = core::model::kBootstrapRecord.kind;
+  call.gateway().query(std::move(query), [call, secret](const core::Result<QueryAnswer>& done) {
     if (!done.ok()) return call.fail(done.error());
     const auto reset = call.api().self.acl_reset ? call.api().self.acl_reset() : core::Index{};
     if (done->json && reset != done->index)
       return call.fail(400, "ACL bootstrap already done (reset index: " + to_string(done->index) + ")");
     bootstrap_with(call, secret, done->json ? reset : core::Index{});
   });
+  return core::ok_status();
 }
 
 // A server with `acl.enabled` would write the record again at once.
@@ -137,15 +136,17 @@ void stop_enforcing_acls(const Call& call) {
   call.change({.only_if = {}, .records = {}, .removed = {core::model::kAclEnforcedRecord}});
 }
 
-void list_tokens(const Call& call) {
-  const auto global = bool_parameter(call.request(), "global", false);
-  if (!global.ok()) return call.fail(global.error());
-  if (!*global) return read_acl_list(call, RecordKind::acl_token);
-  auto query = call.query(core::server::Ask::records, "");
-  if (!query.ok()) return call.fail(query.error());
-  query->kind = RecordKind::acl_token;
-  query->filter = also_where(query->filter, "Global == true");
-  call.read(std::move(*query), "");
+core::Status list_tokens(const Call& call) {
+  TRY(const auto global, bool_parameter(call.request(), "global", false));
+  if (!global) {
+    read_acl_list(call, RecordKind::acl_token);
+    return core::ok_status();
+  }
+  TRY(auto query, call.query(core::server::Ask::records, ""));
+  query.kind = RecordKind::acl_token;
+  query.filter = also_where(query.filter, "Global == true");
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
 
 void get_token(const Call& call) {
@@ -165,23 +166,24 @@ void get_own_token(const Call& call) {
                   [](const Call& c, const QueryAnswer& found) { tell_secret(c, found, c.asker().token); });
 }
 
-void set_token(const Call& call) {
-  auto body = body_as<TokenBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  AclToken token = *body;
+core::Status set_token(const Call& call) {
+  TRY(auto body, body_as<TokenBody>(call));
+  AclToken token = body;
   if (!call.id().empty()) {
     if (token.accessor_id.empty()) token.accessor_id = call.id();
     if (token.accessor_id != call.id())
-      return call.fail(400, "ACL token accessor does not match request path");
-    return where_it_is_kept(call, call.id(), [call, token] { change_token(call, token); });
+      return core::invalid("ACL token accessor does not match request path");
+    where_it_is_kept(call, call.id(), [call, token] { change_token(call, token); });
+    return core::ok_status();
   }
-  if (token.global && call.passed_to_authority()) return;
+  if (token.global && call.passed_to_authority()) return core::ok_status();
   // Newer clients may choose the accessor id.
   if (token.accessor_id.empty()) token.accessor_id = net::secure::random_uuid();
-  if (!body->secret_id.empty() && !core::is_uuid(body->secret_id))
-    return call.fail(400, "token 0 invalid: the secret is no UUID");
+  if (!body.secret_id.empty() && !core::is_uuid(body.secret_id))
+    return core::invalid("token 0 invalid: the secret is not a UUID");
   make_fresh_token(call, std::move(token),
-                   body->secret_id.empty() ? net::secure::random_uuid() : body->secret_id);
+                   body.secret_id.empty() ? net::secure::random_uuid() : body.secret_id);
+  return core::ok_status();
 }
 
 void answer_with_new_token(const Call& call, AclToken token) {

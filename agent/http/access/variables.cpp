@@ -191,18 +191,20 @@ void variable(const Call& call) {
 
 void variables(const Call& call) { call.read(Ask::variables, "", ""); }
 
-void set_variable(const Call& call) {
-  const auto act = lock_act(call);
-  if (!act.ok()) return call.fail(act.error());
-  if (*act == LockAct::renew || *act == LockAct::release) return keep_or_end_lock(call, *act);
-  auto wish = wish_of(call, *act);
+core::Status set_variable(const Call& call) {
+  TRY(const auto act, lock_act(call));
+  if (act == LockAct::renew || act == LockAct::release) {
+    keep_or_end_lock(call, act);
+    return core::ok_status();
+  }
+  auto wish = wish_of(call, act);
   // Without the right to write, that is the only error the asker gets.
-  if (!wish.ok() && refused(call, {call.ns(), call.id()})) return;
-  if (!wish.ok()) return call.fail(wish.error());
+  if (!wish.ok() && refused(call, {call.ns(), call.id()})) return core::ok_status();
+  if (!wish.ok()) return wish.error();
   const auto key = wish->variable;
-  if (refused(call, key)) return;
+  if (refused(call, key)) return core::ok_status();
   const auto lock_id = wish->acquire ? wish->acquire->id : wish->lock_id;
-  const auto done = [call, key, act = *act, lock_id](const core::Result<core::server::Answer>& answer) {
+  const auto done = [call, key, act = act, lock_id](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok() && answer.error().code == core::Errc::conflict)
       return act == LockAct::acquire
                  ? send_conflict(call, core::to_json(model::VariableMeta{.ns = key.ns, .path = key.path}))
@@ -213,18 +215,18 @@ void set_variable(const Call& call) {
     });
   };
   call.submit(std::move(*wish), done);
+  return core::ok_status();
 }
 
 // Who holds the variable's lock names it in the body.
-void delete_variable(const Call& call) {
+core::Status delete_variable(const Call& call) {
   const auto body = call.request().body.empty() ? VariableBody{} : variable_body(call);
   const auto key = body.ok() ? variable_of(call, body->ns) : body.error();
-  if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()})) return;
-  if (!key.ok()) return call.fail(key.error());
-  const auto index = cas_parameter(call.request());
-  if (!index.ok()) return call.fail(index.error());
+  if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()})) return core::ok_status();
+  if (!key.ok()) return key.error();
+  TRY(const auto index, cas_parameter(call.request()));
   const auto lock_id = body->lock ? body->lock->id : std::string();
-  call.submit(core::server::DeleteVariable{{.variable = *key, .check_index = *index, .lock_id = lock_id}},
+  call.submit(core::server::DeleteVariable{{.variable = *key, .check_index = index, .lock_id = lock_id}},
               [call, key = *key, lock_id](const core::Result<core::server::Answer>& answer) {
                 if (!answer.ok() && answer.error().code == core::Errc::conflict)
                   return answer_conflict(call, key, lock_id);
@@ -233,6 +235,7 @@ void delete_variable(const Call& call) {
                 response.headers.set("X-Nomad-Index", core::to_string(answer->index));
                 call.send(std::move(response));
               });
+  return core::ok_status();
 }
 
 // ---- root keys -----------------------------------------------------------------------------------

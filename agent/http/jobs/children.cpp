@@ -3,7 +3,7 @@
 #include "agent/http/jobs/job_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 
 namespace agent::http {
 namespace {
@@ -54,11 +54,9 @@ void dispatch(const Call& call, core::model::Dispatch wanted, std::string id_pre
 
 }  // namespace
 
-void dispatch_job(const Call& call) {
-  auto given = body_as<DispatchBody>(call);
-  if (!given.ok()) return call.fail(given.error());
-  auto& body = *given;
-  if (!body.job.empty() && body.job != call.id()) return call.fail(400, "Job ID does not match");
+core::Status dispatch_job(const Call& call) {
+  TRY(auto body, body_as<DispatchBody>(call));
+  if (!body.job.empty() && body.job != call.id()) return core::invalid("Job ID does not match");
   dispatch(call,
            {.id = {},
             .payload = std::move(body.payload),
@@ -66,6 +64,7 @@ void dispatch_job(const Call& call) {
             .token = {},
             .priority = body.priority},
            std::move(body.prefix_template));
+  return core::ok_status();
 }
 
 void dispatch_payload(const Call& call) {

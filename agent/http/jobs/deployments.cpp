@@ -59,28 +59,31 @@ void change(const Call& call, Verb verb, std::vector<std::string> groups = {}) {
 }  // namespace
 
 // The body may be left out.
-void fail_deployment(const Call& call) {
-  if (call.request().body.empty()) return change(call, Verb::fail);
-  const auto body = body_as<DeploymentBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (!body->deployment.empty() && body->deployment != call.id())
-    return call.fail(400, "Deployment ID does not match");
+core::Status fail_deployment(const Call& call) {
+  if (call.request().body.empty()) {
+    change(call, Verb::fail);
+    return core::ok_status();
+  }
+  TRY(const auto body, body_as<DeploymentBody>(call));
+  if (!body.deployment.empty() && body.deployment != call.id())
+    return core::invalid("Deployment ID does not match");
   change(call, Verb::fail);
+  return core::ok_status();
 }
 
-void pause_deployment(const Call& call) {
-  const auto body = deployment_body(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (!body->pause) return call.fail(400, "Pause must be specified");
-  change(call, *body->pause ? Verb::pause : Verb::resume);
+core::Status pause_deployment(const Call& call) {
+  TRY(const auto body, deployment_body(call));
+  if (!body.pause) return core::invalid("Pause must be specified");
+  change(call, *body.pause ? Verb::pause : Verb::resume);
+  return core::ok_status();
 }
 
-void promote_deployment(const Call& call) {
-  const auto body = deployment_body(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (body->all && !body->groups.empty()) return call.fail(400, "All and Groups cannot both be given");
-  if (!body->all && body->groups.empty()) return call.fail(400, "Groups are missing, and All is not set");
-  change(call, Verb::promote, body->groups);
+core::Status promote_deployment(const Call& call) {
+  TRY(const auto body, deployment_body(call));
+  if (body.all && !body.groups.empty()) return core::invalid("All and Groups cannot both be given");
+  if (!body.all && body.groups.empty()) return core::invalid("Groups are missing, and All is not set");
+  change(call, Verb::promote, body.groups);
+  return core::ok_status();
 }
 
 void unblock_deployment(const Call& call) {
@@ -88,15 +91,15 @@ void unblock_deployment(const Call& call) {
   body.ok() ? change(call, Verb::unblock) : call.fail(body.error());
 }
 
-void set_alloc_health(const Call& call) {
-  const auto body = deployment_body(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (body->healthy.empty() && body->unhealthy.empty())
-    return call.fail(400, "at least one allocation must be named as healthy or unhealthy");
+core::Status set_alloc_health(const Call& call) {
+  TRY(const auto body, deployment_body(call));
+  if (body.healthy.empty() && body.unhealthy.empty())
+    return core::invalid("at least one allocation must be named as healthy or unhealthy");
   call.write(
       core::server::SetAllocHealth{
-          {.deployment = {call.id()}, .healthy = body->healthy, .unhealthy = body->unhealthy, .evals = {}}},
+          {.deployment = {call.id()}, .healthy = body.healthy, .unhealthy = body.unhealthy, .evals = {}}},
       deployment_answer);
+  return core::ok_status();
 }
 
 }  // namespace agent::http

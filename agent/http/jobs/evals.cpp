@@ -104,31 +104,33 @@ void remove_found(const Call& call, core::server::Query query, std::size_t befor
 
 }  // namespace
 
-void delete_evaluations(const Call& call) {
-  auto body = body_as<DeleteBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (!body->evals.empty() && !body->filter.empty())
-    return call.fail(400, "evals cannot be deleted by both ID and filter");
-  if (const auto count = body->evals.size(); count != 0)
-    return call.write(
-        core::server::DeleteEvals{std::move(body->evals)},
-        [count](const core::server::Answer& answer) { return deletion_answer(count, answer.index); });
-  if (body->filter.empty()) return call.fail(400, "evals must be deleted by either ID or filter");
-  auto query = call.query(Ask::evals, "");
-  if (!query.ok()) return call.fail(query.error());
-  query->filter = body->filter;
-  query->per_page = core::limits::kReapIdsMax;
-  remove_found(call, std::move(*query), 0);
+core::Status delete_evaluations(const Call& call) {
+  TRY(auto body, body_as<DeleteBody>(call));
+  if (!body.evals.empty() && !body.filter.empty())
+    return core::invalid("evals cannot be deleted by both ID and filter");
+  if (const auto count = body.evals.size(); count != 0) {
+    call.write(core::server::DeleteEvals{std::move(body.evals)},
+               [count](const core::server::Answer& answer) { return deletion_answer(count, answer.index); });
+    return core::ok_status();
+  }
+  if (body.filter.empty()) return core::invalid("evals must be deleted by either ID or filter");
+  TRY(auto query, call.query(Ask::evals, ""));
+  query.filter = body.filter;
+  query.per_page = core::limits::kReapIdsMax;
+  remove_found(call, std::move(query), 0);
+  return core::ok_status();
 }
 
-void evaluation(const Call& call) {
+core::Status evaluation(const Call& call) {
   constexpr std::string_view kMissing = "eval not found";
   const auto related = bool_parameter(call.request(), "related", false);
-  if (!related.ok()) return call.fail(400, related.error().detail);
-  if (!*related) return call.read(Ask::eval, call.id(), kMissing);
-  auto query = call.query(Ask::eval, call.id());
-  if (!query.ok()) return call.fail(query.error());
-  call.gateway().query(std::move(*query), [call, kMissing](const core::Result<QueryAnswer>& found) {
+  if (!related.ok()) return core::invalid(related.error().detail);
+  if (!*related) {
+    call.read(Ask::eval, call.id(), kMissing);
+    return core::ok_status();
+  }
+  TRY(auto query, call.query(Ask::eval, call.id()));
+  call.gateway().query(std::move(query), [call, kMissing](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
     if (!found->json) return call.fail(404, kMissing);
     const auto eval = core::from_json<RelatedEval>(*found->json, {.bytes = found->json->size()});
@@ -146,22 +148,23 @@ void evaluation(const Call& call) {
       call.ok(with_member(*found.json, "RelatedEvals", linked.empty() ? "[]" : core::to_json(linked)), found);
     });
   });
+  return core::ok_status();
 }
 
-void count_evaluations(const Call& call) {
+core::Status count_evaluations(const Call& call) {
   // A count of 0 would hide that the asker may count in no namespace that exists.
   if (!call.asker().free() && call.ns() == "*" &&
       call.names_with(core::model::RecordKind::name_space, call.right()).empty())
-    return call.fail(403, "Permission denied");
-  auto query = call.query(Ask::evals, "");
-  if (!query.ok()) return call.fail(query.error());
-  call.read(std::move(*query), "", [](const QueryAnswer& answer) {
+    return core::Error{core::Errc::denied, "Permission denied"};
+  TRY(auto query, call.query(Ask::evals, ""));
+  call.read(std::move(query), "", [](const QueryAnswer& answer) {
     const auto all = core::json::parse(*answer.json, {.bytes = answer.json->size()});
     const auto count = all.ok() ? all->root().size() : 0;
     return "{\"Count\":" + std::to_string(count) + ",\"Index\":" + core::to_string(answer.index) +
            ",\"LastContact\":" + std::to_string(answer.last_contact.count()) +
            ",\"KnownLeader\":" + (answer.known_leader ? "true" : "false") + "}";
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

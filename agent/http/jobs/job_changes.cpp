@@ -164,50 +164,49 @@ void scale(const Call& call, const ScaleBody& wanted, Job job) {
 
 }  // namespace
 
-void revert_job(const Call& call) {
-  auto body = body_for<RevertBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (!body->version) return call.fail(400, "JobVersion must be specified");
+core::Status revert_job(const Call& call) {
+  TRY(auto body, body_for<RevertBody>(call));
+  if (!body.version) return core::invalid("JobVersion must be specified");
   read_then<std::vector<Job>>(call, Ask::job_versions, "job not found",
-                              [call, wanted = *body](std::vector<Job> versions, const QueryAnswer&) {
+                              [call, wanted = body](std::vector<Job> versions, const QueryAnswer&) {
                                 revert(call, wanted, std::move(versions));
                               });
+  return core::ok_status();
 }
 
-void set_job_stability(const Call& call) {
-  auto body = body_for<StableBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (!body->version) return call.fail(400, "JobVersion must be specified");
+core::Status set_job_stability(const Call& call) {
+  TRY(auto body, body_for<StableBody>(call));
+  if (!body.version) return core::invalid("JobVersion must be specified");
   call.write(
       core::server::SetJobStability{
-          {.job = key_of(call, call.id()), .version = *body->version, .stable = body->stable}},
+          {.job = key_of(call, call.id()), .version = *body.version, .stable = body.stable}},
       [](const core::server::Answer& answer) {
         return "{\"JobModifyIndex\":" + std::to_string(answer.job_modify_index.value) +
                ",\"Index\":" + std::to_string(answer.index.value) + "}";
       });
+  return core::ok_status();
 }
 
-void scale_job(const Call& call) {
-  auto body = body_for<ScaleBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (const auto job = body->target.find("Job"); job != body->target.end() && job->second != call.id())
-    return call.fail(400, "job ID in payload did not match URL");
-  if (!body->target.contains("Group") || body->target.at("Group").empty())
-    return call.fail(400, "missing task group name for scaling action");
-  if (body->message.size() + body->meta.text.size() > kScalingNoteBytesMax)
-    return call.fail(400, "Message and Meta may have " + std::to_string(kScalingNoteBytesMax) +
-                              " bytes together, not more");
+core::Status scale_job(const Call& call) {
+  TRY(auto body, body_for<ScaleBody>(call));
+  if (const auto job = body.target.find("Job"); job != body.target.end() && job->second != call.id())
+    return core::invalid("job ID in payload did not match URL");
+  if (!body.target.contains("Group") || body.target.at("Group").empty())
+    return core::invalid("missing task group name for scaling action");
+  if (body.message.size() + body.meta.text.size() > kScalingNoteBytesMax)
+    return core::invalid("Message and Meta may have " + std::to_string(kScalingNoteBytesMax) +
+                         " bytes together, not more");
   // Clients decode it as an object.
-  if (body->meta.given() && !body->meta.text.starts_with('{'))
-    return call.fail(400, "Meta: expected an object");
-  if (!body->count)
-    return call.write(
-        core::server::NoteScaling{{.job = key_of(call, call.id()), .scaling = scaling_of(*body)}},
-        eval_answer);
-  if (body->error) return call.fail(400, "scaling action should not contain count if error is true");
-  read_then<Job>(
-      call, Ask::job, "job " + core::quoted(call.id()) + " not found",
-      [call, wanted = *body](Job job, const QueryAnswer&) { scale(call, wanted, std::move(job)); });
+  if (body.meta.given() && !body.meta.text.starts_with('{')) return core::invalid("Meta: expected an object");
+  if (!body.count) {
+    call.write(core::server::NoteScaling{{.job = key_of(call, call.id()), .scaling = scaling_of(body)}},
+               eval_answer);
+    return core::ok_status();
+  }
+  if (body.error) return core::invalid("scaling action should not contain count if error is true");
+  read_then<Job>(call, Ask::job, "job " + core::quoted(call.id()) + " not found",
+                 [call, wanted = body](Job job, const QueryAnswer&) { scale(call, wanted, std::move(job)); });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -80,21 +80,21 @@ struct ListedAction : core::model::Action {
 
 }  // namespace
 
-void job_submission(const Call& call) {
+core::Status job_submission(const Call& call) {
   const auto version = call.request().query.get("version").value_or("");
   if (!core::parse_integer<std::uint64_t>(version))
-    return call.fail(400, "Unable to parse job submission version parameter");
-  auto query = call.query(Ask::job_submission, call.id());
-  if (!query.ok()) return call.fail(query.error());
-  query->wish = version;
-  call.read(std::move(*query), "job source not found");
+    return core::invalid("Unable to parse job submission version parameter");
+  TRY(auto query, call.query(Ask::job_submission, call.id()));
+  query.wish = version;
+  call.read(std::move(query), "job source not found");
+  return core::ok_status();
 }
 
-void tag_version(const Call& call) {
+core::Status tag_version(const Call& call) {
   const auto body = body_as<TagBody>(call, {"Name"});  // which the path has
-  if (!body.ok()) return call.fail(body.error());
+  if (!body.ok()) return body.error();
   if (body->latest && body->version != 0)
-    return call.fail(400, "version must be zero when tagging latest, got: " + std::to_string(body->version));
+    return core::invalid("version must be zero when tagging latest, got: " + std::to_string(body->version));
   const auto wanted = tag_in_path(call);
   core::server::TagJobVersion command{{.job = wanted.job,
                                        .name = wanted.tag,
@@ -106,6 +106,7 @@ void tag_version(const Call& call) {
     if (!answer.ok()) return call.fail(answer.error());
     answer_with_tag(call, wanted, answer->index);
   });
+  return core::ok_status();
 }
 
 void untag_version(const Call& call) {

@@ -202,21 +202,24 @@ core::model::JobKey key_of(const Call& call, std::string id) {
   return {ns && !ns->empty() && *ns != "*" ? std::string(*ns) : "default", core::JobId{std::move(id)}};
 }
 
-void register_job(const Call& call) {
-  auto sent = registration(call);
-  if (!sent.ok()) return call.fail(sent.error());
-  auto& command = sent->command;
+core::Status register_job(const Call& call) {
+  TRY(auto sent, registration(call));
+  auto& command = sent.command;
   const bool named = call.request().path != "/v1/jobs";
-  if (named && call.id().empty()) return call.fail(500, "missing job ID");
-  if (named && command.job.id.text != call.id()) return call.fail(400, "Job ID does not match name");
-  if (command.job.region != call.api().self.region) return call.pass_on(command.job.region);
+  if (named && call.id().empty()) return core::Error{core::Errc::rejected, "missing job ID"};
+  if (named && command.job.id.text != call.id()) return core::invalid("Job ID does not match name");
+  if (command.job.region != call.api().self.region) {
+    call.pass_on(command.job.region);
+    return core::ok_status();
+  }
   if (const auto faults = driver_faults(command.job); !faults.empty())
-    return call.fail({Errc::rejected, core::model::multi_error(faults)});
+    return core::Error{Errc::rejected, core::model::multi_error(faults)};
   const auto ns = command.job.ns;
   call.authorize(call.right(), ns,
-                 [sent = std::make_shared<Registration>(std::move(*sent))](const Call& known) {
+                 [sent = std::make_shared<Registration>(std::move(sent))](const Call& known) {
                    submit_job(known, std::move(sent->command), std::move(sent->warnings));
                  });
+  return core::ok_status();
 }
 
 void submit_job(const Call& call, core::server::RegisterJob command, std::vector<std::string> warnings) {
@@ -232,75 +235,75 @@ bool purges_job(const Call& call) {
   return purge.ok() && *purge;
 }
 
-void deregister_job(const Call& call) {
+core::Status deregister_job(const Call& call) {
   const auto& request = call.request();
-  const auto purge = bool_parameter(request, "purge", call.before_v0_5());
-  if (!purge.ok()) return call.fail(purge.error());
-  const auto hurry = bool_parameter(request, "no_shutdown_delay", false);
-  if (!hurry.ok()) return call.fail(hurry.error());
+  TRY(const auto purge, bool_parameter(request, "purge", call.before_v0_5()));
+  TRY(const auto hurry, bool_parameter(request, "no_shutdown_delay", false));
   const auto priority = core::parse_integer<std::int64_t>(request.query.get("eval_priority").value_or("0"));
-  if (!priority) return call.fail(400, "eval_priority is not a number");
+  if (!priority) return core::invalid("eval_priority is not a number");
   call.write(core::server::DeregisterJob{.job = key_of(call, call.id()),
-                                         .purge = *purge,
+                                         .purge = purge,
                                          .eval_priority = *priority,
-                                         .no_shutdown_delay = *hurry},
+                                         .no_shutdown_delay = hurry},
              eval_answer);
+  return core::ok_status();
 }
 
-void evaluate_job(const Call& call) {
+core::Status evaluate_job(const Call& call) {
   EvaluateBody body;
   if (!call.request().body.empty()) {
-    auto given = body_as<EvaluateBody>(call);
-    if (!given.ok()) return call.fail(given.error());
-    body = std::move(*given);
+    TRY(auto given, body_as<EvaluateBody>(call));
+    body = std::move(given);
   }
-  if (!body.job.empty() && body.job != call.id()) return call.fail(400, "JobID not same as job name");
+  if (!body.job.empty() && body.job != call.id()) return core::invalid("JobID not same as job name");
   call.write(core::server::EvaluateJob{key_of(call, call.id()), body.options.force_reschedule}, eval_answer);
+  return core::ok_status();
 }
 
 // Answers with what registering the job would do.
-void plan_job(const Call& call) {
-  auto document = call.body();
-  if (!document.ok()) return call.fail(document.error());
-  auto sent = job_in(call, document->root(), {"Diff"});
-  if (!sent.ok()) return call.fail(sent.error());
-  if (!sent->refused.empty()) return call.fail({Errc::rejected, core::model::multi_error(sent->refused)});
-  auto& job = sent->job;
-  if (job.id.empty()) return call.fail(400, "Job must have a valid ID");
-  if (job.id.text != call.id()) return call.fail(400, "Job ID does not match");
-  const auto region = region_of(call, document->root(), job);
-  if (!region.ok()) return call.fail(region.error());
-  if (*region != call.api().self.region) return call.pass_on(*region);
-  const auto diff = flag(document->root(), "Diff");
-  if (!diff.ok()) return call.fail(diff.error());
-  job.region = *region;
+core::Status plan_job(const Call& call) {
+  TRY(auto document, call.body());
+  TRY(auto sent, job_in(call, document.root(), {"Diff"}));
+  if (!sent.refused.empty()) return core::Error{Errc::rejected, core::model::multi_error(sent.refused)};
+  auto& job = sent.job;
+  if (job.id.empty()) return core::invalid("Job must have a valid ID");
+  if (job.id.text != call.id()) return core::invalid("Job ID does not match");
+  TRY(const auto region, region_of(call, document.root(), job));
+  if (region != call.api().self.region) {
+    call.pass_on(region);
+    return core::ok_status();
+  }
+  TRY(const auto diff, flag(document.root(), "Diff"));
+  job.region = region;
   settle_namespace(call, job);
   const auto ns = job.ns;
   core::server::Query query;
   query.ask = core::server::Ask::job_plan;
   query.id = call.id();
   query.wish = core::to_compact_json(core::server::DryRun{
-      .job = std::move(job), .diff = *diff, .warnings = core::model::warning_text(sent->warnings)});
+      .job = std::move(job), .diff = diff, .warnings = core::model::warning_text(sent.warnings)});
   call.authorize(call.right(), ns, [query = std::move(query)](const Call& known) {
     known.gateway().query(query, [known](const core::Result<core::server::QueryAnswer>& planned) {
       planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
     });
   });
+  return core::ok_status();
 }
 
-void job_versions(const Call& call) {
-  const auto diffs = bool_parameter(call.request(), "diffs", false);
-  if (!diffs.ok()) return call.fail(diffs.error());
+core::Status job_versions(const Call& call) {
+  TRY(const auto diffs, bool_parameter(call.request(), "diffs", false));
   const auto& query = call.request().query;
   const auto tag = query.get("diff_tag").value_or("");
   const auto number = query.get("diff_version").value_or("");
   const auto version = core::parse_integer<std::uint64_t>(number.empty() ? "0" : number);
-  if (!version) return call.fail(400, "diff_version is not a version");
-  if (!tag.empty() && !number.empty()) return call.fail(400, "diff_tag and diff_version exclude each other");
+  if (!version) return core::invalid("diff_version is not a version");
+  if (!tag.empty() && !number.empty()) return core::invalid("diff_tag and diff_version exclude each other");
   constexpr auto kMissing = "job versions not found";
   const bool has_base = !tag.empty() || !number.empty();
-  if (!has_base && !*diffs)
-    return call.read(core::server::Ask::job_versions, call.id(), kMissing, versions_without_diffs);
+  if (!has_base && !diffs) {
+    call.read(core::server::Ask::job_versions, call.id(), kMissing, versions_without_diffs);
+    return core::ok_status();
+  }
   read_then<std::vector<VersionName>>(
       call, core::server::Ask::job_versions, kMissing,
       [call, has_base, tag = std::string(tag), version = *version](const std::vector<VersionName>& versions,
@@ -319,19 +322,18 @@ void job_versions(const Call& call) {
                                    : call.fail(found.error());
                       });
       });
+  return core::ok_status();
 }
 
-void validate_job(const Call& call) {
-  auto document = call.body();
-  if (!document.ok()) return call.fail(document.error());
-  auto sent = job_in(call, document->root(), {});
-  if (!sent.ok()) return call.fail(sent.error());
-  settle_namespace(call, sent->job);
-  core::model::canonicalize(sent->job, call.api().self.region);
-  if (!call.permits(sent->job.ns)) return;
-  auto errors = core::sched::job_faults(sent->job);
-  errors.insert(errors.end(), sent->refused.begin(), sent->refused.end());
-  for (auto& fault : start_faults(sent->job)) errors.push_back(std::move(fault.sentence));
+core::Status validate_job(const Call& call) {
+  TRY(auto document, call.body());
+  TRY(auto sent, job_in(call, document.root(), {}));
+  settle_namespace(call, sent.job);
+  core::model::canonicalize(sent.job, call.api().self.region);
+  if (!call.permits(sent.job.ns)) return core::ok_status();
+  auto errors = core::sched::job_faults(sent.job);
+  errors.insert(errors.end(), sent.refused.begin(), sent.refused.end());
+  for (auto& fault : start_faults(sent.job)) errors.push_back(std::move(fault.sentence));
   json::Writer w;
   w.begin_object();
   w.key("DriverConfigValidated");
@@ -341,9 +343,10 @@ void validate_job(const Call& call) {
   w.key("Error");
   w.string(errors.empty() ? "" : core::model::multi_error(errors));
   w.key("Warnings");
-  w.string(core::model::warning_text(sent->warnings));
+  w.string(core::model::warning_text(sent.warnings));
   w.end_object();
   call.ok(w.take());
+  return core::ok_status();
 }
 
 }  // namespace agent::http

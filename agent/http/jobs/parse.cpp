@@ -43,19 +43,22 @@ net::isolate::Output parse_to_json(const net::isolate::Arguments& arguments) {
 
 const net::isolate::Function kParseJob{"parse-job", parse_to_json};
 
-void parse_job(const Call& call) {
-  if (!call.writes()) return call.invalid_method();
-  const auto body = body_as<ParseBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (body->text.empty()) return call.fail(400, "Job spec is empty");
+core::Status parse_job(const Call& call) {
+  if (!call.writes()) {
+    call.invalid_method();
+    return core::ok_status();
+  }
+  TRY(const auto body, body_as<ParseBody>(call));
+  if (body.text.empty()) return core::invalid("Job spec is empty");
   auto& streams = call.api().streams;
   streams.parsers.spawn(
       {.what = "parsing the job file",
        .processor_time = kParseTime,
        .elapsed_time = kParseElapsed,
        .memory_bytes = kParseBytes},
-      streams.program, kParseJob, {core::to_compact_json(*body), call.api().self.region},
+      streams.program, kParseJob, {core::to_compact_json(body), call.api().self.region},
       [call](net::isolate::Output json) { json.ok() ? call.ok(std::move(*json)) : call.fail(json.error()); });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -233,10 +233,10 @@ void run_in(const core::AllocId& id, const Call& call,
 
 }  // namespace
 
-void exec_in_task(const Call& call) {
-  const auto words = words_of(call.request());
-  if (!words.ok()) return call.fail(words.error());
+core::Status exec_in_task(const Call& call) {
+  TRY(const auto words, words_of(call.request()));
   run_in(core::AllocId{call.id()}, call, [&](const core::model::Allocation&) { return words; });
+  return core::ok_status();
 }
 
 // /v1/job/:job/action: a command that the job itself defines.

@@ -74,34 +74,34 @@ core::Result<core::server::DrainNode> drain_in(const Call& call, NodeId node) {
 }  // namespace
 
 // Lists the node's allocations, without those of jobs that the asker may not read.
-void node_allocations(const Call& call) {
-  auto query = query_from(call.request(), core::server::Ask::node_allocs, call.id());
-  if (!query.ok()) return call.fail(query.error());
-  query->ns = "*";
-  call.known_as(call.asker().identity, Right::read_job).narrow(*query);
-  read_long_list(call, std::move(*query));
+core::Status node_allocations(const Call& call) {
+  TRY(auto query, query_from(call.request(), core::server::Ask::node_allocs, call.id()));
+  query.ns = "*";
+  call.known_as(call.asker().identity, Right::read_job).narrow(query);
+  read_long_list(call, std::move(query));
+  return core::ok_status();
 }
 
-void drain_node(const Call& call) {
-  auto command = drain_in(call, NodeId{call.id()});
-  if (!command.ok()) return call.fail(command.error());
-  call.write(std::move(*command), node_answer);
+core::Status drain_node(const Call& call) {
+  TRY(auto command, drain_in(call, NodeId{call.id()}));
+  call.write(std::move(command), node_answer);
+  return core::ok_status();
 }
 
-void set_eligibility(const Call& call) {
-  auto document = call.body();
-  if (!document.ok()) return call.fail(document.error());
-  if (const auto known = check_names(call, document->root(), {"Eligibility"}); !known.ok())
-    return call.fail(known.error());
+core::Status set_eligibility(const Call& call) {
+  TRY(auto document, call.body());
+  TRY(check_names(call, document.root(), {"Eligibility"}));
   std::string word;
-  if (document->root().kind() == json::Kind::object)
-    if (const auto found = document->root().find("Eligibility");
+  if (document.root().kind() == json::Kind::object)
+    if (const auto found = document.root().find("Eligibility");
         found.present && found.value.kind() == json::Kind::string)
       word = found.value.string();
   const auto eligibility = core::from_word<core::model::Eligibility>(word);
-  if (!eligibility) return call.fail(500, "invalid scheduling eligibility \"" + word + "\"");
+  if (!eligibility)
+    return core::Error{core::Errc::rejected, "invalid scheduling eligibility \"" + word + "\""};
   call.write(core::server::SetEligibility{.node = NodeId{call.id()}, .eligibility = *eligibility},
              node_answer);
+  return core::ok_status();
 }
 
 void evaluate_node(const Call& call) {

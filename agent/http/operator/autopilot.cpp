@@ -77,13 +77,12 @@ void autopilot_configuration(const Call& call) {
                 [call](const AutopilotReport& report) { answer_with_settings(call, report); });
 }
 
-void set_autopilot_configuration(const Call& call) {
+core::Status set_autopilot_configuration(const Call& call) {
   auto settings = body_as<core::server::AutopilotSettings>(call);
-  if (!settings.ok()) return call.fail(core::within("Error parsing autopilot config", settings.error()));
-  const auto index = cas_parameter(call.request());
-  if (!index.ok()) return call.fail(index.error());
+  if (!settings.ok()) return core::within("Error parsing autopilot config", settings.error());
+  TRY(const auto index, cas_parameter(call.request()));
   core::model::RecordsChanged change;
-  if (*index) change.only_if.push_back({core::server::kAutopilotRecord, **index});
+  if (index) change.only_if.push_back({core::server::kAutopilotRecord, *index});
   change.records.push_back(core::model::to_record(std::move(*settings)));
   call.submit(core::server::ChangeRecords{std::move(change)},
               [call](const core::Result<core::server::Answer>& answer) {
@@ -91,6 +90,7 @@ void set_autopilot_configuration(const Call& call) {
                 if (answer.error().code == core::Errc::conflict) return call.ok("false");
                 call.fail(answer.error());
               });
+  return core::ok_status();
 }
 
 void autopilot_health(const Call& call) {

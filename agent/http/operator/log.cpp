@@ -7,6 +7,7 @@
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "agent/offline/entry_line.h"
+#include "core/base/backoff.h"
 #include "core/base/fields.h"
 #include "core/base/text/integer.h"
 #include "core/base/time.h"
@@ -59,8 +60,8 @@ class LogStream : public std::enable_shared_from_this<LogStream> {
     if (end && !wanted_.follow) return call_.responder().finish();
     if (!room) return call_.responder().on_drained([this] { read(); });
     if (!end) return read();
-    idle_ = page->entries.empty() ? std::min(idle_ * 2, kNextLookLate) : kNextLookSoon;
-    timer_.arm(loop_.now() + idle_);
+    if (!page->entries.empty()) idle_.reset();
+    timer_.arm(loop_.now() + idle_.next());
   }
 
   core::Result<std::string> lines(const LogPage& page) {
@@ -83,7 +84,7 @@ class LogStream : public std::enable_shared_from_this<LogStream> {
   net::uv::Loop& loop_;
   Wanted wanted_;
   net::uv::Timer timer_;
-  core::Duration idle_ = kNextLookSoon;
+  core::Backoff idle_{kNextLookSoon, kNextLookLate};
   bool started_ = false;
 };
 
@@ -111,10 +112,10 @@ core::Result<Wanted> wanted_by(const Request& request) {
 
 }  // namespace
 
-void operator_log(const Call& call) {
-  auto wanted = wanted_by(call.request());
-  if (!wanted.ok()) return call.fail(wanted.error());
-  std::make_shared<LogStream>(call, std::move(*wanted))->begin();
+core::Status operator_log(const Call& call) {
+  TRY(auto wanted, wanted_by(call.request()));
+  std::make_shared<LogStream>(call, std::move(wanted))->begin();
+  return core::ok_status();
 }
 
 }  // namespace agent::http

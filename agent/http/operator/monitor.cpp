@@ -5,7 +5,7 @@
 #include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "net/uv/timer.h"
 
 namespace agent::http {

@@ -6,8 +6,8 @@
 #include "agent/http/routes.h"
 #include "agent/http/streaming/file_stream.h"
 #include "agent/http/streams.h"
-#include "core/base/base64.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 
 namespace agent::http {
 namespace {

@@ -97,15 +97,15 @@ void schedulers_config(const Call& call) {
   call.ok(core::to_json(SchedulersBody{{now.workers, now.on()}, self.server_id}));
 }
 
-void set_schedulers_config(const Call& call) {
+core::Status set_schedulers_config(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.set_schedulers) return call.fail(400, kNoSchedulers);
-  const auto wish = body_as<SchedulersBody>(call);
-  if (!wish.ok()) return call.fail(wish.error());
-  if (const auto valid = wish->check(); !valid.ok())
-    return call.fail(400, "Invalid request: " + valid.error().detail);
-  self.set_schedulers({wish->workers, wish->enabled});
+  if (!self.set_schedulers) return core::invalid(std::string(kNoSchedulers));
+  TRY(const auto wish, body_as<SchedulersBody>(call));
+  if (const auto valid = wish.check(); !valid.ok())
+    return core::invalid("Invalid request: " + valid.error().detail);
+  self.set_schedulers({wish.workers, wish.enabled});
   schedulers_config(call);
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -66,8 +66,8 @@ void agent_profile(const Call& call) {
   if (name == "cmdline") return answer_later(call, command_line);
   if (name == "goroutine") return answer_later(call, threads);
   if (std::find(kOfGoOnly.begin(), kOfGoOnly.end(), name) != kOfGoOnly.end())
-    return call.fail(501,
-                     "there is no profile " + core::quoted(name) + " of this agent, which is no Go program");
+    return call.fail(
+        501, "there is no profile " + core::quoted(name) + " of this agent, which is not a Go program");
   call.fail(404, "Pprof profile not found profile: " + name);
 }
 

@@ -43,23 +43,22 @@ void raft_configuration(const Call& call) {
   });
 }
 
-void remove_raft_peer(const Call& call) {
-  const auto which = server_in(call);
-  if (!which.ok()) return call.fail(which.error());
-  if (which->id.text.empty() && which->address.empty())
-    return call.fail(
-        400, "Must specify either ?id with the server's ID or ?address with IP:port of peer to remove");
-  call.gateway().remove_server(*which, [call](const core::Result<core::Unit>& removed) {
+core::Status remove_raft_peer(const Call& call) {
+  TRY(const auto which, server_in(call));
+  if (which.id.text.empty() && which.address.empty())
+    return core::invalid(
+        "Must specify either ?id with the server's ID or ?address with IP:port of peer to remove");
+  call.gateway().remove_server(which, [call](const core::Result<core::Unit>& removed) {
     if (!removed.ok()) return fail(call, removed.error());
     call.ok_empty({});
   });
+  return core::ok_status();
 }
 
 // Without a name, the most up-to-date server becomes leader.
-void transfer_leadership(const Call& call) {
-  const auto to = server_in(call);
-  if (!to.ok()) return call.fail(to.error());
-  call.gateway().hand_over(*to, [call](const core::Result<core::server::HandedOver>& handed) {
+core::Status transfer_leadership(const Call& call) {
+  TRY(const auto to, server_in(call));
+  call.gateway().hand_over(to, [call](const core::Result<core::server::HandedOver>& handed) {
     if (!handed.ok()) return fail(call, handed.error());
     core::json::Writer w;
     w.begin_object();
@@ -72,6 +71,7 @@ void transfer_leadership(const Call& call) {
     w.end_object();
     call.ok(w.take());
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -20,26 +20,25 @@ std::string update_answer(bool updated, core::Index index) {
 
 }  // namespace
 
-void get_scheduler_config(const Call& call) {
-  auto query = call.query(core::server::Ask::record, core::model::kSchedulerRecord.name);
-  if (!query.ok()) return call.fail(query.error());
-  query->kind = core::model::kSchedulerRecord.kind;
-  call.read(std::move(*query), "", with_meta);
+core::Status get_scheduler_config(const Call& call) {
+  TRY(auto query, call.query(core::server::Ask::record, core::model::kSchedulerRecord.name));
+  query.kind = core::model::kSchedulerRecord.kind;
+  call.read(std::move(query), "", with_meta);
+  return core::ok_status();
 }
 
-void set_scheduler_config(const Call& call) {
-  auto config = body_as<core::model::SchedulerConfig>(call, {"CreateIndex", "ModifyIndex"});
-  if (!config.ok()) return call.fail(config.error());
-  const auto index = cas_parameter(call.request());
-  if (!index.ok()) return call.fail(index.error());
+core::Status set_scheduler_config(const Call& call) {
+  TRY(auto config, body_as<core::model::SchedulerConfig>(call, {"CreateIndex", "ModifyIndex"}));
+  TRY(const auto index, cas_parameter(call.request()));
   core::server::ChangeRecords command;
-  command.change.records = {core::model::to_record(*config)};
-  if (*index) command.change.only_if = {{core::model::kSchedulerRecord, **index}};
+  command.change.records = {core::model::to_record(config)};
+  if (index) command.change.only_if = {{core::model::kSchedulerRecord, *index}};
   call.submit(std::move(command), [call](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok() && answer.error().code == core::Errc::conflict) return call.ok(update_answer(false, {}));
     if (!answer.ok()) return call.fail(answer.error());
     call.ok(update_answer(true, answer->index), answer->index);
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

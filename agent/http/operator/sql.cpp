@@ -20,19 +20,22 @@ struct SqlBody {
 
 }  // namespace
 
-void operator_sql(const Call& call) {
-  auto body = body_as<SqlBody>(call);
-  if (!body.ok()) return call.fail(body.error());
+core::Status operator_sql(const Call& call) {
+  TRY(auto body, body_as<SqlBody>(call));
   const auto allowed = core::parse_duration(call.request().query.get("timeout").value_or("5s"));
   if (!allowed.ok() || *allowed <= core::Duration::zero() || *allowed > kSqlTimeMax)
-    return call.fail(400, "timeout must be a duration of at most " + core::format_duration(kSqlTimeMax));
-  if (call.request().query.has("at")) return sql_of_the_past(call, std::move(body->query), *allowed);
+    return core::invalid("timeout must be a duration of at most " + core::format_duration(kSqlTimeMax));
+  if (call.request().query.has("at")) {
+    sql_of_the_past(call, std::move(body.query), *allowed);
+    return core::ok_status();
+  }
   const auto& sql = call.api().self.sql;
-  if (!sql) return call.fail(501, "this agent has no state database");
+  if (!sql) return core::Error{core::Errc::unsupported, "this agent has no state database"};
   const bool stale = call.request().query.get("stale").value_or("false") != "false";
-  sql(std::move(body->query), stale, *allowed, [call](core::Result<std::string> rows) {
+  sql(std::move(body.query), stale, *allowed, [call](core::Result<std::string> rows) {
     rows.ok() ? call.ok(std::move(*rows)) : call.fail(rows.error());
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -71,29 +71,27 @@ void read_readable_part(const Call& call, core::server::Query query) {
 
 }  // namespace
 
-void simulate(const Call& call) {
-  auto query = call.query(core::server::Ask::simulation, "");
-  if (!query.ok()) return call.fail(query.error());
-  auto wish = body_as<core::server::SimulationWish>(call);
-  if (!wish.ok()) return call.fail(wish.error());
-  if (!may_simulate(call.asker(), *wish)) return call.fail(403, "Permission denied");
-  wish->region = call.region();
-  wish->now = call.api().streams.loop.wall();
-  query->wish = core::to_compact_json(*wish);
-  read_readable_part<core::server::Simulated>(call, std::move(*query));
+core::Status simulate(const Call& call) {
+  TRY(auto query, call.query(core::server::Ask::simulation, ""));
+  TRY(auto wish, body_as<core::server::SimulationWish>(call));
+  if (!may_simulate(call.asker(), wish)) return core::Error{core::Errc::denied, "Permission denied"};
+  wish.region = call.region();
+  wish.now = call.api().streams.loop.wall();
+  query.wish = core::to_compact_json(wish);
+  read_readable_part<core::server::Simulated>(call, std::move(query));
+  return core::ok_status();
 }
 
-void plan_rebalance(const Call& call) {
-  auto query = rebalance_query(call);
-  if (!query.ok()) return call.fail(query.error());
-  read_readable_part<core::server::ProposedMoves>(call, std::move(*query));
+core::Status plan_rebalance(const Call& call) {
+  TRY(auto query, rebalance_query(call));
+  read_readable_part<core::server::ProposedMoves>(call, std::move(query));
+  return core::ok_status();
 }
 
 // Answers with the moves that were begun.
-void apply_rebalance(const Call& call) {
-  const auto query = rebalance_query(call);
-  if (!query.ok()) return call.fail(query.error());
-  call.gateway().query(*query, [call](const core::Result<core::server::QueryAnswer>& planned) {
+core::Status apply_rebalance(const Call& call) {
+  TRY(const auto query, rebalance_query(call));
+  call.gateway().query(query, [call](const core::Result<core::server::QueryAnswer>& planned) {
     if (!planned.ok()) return call.fail(planned.error());
     const auto moves = core::from_json<core::server::ProposedMoves>(*planned->json);
     if (!moves.ok()) return call.fail(moves.error());
@@ -106,6 +104,7 @@ void apply_rebalance(const Call& call) {
       answer.ok() ? call.ok(json, answer->index) : call.fail(answer.error());
     });
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

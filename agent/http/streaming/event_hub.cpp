@@ -288,19 +288,20 @@ void EventHub::listen(const Call& call, Topics topics, core::Index from) {
   stream->begin(from);
 }
 
-void event_stream(const Call& call) {
-  auto topics = topics_in(call.request());
-  if (!topics.ok()) return call.fail(topics.error());
+core::Status event_stream(const Call& call) {
+  TRY(auto topics, topics_in(call.request()));
   core::Index from;
   if (const auto text = call.request().query.get("index"); text && !text->empty()) {
     const auto index = core::parse_integer<std::uint64_t>(*text);
-    if (!index) return call.fail(400, "Unable to parse index: " + std::string(*text) + " is not a number");
+    if (!index) return core::invalid("Unable to parse index: " + std::string(*text) + " is not a number");
     from.value = *index;
   }
-  if (!may_listen(call.asker(), *topics)) return call.fail(403, "Permission denied");
+  if (!may_listen(call.asker(), topics)) return core::Error{core::Errc::denied, "Permission denied"};
   if (call.api().events == nullptr)
-    return call.fail(501, "this server tells no events: server.enable_event_broker is false");
-  call.api().events->listen(call, std::move(*topics), from);
+    return core::Error{core::Errc::unsupported,
+                       "this server tells no events: server.enable_event_broker is false"};
+  call.api().events->listen(call, std::move(topics), from);
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -9,9 +9,9 @@
 #include <cstring>
 
 #include "agent/client/alloc_dir/task_log.h"
-#include "core/base/base64.h"
 #include "core/base/json.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 
 namespace agent::http {
 namespace {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/backoff.h"
+
 namespace agent::http {
 namespace {
 
@@ -72,8 +74,8 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
       read();
       return true;
     }
-    idle_ = batch->frames.empty() ? std::min(idle_ * 2, kLookLate) : kLookSoon;
-    timer_.arm(loop_.now() + idle_);
+    if (!batch->frames.empty()) idle_.reset();
+    timer_.arm(loop_.now() + idle_.next());
     return true;
   }
 
@@ -104,7 +106,7 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
   std::shared_ptr<FileSource> source_;  // shared with the read under way
   StreamOptions options_;
   net::uv::Timer timer_;
-  core::Duration idle_ = kLookSoon;
+  core::Backoff idle_{kLookSoon, kLookLate};
   std::optional<core::Instant> beat_at_;
   bool started_ = false;
   bool reading_ = false;

@@ -172,26 +172,26 @@ void create_host_volume(const Call& call) { make_host_volume(call, HostVolumeWis
 
 void register_host_volume(const Call& call) { make_host_volume(call, HostVolumeWish::enroll); }
 
-void delete_host_volume(const Call& call) {
-  const auto force = bool_parameter(call.request(), "force", false);
-  if (!force.ok()) return call.fail(force.error());
+core::Status delete_host_volume(const Call& call) {
+  TRY(const auto force, bool_parameter(call.request(), "force", false));
   auto wish = host_wish(HostVolumeWish::remove, call.ns(), call.id());
-  wish.force = *force;
+  wish.force = force;
   ask_node(call, std::move(wish), [call](core::Index index, const core::Result<QueryAnswer>& answer) {
     answer.ok() ? call.ok_empty(index) : call.fail(core::within("not deleted", answer.error()));
   });
+  return core::ok_status();
 }
 
-void list_volume_claims(const Call& call) {
-  auto query = call.query(Ask::volume_claims, "");
-  if (!query.ok()) return call.fail(query.error());
+core::Status list_volume_claims(const Call& call) {
+  TRY(auto query, call.query(Ask::volume_claims, ""));
   const auto parameter = [&](const char* name) {
     return std::string(call.request().query.get(name).value_or(""));
   };
-  query->wish = core::to_json(core::server::VolumeClaimsWish{.job = parameter("job_id"),
-                                                             .task_group = parameter("task_group"),
-                                                             .volume_name = parameter("volume_name")});
-  call.read(std::move(*query), "");
+  query.wish = core::to_json(core::server::VolumeClaimsWish{.job = parameter("job_id"),
+                                                            .task_group = parameter("task_group"),
+                                                            .volume_name = parameter("volume_name")});
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
 
 void delete_volume_claim(const Call& call) {

@@ -109,35 +109,33 @@ class Taking : public std::enable_shared_from_this<Taking> {
 
 }  // namespace
 
-void create_volume_snapshots(const Call& call) {
-  auto body = body_as<SnapshotsBody>(call);
-  if (!body.ok()) return call.fail(body.error());
-  if (body->snapshots.empty()) return call.fail(400, "missing snapshot: expected {\"Snapshots\": [...]}");
-  for (const auto& snapshot : body->snapshots)
-    if (snapshot.source_id.empty()) return call.fail(400, "a snapshot needs a SourceVolumeID");
-  std::make_shared<Taking>(call, std::move(body->snapshots))->next();
+core::Status create_volume_snapshots(const Call& call) {
+  TRY(auto body, body_as<SnapshotsBody>(call));
+  if (body.snapshots.empty()) return core::invalid("missing snapshot: expected {\"Snapshots\": [...]}");
+  for (const auto& snapshot : body.snapshots)
+    if (snapshot.source_id.empty()) return core::invalid("a snapshot needs a SourceVolumeID");
+  std::make_shared<Taking>(call, std::move(body.snapshots))->next();
+  return core::ok_status();
 }
 
-void delete_volume_snapshot(const Call& call) {
-  auto wish = listing_wish(call, CsiVerb::remove_snapshot);
-  if (!wish.ok()) return call.fail(wish.error());
-  wish->snapshot.id = call.request().query.get("snapshot_id").value_or("");
-  if (wish->snapshot.id.empty()) return call.fail(400, "missing snapshot ID");
-  auto secrets = secrets_in_header(call);
-  if (!secrets.ok()) return call.fail(secrets.error());
-  ask_controller(call, std::move(*wish), std::move(*secrets),
+core::Status delete_volume_snapshot(const Call& call) {
+  TRY(auto wish, listing_wish(call, CsiVerb::remove_snapshot));
+  wish.snapshot.id = call.request().query.get("snapshot_id").value_or("");
+  if (wish.snapshot.id.empty()) return core::invalid("missing snapshot ID");
+  TRY(auto secrets, secrets_in_header(call));
+  ask_controller(call, std::move(wish), std::move(secrets),
                  [call](const CsiListing&, core::Index index) { call.ok_empty(index); });
+  return core::ok_status();
 }
 
-void list_volume_snapshots(const Call& call) {
-  auto wish = listing_wish(call, CsiVerb::list_snapshots);
-  if (!wish.ok()) return call.fail(wish.error());
-  auto secrets = secrets_in_header(call);
-  if (!secrets.ok()) return call.fail(secrets.error());
-  ask_controller(call, std::move(*wish), std::move(*secrets), [call](CsiListing found, core::Index index) {
+core::Status list_volume_snapshots(const Call& call) {
+  TRY(auto wish, listing_wish(call, CsiVerb::list_snapshots));
+  TRY(auto secrets, secrets_in_header(call));
+  ask_controller(call, std::move(wish), std::move(secrets), [call](CsiListing found, core::Index index) {
     for (auto& snapshot : found.snapshots) snapshot.plugin_id = found.plugin_id;
     call.ok(core::to_json(SnapshotList{std::move(found.snapshots), std::move(found.next_token)}), index);
   });
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Volumes of storage plugins (CSI), and the plugins. A request that needs the controller is answered once the
 // controller has finished or failed.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -8,9 +10,11 @@
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "agent/http/volumes/controller_requests.h"
+#include "core/base/calls.h"
 #include "core/base/text/integer.h"
 #include "core/model/access/variable.h"
 #include "core/model/volume/csi_rules.h"
+#include "core/server/commands/csi_registration.h"
 #include "core/server/commands/csi_work.h"
 #include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
@@ -77,12 +81,7 @@ void await_controller(const Call& call, const std::string& ns, const std::string
   });
 }
 
-// What a request finds of a volume before it changes anything.
-struct VolumeBefore {
-  std::optional<model::CsiVolume> stored;
-  Secrets secrets;
-  bool has_controller = false;  // the plugin has a healthy one
-};
+using VolumeBefore = core::server::CsiVolumeBefore;
 struct Controllers {
   std::int64_t healthy = 0;
   template <class Visit>
@@ -119,105 +118,51 @@ void read_before(const Call& call, const VolumeName& volume, const std::string& 
 
 // ---- register and create -------------------------------------------------------------------------
 
-// Registers or creates volumes one after the other, and stops at the first failure.
-//
-// A volume that is refused stays as it was. The secrets of an existing one are replaced only once the leader
-// has accepted it, unless its controller needs them to validate it; if that refuses, they are put back.
-class Enrolment : public std::enable_shared_from_this<Enrolment> {
- public:
-  Enrolment(const Call& call, std::vector<VolumeBody> volumes, bool create)
-      : call_(call), volumes_(std::move(volumes)), create_(create) {}
+using Registration = core::server::CsiRegistration;
 
-  void next() {
-    if (at_ == volumes_.size()) return finish();
-    read_before(call_, name(), volumes_[at_].plugin_id, [self = shared_from_this()](VolumeBefore before) {
-      self->before_ = std::move(before);
-      self->secrets_replaced_ = false;
-      self->needs_secrets_first() ? self->replace_secrets([self] { self->enrol(); }) : self->enrol();
-    });
-  }
+Registration::Input settled_volume(const core::Result<QueryAnswer>& answer) {
+  if (!answer.ok()) return answer.error();
+  Registration::Settled settled;
+  if (answer->json) settled.json = *answer->json;
+  const auto progress = core::from_json<Progress>(settled.json.value_or("{}"));
+  if (progress.ok() && progress->state == model::CsiVolumeState::failed) settled.failure = progress->failure;
+  return {settled};
+}
 
- private:
-  VolumeName name() const { return {volumes_[at_].ns, volumes_[at_].id}; }
-
-  bool needs_secrets_first() const {
-    const auto& stored = before_.stored;
-    if (!stored) return true;
-    return before_.has_controller &&
-           (create_ ? stored->state == model::CsiVolumeState::failed : stored->claims.empty());
-  }
-
-  void replace_secrets(Next then) {
-    auto secrets = std::exchange(volumes_[at_].secrets, {});
-    secrets_replaced_ = secrets_replaced_ || !secrets.empty();
-    keep_secrets(call_, name(), std::move(secrets), std::move(then));
-  }
-
-  void enrol() {
-    const auto self = shared_from_this();
-    core::server::ChangeCsiVolume command;
-    command.wish = create_ ? CsiWish::create : CsiWish::enroll;
-    command.volume = volumes_[at_];
-    call_.submit(std::move(command), [self](const core::Result<core::server::Answer>& done) {
-      if (!done.ok()) return self->give_up(done.error(), false);
-      self->index_ = done->index;
-      self->replace_secrets([self] {
-        self->await([self](const core::Result<QueryAnswer>& settled) { self->settled(settled); });
-      });
-    });
-  }
-
-  void await(Settled then) {
-    await_controller(call_, name().ns, name().id, patience(call_), {}, std::move(then));
-  }
-
-  void settled(const core::Result<QueryAnswer>& answer) {
-    if (!answer.ok()) return call_.fail(answer.error());
-    if (!answer->json) return call_.fail(500, "the volume was deregistered meanwhile");
-    const auto now = core::from_json<Progress>(*answer->json);
-    if (now.ok() && now->state == model::CsiVolumeState::failed)
-      return give_up({Errc::rejected, "volume " + volumes_[at_].id + ": " + now->failure}, true);
-    made_.push_back(*answer->json);
-    ++at_;
-    next();
-  }
-
-  // `stored`: the leader has accepted the volume, and its controller has not.
-  void give_up(const Error& why, bool stored) {
-    const auto self = shared_from_this();
-    const auto fail = [self, why] { self->call_.fail(why); };
-    const auto undo = [self, stored, fail] { stored ? self->restore_volume(fail) : fail(); };
-    secrets_replaced_ ? restore_secrets(call_, name(), before_.secrets, undo) : undo();
-  }
-
-  void restore_volume(const Next& then) {
-    const auto& stored = before_.stored;
-    if (stored && stored->state == model::CsiVolumeState::failed) return then();
-    core::server::ChangeCsiVolume command;
-    command.wish = stored ? CsiWish::enroll : CsiWish::deregister;
-    command.volume = stored.value_or(volumes_[at_]);
-    call_.submit(std::move(command),
-                 [self = shared_from_this(), then](const core::Result<core::server::Answer>&) {
-                   self->await([then](const core::Result<QueryAnswer>&) { then(); });
-                 });
-  }
-
-  void finish() {
-    std::string all;
-    for (const auto& one : made_) all += (all.empty() ? "" : ",") + one;
-    call_.ok("{\"Volumes\":[" + all + "],\"Warnings\":\"\",\"Index\":" + core::to_string(index_) + "}",
-             index_);
-  }
-
-  Call call_;
-  std::vector<VolumeBody> volumes_;
-  bool create_;
-  std::size_t at_ = 0;
-  VolumeBefore before_;  // of the current volume
-  bool secrets_replaced_ = false;
-  core::Index index_;
-  std::vector<std::string> made_;
-};
+void carry_out(const Call& call, const std::shared_ptr<Registration>& registration,
+               Registration::Output request) {
+  const auto next = [call, registration](const Registration::Input& response) {
+    carry_out(call, registration, registration->step(response));
+  };
+  const auto name = [&] { return VolumeName{registration->current().ns, registration->current().id}; };
+  const auto stored = [next] { next({core::Unit{}}); };
+  std::visit(
+      core::Overloaded{
+          [&](Registration::ReadVolume&) {
+            read_before(call, name(), registration->current().plugin_id,
+                        [next](VolumeBefore before) { next({std::move(before)}); });
+          },
+          [&](Registration::StoreSecrets& store) { keep_secrets(call, name(), store.secrets, stored); },
+          [&](Registration::RestoreSecrets& store) { restore_secrets(call, name(), store.secrets, stored); },
+          [&](core::server::ChangeCsiVolume& command) {
+            call.submit(std::move(command), [next](const core::Result<core::server::Answer>& done) {
+              done.ok() ? next({done->index}) : next(done.error());
+            });
+          },
+          [&](Registration::AwaitController&) {
+            await_controller(
+                call, name().ns, name().id, patience(call), {},
+                [next](const core::Result<QueryAnswer>& answer) { next(settled_volume(answer)); });
+          },
+          [&](Registration::Finished& end) {
+            if (!end.volumes.ok()) return call.fail(end.volumes.error());
+            call.ok(fmt::format(R"({{"Volumes":[{}],"Warnings":"","Index":{}}})",
+                                fmt::join(*end.volumes, ","), end.index.value),
+                    end.index);
+          },
+      },
+      request);
+}
 
 core::Result<std::vector<VolumeBody>> volumes_in(const Call& call) {
   TRY(const auto document, call.body());
@@ -237,11 +182,13 @@ core::Result<std::vector<VolumeBody>> volumes_in(const Call& call) {
 void enrol(const Call& call, bool create) {
   auto volumes = volumes_in(call);
   if (!volumes.ok()) return call.fail(volumes.error());
+  std::vector<Registration::Volume> wanted;
   for (const auto& volume : *volumes) {
+    wanted.push_back({volume, volume.secrets});
     if (!call.permits(volume.ns)) return;
     if (const auto fits = model::validate(volume, create); !fits.ok()) return call.fail(fits.error());
   }
-  std::make_shared<Enrolment>(call, std::move(*volumes), create)->next();
+  carry_out(call, std::make_shared<Registration>(std::move(wanted), create), Registration::ReadVolume{});
 }
 
 core::server::ChangeCsiVolume wish_for(const Call& call, CsiWish wish) {
@@ -293,42 +240,47 @@ bool is_csi(const Call& call, std::string_view what) {
 
 bool lists_host_volumes(const Call& call) { return call.request().query.get("type") == "host"; }
 
-void list_volumes(const Call& call) {
-  if (lists_host_volumes(call)) return list_host_volumes(call);
-  auto query = call.query(Ask::csi_volumes, "");
-  if (!query.ok()) return call.fail(query.error());
-  if (!is_csi(call, "volumes")) return;
+core::Status list_volumes(const Call& call) {
+  if (lists_host_volumes(call)) {
+    list_host_volumes(call);
+    return core::ok_status();
+  }
+  TRY(auto query, call.query(Ask::csi_volumes, ""));
+  if (!is_csi(call, "volumes")) return core::ok_status();
   const auto parameter = [&](const char* name) {
     return std::string(call.request().query.get(name).value_or(""));
   };
-  query->wish = core::to_json(
+  query.wish = core::to_json(
       core::server::CsiVolumesWish{.plugin = parameter("plugin_id"), .node = parameter("node_id")});
-  call.read(std::move(*query), "");
+  call.read(std::move(query), "");
+  return core::ok_status();
 }
 
 void read_volume(const Call& call) { call.read(Ask::csi_volume, call.id(), "volume not found"); }
 void register_volume(const Call& call) { enrol(call, false); }
 void create_volume(const Call& call) { enrol(call, true); }
 
-void deregister_volume(const Call& call) {
-  const auto force = bool_parameter(call.request(), "force", false);
-  if (!force.ok()) return call.fail(force.error());
+core::Status deregister_volume(const Call& call) {
+  TRY(const auto force, bool_parameter(call.request(), "force", false));
   auto command = wish_for(call, CsiWish::deregister);
-  command.force = *force;
+  command.force = force;
   call.submit(std::move(command), [call](const core::Result<core::server::Answer>& done) {
     if (!done.ok()) return call.fail(done.error());
     forget_secrets(call, {call.ns(), call.id()}, [call, index = done->index] { call.ok_empty(index); });
   });
+  return core::ok_status();
 }
 
 // The request's secrets are added to the stored ones only while the controller works.
-void delete_volume(const Call& call) {
-  const auto given = secrets_in_header(call);
-  if (!given.ok()) return call.fail(given.error());
+core::Status delete_volume(const Call& call) {
+  TRY(const auto given, secrets_in_header(call));
   const auto refuse = [call](const Error& why) { call.fail(why); };
-  if (given->empty()) return remove_from_storage(call, refuse);
+  if (given.empty()) {
+    remove_from_storage(call, refuse);
+    return core::ok_status();
+  }
   const VolumeName volume{call.ns(), call.id()};
-  read_before(call, volume, "", [call, volume, refuse, given = *given](const VolumeBefore& before) {
+  read_before(call, volume, "", [call, volume, refuse, given = given](const VolumeBefore& before) {
     if (!is_deletable(before)) return remove_from_storage(call, refuse);
     auto all = given;
     all.insert(before.secrets.begin(), before.secrets.end());
@@ -338,6 +290,7 @@ void delete_volume(const Call& call) {
       });
     });
   });
+  return core::ok_status();
 }
 
 void detach_volume(const Call& call) {
@@ -366,27 +319,27 @@ struct ExternalVolumes {
 
 }  // namespace
 
-void list_external_volumes(const Call& call) {
-  auto wish = listing_wish(call, core::server::CsiVerb::list);
-  if (!wish.ok()) return call.fail(wish.error());
-  ask_controller(call, std::move(*wish), {}, [call](core::server::CsiListing listing, core::Index index) {
+core::Status list_external_volumes(const Call& call) {
+  TRY(auto wish, listing_wish(call, core::server::CsiVerb::list));
+  ask_controller(call, std::move(wish), {}, [call](core::server::CsiListing listing, core::Index index) {
     call.ok(core::to_json(ExternalVolumes{std::move(listing.volumes), std::move(listing.next_token)}), index);
   });
+  return core::ok_status();
 }
 
-void list_plugins(const Call& call) {
-  auto query = call.query(Ask::csi_plugins, "");
-  if (!query.ok()) return call.fail(query.error());
-  if (is_csi(call, "plugins")) call.read(std::move(*query), "");
+core::Status list_plugins(const Call& call) {
+  TRY(auto query, call.query(Ask::csi_plugins, ""));
+  if (is_csi(call, "plugins")) call.read(std::move(query), "");
+  return core::ok_status();
 }
 
 // Shows the plugin's allocations only in namespaces whose jobs the asker may read.
-void read_plugin(const Call& call) {
-  auto query = call.query(Ask::csi_plugin, call.id());
-  if (!query.ok()) return call.fail(query.error());
+core::Status read_plugin(const Call& call) {
+  TRY(auto query, call.query(Ask::csi_plugin, call.id()));
   if (!call.asker().free())
-    query->wish = core::to_json(call.names_with(model::RecordKind::name_space, Right::read_job));
-  call.read(std::move(*query), "plugin not found");
+    query.wish = core::to_json(call.names_with(model::RecordKind::name_space, Right::read_job));
+  call.read(std::move(query), "plugin not found");
+  return core::ok_status();
 }
 
 }  // namespace agent::http

@@ -24,7 +24,7 @@ Joins::Joins(net::uv::Loop& loop, GossipHost& host, Options options,
       options_(std::move(options)),
       on_failed_(std::move(on_failed)),
       log_(std::move(logger)),
-      rejoin_pause_(kRejoinFirst),
+      rejoin_pause_(kRejoinFirst, kRejoinLongest),
       retry_timer_(loop, [this] { retry(); }),
       rejoin_timer_(loop, [this] { rejoin(); }) {
   if (!host_.known_before().empty()) rejoin_timer_.arm(loop_.now());
@@ -119,8 +119,7 @@ void Joins::rejoin() {
       LOG(log_, info, "rejoined the stored members", {"servers", *joined});
       return;
     }
-    rejoin_timer_.arm(loop_.now() + rejoin_pause_);
-    rejoin_pause_ = std::min(rejoin_pause_ * 2, kRejoinLongest);
+    rejoin_timer_.arm(loop_.now() + rejoin_pause_.next());
   }));
 }
 

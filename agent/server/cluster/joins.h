@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "agent/server/cluster/gossip_host.h"
+#include "core/base/backoff.h"
 #include "net/uv/addresses/resolver.h"
 #include "net/uv/timer.h"
 
@@ -59,7 +60,7 @@ class Joins {
   std::map<std::uint64_t, Attempt> attempts_;
   std::int64_t tries_ = 0;
   bool joined_ = false;  // a server of retry_join was reached
-  core::Duration rejoin_pause_;
+  core::Backoff rejoin_pause_;
   net::uv::Timer retry_timer_, rejoin_timer_;
   net::uv::Lifetime lifetime_;
 };

@@ -20,13 +20,14 @@ constexpr core::Duration kReplicationPause = 100ms, kReplicationRetry = 1s;
 // The records are read after the index, so they are at least as new.
 void if_manages(Identities& identities, const std::string& token, const net::rpc::Reply& reply,
                 std::function<void()> then) {
-  identities.identify(token, [reply,
-                              then = std::move(then)](const core::Result<core::acl::IdentityPtr>& who) {
-    if (!who.ok()) return reply.fail(core::within("acl.replication_token", who.error()));
-    if (!(*who)->rights.manages())
-      return reply.fail({core::Errc::denied, "acl.replication_token is no management token of that region"});
-    then();
-  });
+  identities.identify(
+      token, [reply, then = std::move(then)](const core::Result<core::acl::IdentityPtr>& who) {
+        if (!who.ok()) return reply.fail(core::within("acl.replication_token", who.error()));
+        if (!(*who)->rights.manages())
+          return reply.fail(
+              {core::Errc::denied, "acl.replication_token is not a management token of that region"});
+        then();
+      });
 }
 
 // The token is checked again after the wait, which its own deletion ends.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Both sides of the copying between regions (core/server/cluster/replication.h).
+// Both sides of the copying between regions (core/server/commands/replication.h).
 #pragma once
 
 #include <deque>
@@ -8,7 +8,7 @@
 #include "agent/server/cluster/regions.h"
 #include "agent/server/forwarder.h"
 #include "agent/server/keys/identities.h"
-#include "core/server/cluster/replication.h"
+#include "core/server/commands/replication.h"
 
 namespace agent::server {
 

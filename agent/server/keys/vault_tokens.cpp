@@ -22,27 +22,29 @@ VaultTokens::VaultTokens(net::uv::Loop& loop, std::unique_ptr<vault::Api> api, c
 }
 
 void VaultTokens::renew() {
-  api_->ask(
-      {.method = "POST", .path = "auth/token/renew-self", .token = api_->config().token.text, .body = "{}"},
-      lifetime_.guard([this](const core::Result<std::string>& answer) {
-        const auto grant = answer.ok() ? core::server::vault_grant(*answer)
-                                       : core::Result<core::server::VaultGrant>(answer.error());
-        if (grant.ok()) {
-          failures_ = 0;
-          // A root token, or one that does not expire, needs no renewal.
-          if (grant->renewable && grant->lease > core::Duration::zero())
-            renew_at_.arm(loop_.now() + std::clamp(grant->lease / 2, kRenewSoonest, kRenewLatest));
-          return;
-        }
-        const auto code = grant.error().code;
-        if (failures_++ == 0)
-          LOG(log_, warn, "cannot renew the agent's Vault token", {"error", grant.error()});
-        if (code == Errc::unavailable) renew_at_.arm(loop_.now() + kRenewSoonest * std::min(failures_, 30U));
-      }));
+  api_->send({.method = vault::Request::Method::post,
+              .path = "auth/token/renew-self",
+              .token = api_->config().token.text,
+              .body = "{}"},
+             lifetime_.guard([this](const core::Result<std::string>& answer) {
+               const auto grant = answer.ok() ? core::vault::parse_grant(*answer)
+                                              : core::Result<core::vault::Grant>(answer.error());
+               if (grant.ok()) {
+                 retry_.reset();
+                 // A root token, or one that does not expire, needs no renewal.
+                 if (grant->renewable && grant->lease > core::Duration::zero())
+                   renew_at_.arm(loop_.now() + std::clamp(grant->lease / 2, kRenewSoonest, kRenewLatest));
+                 return;
+               }
+               const auto code = grant.error().code;
+               if (retry_.failures() == 0)
+                 LOG(log_, warn, "cannot renew the agent's Vault token", {"error", grant.error()});
+               if (code == Errc::unavailable) renew_at_.arm(loop_.now() + retry_.next());
+             }));
 }
 
 void VaultTokens::make(const core::model::Allocation& alloc, const std::string& task,
-                       const core::model::VaultAccess& access, net::uv::Done<core::server::VaultGrant> done) {
+                       const core::model::VaultAccess& access, net::uv::Done<core::vault::Grant> done) {
   if (!api_ || api_->config().token.empty())
     return loop_.defer([done = std::move(done)] {
       done(Error{Errc::unsupported,
@@ -78,14 +80,14 @@ void VaultTokens::make(const core::model::Allocation& alloc, const std::string& 
   text("NodeID", alloc.node_id.text);
   w.end_object();
   w.end_object();
-  api_->ask({.method = "POST",
-             .path = "auth/token/create" + (role.empty() ? "" : "/" + net::http::percent_encode(role)),
-             .token = api_->config().token.text,
-             .body = w.take(),
-             .ns = access.ns},
-            [done = std::move(done)](const core::Result<std::string>& answer) {
-              answer.ok() ? done(core::server::vault_grant(*answer)) : done(answer.error());
-            });
+  api_->send({.method = vault::Request::Method::post,
+              .path = "auth/token/create" + (role.empty() ? "" : "/" + net::http::percent_encode(role)),
+              .token = api_->config().token.text,
+              .body = w.take(),
+              .ns = access.ns},
+             [done = std::move(done)](const core::Result<std::string>& answer) {
+               answer.ok() ? done(core::vault::parse_grant(*answer)) : done(answer.error());
+             });
 }
 
 }  // namespace agent::server

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "agent/vault/vault_api.h"
+#include "core/base/backoff.h"
 #include "core/base/log.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/job/identity.h"
@@ -23,7 +24,7 @@ class VaultTokens {
 
   // Errors: those of Vault; unsupported: this server has no Vault token.
   void make(const core::model::Allocation& alloc, const std::string& task,
-            const core::model::VaultAccess& access, net::uv::Done<core::server::VaultGrant> done);
+            const core::model::VaultAccess& access, net::uv::Done<core::vault::Grant> done);
 
  private:
   void renew();
@@ -32,7 +33,7 @@ class VaultTokens {
   std::unique_ptr<vault::Api> api_;  // null: no Vault is configured
   core::Logger log_;
   net::uv::Timer renew_at_;
-  unsigned failures_ = 0;
+  core::Backoff retry_{std::chrono::seconds(10), std::chrono::minutes(5)};
   net::uv::Lifetime lifetime_;
 };
 

@@ -46,7 +46,7 @@ StartRepair::StartRepair(net::uv::Loop& loop, const config::Config& config, cons
       log_(logger.named("server")),
       directory_(config.server.data_dir),
       repair_(std::make_shared<Repair>(env_, directory_)),
-      pause_(kFirstWait),
+      pause_(kFirstWait, kLongestWait),
       pool_(loop, peer_options(config, protection), core::Rng(net::secure::random_seed())),
       listener_(loop, dispatcher_, listener_options(config, protection)),
       timer_(loop, [this] { look(); }),
@@ -198,7 +198,7 @@ void StartRepair::took(std::size_t nth, const net::uv::Address& by, core::Result
   if (step->took == Repair::Took::some) return ask(nth);
   LOG(log_, info, "repaired with data from another server", {"damage", damage_},
       {"server", net::uv::to_string(by)});
-  pause_ = kFirstWait;
+  pause_.reset();
   told_at_ = {};
   look();
 }
@@ -213,10 +213,7 @@ void StartRepair::on_all_asked() {
   ++round_;
   const auto submitted = worker_.submit(
       [repair = repair_]() -> core::Status { return repair->no_peer_had_it(), core::ok_status(); },
-      lifetime_.guard([this](const core::Status&) {
-        timer_.arm(loop_.now() + pause_);
-        pause_ = std::min(pause_ * 2, kLongestWait);
-      }));
+      lifetime_.guard([this](const core::Status&) { timer_.arm(loop_.now() + pause_.next()); }));
   ASSERT(submitted.ok());  // as in look()
 }
 

@@ -18,6 +18,7 @@
 #include "agent/config/config.h"
 #include "agent/server/repair/repair.h"
 #include "agent/server/rpc_options.h"
+#include "core/base/backoff.h"
 #include "core/base/log.h"
 #include "net/rpc/client_pool.h"
 #include "net/rpc/dispatcher.h"
@@ -76,7 +77,7 @@ class StartRepair {
   std::map<std::string, std::vector<net::uv::Address>> addresses_;  // by peer, for names that resolved
   std::map<std::string, net::uv::Resolve> lookups_;                 // of the current round
   std::size_t round_ = 0;
-  core::Duration pause_;
+  core::Backoff pause_;
   core::Instant told_at_{};
   net::rpc::Dispatcher dispatcher_;
   net::rpc::ClientPool pool_;

@@ -2,7 +2,7 @@
 // Functions for base64, CSV, JSON and URL encoding. YAML: yaml.cpp.
 #include <array>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/hcl/functions/functions.h"
 
 namespace core::hcl {

@@ -2,7 +2,7 @@
 // Functions for files and paths. Files are only read through `Outside`; paths are handled as text.
 #include <algorithm>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/utf8.h"
 #include "core/hcl/functions/functions.h"
 #include "core/hcl/functions/glob.h"

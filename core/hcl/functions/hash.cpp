@@ -2,10 +2,10 @@
 // Functions for digests, decryption and UUIDs.
 #include <crypt.h>
 
-#include "core/base/base64.h"
 #include "core/base/digests/digest.h"
 #include "core/base/digests/old_digests.h"
 #include "core/base/id.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/utf8.h"
 #include "core/hcl/functions/functions.h"
 

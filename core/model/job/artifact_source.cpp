@@ -131,12 +131,12 @@ Status check(const ArtifactSource& source, std::string_view text) {
   if (is_outside(source.subdir))
     return invalid(quoted(text) + " asks for a part that is outside of what is fetched");
   const bool is_path = source.url.starts_with('/');
-  if (source.getter == Getter::file && !is_path) return invalid(quoted(text) + " is no absolute path");
+  if (source.getter == Getter::file && !is_path) return invalid(quoted(text) + " is not an absolute path");
   if (source.getter != Getter::file && !is_path && source.url.find("://") == std::string::npos)
     return invalid(quoted(text) + " has no scheme such as https://");
   if (source.getter == Getter::http && !source.url.starts_with("http://") &&
       !source.url.starts_with("https://"))
-    return invalid(quoted(text) + " is no http or https URL");
+    return invalid(quoted(text) + " is not an http or https URL");
   return Unit{};
 }
 

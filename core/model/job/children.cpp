@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <set>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/cron/expression.h"
 #include "core/model/job/zero_bytes.h"
 

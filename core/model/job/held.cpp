@@ -11,7 +11,8 @@ namespace core::model {
 namespace {
 
 Error no_core_list(std::string_view text) {
-  return Error{Errc::invalid, "\"" + std::string(text) + "\" is no list of processor cores like \"0-3,7\""};
+  return Error{Errc::invalid,
+               "\"" + std::string(text) + "\" is not a list of processor cores like \"0-3,7\""};
 }
 
 Result<CoreSet::Core> core_of(std::string_view text, std::string_view whole) {

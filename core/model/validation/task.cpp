@@ -190,7 +190,7 @@ void check_task(const Task& task, const TaskGroup& group, Faults& faults) {
   check_templates(task.templates, task.vault.given(), faults);
   check_services(task.services, group, task.name, faults);
   if (!task.kill_signal.empty() && !is_signal(task.kill_signal))
-    faults.add("kill_signal " + quoted(task.kill_signal) + " is no signal");
+    faults.add("kill_signal " + quoted(task.kill_signal) + " is not a signal");
   check_lifecycle(task, faults);
   check_artifacts(task, faults);
   check_actions(task.actions, faults);

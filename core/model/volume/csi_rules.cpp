@@ -72,7 +72,8 @@ Status validate(const CsiVolume& volume, bool create) {
   if (volume.capabilities.empty())
     return invalid("must include at least one capability block with an access and an attachment mode");
   for (const auto& capability : volume.capabilities) TRY(check_capability(capability));
-  if (volume.capacity_min < 0 || volume.capacity_max < 0) return invalid("capacities are not negative");
+  if (volume.capacity_min < 0 || volume.capacity_max < 0)
+    return invalid("capacity_min and capacity_max must not be negative");
   if (volume.capacity_max > 0 && volume.capacity_min > volume.capacity_max)
     return invalid("capacity_min must not be larger than capacity_max");
   if (!volume.snapshot_id.empty()) return invalid("snapshots of volumes are not supported by this release");

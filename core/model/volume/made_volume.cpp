@@ -132,7 +132,7 @@ std::string refusal(const MadeVolume& volume, const Volume& wish) {
   if (volume.state != MadeVolumeState::ready) return "host volume " + volume.name + " is not ready";
   const auto serves_it = [&](const auto& capability) { return serves(capability, wish); };
   if (std::any_of(volume.capabilities.begin(), volume.capabilities.end(), serves_it)) return {};
-  return "host volume " + volume.name + " cannot be had with access mode " +
+  return "host volume " + volume.name + " is not available with access mode " +
          (wish.access_mode.empty() ? "single-node-writer" : wish.access_mode);
 }
 

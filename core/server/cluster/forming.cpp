@@ -7,8 +7,6 @@
 namespace core::server {
 namespace {
 
-constexpr Duration kFirstPause = std::chrono::milliseconds(100), kLongestPause = std::chrono::seconds(5);
-
 bool in_configuration(const raft::Configuration& configuration, const ServerId& id,
                       const std::string& address) {
   const auto* peer = configuration.find(id);
@@ -21,7 +19,7 @@ std::string more_servers(std::uint64_t count) {
 
 }  // namespace
 
-Forming::Forming(Options options, Instant now) : options_(std::move(options)), pause_(kFirstPause) {
+Forming::Forming(Options options, Instant now) : options_(std::move(options)) {
   if (!options_.peers.empty()) round_at_ = now;
 }
 
@@ -30,7 +28,8 @@ bool Forming::settled(const Known& known) const {
 }
 
 void Forming::start_over(Instant now) {
-  pause_ = kFirstPause;
+  retry_.reset();
+  pause_ = retry_.next();
   round_at_ = now;
 }
 
@@ -63,7 +62,7 @@ std::optional<Forming::Round> Forming::take_due(const Known& known, Instant now)
     correcting_ = true;
     round.correction = raft::UpdateAddress{options_.self, options_.address};
   }
-  pause_ = std::min(pause_ * 2, kLongestPause);
+  pause_ = retry_.next();
   round_at_ = now + pause_;
   return round;
 }

@@ -20,6 +20,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/backoff.h"
 #include "core/raft/io.h"
 #include "core/server/cluster/peer_api.h"
 
@@ -106,7 +107,8 @@ class Forming {
   bool taken_out_ = false;  // a peer answered that its configuration lacks us
   bool correcting_ = false;
   bool leaving_ = false;
-  Duration pause_;
+  Backoff retry_{100ms, 5s};
+  Duration pause_ = retry_.next();  // between rounds
   std::optional<Instant> round_at_;
 };
 

@@ -155,7 +155,7 @@ struct ChangeRecords {  // namespaces, node pools, ACLs
   static constexpr const char* kName = "Record.Change";
   model::RecordsChanged change;
   bool copied = false;  // from the authoritative region, which has checked the records
-                        // (core/server/cluster/replication.h)
+                        // (core/server/commands/replication.h)
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Change", &ChangeRecords::change);

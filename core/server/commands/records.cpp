@@ -14,7 +14,7 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
-#include "core/server/cluster/replication.h"
+#include "core/server/commands/replication.h"
 
 namespace core::server {
 namespace {

@@ -6,9 +6,11 @@
 #include <string>
 
 #include "core/base/fields.h"
+#include "core/vault/token.h"
 
 namespace core::server {
 
+// Answered by vault::Grant.
 struct DeriveVaultToken {
   static constexpr const char* kName = "Node.DeriveVaultToken";
   NodeId node;
@@ -23,18 +25,5 @@ struct DeriveVaultToken {
     visit("Task", &DeriveVaultToken::task);
   }
 };
-struct VaultGrant {
-  std::string token;
-  Duration lease{};
-  bool renewable = false;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Token", &VaultGrant::token);
-    visit("Lease", &VaultGrant::lease);
-    visit("Renewable", &VaultGrant::renewable);
-  }
-};
-// Reads Vault's answer to a login or to a request for a token (its member "auth").
-Result<VaultGrant> vault_grant(std::string_view answer);
 
 }  // namespace core::server

@@ -56,7 +56,7 @@ struct Function {
 
 // Null if there is no such function. `and` and `or` have no code in the tables: whether they evaluate an
 // argument depends on those before it (core/template/run.cpp).
-const Function* find_function(std::string_view name);
+const Function* find_function(std::string_view name, std::span<const Function> own_functions = {});
 // The methods of scratch, of the tags of a service, and of variables.
 const Function* find_method(std::string_view type, std::string_view name);
 

@@ -23,7 +23,12 @@ std::map<std::string_view, const Function*> functions_by_name() {
 
 }  // namespace
 
-const Function* find_function(std::string_view name) {
+const Function* find_function(std::string_view name, std::span<const Function> own_functions) {
+  if (!own_functions.empty()) {
+    for (const auto table : {own_functions, basic_functions(), comparing_functions()})
+      if (const auto* found = find(table, name)) return found;
+    return nullptr;
+  }
   static const auto kAll = functions_by_name();
   const auto found = kAll.find(name);
   return found == kAll.end() ? nullptr : found->second;

@@ -69,7 +69,7 @@ Result<Value> nomad_service(Args args, Context& context) {
   const auto* count = args.size() == 3 ? args[0].whole() : nullptr;
   const auto* key = args.size() == 3 ? plain_text(args[1]) : nullptr;
   if (name == nullptr || (args.size() == 3 && (count == nullptr || key == nullptr)))
-    return invalid("nomadService wants a name, or a count, a key and a name");
+    return invalid("nomadService expects a name, or a count, a key and a name");
   Need need{.source = Need::Source::nomad_service, .path = name->substr(0, name->find('@'))};
   if (need.path.size() < name->size()) need.datacenter = name->substr(need.path.size() + 1);
   std::string tag;

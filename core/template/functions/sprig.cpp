@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "core/base/base64.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
 #include "core/base/text/text_search.h"
 #include "core/hcl/functions/letters.h"

@@ -2,9 +2,10 @@
 // Text to text. The text itself is the last argument, so that it can come from a pipeline.
 #include <algorithm>
 
-#include "core/base/base64.h"
 #include "core/base/digests/digest.h"
+#include "core/base/digests/hmac.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/text_search.h"
 #include "core/hcl/functions/letters.h"
 #include "core/template/functions/borrowed.h"
@@ -143,16 +144,8 @@ Result<Value> base64_url_decode(Args args, Context&) {
 }
 Result<Value> md5_sum(Args args, Context&) { return borrowed("md5", {text_at(args, 0)}); }
 
-// RFC 2104
 Result<Value> hmac_sha256_hex(Args args, Context&) {
-  constexpr std::size_t kBlock = 64;
-  auto key = text_at(args, 1);
-  if (key.size() > kBlock) key = sha256(key);
-  key.resize(kBlock, '\0');
-  auto inner = key, outer = key;
-  for (auto& c : inner) c ^= 0x36;
-  for (auto& c : outer) c ^= 0x5c;
-  return Value(hex(sha256(outer + sha256(inner + text_at(args, 0)))));
+  return Value(hex(hmac_sha256(text_at(args, 1), text_at(args, 0))));
 }
 
 constexpr Function kTextFunctions[] = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Restoring a snapshot through the log. Its pieces are part of the state, so a server that falls behind
 // meanwhile receives them with the next state snapshot.
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "store/state/apply/apply.h"
 
 namespace store::state {

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <stdexcept>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "tests/bench/load/measure.h"
 #include "tests/integration/harness/container_engine.h"
 #include "tests/integration/harness/jobs.h"

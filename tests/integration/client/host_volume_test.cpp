@@ -147,6 +147,6 @@ exit 1)");
   CHECK_THAT(refused("plugin_id = \"mkdir\"\nnode_pool = \"big\""),
              Catch::Contains("1 not in node pool \"big\""));
   CHECK_THAT(refused("plugin_id = \"mkdir\"\nparameters { mode = \"rwx\" }"),
-             Catch::Contains("\"rwx\" is no octal mode"));
+             Catch::Contains("\"rwx\" is not an octal mode"));
   CHECK(agent.get("/v1/volumes?type=host").body == "[]");
 }

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <stdexcept>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "tests/integration/harness/work.h"
 
 namespace integration {

@@ -122,7 +122,7 @@ TEST_CASE("history: the past cannot be changed, and wrong moments are named", "[
   CHECK_THAT(agent.get("/v1/jobs?at=99999").body, Contains("there is no entry 99999 yet"));
   CHECK(agent.get("/v1/history/changes/web?per_page=0").status == 400);
   CHECK(agent.get("/v1/history/diff").status == 400);
-  CHECK_THAT(agent.cli({"job", "status", "-at", "2026-02-30"}).err, Contains("is no moment"));
+  CHECK_THAT(agent.cli({"job", "status", "-at", "2026-02-30"}).err, Contains("is not a moment"));
   CHECK_THAT(agent.cli({"state", "at", index, "job", "stop", "web"}).err,
              Contains("no command that can read an earlier state"));
   CHECK_THAT(agent.cli({"history", "nothing"}).err, Contains("The history has nothing of \"nothing\""));

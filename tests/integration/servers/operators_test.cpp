@@ -187,7 +187,7 @@ TEST_CASE("a one-time token gives the token it stands for, once", "[integration]
   const auto secret = member(member(made.body, "OneTimeToken"), "OneTimeSecretID");
   const auto plain = secret.substr(1, secret.size() - 2);
   one.agent.ask_with(plain);
-  CHECK(one.agent.get("/v1/acl/token/self").status == 403);  // it is no token itself
+  CHECK(one.agent.get("/v1/acl/token/self").status == 403);  // it is not a token itself
   one.agent.ask_with("");
   const auto exchange = [&] {
     return one.agent.put("/v1/acl/token/onetime/exchange", "{\"OneTimeSecretID\":" + secret + "}");

@@ -63,7 +63,7 @@ struct Federation {
 TEST_CASE("policies and global tokens hold in every region, wherever they are written",
           "[integration][regions][acl]") {
   Federation f;
-  CHECK(f.us.says("acl.replication_token is no management token"));
+  CHECK(f.us.says("acl.replication_token is not a management token"));
   CHECK(f.us.get("/v1/jobs").status == 403);
   f.give_token();
 

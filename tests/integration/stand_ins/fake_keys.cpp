@@ -10,8 +10,8 @@
 #include <map>
 #include <vector>
 
-#include "core/base/base64.h"
 #include "core/base/json_text.h"
+#include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
 #include "net/http/client.h"
 #include "net/http/server.h"

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/client/allocs.h"
 
+#include "tests/sim/client/consul.h"
+#include "tests/sim/client/storage.h"
+#include "tests/sim/client/vault.h"
+
 namespace sim::client {
 namespace {
-
-using namespace std::chrono_literals;
 
 constexpr const char* kSidecar = "sidecar";
 
@@ -32,6 +34,68 @@ core::model::TaskGroup draw_group(core::Rng& rng) {
   return group;
 }
 
+void add_template(core::model::Task& task, const char* path, std::string text, const char* mode,
+                  core::Rng& rng) {
+  auto& file = task.templates.emplace_back();
+  file.destination = path;
+  file.data = std::move(text);
+  file.change_mode = mode;
+  file.splay = rng.jitter(2s);
+  file.wait = core::model::TemplateWait{rng.jitter(rng.chance(500) ? 1ms : 5s), 20s};
+}
+
+void draw_hooks(core::model::Task& task, core::Rng& rng) {
+  const auto draw_mode = [&] { return rng.chance(500) ? "restart" : "noop"; };
+  if (rng.chance(300)) {
+    auto& identity = task.identity.emplace();
+    identity.env = identity.file = true;
+    identity.ttl = kIdentityTtl;
+    identity.change_mode = draw_mode();
+  }
+  if (rng.chance(400)) add_template(task, kKeyFile, R"({{ key "k" }})", "restart", rng);
+  if (!rng.chance(500)) return;
+  core::model::VaultAccess access;
+  access.change_mode = draw_mode();
+  task.vault = {core::to_json(access)};
+  if (rng.chance(700))
+    add_template(task, kPasswordFile,
+                 "{{ with secret \"" + std::string(kCredentials) + "\" }}{{ .Data.password }}{{ end }}",
+                 draw_mode(), rng);
+}
+
+void draw_services(core::model::Task& task, core::Rng& rng) {
+  const auto add = [&](const char* name, const char* provider) -> core::model::Service& {
+    auto& service = task.services.emplace_back();
+    service.name = name;
+    service.provider = provider;
+    service.port_label = "http";
+    return service;
+  };
+  if (rng.chance(150)) add(kRefusedService, "consul");
+  if (!rng.chance(600)) return;
+  auto& service = add("web", rng.chance(500) ? "consul" : "nomad");
+  if (!rng.chance(500)) return;
+  auto& check = service.checks.emplace_back();
+  check.name = rng.chance(300) ? kFailingCheck : "passing";
+  check.type = "tcp";
+  check.interval = check.timeout = 2s;
+  check.check_restart = {R"({"Limit":2,"Grace":1000000000})"};
+}
+
+void draw_surroundings(core::model::Allocation& alloc, core::model::TaskGroup& group, core::Rng& rng) {
+  if (rng.chance(400)) group.tasks.front().driver = "docker";
+  if (rng.chance(300)) alloc.shared.change([](auto& shared) { shared.networks.front().mode = "bridge"; });
+  if (rng.chance(400)) {
+    auto& volume = group.volumes["data"];
+    volume.type = "csi";
+    volume.access_mode = "multi-node-multi-writer";
+    volume.source = rng.chance(200) ? kTakenVolume : rng.chance(700) ? "shared" : "other";
+  }
+  if (!rng.chance(150)) return;
+  group.ephemeral_disk.emplace().migrate = true;
+  alloc.previous_allocation = core::AllocId{"elsewhere"};
+}
+
 }  // namespace
 
 core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core::Rng& rng) {
@@ -42,8 +106,9 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
   alloc.task_group = "g";
   alloc.create_index = {number + 1};
   alloc.shared.change([&](auto& shared) {
-    shared.networks.emplace_back().reserved_ports.emplace_back().value =
-        1024 + static_cast<std::int64_t>(number);
+    auto& port = shared.networks.emplace_back().reserved_ports.emplace_back();
+    port.label = "http";
+    port.value = 1024 + static_cast<std::int64_t>(number);
   });
   alloc.create_time = now;
   core::model::Job job;
@@ -58,9 +123,21 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
     update.max_parallel = 1;
     update.min_healthy_time = 1s + rng.jitter(5s);
     update.healthy_deadline = update.min_healthy_time + rng.jitter(10s);
+    draw_hooks(group.tasks.front(), rng);
+    draw_services(group.tasks.front(), rng);
+    draw_surroundings(alloc, group, rng);
   }
   alloc.job = std::make_shared<const core::model::Job>(std::move(job));
   return alloc;
+}
+
+bool is_container(const core::model::Allocation& alloc, const std::string& task) {
+  return core::client::task_of(alloc, task)->driver == "docker";
+}
+
+bool waits_for_ever(const core::model::Allocation& alloc) {
+  const auto& volumes = group_of(alloc).volumes;
+  return !volumes.empty() && volumes.begin()->second.source == kTakenVolume;
 }
 
 bool runs_for_ever(const core::model::Allocation& alloc, const std::string& task) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The allocations of a history: batch work with a time limit, and services in a deployment.
+// The allocations of a history: batch work with a time limit, and services in a deployment. Services may be
+// containers, and have tokens, templates, registrations, a network, a volume and migrated data.
 #pragma once
 
 #include "core/base/rng.h"
@@ -11,6 +12,13 @@ namespace sim::client {
 inline constexpr const char* kMain = "main";
 inline constexpr std::chrono::milliseconds kKillTimeout{500};
 
+// Files of a service's main task, if it has the template or token.
+inline constexpr const char* kKeyFile = "local/key";
+inline constexpr const char* kPasswordFile = "secrets/password";
+inline constexpr const char* kTokenFile = "secrets/vault_token";
+inline constexpr const char* kIdentityFile = "secrets/nomad_token";
+inline constexpr std::chrono::seconds kIdentityTtl{30};
+
 core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core::Rng& rng);
 inline const core::model::TaskGroup& group_of(const core::model::Allocation& alloc) {
   return alloc.job->groups.front();
@@ -18,6 +26,11 @@ inline const core::model::TaskGroup& group_of(const core::model::Allocation& all
 inline std::int64_t port_of(const core::model::Allocation& alloc) {
   return alloc.shared->networks.front().reserved_ports.front().value;
 }
+
+bool is_container(const core::model::Allocation& alloc, const std::string& task);
+inline bool uses_vault(const core::model::Task& task) { return task.vault.given(); }
+// Its volume is never free, so it never starts.
+bool waits_for_ever(const core::model::Allocation& alloc);
 
 // Whether the task's process ends only by a fault or a signal.
 bool runs_for_ever(const core::model::Allocation& alloc, const std::string& task);

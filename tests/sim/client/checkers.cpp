@@ -57,14 +57,14 @@ std::string check_ended(const Allocation& alloc, const Processes& processes) {
              : "";
 }
 
-std::string check_time_limit(const Allocation& alloc, const Host& host, const Processes& processes,
+std::string check_time_limit(const Allocation& alloc, const Host* host, const Processes& processes,
                              const World& world) {
   const auto limit = limit_of(alloc);
   if (!limit) return "";
   if (world.wall() < *limit && alloc.client_description == core::client::events::kRanOut)
     return alloc.id.text + " has failed for its time too early";
-  const auto up = host.up_since();
-  if (!up || std::min(world.now() - *up, world.wall() - *limit) < kStoppedWithin) return "";
+  if (host == nullptr || std::min(world.now() - host->up_since(), world.wall() - *limit) < kStoppedWithin)
+    return "";
   for (const auto& task : group_of(alloc).tasks)
     if (processes.runs({alloc.id, task.name})) return alloc.id.text + " runs after its time has run out";
   return "";
@@ -74,7 +74,9 @@ std::string check_health(const Allocation& alloc, const Processes& processes, co
   if (!alloc.health.healthy) return "";
   if (!group_of(alloc).update) return alloc.id.text + " has a health and no deployment";
   const auto& update = *group_of(alloc).update;
-  if (alloc.is_healthy() && processes.longest_run({alloc.id, kMain}) < update.min_healthy_time)
+  // While its engine is away, the end of a container cannot be known.
+  if (alloc.is_healthy() && !is_container(alloc, kMain) &&
+      processes.longest_run({alloc.id, kMain}) < update.min_healthy_time)
     return alloc.id.text + " is healthy before its task has run for min_healthy_time";
   if (alloc.is_unhealthy() && !has_lost_a_task(alloc) && now < alloc.create_time + update.healthy_deadline)
     return alloc.id.text + " is unhealthy before its deadline, and no task has failed";
@@ -84,7 +86,7 @@ std::string check_health(const Allocation& alloc, const Processes& processes, co
 std::string check_settled(const Allocation& alloc, const Processes& processes) {
   if ((alloc.job->ends() || alloc.server_terminal()) && !alloc.client_terminal())
     return alloc.id.text + " has not ended";
-  if (group_of(alloc).update && !alloc.server_terminal() && !alloc.health.healthy)
+  if (group_of(alloc).update && !alloc.server_terminal() && !alloc.health.healthy && !waits_for_ever(alloc))
     return alloc.id.text + " is neither healthy nor unhealthy";
   const auto states = alloc.task_states.unpack();
   for (const auto& task : group_of(alloc).tasks) {

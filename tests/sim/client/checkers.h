@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The invariants of a client, one function for each. Each returns a description of the first violation, or an
-// empty string. `alloc` is as the servers have it, with what the client has reported.
+// empty string. `alloc` is as the servers have it, with what the client has reported. `host` is null while no
+// agent runs.
 #pragma once
 
 #include <string>
@@ -18,7 +19,7 @@ std::string check_start_order(const core::model::Allocation& alloc, const Server
 std::string check_ended(const core::model::Allocation& alloc, const Processes& processes);
 // Soon after max_run_duration no process is left, if an agent was there to end it. No allocation fails for
 // its time before that is over.
-std::string check_time_limit(const core::model::Allocation& alloc, const Host& host,
+std::string check_time_limit(const core::model::Allocation& alloc, const Host* host,
                              const Processes& processes, const World& world);
 // Healthy only after min_healthy_time without a break; unhealthy only after a failure or healthy_deadline.
 std::string check_health(const core::model::Allocation& alloc, const Processes& processes,

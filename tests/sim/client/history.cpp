@@ -3,18 +3,19 @@
 
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/client/checkers.h"
+#include "tests/sim/client/neighbour_checkers.h"
 
 namespace sim::client {
 namespace {
 
-using namespace std::chrono_literals;
-
 constexpr core::Duration kUserPause = 2s, kLookPause = 100ms;
 // The client waits up to a minute before it asks servers again that were away.
 constexpr core::Duration kCalm = 150s;
+// New tokens restart tasks for ever, so each allocation must be settled at some moment of this time.
+constexpr core::Duration kSettleWindow = 20s, kClearOut = 60s;
 
 std::vector<Strike> plan(core::Rng rng) {
-  const auto pause = std::chrono::milliseconds(rng.between(1000, 20'000));
+  const auto pause = std::chrono::milliseconds(rng.between(500, 10'000));
   return plan_strikes(rng, pause, kTrouble);
 }
 
@@ -26,31 +27,55 @@ History::History(std::uint64_t seed, const Setup& setup)
       calm_at_(setup.trouble),
       planned_(plan(world_.rng().fork())),
       strikes_(setup.only ? pick(planned_, *setup.only) : planned_),
-      servers_(world_),
-      processes_(world_),
-      host_(world_, servers_, processes_) {
+      machine_(world_) {
   world_.set_talking(setup.talk);
 }
 
 Outcome History::run() {
-  host_.start_agent();
+  host_ = std::make_unique<Host>(machine_);
   user();
   look_around();
   for (const auto& one : strikes_)
     if (one.at < calm_at_) world_.after(one.at - world_.now(), [this, one] { strike(core::Rng(one.seed)); });
   world_.run_until(calm_at_);
-  processes_.calm();
+  machine_.processes.calm();
   world_.run_until(calm_at_ + kCalm);
-  for (const auto& [id, alloc] : servers_.allocs())
-    if (auto breach = check_settled(alloc, processes_); !breach.empty()) world_.fail(std::move(breach));
+  await_settled();
+  clear_out();
   return {.broken = world_.broken(),
           .history = world_.history(),
           .allocs = servers_.allocs().size(),
           .faults = strikes_.size()};
 }
 
+void History::await_settled() {
+  const auto end = world_.now() + kSettleWindow;
+  std::set<core::AllocId> settled;
+  while (settled.size() < servers_.allocs().size() && world_.broken().empty()) {
+    for (const auto& [id, alloc] : servers_.allocs()) {
+      auto breach = check_settled(alloc, machine_.processes);
+      if (breach.empty()) breach = check_converged(alloc, machine_);
+      if (breach.empty()) settled.insert(id);
+      if (!settled.contains(id) && world_.now() >= end) return world_.fail(std::move(breach));
+    }
+    world_.run_until(world_.now() + kLookPause);
+  }
+}
+
+// In every second history the agent dies once more meanwhile.
+void History::clear_out() {
+  if (!world_.broken().empty()) return;
+  for (const auto& [id, alloc] : servers_.allocs()) servers_.stop(id);
+  if (rng_.chance(500) && !strikes_.empty()) world_.after(rng_.jitter(1s), [this] { kill_agent(1s); });
+  world_.after(kClearOut / 2, [this] { servers_.purge(); });
+  world_.run_until(world_.now() + kClearOut);
+  if (!world_.broken().empty()) return;
+  if (auto breach = check_nothing_left(*host_, machine_); !breach.empty()) world_.fail(std::move(breach));
+}
+
 void History::user() {
   if (world_.now() >= calm_at_) return;
+  if (rng_.chance(400)) world_.after(rng_.jitter(kUserPause), [this] { machine_.consul.change_key(); });
   const auto& allocs = servers_.allocs();
   if (!allocs.empty() && rng_.chance(400)) {
     const auto& one =
@@ -86,16 +111,39 @@ void History::replace(const core::model::Allocation& old) {
 
 void History::strike(core::Rng rng) {
   const auto length = rng.jitter(rng.chance(500) ? 500ms : 8s);
-  if (rng.chance(300)) return servers_.go_away(length);
-  host_.kill_agent();
-  world_.after(length, [this] { host_.start_agent(); });
+  const auto kind = rng.below(100);
+  if (kind < 35) return kill_agent(length);
+  // Longer than the lifetime of some tokens and leases.
+  const auto outage = rng.chance(300) ? rng.jitter(40s) : length;
+  machine_.disturbed_until = std::max(machine_.disturbed_until, world_.now() + outage);
+  if (kind < 50) return servers_.go_away(length);
+  if (kind < 60) return machine_.vault.seal(outage);
+  if (kind < 65) return machine_.vault.elect(length);
+  if (kind < 70) return machine_.vault.revoke_all();
+  if (kind < 78) return machine_.consul.restart(outage);
+  if (kind < 86) return machine_.engine.restart(length, rng.chance(500));
+  if (kind < 93) return machine_.engine.slow_down(outage);
+  machine_.storage.hang(outage);
+}
+
+void History::kill_agent(core::Duration length) {
+  world_.say("the agent is killed");
+  machine_.disturbed_until = std::max(machine_.disturbed_until, world_.now() + length);
+  host_.reset();
+  world_.after(length, [this] {
+    if (!host_) host_ = std::make_unique<Host>(machine_);
+  });
 }
 
 void History::look_around() {
+  const auto& processes = machine_.processes;
   for (const auto& [id, alloc] : servers_.allocs())
     for (const auto& breach :
-         {check_time_limit(alloc, host_, processes_, world_), check_health(alloc, processes_, world_.wall()),
-          check_ended(alloc, processes_)})
+         {check_time_limit(alloc, host_.get(), processes, world_),
+          check_health(alloc, processes, world_.wall()), check_ended(alloc, processes),
+          processes.runs({id, kMain}) ? check_surroundings(alloc, machine_) : "",
+          check_credentials_in_use(alloc, machine_), check_identity_change(alloc, host_.get(), machine_),
+          check_service_health(alloc, host_.get(), machine_)})
       if (!breach.empty()) return world_.fail(breach);
   world_.after(kLookPause, [this] { look_around(); });
 }

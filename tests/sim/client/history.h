@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // One run of a client, determined by its seed: allocations come and go while faults occur, then everything
-// heals, and all work must be completed.
+// heals, and all work must be completed. Last, all allocations are removed, and nothing may be left.
 #pragma once
 
 #include <vector>
@@ -27,15 +27,18 @@ class History {
   void user();
   void replace(const core::model::Allocation& old);
   void strike(core::Rng rng);
+  void kill_agent(core::Duration length);
   void look_around();
+  void await_settled();
+  void clear_out();
 
   World world_;
   core::Rng rng_;
   core::Instant calm_at_;
   std::vector<Strike> planned_, strikes_;
-  Servers servers_;
-  Processes processes_;
-  Host host_;
+  Machine machine_;
+  Servers& servers_ = machine_.servers;
+  std::unique_ptr<Host> host_;  // null while no agent runs
 };
 
 }  // namespace sim::client

@@ -4,120 +4,178 @@
 #include <algorithm>
 #include <utility>
 
+#include "tests/sim/client/allocs.h"
 #include "tests/sim/client/checkers.h"
 #include "tests/support/client_disk.h"
 
 namespace sim::client {
 namespace {
 
-using namespace std::chrono_literals;
-using namespace core::client;
+namespace cc = core::client;
 
 constexpr core::Duration kStepMost = 30ms, kStartMost = 300ms;
 
 }  // namespace
 
-void Host::start_agent() {
-  if (client_) return;
+Host::Host(Machine& machine)
+    : machine_(machine),
+      world_(machine.world),
+      timers_(world_),
+      up_since_(world_.now()),
+      client_({}, machine.disk, timers_.rng().fork(), {}, {world_.now(), world_.wall()}),
+      hooks_(machine,
+             {[this](const cc::Input& input) { feed(input); },
+              [this](std::function<void()> then) { in_turn(last_save_, std::move(then)); }},
+             [this](const core::AllocId& id, core::WallTime restarted) {
+               return cc::hooks::condition_of(client_.alloc(id), services_.machine().results(id), restarted,
+                                              world_.wall());
+             }),
+      services_(
+          world_, [this](Services::Output& out) { carry_out(out); }, Services::Settings{{"node"}, true},
+          core::Logger{}, world_.now()),
+      mounts_(
+          world_, [this](Mounts::Output& out) { carry_out(out); }, machine.storage.restore(),
+          [](const std::string&) {
+            return std::optional(cc::csi::NodePlugin{"", "", true});
+          },
+          core::Logger{}),
+      setup_(
+          world_, [this](AllocSetup::Output& out) { carry_out(out); }, core::Logger{}) {
   world_.say("the agent starts");
-  up_since_ = world_.now();
-  client_ = std::make_unique<Client>(Config{}, disk_, rng_.fork(), core::Logger{},
-                                     Now{world_.now(), world_.wall()});
-  feed(Woke{});
+  Mounts::Begin begin;
+  for (const auto& [id, runner] : client_.allocs()) {
+    if (!runner.done()) begin.live.insert(id);
+    observe_services(id);
+  }
+  services_.tell(cc::Woke{});
+  mounts_.tell(begin);
+  feed(cc::Woke{});
 }
 
-void Host::kill_agent() {
-  world_.say("the agent is killed");
-  client_.reset();
-  up_since_.reset();
-  woken_at_.reset();
-  ++life_;
-}
-
-void Host::in(core::Duration delay, std::function<void()> event) {
-  world_.after(delay, [this, life = life_, event = std::move(event)] {
-    if (life == life_) event();
-  });
+std::string Host::leftover() const {
+  if (!client_.allocs().empty()) return client_.allocs().begin()->first.text;
+  if (!hooks_.empty()) return "a token, a lease or a watch";
+  if (!services_.machine().empty()) return "a service or a check";
+  return setup_.machine().empty() && mounts_.machine().size() == 0 ? "" : "the setup of an allocation";
 }
 
 void Host::in_turn(core::Instant& last, std::function<void()> event) {
-  last = std::max(last, world_.now() + rng_.jitter(kStepMost));
-  in(last - world_.now(), std::move(event));
+  last = std::max(last, world_.now() + timers_.rng().jitter(kStepMost));
+  timers_.in(last - world_.now(), std::move(event));
 }
 
-void Host::feed(const Input& input) {
-  auto out = client_->step(input, {world_.now(), world_.wall()});
-  for (const auto& action : out.save.then)
-    if (const auto* order = std::get_if<StartTask>(&action))
-      if (auto breach = check_start(*order, world_.wall()); !breach.empty()) world_.fail(std::move(breach));
-  for (const auto& request : out.send) send(request);
-  if (!out.save.empty()) save(std::move(out.save));
+void Host::feed(const cc::Input& input) {
+  inputs_.push_back(input);
+  if (inputs_.size() > 1) return;
+  for (; !inputs_.empty(); inputs_.pop_front()) step(inputs_.front());
   wake();
 }
 
+void Host::step(const cc::Input& input) {
+  if (std::holds_alternative<cc::Registered>(input)) services_.tell(cc::services::ServersReady{});
+  auto out = client_.step(input, {world_.now(), world_.wall()});
+  for (const auto& action : out.save.then)
+    if (const auto* order = std::get_if<cc::StartTask>(&action))
+      if (auto breach = check_start(*order, world_.wall()); !breach.empty()) world_.fail(std::move(breach));
+  for (const auto& transition : out.transitions) hooks_.tell(transition);
+  for (const auto& request : out.send) send(request);
+  if (!out.save.empty()) save(std::move(out.save));
+  for (const auto& id : out.looked_at) {
+    const auto* runner = client_.alloc(id);
+    if (runner != nullptr && runner->preparing() && runner->stopping()) setup_.tell(AllocSetup::Stopping{id});
+    observe_services(id);
+  }
+}
+
 void Host::wake() {
-  const auto deadline = client_->next_deadline();
+  const auto deadline = client_.next_deadline();
   if (!deadline || (woken_at_ && *woken_at_ <= *deadline)) return;
   woken_at_ = std::max(*deadline, world_.now() + core::Duration(1));
-  in(*woken_at_ - world_.now(), [this] {
+  timers_.in(*woken_at_ - world_.now(), [this] {
     if (woken_at_ != world_.now()) return;
     woken_at_.reset();
-    feed(Woke{});
+    feed(cc::Woke{});
   });
 }
 
-void Host::send(const Request& request) {
+void Host::send(const cc::Request& request) {
   in_turn(last_request_, [this, request] {
-    servers_.take(request, [this, life = life_](const Input& reply) {
-      if (life == life_) in_turn(last_reply_, [this, reply] { feed(reply); });
-    });
+    machine_.servers.take(request, timers_.guard([this](const cc::Input& reply) {
+      in_turn(last_reply_, [this, reply] { feed(reply); });
+    }));
   });
 }
 
 // In two events, so that the agent can be killed between the records and their actions.
-void Host::save(Save save) {
+void Host::save(cc::Save save) {
   in_turn(last_save_, [this, records = std::move(save.records)] {
-    for (const auto& record : records) test::remember(disk_, record);
+    for (const auto& record : records) test::remember(machine_.disk, record);
   });
   in_turn(last_save_, [this, actions = std::move(save.then)] {
     for (const auto& action : actions) std::visit([this](const auto& one) { carry_out(one); }, action);
   });
 }
 
-void Host::answer(Input input) {
-  in(rng_.jitter(kStartMost), [this, input = std::move(input)] { feed(input); });
+void Host::answer(cc::Input input) {
+  timers_.in(timers_.rng().jitter(kStartMost), [this, input = std::move(input)] { feed(input); });
 }
 
-void Host::carry_out(const PrepareAlloc& order) { answer(AllocPrepared{order.alloc->id, core::ok_status()}); }
+void Host::carry_out(const cc::PrepareAlloc& order) {
+  setup_.tell(AllocSetup::Prepare{order, client_.alloc(*order.alloc->previous_allocation) != nullptr});
+}
 
-void Host::carry_out(const RemoveAlloc& order) { answer(AllocRemoved{order.alloc, core::ok_status()}); }
+void Host::carry_out(const cc::RemoveAlloc& order) {
+  machine_.directories.erase(order.alloc);
+  answer(cc::AllocRemoved{order.alloc, core::ok_status()});
+}
 
-void Host::carry_out(const StartTask& order) {
-  if (rng_.chance(50))
-    return answer(TaskStartFailed{
-        .task = order.task, .run = order.run, .error = {core::Errc::io, "no image"}, .recoverable = true});
-  in(rng_.jitter(kStartMost), [this, order] {
-    if (auto breach = check_start_order(*order.alloc, servers_, processes_); !breach.empty())
-      return world_.fail(std::move(breach));
-    processes_.start(order);
-    if (!world_.broken().empty()) return;
-    watch(order.task, *processes_.find(order.task, order.run));
-    feed(TaskStarted{order.task, order.run, {"{}"}});
+void Host::carry_out(const cc::StartTask& order) {
+  hooks_.prestart(order, [this, order](const core::Status& prepared) {
+    if (!prepared.ok()) return answer(cc::TaskStartFailed{order.task, order.run, prepared.error()});
+    if (is_container(*order.alloc, order.task.task))
+      return add_container(order).tell(Container::StartAsked{});
+    start_process(order);
   });
 }
 
-void Host::carry_out(const AttachTask& order) {
-  auto* const process = processes_.find(order.task, order.run);
-  if (process == nullptr) return feed(TaskNeverStarted{order.task, order.run});
-  if (process->ended) return feed(TaskExited{order.task, order.run, process->result});
+void Host::start_process(const cc::StartTask& order) {
+  if (machine_.processes.failing() && timers_.rng().chance(50))
+    return answer(cc::TaskStartFailed{
+        .task = order.task, .run = order.run, .error = {core::Errc::io, "no program"}, .recoverable = true});
+  timers_.in(timers_.rng().jitter(kStartMost), [this, order] {
+    machine_.launch(order);
+    if (!world_.broken().empty()) return;
+    watch(order.task, *machine_.processes.find(order.task, order.run));
+    feed(cc::TaskStarted{order.task, order.run, {"{}"}});
+  });
+}
+
+// The start of a process is answered all the same.
+void Host::carry_out(const cc::GiveUpStart& order) {
+  if (hooks_.cancel(order.task))
+    return answer(cc::TaskStartFailed{order.task, order.run, {core::Errc::unavailable, "cancelled"}});
+  if (containers_.contains(order.task)) containers_.at(order.task)->tell(Container::AbortStart{});
+}
+
+void Host::carry_out(const cc::AttachTask& order) {
+  if (is_container(*order.alloc, order.task.task))
+    return add_container({order.task, order.run, order.alloc}).tell(Container::AttachAsked{order.handle});
+  auto* const process = machine_.processes.find(order.task, order.run);
+  if (process == nullptr) return feed(cc::TaskNeverStarted{order.task, order.run});
+  if (process->ended) return feed(cc::TaskExited{order.task, order.run, process->result});
   watch(order.task, *process);
-  feed(TaskAttached{order.task, order.run, {"{}"}});
+  feed(cc::TaskAttached{order.task, order.run, {"{}"}});
+}
+
+void Host::carry_out(const cc::KillTask& order) {
+  if (!containers_.contains(order.task)) return machine_.processes.kill(order);
+  containers_.at(order.task)->tell(Container::KillAsked{2, order.timeout});
 }
 
 void Host::watch(const TaskId& task, Process& process) {
-  process.on_end = [this, life = life_, task](const Process& ended) {
-    if (life == life_) feed(TaskExited{task, ended.run, ended.result});
-  };
+  process.on_end = timers_.guard([this, task](const Process& ended) {
+    feed(cc::TaskExited{task, ended.run, ended.result});
+  });
 }
 
 }  // namespace sim::client

@@ -25,14 +25,21 @@ void Processes::kill(const core::client::KillTask& order) {
 }
 
 void Processes::end_in(core::Duration delay, const TaskId& task, std::uint64_t run, std::int64_t code) {
-  world_.after(delay, [this, task, run, code] {
-    auto* const process = find(task, run);
-    if (process == nullptr || process->ended) return;
-    world_.say(task.alloc.text + "/" + task.task + " ends with " + std::to_string(code));
-    process->ended = world_.now();
-    process->result.exit_code = code;
-    if (process->on_end) process->on_end(*process);
-  });
+  world_.after(delay, [this, task, run, code] { end(task, run, code); });
+}
+
+void Processes::end(const TaskId& task, std::uint64_t run, std::int64_t code) {
+  auto* const process = find(task, run);
+  if (process == nullptr || process->ended) return;
+  world_.say(task.alloc.text + "/" + task.task + " ends with " + std::to_string(code));
+  process->ended = world_.now();
+  process->result.exit_code = code;
+  if (process->on_end) process->on_end(*process);
+}
+
+bool Processes::any_runs() const {
+  return std::any_of(processes_.begin(), processes_.end(),
+                     [this](const auto& task) { return runs(task.first); });
 }
 
 Process* Processes::find(const TaskId& task, std::uint64_t run) {

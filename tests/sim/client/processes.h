@@ -27,18 +27,25 @@ class Processes {
   // Fails the run if the task has a process already.
   void start(const core::client::StartTask& order);
   void kill(const core::client::KillTask& order);
+  // Both do nothing if the run has no process.
+  void end(const core::client::TaskId& task, std::uint64_t run, std::int64_t code);
+  void end_in(core::Duration delay, const core::client::TaskId& task, std::uint64_t run, std::int64_t code);
   // Null if this run of the task never began.
   Process* find(const core::client::TaskId& task, std::uint64_t run);
   // Processes that start from now on do not fail.
   void calm() { failing_ = false; }
+  bool failing() const { return failing_; }
 
+  bool any_runs() const;
+  // For how long its process has run. REQUIRES: runs(task).
+  core::Duration current_run(const core::client::TaskId& task) const {
+    return world_.now() - processes_.at(task).back().began;
+  }
   bool runs(const core::client::TaskId& task) const;
   // The longest that one of the task's processes has run until now.
   core::Duration longest_run(const core::client::TaskId& task) const;
 
  private:
-  void end_in(core::Duration delay, const core::client::TaskId& task, std::uint64_t run, std::int64_t code);
-
   World& world_;
   core::Rng rng_;
   bool failing_ = true;

@@ -11,8 +11,6 @@ using namespace core::client;
 
 constexpr std::chrono::seconds kTtl{10};
 
-core::Error no_server() { return {core::Errc::unavailable, "no server answers"}; }
-
 }  // namespace
 
 void Servers::place(core::model::Allocation alloc) {
@@ -49,6 +47,20 @@ void Servers::go_away(core::Duration length) {
   if (const auto watcher = std::exchange(watcher_, nullptr)) watcher(answer(Watch{}));
 }
 
+void Servers::purge() {
+  purged_ = true;
+  index_ = index_.next();
+  if (watcher_) watcher_(answer(Watch{}));
+}
+
+core::Status Servers::update_catalog(const core::client::services::CatalogSyncer::Update& update) {
+  if (away()) return no_server();
+  if (update.whole) catalog_.clear();
+  for (const auto& service : update.services) catalog_.insert(service.id);
+  for (const auto& id : update.removed) catalog_.erase(id);
+  return core::ok_status();
+}
+
 void Servers::take(const Request& request, const Reply& reply) {
   if (std::holds_alternative<Watch>(request) && !away()) watcher_ = reply;
   reply(std::visit([this](const auto& one) { return answer(one); }, request));
@@ -65,6 +77,7 @@ Input Servers::answer(const Heartbeat&) const {
 Input Servers::answer(const Watch&) const {
   if (away()) return WatchEnded{no_server()};
   Assigned assigned{index_, {}};
+  if (purged_) return assigned;
   for (const auto& [id, alloc] : allocs_) {
     assigned.allocs[id] = alloc.alloc_modify_index;
     if (stops_elsewhere(alloc.name) && !alloc.terminal()) assigned.waits[id] = {{"elsewhere"}, "Waiting"};

@@ -8,9 +8,12 @@
 #include <string>
 
 #include "core/client/io.h"
+#include "core/client/services/catalog_syncer.h"
 #include "tests/sim/world.h"
 
 namespace sim::client {
+
+inline core::Error no_server() { return {core::Errc::unavailable, "no server answers"}; }
 
 class Servers {
  public:
@@ -25,6 +28,11 @@ class Servers {
   // Until this time is over, every request fails.
   void go_away(core::Duration length);
   void take(const core::client::Request& request, const Reply& reply);
+  bool away() const { return world_.now() < away_until_; }
+  // Garbage collection: no allocation is assigned any more.
+  void purge();
+  core::Status update_catalog(const core::client::services::CatalogSyncer::Update& update);
+  const std::set<std::string>& catalog() const { return catalog_; }
 
   // With what the client has reported of them.
   const std::map<core::AllocId, core::model::Allocation>& allocs() const { return allocs_; }
@@ -35,13 +43,13 @@ class Servers {
   core::client::Input answer(const core::client::Watch&) const;
   core::client::Input answer(const core::client::Fetch& fetch) const;
   core::client::Input answer(const core::client::Report& report);
-  bool away() const { return world_.now() < away_until_; }
   void changed(core::model::Allocation& alloc);
 
   World& world_;
   core::Index index_;
   std::map<core::AllocId, core::model::Allocation> allocs_;
-  std::set<std::string> elsewhere_;
+  std::set<std::string> elsewhere_, catalog_;
+  bool purged_ = false;
   Reply watcher_;
   core::Instant away_until_{};
 };

@@ -55,7 +55,7 @@ TEST_CASE("a value that no node could start a task with is found, although serve
            {"java", R"({"class":"a","class_path":["b"]})", "class_path", "must be text"},
            {"qemu", R"({})", "image_path", "is missing"},
            {"qemu", R"({"image_path":"a","graceful_shutdown":"yes"})", "graceful_shutdown", "true or false"},
-           {"qemu", R"({"image_path":"a","port_map":[{"ssh":"any"}]})", "port_map", "is no port"}}));
+           {"qemu", R"({"image_path":"a","port_map":[{"ssh":"any"}]})", "port_map", "is not a port"}}));
   CAPTURE(config);
   const auto faults = agent::start_faults(job_with(driver, config));
   REQUIRE(faults.size() == 1);

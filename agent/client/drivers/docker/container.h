@@ -8,12 +8,13 @@
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/options.h"
 #include "agent/config/drivers/docker.h"
+#include "core/client/container/inspection.h"
 
 namespace agent::client::docker {
 
 inline constexpr const char* kAllocLabel = "com.hashicorp.nomad.alloc_id";
 inline constexpr const char* kNodeLabel = "com.hashicorp.nomad.node_id";
-inline constexpr const char* kRunLabel = "com.hashicorp.nomad.task_run";  // number of the task's start
+using core::client::container::kRunLabel;
 
 struct Making {
   const TaskSpec& spec;

@@ -21,16 +21,6 @@ constexpr const char* kEndFile = "container_end";
 
 }  // namespace
 
-ExitResult result_of(const ContainerState& ended) {
-  ExitResult result{
-      .exit_code = ended.exit_code, .signal = 0, .oom_killed = ended.oom_killed, .error = ended.error};
-  if (result.error.empty() && ended.oom_killed)
-    result.error = "OOM Killed";
-  else if (result.error.empty() && ended.exit_code != 0)
-    result.error = "Docker container exited with non-zero exit code: " + std::to_string(ended.exit_code);
-  return result;
-}
-
 core::Status keep_end(const TaskSpec& spec, const ExitResult& result) {
   TRY(posix::make_directories(spec.dirs.control, 0700));
   return posix::replace_file(spec.dirs.control, kEndFile, core::to_json(ContainerEnd{spec.run, result}),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// How a container has ended, and the record of that in the task's control directory.
+// The record of a container's exit in the task's control directory.
 //
 // A container is removed before its end is reported, and with it the engine's own record. If the agent is
 // killed in between, the next one reads this record instead of taking the task for lost and running it again.
@@ -8,11 +8,8 @@
 #include <optional>
 
 #include "agent/client/driver.h"
-#include "agent/client/drivers/docker/inspection.h"
 
 namespace agent::client::docker {
-
-core::client::ExitResult result_of(const ContainerState& ended);
 
 core::Status keep_end(const TaskSpec& spec, const core::client::ExitResult& result);
 // Empty unless there is a record of this very run of the task.

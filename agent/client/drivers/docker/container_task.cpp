@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/container_task.h"
 
-#include <signal.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "agent/client/drivers/docker/container.h"
 #include "agent/client/drivers/docker/container_end.h"
 #include "agent/client/drivers/docker/container_session.h"
-#include "agent/client/drivers/docker/engine_trouble.h"
 #include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/docker/use.h"
 #include "agent/client/drivers/session_run.h"
@@ -25,25 +22,7 @@ using core::Error;
 using core::Result;
 using net::http::Method;
 
-constexpr core::Duration kLookAgain = std::chrono::seconds(1);   // retry interval when no engine answers
-constexpr core::Duration kLastWords = std::chrono::seconds(10);  // for remaining output
-constexpr core::Duration kPatience =
-    std::chrono::minutes(2);  // for an engine that is away when a task starts
-constexpr core::Duration kSecondThought = std::chrono::seconds(2);
-constexpr int kNamesTakenMax = 5;
-
-struct ContainerHandle {
-  std::string container, image, image_name, boot;
-  bool fetched = false;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ContainerID", &ContainerHandle::container);
-    visit("ImageID", &ContainerHandle::image);
-    visit("Image", &ContainerHandle::image_name);
-    visit("ImageFetched", &ContainerHandle::fetched);
-    visit("Boot", &ContainerHandle::boot);
-  }
-};
+constexpr core::Duration kLogDrainTimeout = std::chrono::seconds(10);
 
 struct Created {
   std::string id;
@@ -54,14 +33,30 @@ struct Created {
 };
 
 // Errors that only say that the container has ended are not logged.
-bool worth_telling(const Error& error) {
+bool is_worth_logging(const Error& error) {
   return error.code != Errc::not_found && error.code != Errc::conflict && error.code != Errc::invalid;
+}
+
+Result<life::Response> without_value(const core::Status& status) {
+  return status.ok() ? Result<life::Response>(core::Unit{}) : status.error();
 }
 
 }  // namespace
 
-ContainerTask::ContainerTask(Hub& hub, TaskSpec spec, Tell tell)
-    : hub_(hub), spec_(std::move(spec)), tell_(std::move(tell)), id_(container_name(spec_.id)) {
+ContainerTask::ContainerTask(Hub& hub, TaskSpec spec, Options options, Tell tell)
+    : hub_(hub),
+      spec_(std::move(spec)),
+      options_(std::move(options)),
+      tell_(std::move(tell)),
+      machine_(
+          hub.loop, [this](Container::Output& out) { carry_out(out); },
+          Container::Spec{.task = spec_.id,
+                          .run = spec_.run,
+                          .name = container_name(spec_.id),
+                          .boot = posix::boot_id(),
+                          .own_signal = !spec_.task->kill_signal.empty(),
+                          .remove = hub.settings.remove_containers},
+          hub.log) {
   hub_.known.insert(container_name(spec_.id));
   if (spec_.network.name_space.empty() || hub_.podman) return;
   hub_.known.insert(Holders::name_of(spec_.id.alloc));
@@ -74,46 +69,78 @@ ContainerTask::~ContainerTask() {
     hub_.holders.release(spec_.id.alloc);
   }
   hub_.known.erase(hub_.known.find(container_name(spec_.id)));  // its next start may have added it again
-  if (call_) hub_.engine.cancel(*call_);
-  if (ticket_) hub_.images.give_up(*ticket_);
+  cancel_call();
 }
-
-void ContainerTask::ask(Engine::Asked asked, Engine::Answered answered) {
-  call_ = hub_.engine.ask(std::move(asked), [this, answered = std::move(answered)](const Answer& answer) {
-    call_.reset();
-    const auto next = answered;  // a copy: the call may destroy this object
-    next(answer);
-  });
-}
-
-void ContainerTask::after(core::Duration delay, std::function<void()> fn) {
-  timer_.emplace(hub_.loop, std::move(fn));
-  timer_->arm(hub_.loop.now() + delay);
-}
-
-// Must be the last call of its caller: `tell` may destroy this object.
-void ContainerTask::say(cc::Input input) {
-  const auto tell = tell_;
-  tell(std::move(input));
-}
-
-// ---- start ---------------------------------------------------------------------------------------
 
 std::unique_ptr<RunningTask> ContainerTask::start(Hub& hub, TaskSpec spec, Options options, Tell tell) {
-  std::unique_ptr<ContainerTask> task(new ContainerTask(hub, std::move(spec), std::move(tell)));
-  task->options_ = std::move(options);
-  task->starting_ = true;
-  task->after({}, [self = task.get()] { self->fetch_image(); });
+  std::unique_ptr<ContainerTask> task(
+      new ContainerTask(hub, std::move(spec), std::move(options), std::move(tell)));
+  task->machine_.tell(Container::StartAsked{});
   return task;
 }
 
-void ContainerTask::fetch_image() {
+std::unique_ptr<RunningTask> ContainerTask::attach(Hub& hub, TaskSpec spec, Options options,
+                                                   const core::json::Raw& handle, Tell tell) {
+  std::unique_ptr<ContainerTask> task(
+      new ContainerTask(hub, std::move(spec), std::move(options), std::move(tell)));
+  task->attached_ = true;
+  task->machine_.tell(Container::AttachAsked{handle});
+  return task;
+}
+
+void ContainerTask::kill(int signal, core::Duration grace) {
+  machine_.tell(Container::KillAsked{signal, grace});
+}
+
+void ContainerTask::give_up_start() { machine_.tell(Container::AbortStart{}); }
+
+// ---- carrying out --------------------------------------------------------------------------------
+
+// The machine waits for one call at a time, so a cancelled call is the one before those that it starts now.
+void ContainerTask::carry_out(Container::Output& out) {
+  if (!out.calls.cancelled.empty()) cancel_call();
+  if (const auto& held = out.uses_image)
+    hub_.images.use(image_user_ = held->container, {held->image, held->image_name, held->fetched});
+  if (out.began_to_run) follow_logs(*running());
+  const bool ended = machine_.machine().finished() && !out.to_client.empty();
+  if (out.began_to_run || ended) release_pins();
+  if (ended && !image_user_.empty()) hub_.images.release(std::exchange(image_user_, {}));
+  for (const auto& call : out.calls.started)
+    std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
+  for (auto& input : out.to_client) tell_client(std::move(input));
+}
+
+// In the next turn of the loop: the client may destroy this object.
+void ContainerTask::tell_client(cc::Input input) {
+  hub_.loop.defer(lifetime_.guard([tell = tell_, input = std::move(input)] { tell(input); }));
+}
+
+void ContainerTask::reply(CallId call, Result<life::Response> response) {
+  machine_.tell_soon(Container::Replied{call, std::move(response)});
+}
+
+void ContainerTask::cancel_call() {
+  if (call_) hub_.engine.cancel(*std::exchange(call_, std::nullopt));
+  if (ticket_) hub_.images.give_up(*std::exchange(ticket_, std::nullopt));
+  call_lifetime_.renew();
+}
+
+void ContainerTask::ask(CallId call, Engine::Asked asked,
+                        std::function<Result<life::Response>(const core::Bytes&)> decode) {
+  call_ = hub_.engine.ask(std::move(asked), [this, call, decode](const Result<core::Bytes>& body) {
+    call_.reset();
+    if (!body.ok()) return reply(call, body.error());
+    reply(call, decode ? decode(*body) : life::Response());
+  });
+}
+
+void ContainerTask::begin(CallId call, const life::FetchImage&) {
   const auto name = parse_image_name(options_.image);
-  if (!name.ok()) return fail(name.error());
+  if (!name.ok()) return reply(call, name.error());
   std::shared_ptr<paths::Descriptor> archive;
   if (!options_.load.empty()) {
     auto opened = open_archive(options_.load, spec_.dirs);
-    if (!opened.ok()) return fail(core::within("Failed to load " + name->text(), opened.error()));
+    if (!opened.ok()) return reply(call, core::within("Failed to load " + name->text(), opened.error()));
     archive = std::make_shared<paths::Descriptor>(std::move(*opened));
   }
   ticket_ = hub_.images.get(
@@ -125,31 +152,20 @@ void ContainerTask::fetch_image() {
        .login = options_.auth,
        .may_lack_login = options_.auth_soft_fail},
       [this](const std::string& text) {
-        say(cc::TaskRemark{spec_.id, "Driver", text});
+        tell_client(cc::TaskRemark{spec_.id, "Driver", text});
       },
-      [this](const Result<Images::Found>& found) {
+      [this, call](const Result<Images::Found>& found) {
         ticket_.reset();
-        if (!found.ok()) return on_no_image(found.error());
-        image_ = *found;
-        join_group();
+        if (!found.ok()) return reply(call, found.error());
+        reply(call, life::Response(life::Image{found->id, found->name, found->fetched}));
       });
-}
-
-// While the engine is being restarted, the start waits instead of failing, so that it does not use up the
-// task's restarts.
-void ContainerTask::on_no_image(const Error& error) {
-  const auto now = hub_.loop.now();
-  if (error.code != Errc::unavailable || (patience_ends_ && now >= *patience_ends_)) return fail(error);
-  after(kLookAgain, [this] { fetch_image(); });
-  if (patience_ends_) return;
-  patience_ends_ = now + kPatience;
-  say(cc::TaskRemark{spec_.id, "Driver", "Waiting for the container engine, which does not answer"});
 }
 
 // The group's hosts file is shared, so a task with extra hosts gets a copy.
 core::Status ContainerTask::add_hosts() {
   auto& file = spec_.network.hosts_file;
   if (options_.extra_hosts.empty() || file.empty()) return core::ok_status();
+  if (file.starts_with(spec_.dirs.control + "/")) return core::ok_status();  // by an earlier attempt
   TRY(auto text, read_from({file, ""}));
   for (const auto& host : options_.extra_hosts) {
     const auto colon = host.find(':');
@@ -164,42 +180,47 @@ core::Status ContainerTask::add_hosts() {
   return core::ok_status();
 }
 
-void ContainerTask::join_group() {
-  if (!is_in_group_network(spec_, options_)) return create();
-  if (const auto added = add_hosts(); !added.ok()) return fail(added.error());
-  if (!options_.hostname.empty() || !options_.dns_servers.empty() || !options_.dns_search.empty() ||
-      !options_.dns_options.empty())
-    say(cc::TaskRemark{
+void ContainerTask::begin(CallId call, const life::JoinNetwork&) {
+  if (!is_in_group_network(spec_, options_)) return reply(call, life::Response());
+  if (const auto added = add_hosts(); !added.ok()) return reply(call, added.error());
+  if (joins_.empty() && (!options_.hostname.empty() || !options_.dns_servers.empty() ||
+                         !options_.dns_search.empty() || !options_.dns_options.empty()))
+    tell_client(cc::TaskRemark{
         spec_.id, "Driver",
-        "hostname and dns_* have no effect in a group's network: its network block says them"});
-  if (hub_.podman) {
-    joins_ = "ns:" + spec_.network.name_space;
-    return create();
-  }
-  joins_ = "container:" + Holders::name_of(spec_.id.alloc);
-  const auto held = [this](const core::Status& status) { status.ok() ? create() : fail(status.error()); };
-  hub_.holders.hold({.alloc = spec_.id.alloc,
-                     .name_space = spec_.network.name_space,
-                     .hostname = spec_.network.hostname,
-                     .node_id = spec_.env.replace("${node.unique.id}")},
-                    lifetime_.guard(held));
+        "hostname and dns_* have no effect in a group's network: set them in its network block"});
+  joins_ = hub_.podman ? "ns:" + spec_.network.name_space : "container:" + Holders::name_of(spec_.id.alloc);
+  if (hub_.podman) return reply(call, life::Response());
+  hub_.holders.hold(
+      {.alloc = spec_.id.alloc,
+       .name_space = spec_.network.name_space,
+       .hostname = spec_.network.hostname,
+       .node_id = spec_.env.replace("${node.unique.id}")},
+      call_lifetime_.guard([this, call](const core::Status& held) { reply(call, without_value(held)); }));
 }
 
-void ContainerTask::create() {
+void ContainerTask::begin(CallId call, const life::Create& request) {
   Pins pins(spec_.dirs.alloc(), spec_.id.task);
   auto body = create_body({.spec = spec_,
                            .options = options_,
                            .settings = hub_.settings,
-                           .image = image_.name,
+                           .image = request.image.name,
                            .joins = joins_,
                            .podman = hub_.podman,
                            .pins = pins});
-  if (!body.ok()) return fail(body.error());
-  const auto pinned = [this, body = std::move(*body)](const core::Status& mounted) {
-    mounted.ok() ? send_creation(body) : fail(mounted.error());
+  if (!body.ok()) return reply(call, body.error());
+  const auto send = [this, call, body = std::move(*body)](const core::Status& pinned) {
+    if (!pinned.ok()) return reply(call, pinned.error());
+    ask(call,
+        {.method = Method::post,
+         .target = "/containers/create?name=" + container_name(spec_.id),
+         .body = body},
+        [](const core::Bytes& answer) -> Result<life::Response> {
+          TRY(const auto created, core::from_json<Created>(answer));
+          return life::Response(created.id);
+        });
   };
-  const auto submitted = hub_.files.submit([pins] { return pins.mount(); }, lifetime_.guard(pinned));
-  if (!submitted.ok()) fail(submitted.error());
+  const auto submitted = hub_.files.submit([pins] { return pins.mount(); }, call_lifetime_.guard(send));
+  if (!submitted.ok()) reply(call, submitted.error());
 }
 
 // What cannot be released now is released with the allocation's directory.
@@ -208,281 +229,110 @@ void ContainerTask::release_pins() {
                           [](const core::Status&) {});
 }
 
-void ContainerTask::send_creation(std::string body) {
-  ask({.method = Method::post,
-       .target = "/containers/create?name=" + container_name(spec_.id),
-       .body = std::move(body)},
-      [this](const Answer& answer) {
-        if (!answer.ok() && answer.error().code == Errc::conflict) return on_name_taken();
-        if (!answer.ok())
-          return fail(answer.error().code == Errc::not_found ? Error{Errc::unavailable, answer.error().detail}
-                                                             : answer.error());
-        const auto created = core::from_json<Created>(*answer);
-        if (!created.ok()) return fail(created.error());
-        id_ = created->id;
-        hub_.images.use(id_, image_);
-        begin();
+void ContainerTask::begin(CallId call, const life::Start& request) {
+  ask(call, {.method = Method::post,
+             .target = "/containers/" + request.id + "/start",
+             .timeout = std::chrono::minutes(5)});
+}
+
+void ContainerTask::begin(CallId call, const life::Inspect& request) {
+  ask(call, {.target = "/containers/" + request.id + "/json"},
+      [](const core::Bytes& answer) -> Result<life::Response> {
+        TRY(auto found, core::from_json<life::Inspection>(answer));
+        return life::Response(std::move(found));
       });
 }
 
-// Usually by a container of an earlier start, left by an agent that crashed or a removal that failed.
-void ContainerTask::on_name_taken() {
-  if (++names_taken_ > kNamesTakenMax)
-    return fail({Errc::rejected, "a container named " + container_name(spec_.id) + " cannot be removed"});
-  id_ = container_name(spec_.id);
-  remove([this] { after(std::chrono::milliseconds(50) * names_taken_, [this] { create(); }); });
+void ContainerTask::begin(CallId call, const life::Wait& request) {
+  ask(call, {.method = Method::post,
+             .target = "/containers/" + request.id + "/wait?condition=not-running",
+             .timeout = {}});
 }
 
-void ContainerTask::begin() {
-  ask({.method = Method::post, .target = "/containers/" + id_ + "/start", .timeout = std::chrono::minutes(5)},
-      [this](const Answer& answer) {
-        if (answer.ok() || is_lost(answer.error())) return look();
-        const auto error = start_error(answer.error());
-        remove([this, error] {
-          hub_.images.release(id_);
-          fail(error);
-        });
-      });
+void ContainerTask::begin(CallId call, const life::Ping&) {
+  ask(call, {.target = "/_ping", .connect_anew = true});
 }
 
-void ContainerTask::fail(const Error& error) {
-  release_pins();
-  over_ = true;
-  say(cc::TaskStartFailed{spec_.id, spec_.run, error, error.code == Errc::invalid, may_help_again(error)});
+void ContainerTask::begin(CallId call, const life::Remove& request) {
+  ask(call, {.method = Method::delete_, .target = "/containers/" + request.id + "?force=1&v=1"});
 }
 
-// ---- attach --------------------------------------------------------------------------------------
-
-std::unique_ptr<RunningTask> ContainerTask::attach(Hub& hub, TaskSpec spec, Options options,
-                                                   const core::json::Raw& handle, Tell tell) {
-  std::unique_ptr<ContainerTask> task(new ContainerTask(hub, std::move(spec), std::move(tell)));
-  task->options_ = std::move(options);
-  const auto known = core::from_json<ContainerHandle>(handle.given() ? handle.text : "{}");
-  if (known.ok() && !known->container.empty()) {
-    task->was_started_ = true;
-    task->id_ = known->container;
-    task->image_ = {known->image, known->image_name, known->fetched};
-    task->engine_left_ = !known->boot.empty() && known->boot != posix::boot_id();  // the machine was rebooted
-    hub.images.use(task->id_, task->image_);
-  }
-  task->after({}, [self = task.get()] { self->look(); });
-  return task;
+void ContainerTask::begin(CallId call, const life::RecordExit& request) {
+  reply(call, without_value(keep_end(spec_, request.result)));
 }
 
-// ---- while it is there ---------------------------------------------------------------------------
-
-void ContainerTask::look() {
-  ask({.target = "/containers/" + id_ + "/json"}, [this](const Answer& answer) { on_looked(answer); });
+void ContainerTask::begin(CallId call, const life::ReadExit&) {
+  const auto recorded = kept_end(spec_);
+  recorded ? reply(call, life::Response(*recorded))
+           : reply(call, Error{Errc::not_found, "no exit was recorded"});
 }
 
-bool ContainerTask::is_ours(const Inspection& found) const {
-  const auto run = found.config.labels.find(kRunLabel);
-  return was_started_ || starting_ || running_ ||
-         (run != found.config.labels.end() && run->second == std::to_string(spec_.run));
-}
-
-void ContainerTask::on_looked(const Answer& answer) {
-  if (!answer.ok() && answer.error().code == Errc::not_found) return on_gone();
-  const auto found = answer.ok() ? core::from_json<Inspection>(*answer) : Result<Inspection>(answer.error());
-  if (!found.ok()) {
-    engine_left_ = true;
-    return after(kLookAgain, [this] { look(); });
-  }
-  id_ = found->id;
-  if (!starting_ && !running_ && (!is_ours(*found) || found->state.never_began())) {
-    over_ = true;
-    return remove([this] { say(cc::TaskNeverStarted{spec_.id, spec_.run}); });
-  }
-  if (starting_ && found->state.never_began()) return begin();  // the request to start was lost
-  if (found->state.running) return on_running(*found);
-  if (!running_ && starting_) {  // it has ended before we could see it run
-    on_running(*found);
-    return;
-  }
-  if (engine_left_ || force_at_ || found->state.exit_code == 0) return on_exited(*found);
-  const auto& state = found->state;
-  const bool killed =
-      !state.oom_killed && (state.exit_code == 128 + SIGKILL || state.exit_code == 128 + SIGTERM);
-  after(killed ? kSecondThought : core::Duration(), [this, ended = *found] { doubt(ended); });
-}
-
-// An engine that is being shut down stops its containers, but still answers until they have ended. So check
-// that the engine is still there before the exit is counted as the task's own.
-void ContainerTask::doubt(const Inspection& ended) {
-  ask({.target = "/_ping", .connect_anew = true}, [this, ended](const Answer& engine) {
-    if (engine.ok()) return on_exited(ended);
-    engine_left_ = true;
-    after(kLookAgain, [this] { look(); });
-  });
-}
-
-void ContainerTask::on_exited(const Inspection& found) {
-  auto result = result_of(found.state);
-  result.interrupted = engine_left_ && !force_at_ && result.exit_code != 0;
-  end(std::move(result));
-}
-
-void ContainerTask::on_running(const Inspection& found) {
-  const bool first = !std::exchange(running_, true);
-  if (first) release_pins();
-  engine_left_ = false;
-  pid_ = found.state.pid;
-  stop_signal_ = found.config.stop_signal;
-  networks_ = found.network.networks;
+void ContainerTask::follow_logs(const life::Inspection& found) {
   const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
-  if (first && hub_.settings.collect_logs && !options_.logging.given() && !limits.disabled.value_or(false)) {
-    logs_.emplace(
-        hub_.loop, hub_.engine, hub_.files,
-        LogStream::Options{
-            .container = id_,
-            .directory = spec_.dirs.place(spec_.dirs.logs),
-            .task = spec_.task->name,
-            .limits = {static_cast<std::uint64_t>(std::max<std::int64_t>(limits.max_file_size_mb, 1)) << 20,
-                       static_cast<std::uint32_t>(std::max<std::int64_t>(limits.max_files, 1))},
-            .terminal = found.config.terminal,
-            .goes_on = !starting_},
-        hub_.log);
-  }
-  wait();
-  if (first && kill_wanted_) kill(kill_wanted_->first, kill_wanted_->second);
-  if (!first) return;
-  const auto handle = core::json::Raw{
-      core::to_json(ContainerHandle{id_, image_.id, image_.name, posix::boot_id(), image_.fetched})};
-  if (starting_) return say(cc::TaskStarted{spec_.id, spec_.run, handle});
-  say(cc::TaskAttached{spec_.id, spec_.run, handle});
+  if (!hub_.settings.collect_logs || options_.logging.given() || limits.disabled.value_or(false)) return;
+  logs_.emplace(
+      hub_.loop, hub_.engine, hub_.files,
+      LogStream::Options{
+          .container = found.id,
+          .directory = spec_.dirs.place(spec_.dirs.logs),
+          .task = spec_.task->name,
+          .limits = {static_cast<std::uint64_t>(std::max<std::int64_t>(limits.max_file_size_mb, 1)) << 20,
+                     static_cast<std::uint32_t>(std::max<std::int64_t>(limits.max_files, 1))},
+          .terminal = found.config.terminal,
+          .goes_on = attached_},
+      hub_.log);
 }
 
-void ContainerTask::wait() {
-  ask({.method = Method::post, .target = "/containers/" + id_ + "/wait?condition=not-running", .timeout = {}},
-      [this](const Answer& answer) {
-        if (answer.ok()) return look();
-        engine_left_ = engine_left_ || is_lost(answer.error());
-        after(answer.error().code == Errc::not_found ? core::Duration() : kLookAgain, [this] { look(); });
-      });
-}
-
-void ContainerTask::on_gone() {
-  if (running_)
-    return end({.exit_code = 128 + SIGKILL,
-                .signal = SIGKILL,
-                .oom_killed = false,
-                .error = "somebody removed the container",
-                .interrupted = !force_at_});
-  if (starting_) return fail({Errc::unavailable, "the container vanished before it began"});
-  if (auto result = kept_end(spec_)) return end(std::move(*result));
-  over_ = true;
-  if (!was_started_) return say(cc::TaskNeverStarted{spec_.id, spec_.run});
-  hub_.images.release(id_);
-  say(cc::TaskLost{spec_.id, spec_.run, Error{Errc::not_found, "its container is gone"}});
-}
-
-// ---- the end -------------------------------------------------------------------------------------
-
-// Reports the end after the output is written and the container's name and ports are free again.
-void ContainerTask::end(cc::ExitResult result) {
-  over_ = true;
-  kill_timer_.reset();
-  if (const auto kept = keep_end(spec_, result); !kept.ok())
-    LOG(hub_.log, warn, "cannot record how a container ended", {"container", id_}, {"error", kept.error()});
-  const auto leave = [this, result = std::move(result)] {
+void ContainerTask::begin(CallId call, const life::DrainLogs&) {
+  if (!logs_) return reply(call, life::Response());
+  drain_timeout_.emplace(hub_.loop, [this, call] {
     logs_.reset();
-    last_words_.reset();
-    timer_.reset();
-    const auto tell = [this, result] {
-      hub_.images.release(id_);
-      say(cc::TaskExited{spec_.id, spec_.run, result});
-    };
-    if (hub_.settings.remove_containers)
-      remove(tell);
-    else
-      tell();
-  };
-  if (!logs_) return leave();
-  last_words_.emplace(hub_.loop, leave);
-  last_words_->arm(hub_.loop.now() + kLastWords);
-  logs_->finish([this, leave] { after({}, leave); });
+    reply(call, life::Response());
+  });
+  drain_timeout_->arm(hub_.loop.now() + kLogDrainTimeout);
+  logs_->finish([this] { drain_timeout_->arm(hub_.loop.now()); });
 }
 
-void ContainerTask::remove(std::function<void()> then) {
-  ask({.method = Method::delete_, .target = "/containers/" + id_ + "?force=1&v=1"},
-      [this, then = std::move(then)](const Answer& answer) {
-        if (!answer.ok() && answer.error().code != Errc::not_found)
-          LOG(hub_.log, warn, "cannot remove a container", {"container", id_}, {"error", answer.error()});
-        then();
-      });
-}
+// ---- the running container -----------------------------------------------------------------------
 
-void ContainerTask::send_signal(const std::string& name) {
+void ContainerTask::send_signal(const std::string& id, const std::string& name) {
   hub_.engine.ask(
-      {.method = Method::post, .target = "/containers/" + id_ + "/kill?signal=" + name},
-      [log = hub_.log, id = id_](const Answer& answer) {
-        if (!answer.ok() && worth_telling(answer.error()))
+      {.method = Method::post, .target = "/containers/" + id + "/kill?signal=" + name},
+      [log = hub_.log, id](const Result<core::Bytes>& answer) {
+        if (!answer.ok() && is_worth_logging(answer.error()))
           LOG(log, warn, "cannot signal a container", {"container", id}, {"error", answer.error()});
       });
 }
 
 // If the task sets cpuset_cpus, that value is kept.
 void ContainerTask::confine(const std::string& cores) {
-  if (!running_ || over_ || !options_.cpuset.empty()) return;
+  if (!running() || !options_.cpuset.empty()) return;
   core::json::Writer w;
   w.begin_object();
   w.key("CpusetCpus");
   w.string(cores);
   w.end_object();
-  hub_.engine.ask({.method = Method::post, .target = "/containers/" + id_ + "/update", .body = w.take()},
-                  [log = hub_.log, id = id_](const Answer& answer) {
-                    if (!answer.ok() && worth_telling(answer.error()))
-                      LOG(log, warn, "cannot move a container to other cores", {"container", id},
-                          {"error", answer.error()});
-                  });
-}
-
-// If the task has no kill_signal, the stop signal of its image is used.
-void ContainerTask::kill(int signal, core::Duration grace) {
-  if (over_) return;
-  if (!running_) {
-    kill_wanted_ = {signal, grace};
-    return;
-  }
-  const auto now = hub_.loop.now();
-  force_at_ = now + grace;
-  const auto own = stop_signal_.empty() ? std::string("SIGTERM") : stop_signal_;
-  send_signal(spec_.task->kill_signal.empty() ? own : std::to_string(signal));
-  kill_timer_.emplace(hub_.loop, [this] {
-    send_signal("SIGKILL");
-    kill_timer_->arm(hub_.loop.now() + std::chrono::seconds(5));  // again: the engine may have been away
-  });
-  kill_timer_->arm(*force_at_);
-}
-
-void ContainerTask::give_up_start() {
-  if (!starting_ || running_ || over_) return;
-  if (call_) hub_.engine.cancel(*std::exchange(call_, std::nullopt));
-  if (ticket_) hub_.images.give_up(*std::exchange(ticket_, std::nullopt));
-  lifetime_.renew();
-  over_ = true;
-  id_ = container_name(spec_.id);  // it may have been created meanwhile
-  after({}, [this] {
-    remove([this] {
-      release_pins();
-      say(cc::TaskStartFailed{spec_.id, spec_.run, Error{Errc::unavailable, "its start was given up"}, false,
-                              false});
-    });
-  });
+  hub_.engine.ask(
+      {.method = Method::post, .target = "/containers/" + running()->id + "/update", .body = w.take()},
+      [log = hub_.log, id = running()->id](const Result<core::Bytes>& answer) {
+        if (!answer.ok() && is_worth_logging(answer.error()))
+          LOG(log, warn, "cannot move a container to other cores", {"container", id},
+              {"error", answer.error()});
+      });
 }
 
 core::Status ContainerTask::signal(int signal) {
-  if (over_ || !running_) return Error{Errc::not_found, "task is not running"};
-  send_signal(std::to_string(signal));
+  if (!running()) return Error{Errc::not_found, "task is not running"};
+  send_signal(running()->id, std::to_string(signal));
   return core::ok_status();
 }
 
 // Addresses in the engine's default bridge work only on this host, so services do not advertise them.
 std::optional<TaskAddress> ContainerTask::address() const {
-  if (over_ || !running_) return std::nullopt;
+  if (!running()) return std::nullopt;
   if (options_.network_mode == "host")
     return TaskAddress{.ip = spec_.env.replace("${attr.unique.network.ip-address}")};
-  for (const auto& [name, network] : networks_) {
+  for (const auto& [name, network] : running()->network.networks) {
     const auto& ip = options_.advertise_ipv6 ? network.ipv6 : network.ip;
     if (ip.empty()) continue;
     TaskAddress out{
@@ -505,13 +355,14 @@ core::Result<std::unique_ptr<CommandRun>> ContainerTask::run_inside(const Inside
 core::Result<std::unique_ptr<CommandSession>> ContainerTask::open_inside(const InsideCommand& command,
                                                                          bool terminal,
                                                                          SessionOutlets outlets) {
-  if (over_ || !running_) return Error{Errc::not_found, "the task does not run"};
+  if (!running()) return Error{Errc::not_found, "the task does not run"};
   return std::unique_ptr<CommandSession>(std::make_unique<ContainerSession>(
-      hub_.loop, hub_.engine, ContainerSession::Options{id_, command.words, terminal}, std::move(outlets)));
+      hub_.loop, hub_.engine, ContainerSession::Options{running()->id, command.words, terminal},
+      std::move(outlets)));
 }
 
 ReadUse ContainerTask::use() const {
-  return over_ || !running_ ? nullptr : use_reader(hub_.engine, id_, pid_);
+  return running() ? use_reader(hub_.engine, running()->id, running()->state.pid) : nullptr;
 }
 
 }  // namespace agent::client::docker

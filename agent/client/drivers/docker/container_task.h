@@ -1,13 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A task that is a container, from its image to its removal:
-//
-//   start ──> image ──> create ──> begin ──> inspect ──> running ──> wait ─┐
-//   attach ───────────────────────────────────^   ^──────────────────────┘ ──> last output, removal ──>
-//   exited
-//
-// Decisions are based on what the engine says about the container, never on a lost connection: while an
-// engine restarts, the question is repeated until it answers. The container's name is derived from the task,
-// so a task cannot run twice.
+// Carries out the requests of core::client::container for one task, with the engine's HTTP API.
 #pragma once
 
 #include <memory>
@@ -19,14 +11,16 @@
 #include "agent/client/drivers/docker/engine.h"
 #include "agent/client/drivers/docker/holders.h"
 #include "agent/client/drivers/docker/images/images.h"
-#include "agent/client/drivers/docker/inspection.h"
 #include "agent/client/drivers/docker/log_stream.h"
 #include "agent/client/drivers/docker/options.h"
+#include "core/client/container/container.h"
 #include "net/uv/lifetime.h"
-#include "net/uv/timer.h"
+#include "net/uv/step_driver.h"
 #include "net/uv/worker.h"
 
 namespace agent::client::docker {
+
+namespace life = core::client::container;
 
 // Shared by all tasks of one engine.
 struct Hub {
@@ -61,57 +55,48 @@ class ContainerTask final : public RunningTask {
                                                             SessionOutlets outlets) override;
 
  private:
-  ContainerTask(Hub& hub, TaskSpec spec, Tell tell);
-  using Answer = core::Result<core::Bytes>;
+  using Container = life::Container;
+  using CallId = core::CallId;
 
-  void fetch_image();
-  void on_no_image(const core::Error& error);
+  ContainerTask(Hub& hub, TaskSpec spec, Options options, Tell tell);
+  void carry_out(Container::Output& out);
+  void begin(CallId call, const life::FetchImage& request);
+  void begin(CallId call, const life::JoinNetwork& request);
+  void begin(CallId call, const life::Create& request);
+  void begin(CallId call, const life::Start& request);
+  void begin(CallId call, const life::Inspect& request);
+  void begin(CallId call, const life::Wait& request);
+  void begin(CallId call, const life::Ping& request);
+  void begin(CallId, const life::Signal& request) { send_signal(request.id, request.signal); }
+  void begin(CallId call, const life::Remove& request);
+  void begin(CallId call, const life::RecordExit& request);
+  void begin(CallId call, const life::ReadExit& request);
+  void begin(CallId call, const life::DrainLogs& request);
+  // Sends the request of the current call. `decode` makes its response of the body.
+  void ask(CallId call, Engine::Asked asked,
+           std::function<core::Result<life::Response>(const core::Bytes&)> decode = {});
+  void reply(CallId call, core::Result<life::Response> response);
+  void cancel_call();
   core::Status add_hosts();
-  void join_group();
-  void create();
-  void send_creation(std::string body);
+  void follow_logs(const life::Inspection& found);
   void release_pins();
-  void on_name_taken();
-  void begin();
-  void fail(const core::Error& error);
-  void on_start_refused(const core::Error& error);
-
-  void look();
-  void on_looked(const Answer& answer);
-  bool is_ours(const Inspection& found) const;
-  void on_running(const Inspection& found);
-  void wait();
-  void doubt(const Inspection& ended);
-  void on_exited(const Inspection& found);
-  void on_gone();
-  void end(core::client::ExitResult result);
-  void remove(std::function<void()> then);
-
-  void send_signal(const std::string& name);
-  void ask(Engine::Asked asked, Engine::Answered answered);
-  void after(core::Duration delay, std::function<void()> fn);
-  void say(core::client::Input input);
+  void send_signal(const std::string& id, const std::string& name);
+  void tell_client(core::client::Input input);
+  const life::Inspection* running() const { return machine_.machine().inspection(); }
 
   Hub& hub_;
   TaskSpec spec_;
   Options options_;
   Tell tell_;
-  std::string id_;     // id of the container, or its name while the id is unknown
-  std::string joins_;  // the network of its group
-  Images::Found image_;
+  bool attached_ = false;
+  std::string joins_;       // the network of its group
+  std::string image_user_;  // the id under which it holds its image; empty: it does not
   std::optional<Images::Ticket> ticket_;
-  bool starting_ = false, running_ = false, over_ = false;
-  bool was_started_ = false;  // reported by an earlier agent
-  bool engine_left_ = false;  // the engine was unreachable since the container was last seen running
-  int names_taken_ = 0;
-  std::int64_t pid_ = 0;
-  std::string stop_signal_;
-  std::map<std::string, ContainerNetwork> networks_;
-  std::optional<std::pair<int, core::Duration>> kill_wanted_;
-  std::optional<core::Instant> force_at_, patience_ends_;
-  std::optional<LogStream> logs_;
   std::optional<Engine::Call> call_;
-  std::optional<net::uv::Timer> timer_, kill_timer_, last_words_;
+  std::optional<LogStream> logs_;
+  std::optional<net::uv::Timer> drain_timeout_;
+  net::uv::StepDriver<Container> machine_;
+  net::uv::Lifetime call_lifetime_;  // ends with the current call
   net::uv::Lifetime lifetime_;
 };
 

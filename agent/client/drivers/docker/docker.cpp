@@ -5,7 +5,7 @@
 
 #include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/processes.h"
-#include "core/client/env_ports.h"
+#include "core/client/env/env_ports.h"
 
 namespace agent::client {
 namespace {

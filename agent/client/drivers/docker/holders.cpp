@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/holders.h"
 
-#include <sys/utsname.h>
-
 #include <utility>
 
 #include "agent/client/drivers/docker/container.h"
+#include "core/base/tar.h"
+
+extern "C" const char pause_program[], pause_program_end[];  // pause_program.S
 
 namespace agent::client::docker {
 namespace {
@@ -85,11 +86,10 @@ void Holders::create(const Group& group, int tries) {
           return void(
               engine_.ask({.method = Method::delete_, .target = "/containers/" + name + "?force=1"}, again));
         if (created.error().code != Errc::not_found) return finish(group.alloc, created.error());
-        utsname host{};
-        ::uname(&host);
-        auto image = holder_archive(host.machine);
+        auto image = holder_archive();
         if (image.empty())
-          return finish(group.alloc, Error{Errc::unsupported, "no program for " + std::string(host.machine)});
+          return finish(group.alloc,
+                        Error{Errc::unsupported, "there is no pause container for this processor"});
         net::http::Headers headers;
         headers.set("Content-Type", "application/x-tar");
         engine_.ask({.method = Method::post,
@@ -117,6 +117,11 @@ void Holders::remove(const core::AllocId& alloc) {
   users_.erase(alloc);
   engine_.ask({.method = Method::delete_, .target = "/containers/" + name_of(alloc) + "?force=1"},
               [](const Result<core::Bytes>&) {});
+}
+
+core::Bytes holder_archive() {
+  const std::string_view program(pause_program, pause_program_end);
+  return program.empty() ? core::Bytes() : core::tar_file("hold", program, 0755, {}) + core::tar_end();
 }
 
 }  // namespace agent::client::docker

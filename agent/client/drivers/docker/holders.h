@@ -44,6 +44,6 @@ class Holders {
 };
 
 // The image archive with the program for this processor architecture; empty if there is none for it.
-core::Bytes holder_archive(std::string_view machine);
+core::Bytes holder_archive();
 
 }  // namespace agent::client::docker

@@ -165,7 +165,7 @@ void read_port_map(OptionReader& in, Options& out) {
       out.port_map[label] = *port;
     else if (text.find("${") == std::string::npos)
       in.refuse("port_map",
-                "has " + core::quoted(text) + " for " + core::quoted(label) + ", which is no port");
+                "has " + core::quoted(text) + " for " + core::quoted(label) + ", which is not a port");
   }
 }
 

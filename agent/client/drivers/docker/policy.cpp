@@ -177,7 +177,7 @@ core::Result<std::string> seccomp_profile(const std::string& path, const TaskDir
   }();
   if (profile.ok()) return profile;
   return core::invalid("security_opt: " + core::quoted(path) +
-                       " is no seccomp profile: a JSON file with \"defaultAction\"");
+                       " is not a seccomp profile: a JSON file with \"defaultAction\"");
 }
 
 core::Result<paths::Descriptor> open_archive(const std::string& path, const TaskDirs& dirs) {

@@ -165,20 +165,21 @@ TEST_CASE("a template that cannot be meant is refused with what is wrong", "[age
       Example{R"({{ . | include "nope" "x" }})", R"(invalid include selector "nope")"},
       Example{R"({{ . | include "name" "(" }})", R"(invalid pattern "(")"},
       Example{R"({{ GetNothing }})", R"(function "GetNothing" not defined)"},
-      Example{R"({{ . | include "network" "bad" }})", R"("bad" is no network)"},
+      Example{R"({{ . | include "network" "bad" }})", R"("bad" is not a network)"},
       Example{R"({{ . | include "type" "odd" }})", R"(unsupported type "odd")"},
       Example{R"({{ . | include "rfc" "9" }})", R"(unsupported RFC "9")"},
-      Example{R"({{ GetPrivateIP)", R"(the closing braces }} are missing)"},
-      Example{R"({{ range . }}x)", R"({{ end }} of {{ range }} is missing)"},
-      Example{R"({{ end }})", R"({{ end }} ends nothing)"},
-      Example{R"({{ }})", R"(a value or a function is missing)"},
-      Example{R"({{ GetInterfaceIP }})", R"(the arguments of GetInterfaceIP do not suit)"},
-      Example{R"({{ GetInterfaceIP "eth0 }})", R"(a closing quote is missing)"},
-      Example{R"({{ . | 7 }})", R"(a function is expected behind |)"},
-      Example{R"({{ $x }})", R"("$" is not understood)"},
-      Example{R"({{ (GetPrivateIP }})", R"(a closing parenthesis is missing)"});
+      Example{R"({{ GetPrivateIP)", R"(unclosed action)"}, Example{R"({{ range . }}x)", R"(unexpected EOF)"},
+      Example{R"({{ end }})", R"(unexpected {{end}})"}, Example{R"({{ }})", R"(missing value for command)"},
+      Example{R"({{ GetInterfaceIP }})", R"(wrong number of args for GetInterfaceIP: want 1 got 0)"},
+      Example{R"({{ GetInterfaceIP "eth0 }})", R"(unterminated quoted string)"},
+      Example{R"({{ . | 7 }})", R"(non executable command in pipeline stage 2)"},
+      Example{R"({{ key "a" }})", R"(function "key" not defined)"},
+      Example{R"({{ attr "name" "eth0" }})", R"(the last argument must be a list of addresses)"},
+      Example{R"({{ $x }})", R"(undefined variable "$x")"},
+      Example{R"({{ (GetPrivateIP }})", R"(unclosed left paren)"});
   CAPTURE(example.text);
-  CHECK(rendered(example.text, server()) == "error: " + std::string(example.rendered));
+  CHECK_THAT(rendered(example.text, server()),
+             Catch::StartsWith("error: ") && Catch::EndsWith(example.rendered));
 }
 
 TEST_CASE("the address of an interface, a private and a public one are found by name", "[agent][addresses]") {
@@ -200,6 +201,12 @@ TEST_CASE("a template may choose by what there is", "[agent][addresses]") {
   CHECK(rendered(text, lonely()) == "none");
   CHECK(rendered("{{ if GetPrivateIP }}{{ GetPrivateIP }}{{ else }}127.0.0.1{{ end }}", lonely()) ==
         "127.0.0.1");
+}
+
+TEST_CASE("an address template may use variables and Go's own functions", "[agent][addresses]") {
+  const char* text = R"({{ $v4 := GetAllInterfaces | include "type" "IPv4" }})"
+                     R"({{ range $v4 }}{{ if eq .Name "eth0" }}{{ . }} of {{ len $v4 }}{{ end }}{{ end }})";
+  CHECK(rendered(text, server()) == "10.0.0.5/24 of 7");
 }
 
 TEST_CASE("this host has a loopback address", "[agent][addresses]") {

@@ -64,8 +64,8 @@ TEST_CASE("a wildcard is not announced", "[agent][config][addresses]") {
   const auto* address = GENERATE("0.0.0.0", "0.0.0.0:4647", "::", "[::]:4647", "0:0:0:0:0:0:0:0");
   CAPTURE(address);
   CHECK(fault("advertise { rpc = \"" + std::string(address) + "\" }")
-            .find("advertise.rpc = \"" + std::string(address) + "\" is no address that others can reach") ==
-        0);
+            .find("advertise.rpc = \"" + std::string(address) +
+                  "\" is not an address that others can reach") == 0);
 }
 
 TEST_CASE("address templates are rendered wherever an address is", "[agent][config][addresses]") {

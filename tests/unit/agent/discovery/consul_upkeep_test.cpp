@@ -127,7 +127,7 @@ TEST_CASE("what is not there as it should be is registered", "[discovery][consul
 TEST_CASE("rounds are half a minute apart, and sooner after failures, ever less so", "[discovery][consul]") {
   ConsulUpkeep upkeep(consul_services(server()), kStart);
   CHECK(upkeep.next_round() == kStart);
-  for (const auto after : {1s, 2s, 3s}) {
+  for (const auto after : {1s, 2s, 4s}) {
     upkeep.failed(kStart);
     CHECK(upkeep.next_round() == kStart + after);
   }

@@ -67,7 +67,6 @@ TEST_CASE("every route states what right it takes, and is found", "[http][routes
   for (const auto& route : all_routes()) {
     CAPTURE(route.path);
     CHECK(route.right != agent::http::Right::unstated);
-    CHECK(route.handle != nullptr);
     CHECK(route.methods != 0);
     CHECK(seen.emplace(route.path, route.methods).second);
   }

@@ -49,8 +49,8 @@ TEST_CASE("the claims of a valid token are returned as they are", "[sign-in]") {
 TEST_CASE("a token that is forged, expired or for others is refused in one sentence", "[sign-in]") {
   const Verifier v;
   CHECK(v.refusal_of(kValid).empty());
-  CHECK(v.refusal("") == "it is no signed JSON Web Token");
-  CHECK(v.refusal("a.b.c") == "it is no signed JSON Web Token");
+  CHECK(v.refusal("") == "it is not a signed JSON Web Token");
+  CHECK(v.refusal("a.b.c") == "it is not a signed JSON Web Token");
 
   auto changed = v.signer.token("{" + kValid + "}");
   const auto claims_at = changed.find('.') + 1;
@@ -71,9 +71,9 @@ TEST_CASE("a token that is forged, expired or for others is refused in one sente
         "it is not valid before 2027-01-15T10:46:40Z");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad")") == "it does not say when it is valid");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":"never")") ==
-        R"(its claim "exp" is no time)");
+        R"(its claim "exp" is not a time)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":1e300)") ==
-        R"(its claim "exp" is no time)");
+        R"(its claim "exp" is not a time)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":["shop","mail"],"exp":1800000100)") ==
         R"(it is for "shop", "mail", not for this cluster)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","exp":1800000100)") == "it does not say for whom it is");

@@ -58,7 +58,7 @@ TEST_CASE("a volume file that says something else is refused with its place", "[
   };
   CHECK_THAT(refused("id = \"a\"\ncolour = \"red\""), Catch::Contains("v.hcl:2"));
   CHECK_THAT(refused("type = \"tape\""), Catch::Contains("unknown type of volume \"tape\""));
-  CHECK_THAT(refused("capacity_min = \"much\""), Catch::Contains("\"much\" is no size"));
+  CHECK_THAT(refused("capacity_min = \"much\""), Catch::Contains("\"much\" is not a size"));
 }
 
 TEST_CASE("sizes are in bytes, or in units of either kind", "[cli][csi]") {

@@ -65,12 +65,12 @@ TEST_CASE("a volume is had by jobs of its namespace, as it can be", "[sched][vol
   SECTION("not in another way") {
     add_with(world, 1, test::made_volume(1));
     CHECK(reasons(world, world.add(using_volume(test::host_wish("data", "single-node-multi-writer")))) ==
-          Reasons{{"host volume data cannot be had with access mode single-node-multi-writer", 1}});
+          Reasons{{"host volume data is not available with access mode single-node-multi-writer", 1}});
   }
   SECTION("not to write, if it has one writer and the job does not ask to be that") {
     add_with(world, 1, test::made_volume(1, "data", std::string(kOneWriter)));
     CHECK(reasons(world, world.add(using_volume(test::host_wish()))) ==
-          Reasons{{"host volume data cannot be had with access mode single-node-writer", 1}});
+          Reasons{{"host volume data is not available with access mode single-node-writer", 1}});
   }
   SECTION("not while it is deleted") {
     auto volume = add_with(world, 1, test::made_volume(1));

@@ -169,7 +169,7 @@ TEST_CASE("no template takes more work, memory or stack than it may", "[template
   const auto contains = [](const std::string& text, const std::string& words) {
     return text.substr(0, 400).find(words) != text.npos || text.find(words) != text.npos;
   };
-  CHECK(contains(rendered("{{ range loop 1000000000 }}{{ end }}"), "does too much"));
+  CHECK(contains(rendered("{{ range loop 1000000000 }}{{ end }}"), "exceeds its work limit"));
   CHECK(contains(rendered("{{ range loop 100000000 "
                           "}}xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx{{ end }}"),
                  "larger than"));

@@ -101,6 +101,6 @@ TEST_CASE("What is no message is refused with one reason") {
   CHECK(detail(bytes({0x0B})) == "field 1 of the message has another type");
   CHECK(detail(bytes({0x12, 1, 1})) == "field 2 of the message has another type");
   CHECK(detail(bytes({0x00, 1})) == "the message has a field without a number");
-  CHECK(detail(bytes({0x0A, 1, 0xFF})) == "field 1 of the message is no text");
+  CHECK(detail(bytes({0x0A, 1, 0xFF})) == "field 1 of the message is not text");
   CHECK(detail(core::Bytes(11, '\xFF')) == "a number of the message has more than 64 bits");
 }

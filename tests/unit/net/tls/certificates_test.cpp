@@ -44,7 +44,7 @@ TEST_CASE("what cannot be signed is refused with the reason", "[tls][certificate
     return made.ok() ? "" : made.error().detail;
   };
   CHECK(why({.name = "a", .names = {"a"}, .days = 1}, one.own()).empty());
-  CHECK(why({.name = "a", .names = {"a,DNS:b"}, .days = 1}, one.own()) == "\"a,DNS:b\" is no DNS name");
+  CHECK(why({.name = "a", .names = {"a,DNS:b"}, .days = 1}, one.own()) == "\"a,DNS:b\" is not a DNS name");
   CHECK_FALSE(why({.name = "a", .names = {"a"}, .addresses = {"1.2.3"}, .days = 1}, one.own()).empty());
   CHECK(why({.name = "a", .names = {"a"}, .days = 1}, {one.own().certificate, other.own().key}) ==
         "the CA key is not that of the CA certificate");

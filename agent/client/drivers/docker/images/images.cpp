@@ -155,7 +155,7 @@ void Images::watch(const std::string& key) {
     const auto now = loop_.now();
     if (now - watched.heard_at >= settings_.pull_activity_timeout) {
       engine_.cancel(*watched.call);
-      return finish(key, Error{Errc::timeout, "nothing has come of it for " +
+      return finish(key, Error{Errc::timeout, "image pull made no progress for " +
                                                   core::format_duration(settings_.pull_activity_timeout)});
     }
     if (now >= watched.tell_at) {

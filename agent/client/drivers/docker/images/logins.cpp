@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "agent/client/posix.h"
-#include "core/base/base64.h"
 #include "core/base/fields.h"
+#include "core/base/text/base64.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"

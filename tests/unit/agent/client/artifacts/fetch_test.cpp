@@ -10,8 +10,8 @@
 #include <map>
 
 #include "agent/client/artifacts/fetch_step.h"
-#include "core/base/base64.h"
 #include "core/base/digests/digest.h"
+#include "core/base/text/base64.h"
 #include "net/http/server.h"
 #include "tests/unit/agent/client/rig.h"
 

@@ -50,6 +50,6 @@ TEST_CASE("a host network that says nothing, or nonsense, is told of", "[client]
   CHECK(
       find_host_networks({wanted(""), wanted("ten"), wanted("10.0.0.0/33")}, kInterfaces, troubles).empty());
   CHECK(troubles == Troubles{"host_network \"n\": it says neither cidr nor interface",
-                             "host_network \"n\": \"ten\" is no address",
-                             "host_network \"n\": \"10.0.0.0/33\" is no network like \"10.0.0.0/8\""});
+                             "host_network \"n\": \"ten\" is not an address",
+                             "host_network \"n\": \"10.0.0.0/33\" is not a network like \"10.0.0.0/8\""});
 }

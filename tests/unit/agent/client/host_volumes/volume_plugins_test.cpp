@@ -61,15 +61,15 @@ TEST_CASE("mkdir makes a directory with the wanted mode, and deletes it with its
 
 TEST_CASE("mkdir refuses what it does not know", "[client][volumes]") {
   const PluginFolder f;
-  CHECK_THAT(f.refused("mkdir", {{"mode", "rwx"}}), Catch::Contains("is no octal mode"));
-  CHECK_THAT(f.refused("mkdir", {{"uid", "root"}}), Catch::Contains("is no number"));
+  CHECK_THAT(f.refused("mkdir", {{"mode", "rwx"}}), Catch::Contains("is not an octal mode"));
+  CHECK_THAT(f.refused("mkdir", {{"uid", "root"}}), Catch::Contains("is not a number"));
   CHECK_THAT(f.refused("mkdir", {{"size", "1"}}), Catch::Contains("no parameter \"size\""));
 }
 
 TEST_CASE("a program makes volumes by what its environment says", "[client][volumes]") {
   PluginFolder f;
   f.write("folders", R"(
-echo "this is no answer" >&2
+echo "this is not an answer" >&2
 case $1 in
   fingerprint) echo '{"version": "1.2.3"}' ;;
   create)

@@ -21,9 +21,9 @@ struct Prober {
     check.as.timeout = std::chrono::seconds(10);
     check.host = "127.0.0.1";
   }
-  Seen probe() {
-    Seen out;
-    const Probe running(t.loop, check, tls.of(check.as), {}, [&](Seen seen) {
+  CheckOutcome probe() {
+    CheckOutcome out;
+    const Probe running(t.loop, check, tls.of(check.as, now), {}, [&](CheckOutcome seen) {
       out = std::move(seen);
       t.stop();
     });
@@ -40,6 +40,7 @@ struct Prober {
   support::TestLoop t;
   Check check;
   CheckTls tls;
+  core::Instant now{};
 };
 
 // The service "shop" is not serving; the server as a whole is.
@@ -89,6 +90,7 @@ TEST_CASE("an https check verifies the certificate unless it is told not to", "[
 
   // OpenSSL takes the host's authorities from this file.
   ::setenv("SSL_CERT_FILE", authority.ca_file().c_str(), 1);
+  prober.now += kCheckTlsLifetime;
   prober.check.as.tls_skip_verify = false;
   CHECK(prober.probe().status == CheckStatus::success);
   prober.check.as.tls_server_name = "localhost";

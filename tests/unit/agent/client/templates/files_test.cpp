@@ -104,7 +104,7 @@ TEST_CASE("environment files are read as people write them", "[client][template]
                                                    {"E", ""},
                                                    {"F", "a#b"},
                                                    {"G", "pre mid post"}});
-  CHECK(parse_env_file("A=1\nnonsense\n").error().detail == "line 2 is no KEY=value");
+  CHECK(parse_env_file("A=1\nnonsense\n").error().detail == "line 2 is not KEY=value");
   CHECK(parse_env_file("A b=1").error().detail == "line 1 has no valid name before \"=\"");
   CHECK(parse_env_file("A=\"x").error().detail == "line 1: a quote is not closed");
 }
@@ -195,7 +195,7 @@ TEST_CASE("a template that fails is named", "[client][template]") {
   CHECK(error_of(writing("local/x", "{{ file \"../other/y\" }}")).find("escapes") != std::string::npos);
   auto env = writing("local/x", "not a variable");
   env.env = true;
-  CHECK(error_of(env) == "local/x: cannot be read as environment: line 1 is no KEY=value");
+  CHECK(error_of(env) == "local/x: cannot be read as environment: line 1 is not KEY=value");
   CHECK_FALSE(posix::exists(alloc.dirs.local + "/x"));
 }
 

@@ -103,8 +103,7 @@ struct Cluster {
   }
 
   void answer(const net::http::Request& request, const net::http::Responder& responder) {
-    using Handler = void (*)(const agent::http::Call&);
-    static const std::map<std::string, Handler> kHandlers{
+    static const std::map<std::string, agent::http::Handler> kHandlers{
         {"/v1/acl/auth-method", agent::http::set_auth_method},
         {"/v1/acl/auth-methods", agent::http::list_auth_methods},
         {"/v1/acl/binding-rule", agent::http::set_binding_rule},

@@ -8,7 +8,7 @@
 
 #include "agent/client/posix.h"
 #include "agent/http/streaming/file_source.h"
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;

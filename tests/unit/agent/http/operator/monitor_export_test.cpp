@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;

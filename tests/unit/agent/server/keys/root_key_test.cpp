@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 
 using agent::server::OpenedKey;
 

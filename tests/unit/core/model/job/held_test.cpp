@@ -18,7 +18,7 @@ TEST_CASE("a list of cores is read and written as Linux does", "[model][cores]")
        {"a", "3-1", "-1", "1-", "1-2-3", "8192", "99999999999", "0-8191,0", "0-8191,0-8191"}) {
     CAPTURE(bad);
     REQUIRE_FALSE(CoreSet::parse(bad).ok());
-    CHECK(CoreSet::parse(bad).error().detail.find("is no list of processor cores") != std::string::npos);
+    CHECK(CoreSet::parse(bad).error().detail.find("is not a list of processor cores") != std::string::npos);
   }
 }
 

@@ -98,7 +98,7 @@ TEST_CASE("a check that could not be made is refused with the reason", "[model][
   }
   SECTION("header") {
     shop.check.header.text = R"({"X Y":["a"]})";
-    CHECK(shop.faulty("header \"X Y\" is no name of a header"));
+    CHECK(shop.faulty("header \"X Y\" is not a name of a header"));
   }
   SECTION("status") {
     shop.check.initial_status = "fine";

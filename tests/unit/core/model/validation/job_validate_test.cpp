@@ -245,7 +245,7 @@ TEST_CASE("a task is stopped by a signal that exists", "[model][job]") {
     return changed([&](Job& j) { task(j).kill_signal = std::move(name); });
   };
   CHECK(validate(with(GENERATE("", "SIGTERM", "quit", "9"))).empty());
-  CHECK(complains(with(GENERATE("SIGFOO", "SIG", "99")), "is no signal"));
+  CHECK(complains(with(GENERATE("SIGFOO", "SIG", "99")), "is not a signal"));
 }
 
 TEST_CASE("hooks that do not exist are refused", "[model][job]") {

@@ -2,7 +2,7 @@
 // What commands make of jobs that run on every node, at set times, or when asked.
 #include <catch2/catch.hpp>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "core/server/commands/commands.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "tests/support/printers.h"
 #include "tests/support/temp_dir.h"
 #include "tests/unit/store/state/scene.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "core/base/base64.h"
+#include "core/base/text/base64.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 #include "tests/support/temp_dir.h"

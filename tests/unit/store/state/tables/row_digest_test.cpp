@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "core/base/base64.h"
 #include "core/base/rng.h"
+#include "core/base/text/base64.h"
 #include "store/state/image.h"
 #include "store/state/tables/schema.h"
 #include "store/state/tables/tables.h"

@@ -3,8 +3,8 @@
 
 #include <catch2/catch.hpp>
 
-#include "agent/client/drivers/docker/engine_trouble.h"
 #include "agent/client/drivers/docker/use.h"
+#include "core/client/container/engine_trouble.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -43,6 +43,10 @@ struct ContainerRig : Rig {
 };
 
 }  // namespace
+
+using core::client::container::is_lost;
+using core::client::container::may_help_again;
+using core::client::container::start_error;
 
 TEST_CASE("a container has the task's memory and no swap, and more up to its hard limit",
           "[driver][docker]") {

@@ -2,7 +2,6 @@
 #include "agent/client/drivers/docker/holders.h"
 
 #include <sys/stat.h>
-#include <sys/utsname.h>
 #include <sys/wait.h>
 
 #include <catch2/catch.hpp>
@@ -15,14 +14,11 @@
 using namespace agent::client::docker;
 
 TEST_CASE("the holder's image has one program, which this machine runs", "[driver][docker]") {
-  utsname host{};
-  ::uname(&host);
-  const auto archive = holder_archive(host.machine);
+  const auto archive = holder_archive();
   REQUIRE_FALSE(archive.empty());
   test::TempDir dir;
   std::ofstream(dir / "image.tar", std::ios::binary) << archive;
   REQUIRE(std::system(("tar -C " + dir.path() + " -xf " + (dir / "image.tar")).c_str()) == 0);
   // There is no name space at /net: it says so by its exit code, instead of staying.
   CHECK(WEXITSTATUS(std::system((dir / "hold").c_str())) == 1);
-  CHECK(holder_archive("vax").empty());
 }

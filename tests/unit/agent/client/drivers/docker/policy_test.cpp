@@ -70,7 +70,7 @@ TEST_CASE("security_opt sends the engine no file but a seccomp profile", "[drive
   CHECK(seccomp_profile(rig.dirs.local + "/profile", rig.dirs).ok());
   CHECK(seccomp_profile("local/profile", rig.dirs).ok());
   for (const auto& path : {rig.outside / "logins.json", rig.outside / "none", std::string("/dev/zero")})
-    CHECK_THAT(seccomp_profile(path, rig.dirs).error().detail, Catch::Contains("is no seccomp profile"));
+    CHECK_THAT(seccomp_profile(path, rig.dirs).error().detail, Catch::Contains("is not a seccomp profile"));
 }
 
 TEST_CASE("a device must resolve to one that the operator allows", "[driver][docker][confine]") {

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/networks/network_manager.h"
+
+#include <utility>
+
+#include "core/client/env/env.h"
+#include "core/model/job/job.h"
+
+namespace agent::client {
+namespace {
+
+// Enough for one job per allocation that is added or removed.
+constexpr std::size_t kJobsMax = 65536;
+
+}  // namespace
+
+net::uv::Worker& NetworkManager::worker() {
+  if (!worker_)
+    worker_ = std::make_unique<net::uv::Worker>(
+        loop_, net::uv::Worker::Options{.name = "client-network", .queue_max = kJobsMax});
+  return *worker_;
+}
+
+void NetworkManager::begin(const std::set<core::AllocId>& going_on) {
+  if (!networks_ || !networks_->any()) return;
+  may_have_one_ = going_on;
+  remove([networks = networks_, going_on] { return networks->take_down_but(going_on); });
+}
+
+void NetworkManager::release(const core::AllocId& alloc) {
+  connected_.erase(alloc);
+  if (may_have_one_.erase(alloc) == 0) return;
+  remove([networks = networks_, alloc] { return networks->take_down(alloc); });
+}
+
+void NetworkManager::remove(std::function<core::Status()> job) {
+  const auto told = lifetime_.guard([this](const core::Status& done) {
+    if (!done.ok())
+      LOG(log_, warn, "cannot remove a network; will retry at the next start", {"error", done.error()});
+  });
+  if (const auto submitted = worker().submit(std::move(job), told); !submitted.ok())
+    LOG(log_, warn, "cannot remove a network", {"error", submitted.error()});
+}
+
+void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
+                             const std::string& region, net::uv::Done<core::Unit> done) {
+  const auto fail = [&](core::Error error) {
+    loop_.defer(lifetime_.guard([done, error = std::move(error)] { done(error); }));
+  };
+  if (!networks_) return fail({core::Errc::unsupported, "this node makes no networks"});
+  const auto& network = alloc->shared->networks.front();
+  const core::client::TaskEnv env({.alloc = *alloc,
+                                   .task = alloc->job->group(alloc->task_group)->tasks.front(),
+                                   .node = node,
+                                   .region = region,
+                                   .alloc_dir = {},
+                                   .task_dir = {},
+                                   .secrets_dir = {}});
+  auto asked = network;
+  asked.dns = env.replace(asked.dns);
+  const auto dns = core::model::dns_of(asked);
+  if (!dns.ok()) return fail(core::within("network dns", dns.error()));
+  auto made = std::make_shared<TaskNetwork>(TaskNetwork{.name_space = {},
+                                                        .hostname = env.replace(network.hostname),
+                                                        .dns = *dns,
+                                                        .ip = {},
+                                                        .resolver_file = {},
+                                                        .hosts_file = {}});
+  auto told = std::make_shared<core::model::Allocation>(*alloc);  // plugin arguments may contain variables
+  told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });
+  may_have_one_.insert(alloc->id);
+  const auto submitted = worker().submit(
+      [networks = networks_, told, region, made]() -> core::Status {
+        TRY(*made, networks->set_up(*told, region, *made));
+        return core::ok_status();
+      },
+      lifetime_.guard([this, id = alloc->id, made, done](const core::Status& connected) {
+        if (connected.ok()) connected_[id] = *made;
+        done(connected);
+      }));
+  if (!submitted.ok()) fail(submitted.error());
+}
+
+const TaskNetwork* NetworkManager::find(const core::AllocId& alloc) const {
+  const auto found = connected_.find(alloc);
+  return found == connected_.end() ? nullptr : &found->second;
+}
+
+}  // namespace agent::client

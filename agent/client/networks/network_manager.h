@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MPL-2.0
+// Connects this node's allocations to networks of their own: runs GroupNetworks on a worker, one call at a
+// time, and knows the result for each allocation.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "agent/client/networks/group_networks.h"
+#include "core/base/log.h"
+#include "core/model/node/node.h"
+#include "net/uv/done.h"
+#include "net/uv/lifetime.h"
+#include "net/uv/loop.h"
+#include "net/uv/worker.h"
+
+namespace agent::client {
+
+class NetworkManager {
+ public:
+  // `networks` may be null: then connect() fails.
+  NetworkManager(net::uv::Loop& loop, std::shared_ptr<const GroupNetworks> networks, core::Logger logger)
+      : loop_(loop), networks_(std::move(networks)), log_(std::move(logger)) {}
+
+  // Removes networks of allocations that ended or were removed while no agent ran.
+  void begin(const std::set<core::AllocId>& going_on);
+  // Call before the tasks start, because they join the network. REQUIRES: asks_for_network(*alloc).
+  void connect(const core::model::AllocPtr& alloc, const core::model::Node& node, const std::string& region,
+               net::uv::Done<core::Unit> done);
+  // Call after all tasks of the allocation have ended.
+  void release(const core::AllocId& alloc);
+
+  // Null: the allocation is not connected to a network of its own.
+  const TaskNetwork* find(const core::AllocId& alloc) const;
+
+ private:
+  net::uv::Worker& worker();
+  void remove(std::function<core::Status()> job);
+
+  net::uv::Loop& loop_;
+  std::shared_ptr<const GroupNetworks> networks_;
+  core::Logger log_;
+  std::map<core::AllocId, TaskNetwork> connected_;
+  std::set<core::AllocId> may_have_one_;     // also by an earlier agent, or by a setup that has failed
+  std::unique_ptr<net::uv::Worker> worker_;  // null until a group needs a network
+  net::uv::Lifetime lifetime_;
+};
+
+}  // namespace agent::client

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/task_hooks.h"
+
+#include <utility>
+
+#include "agent/addresses/template.h"
+#include "agent/client/identities/token_file.h"
+#include "agent/client/templates/rendering.h"
+#include "core/client/task_events.h"
+#include "store/env_posix.h"
+#include "store/replace_file.h"
+
+namespace agent::client {
+namespace {
+
+namespace cc = core::client;
+
+// Templates of different tasks are rendered side by side, so that a slow one holds up no other.
+constexpr unsigned kRenderThreads = 8;
+constexpr std::size_t kHookJobsMax = 65536, kHookStateBytesMax = 64 * 1024;
+
+hooks::Settings hook_settings(const config::Config& config, bool has_vault) {
+  const auto& templates = config.client.templates;
+  hooks::Settings settings{.wait = templates.wait, .wait_bounds = templates.wait_bounds};
+  if (templates.vault_default_lease_duration.count() > 0)
+    settings.secret_refresh = templates.vault_default_lease_duration;
+  if (has_vault)
+    settings.vault = {config.vault.jwt_auth_backend_path, config.vault.create_from_role, config.vault.ns};
+  return settings;
+}
+
+core::Result<std::string> read_hook_state(const std::string& path) {
+  store::PosixEnv env;
+  TRY(auto file, env.open(path, store::Open::read));
+  TRY(const auto size, file->size());
+  return file->read_exactly(0, std::min<std::size_t>(size, kHookStateBytesMax));
+}
+
+}  // namespace
+
+class TaskHookDriver::Step final : public SetupStep {
+ public:
+  Step(TaskHookDriver& driver, hooks::Stage stage, TaskSpec& spec, SetupOutlets outlets)
+      : driver_(driver), task_(spec.id) {
+    const auto finish =
+        lifetime_.guard([this, &spec, done = std::move(outlets.done)](hooks::Readiness result) {
+          finished_ = true;
+          if (const auto* failure = std::get_if<hooks::PrestartFailure>(&result))
+            return done(SetupFailure{.error = failure->error,
+                                     .recoverable = failure->recoverable,
+                                     .event = cc::events::remark(failure->event_type, failure->error.detail,
+                                                                 driver_.loop_.wall())});
+          for (auto& [name, value] : std::get<hooks::Env>(result)) spec.env.set(name, std::move(value));
+          done(std::nullopt);
+        });
+    driver_.starting_[task_] = finish;
+    driver_.machine_.tell(hooks::Prestart{task_, spec.run, spec.alloc, stage});
+  }
+  // Not at once: the node may be in its destructor.
+  ~Step() override {
+    if (finished_) return;
+    driver_.starting_.erase(task_);
+    driver_.machine_.tell_soon(hooks::PrestartCancelled{task_});
+  }
+
+ private:
+  TaskHookDriver& driver_;
+  cc::TaskId task_;
+  bool finished_ = false;
+  net::uv::Lifetime lifetime_;
+};
+
+TaskHookDriver::TaskHookDriver(net::uv::Loop& loop, const config::Config& config,
+                               std::unique_ptr<vault::Api> vault, ServerLink& link, Gateway& servers,
+                               core::Rng rng, const core::Logger& logger)
+    : loop_(loop),
+      vault_(std::move(vault)),
+      link_(link),
+      servers_(servers),
+      denied_functions_(config.client.templates.function_denylist.begin(),
+                        config.client.templates.function_denylist.end()),
+      log_(logger),
+      sources_(loop, config, servers),
+      token_files_(loop, {.name = "task-tokens", .queue_max = kHookJobsMax}),
+      renderings_(loop, {.name = "templates", .queue_max = kHookJobsMax, .threads = kRenderThreads}),
+      machine_(
+          loop, [this](hooks::Output& out) { carry_out(out); }, hook_settings(config, vault_ != nullptr),
+          [this](const core::AllocId& alloc, core::WallTime restarted) {
+            return hooks::condition_of(node_->runner(alloc), node_->checks(alloc), restarted, loop_.wall());
+          },
+          rng, logger.named("task_hooks")) {}
+
+TaskHookDriver::~TaskHookDriver() = default;
+
+MakeStep TaskHookDriver::step(hooks::Stage stage) {
+  return [this, stage](TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
+    if (!hooks::has_hooks(*spec.task, stage)) return nullptr;
+    return std::make_unique<Step>(*this, stage, spec, std::move(outlets));
+  };
+}
+
+void TaskHookDriver::serve(NodeDriver& node) {
+  node_ = &node;
+  node.follow_tasks([this](const cc::TaskTransition& transition) { machine_.tell(transition); });
+  if (vault_) vault_health_.emplace(loop_, *vault_, node, log_.named("vault"));
+}
+
+void TaskHookDriver::carry_out(hooks::Output& out) {
+  for (const auto& call : out.calls.started)
+    std::visit([&](const auto& request) { start(call.id, request); }, call.request);
+  for (const auto call : out.calls.cancelled)
+    if (const auto cancel = cancels_.extract(call)) cancel.mapped()();
+  for (auto& input : out.to_client) node_->tell(std::move(input));
+  // A setup step must not end before MakeStep has returned.
+  for (auto& done : out.done)
+    if (const auto step = starting_.extract(done.task))
+      loop_.defer([finish = step.mapped(), result = std::move(done.result)] { finish(result); });
+}
+
+template <class T>
+net::uv::Done<T> TaskHookDriver::reply(CallId call) {
+  return lifetime_.guard([this, call](core::Result<T> result) {
+    cancels_.erase(call);
+    machine_.reply_to<hooks::Replied>(call)(std::move(result));
+  });
+}
+
+// ---- tokens --------------------------------------------------------------------------------------
+
+void TaskHookDriver::start(CallId call, const hooks::SignIdentity& request) {
+  link_.sign(
+      {{request.task.alloc, request.task.task, request.name}},
+      [done = reply<hooks::SignedToken>(call)](const core::Result<core::server::SignedIdentities>& answer) {
+        if (!answer.ok()) return done(answer.error());
+        if (answer->identities.size() != 1)
+          return done(hooks::SignedToken{"", "the servers are of another release"});
+        const auto& identity = answer->identities.front();
+        done(hooks::SignedToken{identity.token, identity.refused, identity.expires});
+      });
+}
+
+void TaskHookDriver::start(CallId call, const hooks::DeriveVaultToken& request) {
+  link_.derive(request.task, reply<core::vault::Grant>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::CallVault& request) {
+  vault_->send(request.request, reply<std::string>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::WriteToken& request) {
+  token_files_.submit(
+      [request, dirs = dirs_of(request.task), alloc = node_->alloc(request.task.alloc)]() -> core::Status {
+        const auto* task = alloc ? cc::task_of(*alloc, request.task.task) : nullptr;
+        if (task == nullptr) return core::Error{core::Errc::not_found, "the task is no longer on this node"};
+        return write_token(dirs, request.path, request.token, *task);
+      },
+      reply<core::Unit>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::SaveState& request) {
+  token_files_.submit(
+      [request, control = dirs_of(request.task).control]() -> core::Status {
+        store::PosixEnv env;
+        TRY(env.make_directories(control));
+        return store::replace_file(env, control + "/" + request.name, request.text);
+      },
+      reply<core::Unit>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::LoadState& request) {
+  token_files_.submit(
+      [path = dirs_of(request.task).control + "/" + request.name] { return read_hook_state(path); },
+      reply<std::string>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::NotifyClient& request) {
+  ASSERT(!request.inputs.empty());
+  for (std::size_t i = 0; i + 1 < request.inputs.size(); ++i) node_->tell(request.inputs[i]);
+  node_->ask(request.inputs.back(), [done = reply<core::Unit>(call)] { done(core::Unit{}); });
+}
+
+// ---- templates -----------------------------------------------------------------------------------
+
+void TaskHookDriver::start(CallId call, const hooks::QuerySource& request) {
+  cancels_[call] = sources_.send(request, node_->node(), reply<hooks::SourceData>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
+  const auto env = node_->env(request.alloc, request.task.task);
+  const auto wanted = std::make_shared<char>();
+  cancels_[call] = [wanted] {};
+  TemplateJob job{.templates = cc::task_of(*request.alloc, request.task.task)->templates,
+                  .dirs = dirs_of(request.task),
+                  .outside = {.now = loop_.wall()},
+                  .denied = denied_functions_,
+                  .done = request.final,
+                  .running_since = request.running_since,
+                  .abandoned = [weak = std::weak_ptr(wanted)] { return weak.expired(); }};
+  for (auto& file : job.templates) {
+    file.source = env.replace(file.source);
+    file.destination = env.replace(file.destination);
+  }
+  job.outside.environment.insert(env.variables().begin(), env.variables().end());
+  job.outside.environment.insert(env.node_facts().begin(), env.node_facts().end());
+  job.outside.addresses = [](const std::string& text) {
+    return addresses::render(text, addresses::this_host());
+  };
+  renderings_.submit([job = std::move(job), known = request.known] { return render_files(job, known); },
+                     reply<hooks::RenderedFiles>(call));
+}
+
+void TaskHookDriver::start(CallId call, const hooks::RunScript& request) {
+  const auto done = reply<hooks::ScriptExit>(call);
+  const auto alloc = node_->alloc(request.task.alloc);
+  if (!alloc) return done(core::Error{core::Errc::not_found, "the task is no longer on this node"});
+  const auto env = node_->env(alloc, request.task.task);
+  InsideCommand command{
+      .words = {env.replace(request.script.command)}, .env = {}, .timeout = request.script.timeout};
+  for (const auto& argument : request.script.args) command.words.push_back(env.replace(argument));
+  auto run = node_->run_inside(request.task, std::move(command), [this, call, done](const CommandEnd& end) {
+    loop_.defer(lifetime_.guard([this, call] { scripts_.erase(call); }));  // it is executing this callback
+    done(hooks::ScriptExit{end.exit_code, end.timed_out});
+  });
+  if (!run.ok()) return done(run.error());
+  scripts_[call] = std::move(*run);
+}
+
+void TaskHookDriver::start(CallId call, const hooks::TakeTurn& request) {
+  servers_.command(core::server::TakeTurn{.node = node_->node().id,
+                                          .secret_id = node_->node().secret_id,
+                                          .alloc = request.alloc,
+                                          .has_one = request.held,
+                                          .over = request.done},
+                   [done = reply<core::Unit>(call)](const core::Result<core::server::Answer>& answer) {
+                     done(answer.ok() ? core::ok_status() : core::Status(answer.error()));
+                   });
+}
+
+}  // namespace agent::client

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/alloc_setup.h"
+
+#include <fmt/format.h>
+
+#include "core/client/csi/mounts.h"
+
+namespace core::client {
+
+bool asks_for_network(const model::Allocation& alloc) {
+  if (alloc.shared->networks.empty()) return false;
+  const auto& network = alloc.shared->networks.front();
+  return (!network.mode.empty() && network.mode != "host") || network.dns.filled();
+}
+
+AllocSetup::Output AllocSetup::step(const Input& input, Now) {
+  std::visit([this](const auto& in) { on(in); }, input);
+  out_.calls = outbox_.take();
+  return std::exchange(out_, {});
+}
+
+void AllocSetup::on(const Prepare& in) {
+  const auto& alloc = in.order.alloc;
+  auto& entry = allocs_[alloc->id];
+  ASSERT(entry.alloc == nullptr);
+  entry.alloc = alloc;
+  entry.migrates = in.order.inherits && !in.previous_is_here && group_of(*alloc)->ephemeral_disk->migrate;
+  enter(entry, in.order.inherits && in.previous_is_here ? Stage::inheriting : Stage::building);
+}
+
+void AllocSetup::on(const Stopping& in) {
+  auto& entry = allocs_[in.alloc];
+  if (!std::exchange(entry.stopping, true) && entry.stage == Stage::mounting)
+    out_.abort_mounts.push_back(in.alloc);
+}
+
+void AllocSetup::on(const ReleaseAlloc& in) {
+  ASSERT(!waits_.in_call(in.alloc));
+  allocs_.erase(in.alloc);
+  out_.release.push_back(in.alloc);
+}
+
+// The volumes of a stopping allocation are asked for all the same: those that an earlier agent has mounted
+// are answered at once, and its poststop tasks need them.
+void AllocSetup::enter(Entry& entry, Stage stage) {
+  entry.stage = stage;
+  waits_.call(entry.alloc->id, Request{stage, entry.alloc});
+  if (stage == Stage::mounting && entry.stopping) out_.abort_mounts.push_back(entry.alloc->id);
+}
+
+void AllocSetup::on(const Replied& in) {
+  const auto id = waits_.take_caller(in.call);
+  ASSERT(id);
+  auto& entry = allocs_.at(*id);
+  if (entry.stage != Stage::migrating)
+    return in.result.ok() ? advance(entry) : finish(entry, in.result.error());
+  const auto& previous = entry.alloc->previous_allocation->text;
+  if (in.result.ok()) {
+    entry.note = fmt::format("Migrated the data of allocation {}", previous);
+    return advance(entry);
+  }
+  LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", *id},
+      {"error", in.result.error()});
+  entry.note =
+      fmt::format("Starting without the data of allocation {}: {}", previous, in.result.error().detail);
+  enter(entry, Stage::clearing);
+}
+
+void AllocSetup::advance(Entry& entry) {
+  if (entry.stage < Stage::migrating && entry.migrates) return enter(entry, Stage::migrating);
+  if (entry.stage < Stage::connecting && asks_for_network(*entry.alloc))
+    return enter(entry, Stage::connecting);
+  if (entry.stage < Stage::mounting && csi::asks_for_volumes(*entry.alloc))
+    return enter(entry, Stage::mounting);
+  finish(entry, ok_status());
+}
+
+void AllocSetup::finish(const Entry& entry, Status status) {
+  out_.prepared.push_back({entry.alloc->id, std::move(status), entry.note});
+  allocs_.erase(out_.prepared.back().alloc);
+}
+
+}  // namespace core::client

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: MPL-2.0
+// The step function that carries out PrepareAlloc and ReleaseAlloc: what an allocation needs before its tasks
+// start, in this order.
+//
+//   Building ─> [Migrating ─> [Clearing]] ─> [Connecting] ─> [Mounting] ─> AllocPrepared
+//
+// If the data of the previous allocation cannot be copied, the allocation starts without it and reports that.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/base/calls.h"
+#include "core/base/log.h"
+#include "core/client/io.h"
+
+namespace core::client {
+
+// Whether the group has its own network or its own DNS settings.
+bool asks_for_network(const model::Allocation& alloc);
+
+class AllocSetup {
+ public:
+  enum class Stage {
+    building,    // makes the directories, and writes the payload of a dispatch
+    inheriting,  // the same, and takes over the data of the previous allocation on this node
+    migrating,   // copies the data of the previous allocation from its node
+    clearing,    // removes what a failed migration has left
+    connecting,  // makes the group's network
+    mounting     // mounts its CSI volumes; may wait until other allocations release them
+  };
+  // Answered by Unit.
+  struct Request {
+    Stage stage;
+    model::AllocPtr alloc;
+  };
+  using Replied = Reply<std::variant<Unit>>;
+
+  struct Prepare {
+    PrepareAlloc order;
+    bool previous_is_here = false;
+  };
+  // The allocation is to stop. May come before its Prepare.
+  struct Stopping {
+    AllocId alloc;
+  };
+  using Input = std::variant<Prepare, Stopping, ReleaseAlloc, Replied, Woke>;
+  using Wake = Woke;
+
+  struct Output {
+    Calls<Request> calls;
+    std::vector<AllocId> abort_mounts;  // after `calls`; the mounting is still answered
+    std::vector<AllocId> release;       // their networks and volumes
+    std::vector<AllocPrepared> prepared;
+  };
+
+  explicit AllocSetup(Logger logger) : log_(std::move(logger)), waits_(outbox_) {}
+  AllocSetup(const AllocSetup&) = delete;
+  AllocSetup& operator=(const AllocSetup&) = delete;
+
+  [[nodiscard]] Output step(const Input& input, Now now);
+  std::optional<Instant> next_deadline() const { return std::nullopt; }
+  bool empty() const { return allocs_.empty(); }
+
+ private:
+  struct Entry {
+    model::AllocPtr alloc;  // null until its Prepare
+    Stage stage = Stage::building;
+    bool migrates = false, stopping = false;
+    std::string note;
+  };
+
+  void on(const Prepare& in);
+  void on(const Stopping& in);
+  void on(const ReleaseAlloc& in);
+  void on(const Replied& in);
+  void on(const Woke&) {}
+  void enter(Entry& entry, Stage stage);
+  void advance(Entry& entry);
+  void finish(const Entry& entry, Status status);
+
+  Logger log_;
+  Output out_;
+  Outbox<Request> outbox_;
+  Waits<AllocId, Request> waits_;
+  std::map<AllocId, Entry> allocs_;
+};
+
+}  // namespace core::client

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/container/engine_trouble.h"
+
+#include <string>
+
+namespace core::client::container {
+namespace {
+
+// The text between `before` and `after`; empty if they do not occur.
+std::string between(const std::string& text, std::string_view before, std::string_view after) {
+  const auto begin = text.find(before);
+  if (begin == std::string::npos) return "";
+  const auto from = begin + before.size(), end = text.find(after, from);
+  return end == std::string::npos ? "" : text.substr(from, end - from);
+}
+
+}  // namespace
+
+bool is_lost(const Error& error) {
+  return error.code == Errc::unavailable || error.code == Errc::timeout || error.code == Errc::corrupt;
+}
+
+Error start_error(const Error& error) {
+  const auto& text = error.detail;
+  const bool allocated = text.find("port is already allocated") != std::string::npos;
+  if (allocated || text.find("address already in use") != std::string::npos) {
+    auto port = allocated ? between(text, "Bind for ", " failed") : between(text, "listen tcp ", ": bind");
+    if (port.empty()) port = between(text, "listen tcp4 ", ": bind");
+    return {Errc::in_use, "port " + (port.empty() ? "" : port + " ") + "is taken on this node: " + text};
+  }
+  // Example: "OCI runtime create failed: container_linux.go:380: starting container process caused: exec:
+  // ..."
+  const auto program = text.find("exec: \"");
+  if (program != std::string::npos)
+    return {Errc::invalid, "the container's program cannot be started: " +
+                               text.substr(program + 6, text.find(": unknown", program) - program - 6)};
+  return {error.code, "the container cannot be started: " + text};
+}
+
+bool may_help_again(const Error& error) {
+  return error.code != Errc::invalid && error.code != Errc::not_found && error.code != Errc::denied &&
+         error.code != Errc::unsupported;
+}
+
+}  // namespace core::client::container

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: MPL-2.0
+// Shortens error messages of an engine, and decides whether a retry can help.
+#pragma once
+
+#include "core/base/result.h"
+
+namespace core::client::container {
+
+// Whether it is unknown if the engine received the request.
+bool is_lost(const Error& error);
+// Why a container did not start: "port 10.0.0.1:80 is taken on this node", "exec: "/nope": no such file or
+// directory".
+Error start_error(const Error& error);
+bool may_help_again(const Error& error);
+
+}  // namespace core::client::container

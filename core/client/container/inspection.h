@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: MPL-2.0
+// The parts of the answer to GET /containers/<id>/json that are used here.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "core/base/fields.h"
+
+namespace core::client::container {
+
+inline constexpr const char* kRunLabel = "com.hashicorp.nomad.task_run";  // number of the task's start
+
+struct ContainerState {
+  std::string status;  // "created", "running", "exited", ...
+  bool running = false, oom_killed = false;
+  std::int64_t pid = 0, exit_code = 0;
+  std::string error;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Status", &ContainerState::status);
+    visit("Running", &ContainerState::running);
+    visit("OOMKilled", &ContainerState::oom_killed);
+    visit("Pid", &ContainerState::pid);
+    visit("ExitCode", &ContainerState::exit_code);
+    visit("Error", &ContainerState::error);
+  }
+  // The container was created but not started.
+  bool never_began() const {
+    return status == "created" || status == "configured" || status == "initialized";
+  }
+};
+
+struct ContainerConfig {
+  bool terminal = false;
+  std::string stop_signal;
+  std::map<std::string, std::string> labels;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Tty", &ContainerConfig::terminal);
+    visit("StopSignal", &ContainerConfig::stop_signal);
+    visit("Labels", &ContainerConfig::labels);
+  }
+};
+
+struct ContainerNetwork {
+  std::string ip, ipv6;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("IPAddress", &ContainerNetwork::ip);
+    visit("GlobalIPv6Address", &ContainerNetwork::ipv6);
+  }
+};
+
+struct ContainerNetworks {
+  std::map<std::string, ContainerNetwork> networks;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Networks", &ContainerNetworks::networks);
+  }
+};
+
+struct Inspection {
+  std::string id, image;
+  ContainerNetworks network;
+  ContainerState state;
+  ContainerConfig config;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Id", &Inspection::id);
+    visit("Image", &Inspection::image);
+    visit("State", &Inspection::state);
+    visit("Config", &Inspection::config);
+    visit("NetworkSettings", &Inspection::network);
+  }
+};
+
+}  // namespace core::client::container

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/hooks/task_hooks.h"
+
+#include <algorithm>
+
+namespace core::client::hooks {
+
+bool has_hooks(const model::Task& task, Stage stage) {
+  const auto identities = model::identities_of(task);
+  const auto access = model::vault_access(task);
+  return (stage == Stage::templates && !task.templates.empty()) || (access.ok() && *access) ||
+         std::any_of(identities.begin(), identities.end(),
+                     [](const auto& one) { return one.is_delivered(); });
+}
+
+TaskHooks::TaskHooks(Settings settings, ConditionOf condition, Rng rng, Logger logger)
+    : context_{std::move(settings), rng, std::move(logger)},
+      identities_(context_),
+      vault_(context_),
+      secrets_(context_, vault_),
+      sources_(context_),
+      turns_(context_, std::move(condition)),
+      templates_(context_, sources_, secrets_, turns_) {}
+
+// Deadlines are looked at in every step, so that no start is released with a lease that has just expired.
+Output TaskHooks::step(const Input& input, Now now) {
+  ASSERT(now.at >= context_.now.at);
+  context_.now = now;
+  std::visit([this](const auto& in) { on(in); }, input);
+  identities_.wake();
+  vault_.wake();
+  secrets_.wake();
+  sources_.wake();
+  templates_.wake();
+  turns_.wake();
+  Output out;
+  while (!context_.touched.empty()) settle(TaskId(context_.touched.begin()->first), out);
+  out.calls = context_.outbox.take();
+  out.to_client = std::exchange(context_.to_client, {});
+  return out;
+}
+
+std::optional<Instant> TaskHooks::next_deadline() const {
+  std::optional<Instant> next;
+  for (const auto deadline : {identities_.next_deadline(), vault_.next_deadline(), secrets_.next_deadline(),
+                              sources_.next_deadline(), templates_.next_deadline(), turns_.next_deadline()})
+    next = earlier(next, deadline);
+  return next;
+}
+
+bool TaskHooks::empty() const {
+  return starting_.empty() && identities_.empty() && vault_.empty() && secrets_.empty() && sources_.empty() &&
+         templates_.empty() && turns_.empty();
+}
+
+void TaskHooks::on(const Prestart& in) {
+  const auto* spec = task_of(*in.alloc, in.task.task);
+  ASSERT(spec != nullptr);
+  starting_.insert_or_assign(in.task, in.stage);
+  if (in.stage == Stage::tokens) {
+    identities_.prestart(in.task, *spec);
+    vault_.prestart(in.task, *spec);
+  } else {
+    templates_.prestart(in, *spec);
+  }
+  context_.touch(in.task);
+}
+
+void TaskHooks::on(const PrestartCancelled& in) {
+  if (starting_.erase(in.task) > 0) templates_.exited(in.task);
+}
+
+void TaskHooks::on(const TaskTransition& in) {
+  switch (in.kind) {
+    case TaskTransition::Kind::started:
+      if (const auto* spec = task_of(*in.alloc, in.task.task)) {
+        identities_.started(in.task, *spec);
+        vault_.started(in.task, *spec);
+        templates_.started(in, *spec);
+      }
+      return;
+    case TaskTransition::Kind::exited:
+      identities_.forget(in.task);
+      vault_.exited(in.task);
+      templates_.exited(in.task);
+      return;
+    case TaskTransition::Kind::stopped:
+      starting_.erase(in.task);
+      identities_.forget(in.task);
+      templates_.forget(in.task);
+      vault_.stopped(in.task);
+      return;
+  }
+}
+
+void TaskHooks::on(const Replied& in) {
+  identities_.on_reply(in);
+  vault_.on_reply(in);
+  secrets_.on_reply(in);
+  sources_.on_reply(in);
+  templates_.on_reply(in);
+  turns_.on_reply(in);
+}
+
+// Passes a new token on to the secrets and changed data on to the templates, before it looks at the start.
+void TaskHooks::settle(const TaskId& task, Output& out) {
+  secrets_.on_token(task);
+  templates_.on_news(task, context_.touched.extract(task).mapped());
+  const auto starting = starting_.find(task);
+  auto result = starting == starting_.end() ? std::nullopt : readiness(task, starting->second);
+  if (!result) return;
+  if (starting->second == Stage::templates && std::holds_alternative<Env>(*result)) {
+    identities_.released(task);
+    vault_.released(task);
+    templates_.released(task);
+  }
+  starting_.erase(starting);
+  out.done.push_back({task, std::move(*result)});
+}
+
+// The last stage hands out the tokens again: they may have been replaced while artifacts were fetched.
+std::optional<Readiness> TaskHooks::readiness(const TaskId& task, Stage stage) const {
+  std::vector parts{identities_.readiness(task), vault_.readiness(task)};
+  if (stage == Stage::templates) parts.push_back(templates_.readiness(task));
+  for (const auto& part : parts)
+    if (part && std::holds_alternative<PrestartFailure>(*part)) return part;
+  Env env;
+  for (const auto& part : parts) {
+    if (!part) return std::nullopt;
+    for (const auto& [name, value] : std::get<Env>(*part)) env[name] = value;
+  }
+  return env;
+}
+
+}  // namespace core::client::hooks

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: MPL-2.0
+// The data that templates read from Consul and from the servers. Each item is watched with blocking queries,
+// once however many tasks need it. If a source does not answer, its last data is kept.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "core/client/hooks/context.h"
+
+namespace core::client::hooks {
+
+class TemplateSources {
+ public:
+  explicit TemplateSources(Context& context) : context_(context), waits_(context.outbox) {}
+
+  // Sets all that the task's templates need. Secrets are ignored.
+  void follow(const TaskId& task, const model::AllocPtr& alloc, std::set<tmpl::Need> needs);
+  void set_consul(bool present);
+  void add_known(const TaskId& task, tmpl::Known& known) const;
+  // Whether the servers have refused the task a variable that it needs.
+  bool denied(const TaskId& task, const tmpl::Need& need) const;
+
+  void on_reply(const Replied& reply);
+  void wake();
+  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
+  bool empty() const { return followers_.empty() && watches_.empty() && waits_.empty(); }
+
+ private:
+  struct Watch {
+    std::set<TaskId> followers;
+    std::optional<tmpl::Value> value;
+    std::uint64_t index = 0;
+    bool denied = false;
+    Backoff retry{250ms, 1min};
+  };
+  struct Follower {
+    model::AllocPtr alloc;
+    std::map<tmpl::Need, tmpl::Need> watched;  // by the need in the template
+  };
+
+  tmpl::Need resolve(const TaskId& task, const model::Allocation& alloc, tmpl::Need need) const;
+  void on_failure(const tmpl::Need& need, Watch& watch, const Error& error);
+  void announce(const Watch& watch);
+
+  Context& context_;
+  bool has_consul_ = true;
+  std::map<TaskId, Follower> followers_;
+  std::map<tmpl::Need, Watch> watches_;
+  Waits<tmpl::Need, Request> waits_;
+};
+
+}  // namespace core::client::hooks

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/services/checks.h"
+
+#include <algorithm>
+
+#include "core/base/text/url.h"
+
+namespace core::client::services {
+namespace {
+
+std::int64_t seconds_of(WallTime time) { return time.ns / 1'000'000'000; }
+
+}  // namespace
+
+void Checks::set(const AllocState& state, const std::vector<Instance>& native,
+                 const std::vector<Instance>& in_consul, Now now) {
+  const auto& id = state.alloc->id;
+  auto& alloc = allocs_[id];
+  alloc.running = state.running;
+  auto before = std::exchange(alloc.checks, {});
+  for (const auto* instances : {&native, &in_consul})
+    for (const auto& instance : *instances)
+      for (const auto& check : instance.checks) {
+        if (alloc.checks.contains(check.id)) continue;
+        auto known = before.extract(check.id);
+        const bool is_native = instances == &native;
+        const bool same = known && known.mapped().check.restart == check.restart &&
+                          (known.mapped().runner == Runner::agent) == is_native;
+        alloc.checks.emplace(
+            check.id, same ? std::move(known.mapped()) : make_entry(state, instance, check, is_native, now));
+      }
+  for (const auto& [check, entry] : before) {
+    runs_.clear({id, check});
+    due_.erase({id, check});
+  }
+  // Results from before a task's start do not count against it.
+  for (auto& [check, entry] : alloc.checks)
+    if (entry.restart && !alloc.running.contains(entry.check.as.task_name)) entry.restart->begin(now.at);
+  if (alloc.checks.empty()) allocs_.erase(id);
+}
+
+Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instance, const Check& check,
+                                 bool native, Now now) {
+  const auto runner = native                      ? Runner::agent
+                      : check.as.type == "script" ? Runner::agent_for_consul
+                                                  : Runner::consul;
+  Entry entry{check, runner, {}, Verdict(check.as)};
+  entry.result = {.id = check.id.substr(check.id.rfind('-') + 1),
+                  .output = "nomad: waiting to run",
+                  .group = state.alloc->name,
+                  .task = instance.task,
+                  .service = instance.name,
+                  .check = check.as.name};
+  entry.result.status = entry.verdict.status();
+  entry.result.timestamp = seconds_of(now.wall);
+  if (check.as.on_update == "ignore") entry.result.mode = "readiness";
+  if (check.restart) entry.restart.emplace(*check.restart, check.as.interval, now.at);
+  const Key key{state.alloc->id, check.id};
+  runs_.clear(key);
+  runner == Runner::consul ? due_.erase(key) : due_.set(key, now.at + check.as.interval / 2);
+  return entry;
+}
+
+void Checks::forget(const AllocId& id) {
+  const auto gone = allocs_.extract(id);
+  if (!gone) return;
+  for (const auto& [check, entry] : gone.mapped().checks) {
+    runs_.clear({id, check});
+    due_.erase({id, check});
+  }
+}
+
+// A check that is still running when it is due again skips that turn.
+void Checks::wake(Now now) {
+  for (const auto& key : due_.take_due(now.at)) {
+    const auto& entry = allocs_.at(key.first).checks.at(key.second);
+    ASSERT(entry.runner != Runner::consul);
+    due_.set(key, now.at + entry.check.as.interval);
+    if (!runs_.in_call(key)) runs_.call(key, RunCheck{key.first, entry.check});
+  }
+}
+
+void Checks::on_reply(const Replied& reply, Now now) {
+  const auto key = runs_.take_caller(reply.call);
+  if (!key) return;
+  auto& entry = allocs_.at(key->first).checks.at(key->second);
+  auto outcome = reply.as<CheckOutcome>().value();
+  if (entry.runner == Runner::agent_for_consul) report_to_consul(entry.check.id, outcome);
+  entry.result.status_code = outcome.status_code;
+  entry.result.output = std::move(outcome.output);
+  update_status(key->first, entry, entry.verdict.hear(outcome.status), now);
+}
+
+void Checks::report_to_consul(const std::string& check, const CheckOutcome& outcome) {
+  const std::map<std::string, std::string> body{
+      {"Status", outcome.status == CheckStatus::success   ? "passing"
+                 : outcome.status == CheckStatus::warning ? "warning"
+                                                          : "critical"},
+      {"Output", outcome.output}};
+  outbox_.call(CallConsul{"/v1/agent/check/update/" + percent_encode(check), to_json(body)});
+}
+
+void Checks::on_consul_results(const ChecksInConsul& results, Now now) {
+  for (auto& [id, alloc] : allocs_)
+    for (auto& [check, entry] : alloc.checks) {
+      const auto found = entry.runner == Runner::consul ? results.find(check) : results.end();
+      if (found == results.end()) continue;
+      const auto& word = found->second.status;
+      entry.result.output = found->second.output;
+      update_status(id, entry,
+                    word == "passing"   ? CheckStatus::success
+                    : word == "warning" ? CheckStatus::warning
+                                        : CheckStatus::failure,
+                    now);
+    }
+}
+
+void Checks::update_status(const AllocId& alloc, Entry& entry, CheckStatus status, Now now) {
+  entry.result.timestamp = seconds_of(now.wall);
+  if (std::exchange(entry.result.status, status) != status) findings_.changed.insert(alloc);
+  if (!entry.restart) return;
+  const auto& task = entry.check.as.task_name;
+  if (!allocs_.at(alloc).running.contains(task)) return entry.restart->begin(now.at);
+  if (entry.restart->hear(status, now.at))
+    findings_.restarts.push_back(
+        {.task = {alloc, task},
+         .reason = "healthcheck: check " + quoted(entry.check.as.name) + " unhealthy"});
+}
+
+bool Checks::need_consul_results(const std::function<bool(const AllocId&)>& awaited) const {
+  for (const auto& [id, alloc] : allocs_)
+    for (const auto& [check, entry] : alloc.checks)
+      if (entry.runner == Runner::consul && (entry.restart || awaited(id))) return true;
+  return false;
+}
+
+bool Checks::all_pass(const AllocId& id, std::size_t expected) const {
+  const auto alloc = allocs_.find(id);
+  if (alloc == allocs_.end()) return expected == 0;
+  const auto& checks = alloc->second.checks;
+  return checks.size() >= expected && std::all_of(checks.begin(), checks.end(), [](const auto& check) {
+           const auto& on_update = check.second.check.as.on_update;
+           const auto status = check.second.result.status;
+           return status == CheckStatus::success || on_update == "ignore" ||
+                  (on_update == "ignore_warnings" && status == CheckStatus::warning);
+         });
+}
+
+model::CheckResults Checks::results(const AllocId& id) const {
+  model::CheckResults out;
+  if (const auto alloc = allocs_.find(id); alloc != allocs_.end())
+    for (const auto& [check, entry] : alloc->second.checks) out.emplace(entry.result.id, entry.result);
+  return out;
+}
+
+}  // namespace core::client::services

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MPL-2.0
+// A container engine as unkind as the real one. It answers late, carries out requests whose caller has given
+// up or died, and restarts, with or without its containers.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/client/container/container.h"
+#include "tests/sim/client/agent_life.h"
+#include "tests/sim/client/processes.h"
+
+namespace sim::client {
+
+class Engine {
+ public:
+  using Response = core::client::container::Response;
+  // `launch` starts the process of a container.
+  Engine(World& world, Processes& processes, std::function<void(const core::client::StartTask&)> launch)
+      : timers_(world), processes_(processes), launch_(std::move(launch)) {}
+
+  // `order`: the run of the task that asks.
+  void send(const core::client::StartTask& order, const core::client::container::Request& request,
+            const Done<Response>& done);
+  static std::string name_of(const TaskId& task) { return task.alloc.text + "-" + task.task; }
+
+  void restart(core::Duration length, bool keeps_containers);
+  void slow_down(core::Duration length);
+  std::size_t size() const { return containers_.size(); }
+
+ private:
+  struct Container {
+    std::string id;
+    core::client::StartTask order;
+    bool ignores_sigterm = false;
+    std::vector<Done<Response>> waiting = {};
+  };
+  void carry_out(const core::client::StartTask& order, const core::client::container::Request& request,
+                 const Done<Response>& done);
+  core::Result<Response> create(const core::client::StartTask& order);
+  void start(Container& container);
+  core::client::container::Inspection inspect(const Container& container);
+  Container* find(const std::string& id_or_name);
+  Process* process_of(const Container& container) {
+    return processes_.find(container.order.task, container.order.run);
+  }
+  void end(const Container& container, std::int64_t code, core::Duration within);
+
+  Timers timers_;
+  Processes& processes_;
+  std::function<void(const core::client::StartTask&)> launch_;
+  core::Instant away_until_{}, slow_until_{};
+  std::uint64_t created_ = 0;
+  std::map<std::string, Container> containers_;  // by name
+};
+
+}  // namespace sim::client

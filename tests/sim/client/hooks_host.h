@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: MPL-2.0
+// Does for core::client::hooks what agent/client/task_hooks does. Templates are rendered by core/template.
+#pragma once
+
+#include "core/client/hooks/task_hooks.h"
+#include "tests/sim/client/machine.h"
+
+namespace sim::client {
+
+class HooksHost {
+ public:
+  HooksHost(Machine& machine, ClientPort client, core::client::hooks::ConditionOf condition);
+
+  // Both stages of a start, with the time for artifacts between them. `done` gets the failure, if any.
+  void prestart(const core::client::StartTask& order, std::function<void(const core::Status&)> done);
+  // False if the task is not in its prestart.
+  bool cancel(const TaskId& task);
+  void tell(core::client::hooks::Input input) { stepper_.tell(std::move(input)); }
+  bool empty() const { return stepper_.machine().empty(); }
+
+ private:
+  struct Start {
+    core::client::StartTask order;
+    std::function<void(const core::Status&)> done;
+    core::client::hooks::Stage stage = core::client::hooks::Stage::tokens;
+  };
+  void carry_out(core::client::hooks::Output& out);
+  void begin(core::CallId call, const core::client::hooks::Request& request);
+  void on_done(const core::client::hooks::PrestartDone& done);
+  core::Result<core::client::hooks::SignedToken> sign(const core::client::hooks::SignIdentity& request);
+  core::Result<core::client::hooks::RenderedFiles> render(
+      const core::client::hooks::RenderTemplates& request);
+  core::Status write(const TaskId& task, bool control, const std::string& path, const std::string& text);
+
+  Machine& machine_;
+  ClientPort client_;
+  Timers timers_;
+  std::map<TaskId, Start> starts_;
+  std::set<core::CallId> cancelled_;
+  core::Instant last_write_{};
+  Stepper<core::client::hooks::TaskHooks> stepper_;
+};
+
+}  // namespace sim::client

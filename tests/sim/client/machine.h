@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+// The node's machine and its neighbours: everything that outlives an agent.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "tests/sim/client/consul.h"
+#include "tests/sim/client/engine.h"
+#include "tests/sim/client/processes.h"
+#include "tests/sim/client/servers.h"
+#include "tests/sim/client/storage.h"
+#include "tests/sim/client/vault.h"
+
+namespace sim::client {
+
+struct File {
+  std::string text;
+  core::WallTime written;
+};
+using Files = std::map<std::string, File>;  // by path
+
+struct TaskDirectory {
+  Files files, control;
+  core::client::hooks::Env env;                                       // of the last start
+  Files read;                                                         // by the last process, when it began
+  std::map<std::uint64_t, core::client::ExitResult> container_exits;  // by run
+};
+
+struct AllocDirectory {
+  std::map<std::string, TaskDirectory> tasks;
+  bool half_migrated = false;
+};
+
+struct Machine {
+  explicit Machine(World& in);
+  // Starts the process of a task, and fails the run if that breaks an invariant.
+  void launch(const core::client::StartTask& order);
+  TaskDirectory& directory(const TaskId& task) { return directories[task.alloc].tasks[task.task]; }
+
+  World& world;
+  Servers servers;
+  Processes processes;
+  Vault vault;
+  Consul consul;
+  Engine engine;
+  Storage storage;
+  core::client::Restored disk;
+  std::map<core::AllocId, AllocDirectory> directories;
+  std::set<core::AllocId> networks;
+  core::Instant disturbed_until = core::Instant::min();  // the end of the last fault
+};
+
+}  // namespace sim::client

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MPL-2.0
+#include <catch2/catch.hpp>
+
+#include "core/client/services/check_rules.h"
+#include "tests/support/printers.h"
+
+using namespace core::client::services;
+using namespace std::chrono_literals;
+
+namespace {
+
+const core::Instant kStart{1h};
+constexpr auto kGood = CheckStatus::success, kBad = CheckStatus::failure;
+
+}  // namespace
+
+TEST_CASE("a check is pending until its first result, unless the job says otherwise", "[services][check]") {
+  core::model::ServiceCheck check;
+  CHECK(Verdict(check).status() == CheckStatus::pending);
+  check.initial_status = "passing";
+  CHECK(Verdict(check).status() == kGood);
+}
+
+TEST_CASE("a status changes after as many results in a row as the check asks for", "[services][check]") {
+  core::model::ServiceCheck check;
+  check.success_before_passing = 2;
+  check.failures_before_critical = 3;
+  Verdict verdict(check);
+  CHECK(verdict.hear(kGood) == CheckStatus::pending);
+  CHECK(verdict.hear(kGood) == kGood);
+  CHECK(verdict.hear(kBad) == kGood);
+  CHECK(verdict.hear(kBad) == kGood);
+  CHECK(verdict.hear(kGood) == kGood);
+  for (int i = 0; i < 2; ++i) CHECK(verdict.hear(kBad) == kGood);
+  CHECK(verdict.hear(kBad) == kBad);
+  CHECK(verdict.hear(kGood) == kBad);
+  CHECK(verdict.hear(kGood) == kGood);
+}
+
+TEST_CASE("a task is restarted when its check was bad so often in a row", "[services][check]") {
+  RestartClock clock({.limit = 3, .grace = 5s}, 10s, kStart);
+  CHECK_FALSE(clock.hear(kBad, kStart + 4s));  // within the grace
+  CHECK_FALSE(clock.hear(kBad, kStart + 10s));
+  CHECK_FALSE(clock.hear(kGood, kStart + 20s));
+  CHECK_FALSE(clock.hear(kBad, kStart + 30s));
+  CHECK_FALSE(clock.hear(CheckStatus::pending, kStart + 40s));
+  CHECK(clock.hear(kBad, kStart + 50s));
+  CHECK_FALSE(clock.hear(kBad, kStart + 51s));  // the new run has its grace
+}
+
+TEST_CASE("with a limit of one the first bad result restarts the task", "[services][check]") {
+  RestartClock clock({.limit = 1, .grace = 0s}, 10s, kStart);
+  CHECK(clock.hear(kBad, kStart));
+}
+
+TEST_CASE("warnings restart a task unless they are ignored", "[services][check]") {
+  const bool ignored = GENERATE(true, false);
+  RestartClock clock({.limit = 1, .grace = 0s, .ignore_warnings = ignored}, 10s, kStart);
+  CHECK(clock.hear(CheckStatus::warning, kStart) == !ignored);
+}
