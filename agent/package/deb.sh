@@ -32,7 +32,7 @@ dependencies() {
 
 DESTDIR=$tree PREFIX=/usr SYSCONFDIR=/etc "$here/install.sh" "$binary"
 find "$tree/usr/share/man" -type f -exec gzip -9n {} +
-printf 'Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/\n\nFiles: *\nCopyright: the authors of nomad\nLicense: MPL-2.0\n On Debian systems the text is in /usr/share/common-licenses/MPL-2.0.\n' >"$tree/usr/share/doc/nomad/copyright"
+install -m 644 "$here/copyright" "$tree/usr/share/doc/nomad/copyright"
 mkdir "$tree/DEBIAN"
 install -m 755 "$here"/deb/* "$tree/DEBIAN/"
 (cd "$tree" && find etc -type f | sed 's#^#/#' >DEBIAN/conffiles && find usr -type f -exec md5sum {} + >DEBIAN/md5sums)
