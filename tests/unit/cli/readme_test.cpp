@@ -13,14 +13,19 @@
 
 namespace {
 
-// The commands or keys of the rows whose last cell is `available`.
-std::vector<std::string> rows_with(const std::string& available) {
-  std::ifstream readme("README.md");
+// The code spans in the last column of the table below `heading`.
+std::vector<std::string> names_in_table(const std::string& path, const std::string& heading) {
+  std::ifstream page(path);
+  std::string line;
+  while (std::getline(page, line) && line != heading) continue;
   std::vector<std::string> out;
-  for (std::string line; std::getline(readme, line);) {
-    if (!line.ends_with("` | " + available + " |")) continue;
-    const auto begin = line.find("| `") + 3;
-    out.push_back(line.substr(begin, line.find('`', begin) - begin));
+  while (std::getline(page, line) && !line.starts_with("## ")) {
+    if (!line.ends_with("` |")) continue;
+    for (auto open = line.find('`', line.rfind("| ")); open != line.npos;) {
+      const auto close = line.find('`', open + 1);
+      out.push_back(line.substr(open + 1, close - open - 1));
+      open = line.find('`', close + 1);
+    }
   }
   return out;
 }
@@ -68,7 +73,7 @@ std::string said_of_connect(const std::string& text) {
 }  // namespace
 
 TEST_CASE("each command that the README lists as available exists", "[cli]") {
-  const auto rows = rows_with("yes");
+  const auto rows = names_in_table("README.md", "## Features");
   CHECK(rows.size() > 10);
   const auto& all = cli::commands();
   for (const auto& command : rows) {
@@ -78,7 +83,7 @@ TEST_CASE("each command that the README lists as available exists", "[cli]") {
   }
 }
 
-TEST_CASE("each feature that the README lists as missing is refused or warned of", "[cli]") {
+TEST_CASE("each feature that the manual lists as missing is refused or warned of", "[cli]") {
   const std::map<std::string, std::string> said{
       {"multiregion", said_of_job(R"(multiregion { region "west" { count = 1 } })")},
       {"secret", said_of_job("", "", R"(secret "db" { provider = "nomad" })")},
@@ -93,7 +98,7 @@ TEST_CASE("each feature that the README lists as missing is refused or warned of
       {"quota", printed_by({"quota", "list"})},
       {"sentinel", printed_by({"sentinel", "list"})},
       {"recommendation", printed_by({"recommendation", "list"})}};
-  const auto rows = rows_with("not yet");
+  const auto rows = names_in_table("docs/limits.md", "## Missing features");
   CHECK(rows.size() == said.size());
   using Catch::Contains;
   for (const auto& key : rows) {
