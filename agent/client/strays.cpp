@@ -62,17 +62,17 @@ std::optional<OpenFile> file_below(const Root& root, const std::string& link) {
   return OpenFile{target.substr(root.path.size() + 1), there};
 }
 
-struct Supervisor {
+struct FoundExecutor {
   int pid = 0;
   core::AllocId alloc;
   bool reachable = false;  // its control directory still exists
 };
 
-std::optional<Supervisor> supervisor_of(int pid, const Root& control, const Root& allocs) {
+std::optional<FoundExecutor> supervisor_of(int pid, const Root& control, const Root& allocs) {
   const auto process = "/proc/" + std::to_string(pid);
   const auto name = posix::read_file(process + "/comm");
   if (!name.ok() || *name != "nomad-executor\n") return std::nullopt;
-  Supervisor found{pid, {}, false};
+  FoundExecutor found{pid, {}, false};
   for (const auto& fd : posix::list(process + "/fd"))
     for (const auto* root : {&control, &allocs}) {
       const auto file = file_below(*root, process + "/fd/" + fd);
@@ -85,7 +85,7 @@ std::optional<Supervisor> supervisor_of(int pid, const Root& control, const Root
 }
 
 // Kills only the task. The supervisor then kills the processes that the task has started, and exits.
-void end_task_of(const Supervisor& supervisor) {
+void end_task_of(const FoundExecutor& supervisor) {
   for (const int task : children_of(supervisor.pid)) ::kill(task, SIGKILL);
 }
 

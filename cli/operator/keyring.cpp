@@ -17,7 +17,7 @@ struct Installed {
   }
 };
 
-core::Result<int> list(const Call& call) {
+core::Result<int> print_gossip_keys(const Call& call) {
   call.out("Gathering installed encryption keys...");
   TRY(const auto installed, call.read<Installed>(kFailing, "/v1/agent/keyring/list"));
   std::vector<Row> rows{{"Key"}};
@@ -59,7 +59,7 @@ core::Result<int> keyring(Call& call) {
     call.out(doing);
     return change(call, action, call.text(action));
   }
-  return list(call);
+  return print_gossip_keys(call);
 }
 
 // The commands of newer releases take the key as a word.
@@ -67,7 +67,7 @@ core::Result<int> change_by_word(Call& call) {
   return change(call, std::string(call.spec.name.substr(call.spec.name.rfind(' ') + 1)), call.word(0));
 }
 
-core::Result<int> list_gossip_keys(Call& call) { return list(call); }
+core::Result<int> list_gossip_keys(Call& call) { return print_gossip_keys(call); }
 
 }  // namespace
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/containers/deadlines.h"
+#include "core/model/log/change.h"
 #include "core/server/commands/command.h"
 #include "core/server/watch_key.h"
 

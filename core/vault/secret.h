@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/base/time.h"
 #include "core/template/answers.h"
 #include "core/vault/protocol.h"
 

@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 constexpr std::uint64_t kStrikesMost = 4;
 // The longest pause between two attacks: about as long as an election takes, or a little more.
 constexpr core::Duration kBetween = 1500ms;
-constexpr core::Duration kApartMost = 3s, kPauseMost = 8s, kSuspended = 11s;
+constexpr core::Duration kHuntApartMost = 3s, kPauseMost = 8s, kSuspended = 11s;
 // How often to check for a new leader (or a stopped server), and how many times at most.
 constexpr core::Duration kLook = 5ms;
 constexpr int kLooks = 400;
@@ -58,7 +58,7 @@ void Faults::cut_off(Node& leader, core::Rng& rng) {
     if (ways != 1) cluster_.network().cut(other->id(), leader.id());
   }
   if (noticed) cluster_.break_connections(leader);
-  world_.after(rng.jitter(kApartMost), [this] { cluster_.network().heal(); });
+  world_.after(rng.jitter(kHuntApartMost), [this] { cluster_.network().heal(); });
 }
 
 void Faults::pause(Node& node, core::Rng& rng) {
@@ -88,7 +88,7 @@ void Faults::hand_over(Node& leader, core::Rng& rng) {
     for (const auto& other : cluster_.nodes())
       if (other.get() != &leader) cluster_.network().cut(other->id(), leader.id());
   });
-  world_.after(20ms + rng.jitter(kApartMost), [this] { cluster_.network().heal(); });
+  world_.after(20ms + rng.jitter(kHuntApartMost), [this] { cluster_.network().heal(); });
 }
 
 // Two groups of servers compete in an election, and only one server, the voter, reaches both. Power fails
@@ -101,7 +101,7 @@ void Faults::contest(Node& leader, core::Rng& rng) {
   for (const auto& node : nodes)
     if (node.get() != &voter) others.push_back(node->id());
   cluster_.network().part(others, rng);
-  world_.after(rng.jitter(kApartMost), [this] { cluster_.network().heal(); });
+  world_.after(rng.jitter(kHuntApartMost), [this] { cluster_.network().heal(); });
   start_once_down(leader, kLooks);
   if (rng.chance(500)) {
     const auto how = rng.chance(500) ? test::Crash::lost : draw_crash(rng);

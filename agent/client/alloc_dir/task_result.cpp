@@ -10,12 +10,12 @@
 namespace agent::client {
 namespace {
 
-constexpr const char* kFile = "result.env";
+constexpr const char* kResultFile = "result.env";
 // It is stored in the log and in the state, with each report of the allocation.
 constexpr std::size_t kBytesMax = 4096;
 
 core::Result<std::map<std::string, std::string>> values_in(const paths::Place& local) {
-  TRY(const auto text, read_from({.root = local.root, .path = local.path + "/" + kFile}));
+  TRY(const auto text, read_from({.root = local.root, .path = local.path + "/" + kResultFile}));
   if (text.size() > kBytesMax)
     return core::invalid("it has more than " + std::to_string(kBytesMax) + " bytes");
   return parse_env_file(text);
@@ -32,7 +32,8 @@ std::optional<core::model::TaskEvent> read_result(const paths::Place& local, cor
   if (!values.ok() && values.error().code == core::Errc::not_found) return std::nullopt;
   if (!values.ok())
     return core::client::events::remark(
-        "Result Refused", "local/" + std::string(kFile) + " is not passed on: " + values.error().detail, now);
+        "Result Refused", "local/" + std::string(kResultFile) + " is not passed on: " + values.error().detail,
+        now);
   if (values->empty()) return std::nullopt;
   return core::model::result_event(*values, now);
 }

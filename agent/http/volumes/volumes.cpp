@@ -118,43 +118,45 @@ void read_before(const Call& call, const VolumeName& volume, const std::string& 
 
 // ---- register and create -------------------------------------------------------------------------
 
-using Registration = core::server::CsiRegistration;
+using core::server::CsiRegistration;
 
-Registration::Input settled_volume(const core::Result<QueryAnswer>& answer) {
+CsiRegistration::Input settled_volume(const core::Result<QueryAnswer>& answer) {
   if (!answer.ok()) return answer.error();
-  Registration::Settled settled;
+  CsiRegistration::Settled settled;
   if (answer->json) settled.json = *answer->json;
   const auto progress = core::from_json<Progress>(settled.json.value_or("{}"));
   if (progress.ok() && progress->state == model::CsiVolumeState::failed) settled.failure = progress->failure;
   return {settled};
 }
 
-void carry_out(const Call& call, const std::shared_ptr<Registration>& registration,
-               Registration::Output request) {
-  const auto next = [call, registration](const Registration::Input& response) {
+void carry_out(const Call& call, const std::shared_ptr<CsiRegistration>& registration,
+               CsiRegistration::Output request) {
+  const auto next = [call, registration](const CsiRegistration::Input& response) {
     carry_out(call, registration, registration->step(response));
   };
   const auto name = [&] { return VolumeName{registration->current().ns, registration->current().id}; };
   const auto stored = [next] { next({core::Unit{}}); };
   std::visit(
       core::Overloaded{
-          [&](Registration::ReadVolume&) {
+          [&](CsiRegistration::ReadVolume&) {
             read_before(call, name(), registration->current().plugin_id,
                         [next](VolumeBefore before) { next({std::move(before)}); });
           },
-          [&](Registration::StoreSecrets& store) { keep_secrets(call, name(), store.secrets, stored); },
-          [&](Registration::RestoreSecrets& store) { restore_secrets(call, name(), store.secrets, stored); },
+          [&](CsiRegistration::StoreSecrets& store) { keep_secrets(call, name(), store.secrets, stored); },
+          [&](CsiRegistration::RestoreSecrets& store) {
+            restore_secrets(call, name(), store.secrets, stored);
+          },
           [&](core::server::ChangeCsiVolume& command) {
             call.submit(std::move(command), [next](const core::Result<core::server::Answer>& done) {
               done.ok() ? next({done->index}) : next(done.error());
             });
           },
-          [&](Registration::AwaitController&) {
+          [&](CsiRegistration::AwaitController&) {
             await_controller(
                 call, name().ns, name().id, patience(call), {},
                 [next](const core::Result<QueryAnswer>& answer) { next(settled_volume(answer)); });
           },
-          [&](Registration::Finished& end) {
+          [&](CsiRegistration::Finished& end) {
             if (!end.volumes.ok()) return call.fail(end.volumes.error());
             call.ok(fmt::format(R"({{"Volumes":[{}],"Warnings":"","Index":{}}})",
                                 fmt::join(*end.volumes, ","), end.index.value),
@@ -182,13 +184,14 @@ core::Result<std::vector<VolumeBody>> volumes_in(const Call& call) {
 void enrol(const Call& call, bool create) {
   auto volumes = volumes_in(call);
   if (!volumes.ok()) return call.fail(volumes.error());
-  std::vector<Registration::Volume> wanted;
+  std::vector<CsiRegistration::Volume> wanted;
   for (const auto& volume : *volumes) {
     wanted.push_back({volume, volume.secrets});
     if (!call.permits(volume.ns)) return;
     if (const auto fits = model::validate(volume, create); !fits.ok()) return call.fail(fits.error());
   }
-  carry_out(call, std::make_shared<Registration>(std::move(wanted), create), Registration::ReadVolume{});
+  carry_out(call, std::make_shared<CsiRegistration>(std::move(wanted), create),
+            CsiRegistration::ReadVolume{});
 }
 
 core::server::ChangeCsiVolume wish_for(const Call& call, CsiWish wish) {

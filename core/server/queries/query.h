@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,10 @@
 #include "core/model/shape.h"
 #include "core/server/queries/cancellation.h"
 #include "core/server/watch_key.h"
+
+namespace core::model {
+class StateView;
+}
 
 namespace core::server {
 
