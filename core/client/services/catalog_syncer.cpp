@@ -39,10 +39,11 @@ void CatalogSyncer::set_wanted(const AllocId& alloc, const std::vector<Instance>
     changed_.insert(item.first);
     return true;
   });
-  if (kept.empty())
-    kept_.erase(alloc);
-  else
-    kept_[alloc] = std::move(kept);
+  // The task of an earlier agent was not found again. The complete list may wait long for other tasks.
+  for (const auto& id : kept_[alloc])
+    if (!now.contains(id) && !kept.contains(id)) changed_.insert(id);
+  kept_[alloc] = std::move(kept);
+  if (kept_[alloc].empty()) kept_.erase(alloc);
 }
 
 std::optional<CatalogSyncer::Update> CatalogSyncer::next(Instant now) {

@@ -83,6 +83,18 @@ TEST_CASE("while a task is still looked for, its services are neither told nor t
   CHECK(found->whole);
 }
 
+TEST_CASE("the services of a task that is not found again are removed while others are still looked for",
+          "[services][native]") {
+  CatalogSyncer syncer(kStart);
+  syncer.set_wanted({"a1"}, {}, {instance("page").id});
+  syncer.set_wanted({"a2"}, {}, {"other"});
+  syncer.set_wanted({"a1"}, {}, {});
+  const auto update = syncer.next(kStart);
+  REQUIRE(update);
+  CHECK_FALSE(update->whole);
+  CHECK(update->removed == std::vector{instance("page").id});
+}
+
 TEST_CASE("everything is told every five minutes", "[services][native]") {
   auto syncer = begun();
   CHECK_FALSE(syncer.next(kStart + 299s));
