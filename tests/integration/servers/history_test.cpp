@@ -124,7 +124,7 @@ TEST_CASE("history: the past cannot be changed, and wrong moments are named", "[
   CHECK(agent.get("/v1/history/diff").status == 400);
   CHECK_THAT(agent.cli({"job", "status", "-at", "2026-02-30"}).err, Contains("is not a moment"));
   CHECK_THAT(agent.cli({"state", "at", index, "job", "stop", "web"}).err,
-             Contains("no command that can read an earlier state"));
+             Contains("is not a command that can read an earlier state"));
   CHECK_THAT(agent.cli({"history", "nothing"}).err, Contains("The history has nothing of \"nothing\""));
 }
 
