@@ -2,6 +2,7 @@
 #include "store/history/archive.h"
 
 #include <algorithm>
+#include <span>
 
 #include "store/snapshot/format.h"
 
@@ -10,15 +11,15 @@ namespace {
 
 // With less than this free, the history makes room for the log and the state.
 constexpr std::uint64_t kFreeBytesLeast = 512 * core::limits::kMiB;
-constexpr std::string_view kMarkSuffix = ".db";
+constexpr std::string_view kCheckpointSuffix = ".db";
 
 std::string checkpoint_name(const log::EntryId& last) {
-  return snapshot::name_of(last) + std::string(kMarkSuffix);
+  return snapshot::name_of(last) + std::string(kCheckpointSuffix);
 }
 
 std::optional<log::EntryId> checkpoint_of_name(std::string_view name) {
-  if (!name.ends_with(kMarkSuffix)) return std::nullopt;
-  return snapshot::parse_name(name.substr(0, name.size() - kMarkSuffix.size()));
+  if (!name.ends_with(kCheckpointSuffix)) return std::nullopt;
+  return snapshot::parse_name(name.substr(0, name.size() - kCheckpointSuffix.size()));
 }
 
 Result<std::vector<std::string>> names_if_there(Env& env, const std::string& directory) {
@@ -79,7 +80,7 @@ Status Archive::list_segments(const Names& live, const Names& retired, Index las
   return core::ok_status();
 }
 
-Status Archive::list_marks(const Names& live, const Names& retired, Index last) {
+Status Archive::list_checkpoints(const Names& live, const Names& retired, Index last) {
   std::map<Index, Checkpoint> found;
   const auto first = segments_.front().header.first;
   if (first == Index{1}) found[Index{}] = Checkpoint{.last = {}, .bytes = 0, .retired = true};
@@ -107,7 +108,7 @@ Status Archive::look(Index last) {
   TRY(const auto retired, names_if_there(env_, history_directory(directory_)));
   TRY(list_segments(segments, retired, last));
   checkpoints_.clear();
-  if (!segments_.empty()) TRY(list_marks(checkpoints, retired, last));
+  if (!segments_.empty()) TRY(list_checkpoints(checkpoints, retired, last));
   if (checkpoints_.empty())
     return Error{Errc::not_found, "this server has no snapshot from which its log continues"};
   return core::ok_status();
@@ -136,7 +137,7 @@ std::uint64_t Archive::retired_bytes_from(Index begin) const {
   return bytes;
 }
 
-// Marks go first, and segments from the oldest on: whenever this is interrupted, what is left is whole.
+// Checkpoints go first, and segments from the oldest on: whenever this is interrupted, what is left is whole.
 Status Archive::remove_before(Index begin) {
   const auto needed = holding(begin.next()).header.first;
   const auto directory = history_directory(directory_);
@@ -159,7 +160,7 @@ Status Archive::remove_before(Index begin) {
 
 // So checkpoints never take more of the disk than the log does, and applying the log from the nearest
 // checkpoint takes about as long as loading that.
-Status Archive::thin_marks() {
+Status Archive::thin_checkpoints() {
   std::vector<Checkpoint> kept{checkpoints_.front()};
   for (const auto& checkpoint : std::span(checkpoints_).subspan(1)) {
     std::uint64_t between = 0;
@@ -176,7 +177,7 @@ Status Archive::thin_marks() {
 }
 
 Status Archive::prune(const Retention& retention, core::WallTime now, std::uint64_t other_bytes) {
-  TRY(thin_marks());
+  TRY(thin_checkpoints());
   TRY(const auto free, env_.free_bytes(directory_));
   auto allowed = retention.bytes - std::min(retention.bytes, other_bytes);
   if (free < kFreeBytesLeast) {

@@ -74,9 +74,9 @@ class Archive {
   Result<std::unique_ptr<File>> open_either(const char* live, const std::string& name) const;
   Result<ArchivedSegment> describe(Index first, bool retired);
   Status list_segments(const Names& live, const Names& retired, Index last);
-  Status list_marks(const Names& live, const Names& retired, Index last);
+  Status list_checkpoints(const Names& live, const Names& retired, Index last);
   Status remove_before(Index begin);
-  Status thin_marks();
+  Status thin_checkpoints();
   std::uint64_t retired_bytes_from(Index begin) const;
 
   Env& env_;

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kReplicasMax = 2;
 // What a state needs of memory and of disk, by the size of its checkpoint: for itself, and for what the log
 // adds.
-constexpr std::uint64_t kNeedPerMarkByte = 3, kNeedLeast = 64 * core::limits::kMiB;
+constexpr std::uint64_t kNeedPerCheckpointByte = 3, kNeedLeast = 64 * core::limits::kMiB;
 
 const Error kUnfinished{Errc::timeout, "the log is still being read"};
 
@@ -58,7 +58,7 @@ Result<Index> Past::index_at(core::WallTime time) {
 }
 
 Result<std::unique_ptr<Replica>> Past::load(const Checkpoint& checkpoint) {
-  const auto need = kNeedLeast + kNeedPerMarkByte * checkpoint.bytes;
+  const auto need = kNeedLeast + kNeedPerCheckpointByte * checkpoint.bytes;
   const auto short_of_memory = [&] { return options_.free_memory && options_.free_memory() < need; };
   if (replicas_.size() == kReplicasMax) replicas_.erase(replicas_.begin());
   if (short_of_memory()) replicas_.clear();

@@ -16,7 +16,7 @@ namespace {
 // Changes that are not written yet take memory; rows that change often are written once for so many entries.
 constexpr std::uint64_t kUnwrittenMax = 65536;
 
-Status copy_mark(Env& env, File& checkpoint, const std::string& path) {
+Status copy_checkpoint(Env& env, File& checkpoint, const std::string& path) {
   TRY(const auto trailer, snapshot::read_trailer(checkpoint));
   TRY(const auto copy, env.open(path, Open::replace));
   for (std::uint64_t at = 0; at < trailer.database_bytes; at += snapshot::kPieceBytes) {
@@ -58,7 +58,7 @@ Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Archive& archive,
     TRY(state::create_empty(env, out->path_));
   } else {
     TRY(const auto file, archive.open(checkpoint));
-    TRY(copy_mark(env, *file, out->path_));
+    TRY(copy_checkpoint(env, *file, out->path_));
   }
   TRY(out->machine_, state::StateMachine::open(out->path_));
   if (out->machine_->applied() != checkpoint.last)
