@@ -33,7 +33,7 @@ $(PROFILES:%=$(OUT)/pch/%.h.gch): $(OUT)/pch/%.h.gch: $(FLAG_FILES) | $(DEPS)
 	@printf '#include "%s"\n' $(PCH_$*) >$(@:.gch=)
 	$(Q)$(COMPILER) $(CXXFLAGS) $(FLAGS_$*) $(PCH_OPTIONS) -MMD -MP -MF $@.d \
 	  -x c++-header $(@:.gch=) -o $@
-	@{ $(COMPILER) $(CXXFLAGS) $(FLAGS_$*) -E $(@:.gch=); \
+	@{ $(COMPILER) $(CXXFLAGS) $(FLAGS_$*) -E -x c++ $(@:.gch=); \
 	  echo $(CXXFLAGS) $(FLAGS_$*); } | sha256sum >$@.sum
 
 # $(call compiler,object): the command that compiles it, without its files.
