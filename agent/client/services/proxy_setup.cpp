@@ -82,18 +82,18 @@ class ProxySetup final : public SetupStep {
     const auto known = know_defaults(spec.env);
     if (const auto own = spec.task->env.find(kTokenVariable); own != spec.task->env.end())
       token_ = spec.env.replace(own->second);
-    const auto id =
-        instance_id(service, {.alloc = *spec.alloc,
-                              .task = "",
-                              .replace = [&](std::string_view text) { return spec.env.replace(text); },
-                              .places = {}});
+    const auto id = core::client::services::instance_id(
+        service, {.alloc = *spec.alloc,
+                  .task = "",
+                  .replace = [&](std::string_view text) { return spec.env.replace(text); },
+                  .places = {}});
     const auto& group = *spec.alloc->job->group(spec.alloc->task_group);
     const auto socket =
         spec.env.replace(std::string("${NOMAD_ALLOC_DIR}/") + kGrpcDirectory + "/" + kGrpcSocket);
     command_ = {
         options.program, "connect",
         "envoy",         "-bootstrap",
-        "-proxy-id",     id + std::string(kProxySuffix),
+        "-proxy-id",     id + std::string(core::client::services::kProxySuffix),
         "-grpc-addr",    "unix://" + socket,
         "-http-addr",    options.address,
         "-admin-bind",   "127.0.0.2:" + std::to_string(kAdminPort + number_of_proxy(group, *spec.task))};
