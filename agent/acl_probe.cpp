@@ -42,9 +42,8 @@ void AclProbe::refresh(net::uv::Done<core::Unit> done) {
 void AclProbe::ask() {
   if (std::exchange(asking_, true)) return;
   timeout_.arm(loop_.now() + kProbeTimeout);
-  core::server::Query query;
-  query.ask = core::server::Ask::root_keys;
-  query.stale = !enforced_;  // only a server that has caught up with its leader may end the enforcement
+  // Only a server that has caught up with its leader may end the enforcement.
+  core::server::Query query{.request = core::server::ListRootKeys{}, .stale = !enforced_};
   gateway_.query(
       std::move(query),
       lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) { on_answer(answer); }));

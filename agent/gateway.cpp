@@ -16,17 +16,16 @@ struct InNamespace {
 
 }  // namespace
 
-void Gateway::namespace_of(core::server::Ask object, const std::string& id, net::uv::Done<std::string> done) {
-  core::server::Query wanted;
-  wanted.ask = object;
-  wanted.id = id;
-  query(std::move(wanted), [done = std::move(done)](const core::Result<core::server::QueryAnswer>& found) {
-    if (!found.ok()) return done(found.error());
-    if (!found->json) return done(std::string());
-    const auto read = core::from_json<InNamespace>(*found->json, {.bytes = found->json->size()});
-    if (!read.ok()) return done(read.error());
-    done(read->ns.empty() ? "default" : read->ns);
-  });
+void Gateway::namespace_of(core::server::ObjectKind object, const std::string& id,
+                           net::uv::Done<std::string> done) {
+  query({get_request(object, id)},
+        [done = std::move(done)](const core::Result<core::server::QueryAnswer>& found) {
+          if (!found.ok()) return done(found.error());
+          if (!found->json) return done(std::string());
+          const auto read = core::from_json<InNamespace>(*found->json, {.bytes = found->json->size()});
+          if (!read.ok()) return done(read.error());
+          done(read->ns.empty() ? "default" : read->ns);
+        });
 }
 
 }  // namespace agent

@@ -63,7 +63,8 @@ class Gateway {
     done(core::Error{core::Errc::unsupported, "this agent cannot look up tokens"});
   }
   // The namespace of an allocation or evaluation; empty if it does not exist.
-  virtual void namespace_of(core::server::Ask object, const std::string& id, net::uv::Done<std::string> done);
+  virtual void namespace_of(core::server::ObjectKind object, const std::string& id,
+                            net::uv::Done<std::string> done);
   // The names of all records of this kind that this agent knows. A server knows all.
   virtual std::vector<std::string> names(core::model::RecordKind) const { return {}; }
   // Makes another server the leader: the named one, or without a name the most up-to-date one.

@@ -46,11 +46,8 @@ bool is_current(const std::vector<ServiceRegistration>& known, const ServiceVers
 }  // namespace
 
 core::server::Query query_of(const ServiceName& name) {
-  core::server::Query query;
-  query.ask = core::server::Ask::service;
-  query.ns = name.first;
-  query.id = name.second;
-  query.stale = true;
+  core::server::Query query{
+      .request = core::server::GetService{name.second}, .ns = name.first, .stale = true};
   return query;
 }
 
@@ -82,12 +79,10 @@ void CatalogueCopy::go_on() {
   if (!changed_.empty())
     return gateway_.query(query_of(changed_.back()),
                           lifetime_.guard([this](const core::Result<QueryAnswer>& answer) { read(answer); }));
-  core::server::Query query;
-  query.ask = core::server::Ask::services;
-  query.ns = "*";
-  query.wish = "versions";
-  query.stale = true;
-  query.min_index = index_.value;
+  core::server::Query query{.request = core::server::ListServices{.versions = true},
+                            .ns = "*",
+                            .stale = true,
+                            .min_index = index_.value};
   if (index_.value != 0) query.wait = kListWait;
   gateway_.query(std::move(query),
                  lifetime_.guard([this](const core::Result<QueryAnswer>& answer) { listed(answer); }));

@@ -29,14 +29,6 @@ constexpr std::array<std::string_view, 7> kOldParameters{"region",  "stale", "in
 // Shorter answers fit into one packet anyway.
 constexpr std::size_t kCompressedLeast = 1400;
 
-// No write of these objects has index 1, which stands for "never". Nomad's clients expect 0 then.
-bool was_never_written(core::server::Ask ask, const core::server::QueryAnswer& answer) {
-  using core::server::Ask;
-  constexpr Ask kLists[] = {Ask::jobs,  Ask::job_allocs,  Ask::job_evals,
-                            Ask::evals, Ask::eval_allocs, Ask::allocs};
-  return answer.index.value <= 1 && std::find(std::begin(kLists), std::end(kLists), ask) != std::end(kLists);
-}
-
 // Set by the agent that passes a request on. Only other agents are believed.
 constexpr std::string_view kAskerAddress = "X-Nomad-Asker-Address";
 
@@ -95,107 +87,6 @@ int status_of(Errc code) {
       return 500;
   }
   UNREACHABLE();
-}
-
-core::Result<core::server::Query> query_from(const Request& request, core::server::Ask ask, std::string id) {
-  core::server::Query query;
-  query.ask = ask;
-  query.id = std::move(id);
-  const auto& given = request.query;
-  if (const auto ns = given.get("namespace"); ns && !ns->empty()) query.ns = *ns;
-  if (const auto prefix = given.get("prefix")) query.prefix = *prefix;
-  if (const auto token = given.get("next_token")) query.next_token = *token;
-  query.stale = given.has("stale") && *given.get("stale") != "false";
-  if (const auto text = given.get("index"); text && !text->empty()) {
-    const auto index = core::parse_integer<std::uint64_t>(*text);
-    if (!index) return Error{Errc::invalid, "Invalid index"};
-    query.min_index = *index;
-  }
-  if (const auto text = given.get("wait"); text && !text->empty()) {
-    const auto wait = core::parse_duration(*text);
-    if (!wait.ok()) return Error{Errc::invalid, "Invalid wait time"};
-    query.wait = *wait;
-  }
-  if (const auto text = given.get("per_page"); text && !text->empty()) {
-    const auto number = core::parse_integer<std::uint64_t>(*text);
-    if (!number) return Error{Errc::invalid, "Expect a number for `per_page` query string parameter"};
-    query.per_page = *number;
-  }
-  if (const auto text = given.get("filter"); text && !text->empty()) {
-    TRY(core::filter::Filter::parse(*text));
-    query.filter = *text;
-  }
-  if (const auto choose = given.get("choose")) query.choose = *choose;
-  if (const auto job = given.get("job")) query.job = *job;
-  if (const auto status = given.get("status")) query.status = *status;
-  TRY(query.reverse, bool_parameter(request, "reverse", false));
-  TRY(query.all, bool_parameter(request, "all", false));
-  TRY(query.resources, bool_parameter(request, "resources", false));
-  TRY(query.task_states, bool_parameter(request, "task_states", true));
-  return query;
-}
-
-namespace {
-
-// Whether lists of these objects can contain several namespaces.
-bool in_namespaces(core::server::Ask ask) {
-  using core::server::Ask;
-  return ask != Ask::nodes && ask != Ask::node && ask != Ask::csi_plugins && ask != Ask::csi_plugin &&
-         ask != Ask::variable && ask != Ask::records && ask != Ask::record;
-}
-
-bool looks_only_at_job_stubs(std::string_view filter) {
-  return core::filter::looks_only_at(
-      filter, {"ID", "ParentID", "Name", "Namespace", "Datacenters", "NodePool", "Multiregion", "Type",
-               "Priority", "Periodic", "ParameterizedJob", "Stop", "Status", "StatusDescription", "Meta",
-               "CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime"});
-}
-
-// A filter for the namespaces in which the asker has the right.
-std::string seen_by(const Asker& asker, Right right, const std::vector<std::string>& namespaces) {
-  std::string out;
-  for (const auto& name : namespaces)
-    if (may_list(asker, right, name))
-      out += (out.empty() ? "" : " or ") + ("Namespace == " + filter_value(name));
-  return out.empty() ? "Namespace == \"\"" : out;
-}
-
-}  // namespace
-
-core::Result<core::server::Query> Call::query(core::server::Ask ask, std::string id) const {
-  TRY(auto query, query_from(request_, ask, std::move(id)));
-  if (ask != core::server::Ask::jobs || asker_.free() || looks_only_at_job_stubs(query.filter)) {
-    narrow(query);
-  } else {
-    if (!may(asker_, Right::read_job, query.ns))
-      return Error{Errc::denied, "Permission denied: a filter on more than the list shows needs read-job"};
-    narrow(query);
-    known_as(asker_.identity, Right::read_job).narrow(query);
-  }
-  end_with_client(responder_, query);
-  return query;
-}
-
-void Call::narrow(core::server::Query& query) const {
-  if (asker_.free()) return;
-  if (query.ask == core::server::Ask::variables)
-    query.filter = also_where(listable_variables_filter(asker_), query.filter);
-  else if (query.ns == "*" && in_namespaces(query.ask))
-    query.filter = also_where(seen_by(asker_, right_, gateway().names(core::model::RecordKind::name_space)),
-                              query.filter);
-}
-
-void Call::narrow_to_names(core::server::Query& query, Right right) const {
-  if (asker_.free()) return;
-  std::string seen = "Name == \"\"";
-  for (const auto& name : names_with(query.kind, right)) seen += " or Name == " + filter_value(name);
-  query.filter = also_where(seen, query.filter);
-}
-
-std::vector<std::string> Call::names_with(core::model::RecordKind kind, Right right) const {
-  auto names = gateway().names(kind);
-  std::erase_if(names, [&](const std::string& name) { return !may(asker_, right, name); });
-  return names;
 }
 
 core::Result<bool> bool_parameter(const Request& request, std::string_view name, bool absent) {
@@ -425,7 +316,7 @@ void Call::ok(std::string json, core::Index index) const {
 void Call::ok(std::string json, const core::server::QueryAnswer& read) const {
   auto whole = read;
   whole.json = std::make_shared<const std::string>(std::move(json));
-  answer(core::server::Ask::record, whole, "");
+  answer(whole, "");
 }
 
 void Call::ok_empty(core::Index index) const {
@@ -436,41 +327,6 @@ void Call::ok_empty(core::Index index) const {
 
 void Call::fail(const core::Error& error) const { fail(status_of(error.code), error.detail); }
 void Call::fail(int status, std::string_view words) const { send(Response::text(status, words)); }
-
-void Call::read(core::server::Ask ask, std::string id, std::string_view missing, Wrap wrap) const {
-  auto query = this->query(ask, std::move(id));
-  if (!query.ok()) return fail(query.error());
-  read(std::move(*query), missing, wrap);
-}
-
-void Call::read(core::server::Query query, std::string_view missing, Wrap wrap) const {
-  if (old_client()) query.shape = core::model::Shape::v0_1_2;
-  end_with_client(responder_, query);
-  const auto ask = query.ask;
-  gateway().query(std::move(query),
-                  [call = *this, ask, text = std::string(missing), wrap](const auto& found) {
-                    found.ok() ? call.answer(ask, *found, text, wrap) : call.fail(found.error());
-                  });
-}
-
-void Call::answer(core::server::Ask ask, const core::server::QueryAnswer& answer, std::string_view missing,
-                  Wrap wrap) const {
-  if (!answer.json) {
-    auto response = Response::text(404, missing);
-    add_meta(response.headers, answer);
-    return send(std::move(response));
-  }
-  net::http::Body body(answer.json);
-  if (wrap != nullptr) body = net::http::Body(wrap(answer));
-  if (pretty(request_))
-    if (auto indented = core::json::pretty(body.text()); indented.ok())
-      body = net::http::Body(std::move(*indented));
-  auto response = Response::json(std::move(body));
-  add_meta(response.headers, answer);
-  if (was_never_written(ask, answer)) response.headers.set("X-Nomad-Index", "0");
-  if (!answer.next_token.empty()) response.headers.set("X-Nomad-NextToken", answer.next_token);
-  send(std::move(response));
-}
 
 void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {
   const core::model::Origin origin{.accessor = asker_.identity ? asker_.identity->accessor : std::string(),

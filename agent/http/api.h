@@ -31,6 +31,7 @@ class SignIn;
 
 namespace agent::http {
 
+namespace cs = core::server;
 using net::http::Request;
 using net::http::Responder;
 using net::http::Response;
@@ -136,8 +137,9 @@ struct Api {
   bool may_miss_acl() const { return !acl && cluster_acl != nullptr && !cluster_acl->current(); }
 };
 
-// The common query parameters as a Query; Errc::invalid "Invalid index", "Invalid wait time".
-core::Result<core::server::Query> query_from(const Request& request, core::server::Ask ask, std::string id);
+// Adds the query parameters to `kind`: the common ones, and those that it has members for.
+// Errc::invalid "Invalid index", "Invalid wait time".
+core::Result<core::server::Query> query_from(const Request& request, cs::QueryRequest kind);
 
 // One request being answered.
 class Call {
@@ -194,13 +196,13 @@ class Call {
   // Runs the query and answers with its result, or with 404 and the text `missing`. `wrap` builds the JSON if
   // the answer contains more than the state.
   using Wrap = std::string (*)(const core::server::QueryAnswer& answer);
-  void read(core::server::Ask ask, std::string id, std::string_view missing, Wrap wrap = nullptr) const;
+  void read(cs::QueryRequest kind, std::string_view missing, Wrap wrap = nullptr) const;
   void read(core::server::Query query, std::string_view missing, Wrap wrap = nullptr) const;
-  // The last step of read().
-  void answer(core::server::Ask ask, const core::server::QueryAnswer& answer, std::string_view missing,
-              Wrap wrap = nullptr) const;
+  // The last step of read(). `zero_if_unwritten`: see starts_at_zero().
+  void answer(const core::server::QueryAnswer& answer, std::string_view missing, Wrap wrap = nullptr,
+              bool zero_if_unwritten = false) const;
   // A query with the common parameters of the request.
-  core::Result<core::server::Query> query(core::server::Ask ask, std::string id) const;
+  core::Result<core::server::Query> query(cs::QueryRequest kind) const;
   // Limits a list to the namespaces, or the variables, that the asker may read. The state applies that before
   // the asker's own filter and before paging.
   void narrow(core::server::Query& query) const;
@@ -259,6 +261,8 @@ class Handler {
   void (*plain_)(const Call&) = nullptr;
 };
 
+// Whether Nomad's clients expect the index 0 for this list until one of its objects is written.
+bool starts_at_zero(const core::server::Query& query);
 // Adds the headers that tell how fresh the answer to a read is.
 void add_meta(net::http::Headers& headers, const core::server::QueryAnswer& answer);
 // Whether the request asks for indented JSON.

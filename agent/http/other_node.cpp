@@ -15,7 +15,7 @@ namespace {
 
 using core::Errc;
 using core::Error;
-using core::server::Ask;
+using core::server::ObjectKind;
 
 // The name is from the time when only exec was passed on; agents of that time know it.
 constexpr std::string_view kPassedFor = "X-Nomad-Exec-For";
@@ -39,13 +39,9 @@ struct Reached {
 };
 
 template <class T>
-void look_up(const Call& call, Ask ask, const std::string& id,
+void look_up(const Call& call, ObjectKind object, const std::string& id,
              std::function<void(core::Result<std::optional<T>>)> then) {
-  core::server::Query query;
-  query.ask = ask;
-  query.id = id;
-  query.ns = "*";
-  call.gateway().query(std::move(query),
+  call.gateway().query({.request = get_request(object, id), .ns = "*"},
                        [then = std::move(then)](const core::Result<core::server::QueryAnswer>& answer) {
                          if (!answer.ok()) return then(answer.error());
                          if (!answer->json) return then(std::optional<T>());
@@ -65,7 +61,7 @@ net::http::Detour tunnel_to(const std::string& node, const Streams& streams) {
 void find_agent_on(const Call& call, const std::string& node, const std::string& unknown,
                    net::uv::Done<OtherAgent> done) {
   look_up<Reached>(
-      call, Ask::node, node,
+      call, ObjectKind::node, node,
       [unknown, tls = call.api().streams.other_agents, tunnel = tunnel_to(node, call.api().streams),
        done = std::move(done)](const core::Result<std::optional<Reached>>& found) {
         if (!found.ok()) return done(found.error());
@@ -161,12 +157,12 @@ struct Spliced {
 
 }  // namespace
 
-void find_agent(const Call& call, Ask object, const std::string& id, net::uv::Done<OtherAgent> done) {
-  const auto unknown = object == Ask::node ? "Unknown node ID" : "Unknown allocation \"" + id + "\"";
+void find_agent(const Call& call, ObjectKind object, const std::string& id, net::uv::Done<OtherAgent> done) {
+  const auto unknown = object == ObjectKind::node ? "Unknown node ID" : "Unknown allocation \"" + id + "\"";
   if (passed_for(call.request())) return done(Error{Errc::not_found, unknown});
-  if (object == Ask::node) return find_agent_on(call, id, unknown, std::move(done));
+  if (object == ObjectKind::node) return find_agent_on(call, id, unknown, std::move(done));
   look_up<PlacedOn>(
-      call, Ask::alloc, id,
+      call, ObjectKind::alloc, id,
       [call, unknown, done = std::move(done)](const core::Result<std::optional<PlacedOn>>& placed) {
         if (!placed.ok()) return done(placed.error());
         if (!*placed) return done(Error{Errc::not_found, unknown});
@@ -219,7 +215,7 @@ net::http::Router routes_of_node(const net::http::Router& all) {
   return router;
 }
 
-void pass_to_node(const Call& call, Ask object, const std::string& id) {
+void pass_to_node(const Call& call, ObjectKind object, const std::string& id) {
   if (call.api().streams.crowded()) return call.fail(500, "too many connections of this kind are open here");
   find_agent(call, object, id, [call](const core::Result<OtherAgent>& agent) {
     if (!agent.ok()) return call.fail(agent.error());

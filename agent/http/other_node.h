@@ -21,9 +21,9 @@ struct OtherAgent {
   net::http::Detour tunnel;  // tried before the address
 };
 
-// The agent on the node (Ask::node), or on the node of the allocation (Ask::alloc). Errc::not_found says
-// which is missing: the object, or a way to its node.
-void find_agent(const Call& call, core::server::Ask object, const std::string& id,
+// The agent on the node (ObjectKind::node), or on the node of the allocation (ObjectKind::alloc).
+// Errc::not_found says which is missing: the object, or a way to its node.
+void find_agent(const Call& call, core::server::ObjectKind object, const std::string& id,
                 net::uv::Done<OtherAgent> done);
 
 // The request as it goes to that agent, which does not pass it on again.
@@ -40,6 +40,6 @@ void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Enti
 net::http::Router routes_of_node(const net::http::Router& all);
 
 // Sends the request to that agent, and its answer to the client, piece by piece as it comes.
-void pass_to_node(const Call& call, core::server::Ask object, const std::string& id);
+void pass_to_node(const Call& call, core::server::ObjectKind object, const std::string& id);
 
 }  // namespace agent::http

@@ -11,7 +11,7 @@ void with_alloc(const Call& call, const AllocHandler& handle) {
   const core::AllocId id{call.id()};
   auto* own = call.api().own_node;
   if (const auto alloc = own == nullptr ? nullptr : own->node.alloc(id)) return handle(call, *own, alloc);
-  pass_to_node(call, core::server::Ask::alloc, id.text);
+  pass_to_node(call, core::server::ObjectKind::alloc, id.text);
 }
 
 void with_node(const Call& call, std::function<void(const Call&, OwnNode&)> handle) {
@@ -23,10 +23,11 @@ void with_node(const Call& call, const std::string& node, std::function<void(con
   const auto given = node.empty() ? std::string(call.request().query.get("node_id").value_or("")) : node;
   if (own != nullptr && (given.empty() || given == own->node.node().id.text)) return handle(call, *own);
   if (given.empty()) return call.fail(400, "No local Node and node_id not provided");
-  resolve(call.with_id(given), core::server::Ask::node, [own, handle = std::move(handle)](const Call& found) {
-    if (own != nullptr && found.id() == own->node.node().id.text) return handle(found, *own);
-    pass_to_node(found, core::server::Ask::node, found.id());
-  });
+  resolve(call.with_id(given), core::server::ObjectKind::node,
+          [own, handle = std::move(handle)](const Call& found) {
+            if (own != nullptr && found.id() == own->node.node().id.text) return handle(found, *own);
+            pass_to_node(found, core::server::ObjectKind::node, found.id());
+          });
 }
 
 }  // namespace agent::http

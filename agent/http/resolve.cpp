@@ -8,7 +8,7 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
+using core::server::ObjectKind;
 using core::server::QueryAnswer;
 using Then = std::function<void(const Call&)>;
 
@@ -20,19 +20,8 @@ struct Stub {
   }
 };
 
-core::server::Query query_of(const Call& call, Ask ask) {
-  core::server::Query query;
-  query.ask = ask;
-  query.ns = "*";
-  query.stale = call.request().query.has("stale");
-  return query;
-}
-
-Ask list_of(Ask object) {
-  return object == Ask::node    ? Ask::nodes
-         : object == Ask::alloc ? Ask::allocs
-         : object == Ask::eval  ? Ask::evals
-                                : Ask::deployments;
+cs::Query query_of(const Call& call, cs::QueryRequest request) {
+  return {.request = std::move(request), .ns = "*", .stale = call.request().query.has("stale")};
 }
 
 // Calls `then` with the one object that the query finds. Several are an error. If there is none, or the query
@@ -52,12 +41,12 @@ void choose(const Call& call, core::server::Query query, const Then& then, const
   });
 }
 
-void by_beginning(const Call& call, Ask object, const Then& then) {
-  auto begins = query_of(call, list_of(object));
+void by_beginning(const Call& call, ObjectKind object, const Then& then) {
+  auto begins = query_of(call, list_request(object));
   begins.prefix = call.id();
   call.narrow(begins);
-  if (object != Ask::node) return choose(call, std::move(begins), then, then);
-  auto named = query_of(call, Ask::nodes);
+  if (object != ObjectKind::node) return choose(call, std::move(begins), then, then);
+  auto named = query_of(call, cs::ListNodes{});
   named.filter = "Name == " + filter_value(call.id());
   choose(call, std::move(named), then,
          [begins = std::move(begins), then](const Call& again) { choose(again, begins, then, then); });
@@ -65,11 +54,11 @@ void by_beginning(const Call& call, Ask object, const Then& then) {
 
 }  // namespace
 
-void resolve(const Call& call, Ask object, Then then) {
+void resolve(const Call& call, ObjectKind object, Then then) {
   if (core::is_uuid(call.id())) return then(call);
-  if (object == Ask::node && !may(call.asker(), Right::node_read, "")) return then(call);
-  auto exact = query_of(call, object);  // an operator may have configured a node id that is no UUID
-  exact.id = call.id();
+  if (object == ObjectKind::node && !may(call.asker(), Right::node_read, "")) return then(call);
+  // an operator may have configured a node id that is no UUID
+  auto exact = query_of(call, get_request(object, call.id()));
   call.gateway().query(std::move(exact),
                        [call, object, then = std::move(then)](const core::Result<QueryAnswer>& found) {
                          if (found.ok() && found->json) return then(call);

@@ -9,7 +9,6 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
 using net::http::kAny;
 using net::http::kDelete;
 using net::http::kGet;
@@ -17,35 +16,34 @@ using net::http::kPut;
 using net::http::kWrite;
 
 // Answers with what the state has; `missing` is the text of a 404.
-template <Ask ask>
+template <class Kind>
 void list(const Call& call) {
-  call.read(ask, call.id(), "");
+  Kind kind;
+  if constexpr (requires { kind.id; }) kind.id = call.id();
+  call.read(std::move(kind), "");
 }
-template <Ask ask>
+template <class Kind>
 void job(const Call& call) {
-  call.read(ask, call.id(), ask == Ask::job && may_name_action(call) ? kNoJobOrAction : "job not found");
+  const bool ambiguous = std::is_same_v<Kind, cs::GetJob> && may_name_action(call);
+  call.read(Kind{call.id()}, ambiguous ? kNoJobOrAction : "job not found");
 }
 core::Status list_jobs(const Call& call) {
-  TRY(auto query, call.query(Ask::jobs, ""));
   const auto meta = bool_parameter(call.request(), "meta", false);
   if (!meta.ok()) return core::invalid(meta.error().detail);
-  query.resources = *meta;
-  call.read(std::move(query), "");
+  call.read(cs::ListJobs{.meta = *meta}, "");
   return core::ok_status();
 }
 core::Status list_nodes(const Call& call) {
-  TRY(auto query, call.query(Ask::nodes, ""));
   const auto os = bool_parameter(call.request(), "os", false);
   if (!os.ok()) return core::invalid(os.error().detail);
-  if (*os) query.wish = "os";
-  call.read(std::move(query), "");
+  call.read(cs::ListNodes{.os = *os}, "");
   return core::ok_status();
 }
-void node_use(const Call& call) { call.read(Ask::node_use, "", ""); }
-void node(const Call& call) { call.read(Ask::node, call.id(), "node not found"); }
-void alloc(const Call& call) { call.read(Ask::alloc, call.id(), "alloc not found"); }
-void alloc_services(const Call& call) { call.read(Ask::alloc_services, call.id(), "allocation not found"); }
-void deployment(const Call& call) { call.read(Ask::deployment, call.id(), "deployment not found"); }
+void node_use(const Call& call) { call.read(cs::ListNodeUsage{}, ""); }
+void node(const Call& call) { call.read(cs::GetNode{call.id()}, "node not found"); }
+void alloc(const Call& call) { call.read(cs::GetAlloc{call.id()}, "alloc not found"); }
+void alloc_services(const Call& call) { call.read(cs::ListAllocServices{call.id()}, "allocation not found"); }
+void deployment(const Call& call) { call.read(cs::GetDeployment{call.id()}, "deployment not found"); }
 
 void not_there(const Call& call) { call.fail(404, "resource not found"); }
 // For /v1/client/fs/ with an unknown call, or with a known one that lacks the allocation.
@@ -71,7 +69,7 @@ constexpr Route kRoutes[] = {
     {"/v1/jobs/statuses", kWrite, Right::read_job, job_statuses, kOfStatuses, For::server, In::body},
     {"/v1/jobs/parse", kWrite, Right::parse_job, parse_job, "", For::itself},
     {"/v1/validate/job", kWrite, Right::read_job, validate_job, "", For::region, In::body},
-    {"/v1/job/:job", kGet, Right::read_job, job<Ask::job>},
+    {"/v1/job/:job", kGet, Right::read_job, job<cs::GetJob>},
     {"/v1/job/:job", kWrite, Right::submit_job, register_job, "", For::itself, In::body},
     {"/v1/job/:job",
      kDelete,
@@ -82,32 +80,32 @@ constexpr Route kRoutes[] = {
      In::request,
      {Right::purge_job, purges_job, "purge=true"}},
     {"/v1/job/:job/evaluate", kWrite, Right::evaluate_job, evaluate_job},
-    {"/v1/job/:job/allocations", kGet, Right::read_job, list<Ask::job_allocs>,
+    {"/v1/job/:job/allocations", kGet, Right::read_job, list<cs::ListJobAllocs>,
      "all filter reverse per_page next_token resources task_states"},
-    {"/v1/job/:job/evaluations", kGet, Right::read_job, list<Ask::job_evals>, kFiltered},
-    {"/v1/job/:job/summary", kGet, Right::read_job, job<Ask::job_summary>},
+    {"/v1/job/:job/evaluations", kGet, Right::read_job, list<cs::ListJobEvals>, kFiltered},
+    {"/v1/job/:job/summary", kGet, Right::read_job, job<cs::GetJobSummary>},
     {"/v1/job/:job/versions", kGet, Right::read_job, job_versions, "diffs diff_tag diff_version filter"},
     {"/v1/job/:job/versions/:tag/tag", kWrite, Right::tag_version, tag_version, "", For::server},
     {"/v1/job/:job/versions/:tag/tag", kDelete, Right::tag_version, untag_version, "", For::server},
-    {"/v1/job/:job/deployments", kGet, Right::read_job, list<Ask::job_deployments>,
+    {"/v1/job/:job/deployments", kGet, Right::read_job, list<cs::ListJobDeployments>,
      "all filter reverse per_page next_token"},
-    {"/v1/job/:job/deployment", kGet, Right::read_job, list<Ask::job_deployment>},
+    {"/v1/job/:job/deployment", kGet, Right::read_job, list<cs::GetLatestDeployment>},
     {"/v1/job/:job/plan", kWrite, Right::plan_job, plan_job, "", For::itself, In::body},
     {"/v1/job/:job/dispatch", kWrite, Right::dispatch_job, dispatch_job, "", For::server},
     {"/v1/job/:job/dispatch/payload", kWrite, Right::dispatch_job, dispatch_payload, "", For::server},
     {"/v1/job/:job/periodic/force", kWrite, Right::force_periodic, force_periodic, "", For::server},
     {"/v1/job/:job/revert", kWrite, Right::revert_job, revert_job},
     {"/v1/job/:job/stable", kWrite, Right::stable_job, set_job_stability, "", For::server},
-    {"/v1/job/:job/scale", kGet, Right::read_scaling, job<Ask::job_scale>},
+    {"/v1/job/:job/scale", kGet, Right::read_scaling, job<cs::GetJobScale>},
     {"/v1/job/:job/scale", kWrite, Right::scale_job, scale_job, "", For::server},
     {"/v1/job/:job/submission", kGet, Right::read_job, job_submission, "version"},
-    {"/v1/job/:job/services", kGet, Right::read_job, job<Ask::job_services>, kFiltered},
+    {"/v1/job/:job/services", kGet, Right::read_job, job<cs::ListJobServices>, kFiltered},
     {"/v1/job/:job/actions", kGet, Right::read_job, job_actions, "filter"},
     {"/v1/job/:job/action", kGet, Right::alloc_exec, run_action,
      "action task allocID group command tty ws_handshake", For::node},
-    {"/v1/deployments", kGet, Right::read_job, list<Ask::deployments>, kChosen},
+    {"/v1/deployments", kGet, Right::read_job, list<cs::ListDeployments>, kChosen},
     {"/v1/deployment/:deployment", kGet, Right::read_job, deployment, "", For::region, In::both},
-    {"/v1/deployment/allocations/:deployment", kGet, Right::read_job, list<Ask::deployment_allocs>,
+    {"/v1/deployment/allocations/:deployment", kGet, Right::read_job, list<cs::ListDeploymentAllocs>,
      "filter reverse per_page next_token resources task_states", For::region, In::both},
     {"/v1/deployment/fail/:deployment", kWrite, Right::fail_deployment, fail_deployment, "", For::server},
     {"/v1/deployment/pause/:deployment", kWrite, Right::pause_deployment, pause_deployment, "", For::server},
@@ -151,14 +149,14 @@ constexpr Route kRoutes[] = {
     {"/v1/allocation/:alloc/services", kGet, Right::read_job, alloc_services, kFiltered, For::region,
      In::both},
     {"/v1/allocation/:alloc/checks", kGet, Right::read_job, allocation_checks, "", For::node},
-    {"/v1/evaluations", kGet, Right::read_job, list<Ask::evals>,
+    {"/v1/evaluations", kGet, Right::read_job, list<cs::ListEvals>,
      "filter reverse per_page next_token prefix job status"},
     {"/v1/evaluations", kDelete, Right::management, delete_evaluations, "", For::server},
     {"/v1/evaluations/count", kGet, Right::read_job, count_evaluations, "filter prefix job status"},
     {"/v1/evaluation/:eval", kGet, Right::read_job, evaluation, "related", For::region, In::both},
-    {"/v1/evaluation/:eval/allocations", kGet, Right::read_job, list<Ask::eval_allocs>,
+    {"/v1/evaluation/:eval/allocations", kGet, Right::read_job, list<cs::ListEvalAllocs>,
      "filter reverse per_page next_token resources task_states", For::region, In::both},
-    {"/v1/services", kGet, Right::read_service, list<Ask::services>,
+    {"/v1/services", kGet, Right::read_service, list<cs::ListServices>,
      "filter per_page next_token prefix reverse"},
     {"/v1/service/:service", kGet, Right::read_service, service, "choose filter reverse per_page next_token"},
     {"/v1/service/:service", kDelete, Right::delete_service, delete_service},
@@ -331,7 +329,7 @@ constexpr Route kRoutes[] = {
      For::server},
     {"/v1/operator/scheduler/configuration", kWrite, Right::operator_write, set_scheduler_config, "cas",
      For::server},
-    {"/v1/operator/keyring/keys", kGet, Right::keyring_read, list<Ask::root_keys>, "filter"},
+    {"/v1/operator/keyring/keys", kGet, Right::keyring_read, list<cs::ListRootKeys>, "filter"},
     {"/v1/operator/keyring/rotate", kWrite, Right::keyring_rotate, rotate_root_key, "full publish_time"},
     {"/v1/operator/keyring/key/:key", kDelete, Right::keyring_delete, remove_root_key, "force"},
     {"/.well-known/jwks.json", kGet, Right::none, public_keys},

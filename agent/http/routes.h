@@ -65,7 +65,7 @@ Request with_parameter(Request request, std::string_view name, std::optional<std
 bool is_parameter(std::string_view name);
 // resolve.cpp: replaces the beginning of an id, or a node's name, by the full id. If nothing matches, it
 // stays as it is.
-void resolve(const Call& call, core::server::Ask object, std::function<void(const Call&)> then);
+void resolve(const Call& call, core::server::ObjectKind object, std::function<void(const Call&)> then);
 
 // agent/http/access/namespaces.cpp
 void list_namespaces(const Call& call);
@@ -186,14 +186,14 @@ core::Status create_volume_snapshots(
 core::Status delete_volume_snapshot(const Call& call);
 core::Status list_volume_snapshots(const Call& call);
 core::Status list_plugins(const Call& call);
-core::Status read_plugin(const Call& call);
+void read_plugin(const Call& call);
 // agent/http/volumes/host_volumes.cpp
 void list_host_volumes(const Call& call);
 void read_host_volume(const Call& call);
 void create_host_volume(const Call& call);
 void register_host_volume(const Call& call);
 core::Status delete_host_volume(const Call& call);
-core::Status list_volume_claims(const Call& call);
+void list_volume_claims(const Call& call);
 void delete_volume_claim(const Call& call);
 // agent/http/node/client_fs.cpp, agent/http/node/client_alloc.cpp, agent/http/node/client_node.cpp,
 // agent/http/node/exec.cpp
@@ -276,7 +276,7 @@ void leave_rendezvous(const Call& call);
 core::Status search(const Call& call);
 // Whether the asker may search the context ("jobs", "vars", ...) in the namespace; true for unknown contexts.
 bool may_search(const Asker& asker, std::string_view context, std::string_view ns);
-core::Status scaling_policies(const Call& call);
+void scaling_policies(const Call& call);
 core::Status scaling_policy(const Call& call);
 core::Status search_fuzzy(const Call& call);
 core::Status job_statuses(const Call& call);

@@ -16,14 +16,14 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
+using core::server::ObjectKind;
 
 // The kind of object in the path whose id may be shortened.
-std::optional<Ask> resolved(std::string_view path) {
-  if (path.find(":node") != std::string_view::npos) return Ask::node;
-  if (path.find(":alloc") != std::string_view::npos) return Ask::alloc;
-  if (path.find(":eval") != std::string_view::npos) return Ask::eval;
-  if (path.find(":deployment") != std::string_view::npos) return Ask::deployment;
+std::optional<ObjectKind> resolved(std::string_view path) {
+  if (path.find(":node") != std::string_view::npos) return ObjectKind::node;
+  if (path.find(":alloc") != std::string_view::npos) return ObjectKind::alloc;
+  if (path.find(":eval") != std::string_view::npos) return ObjectKind::eval;
+  if (path.find(":deployment") != std::string_view::npos) return ObjectKind::deployment;
   return std::nullopt;
 }
 
@@ -47,11 +47,11 @@ void fail_without_id(const Call& call, const Route& route) {
   if (route.path.ends_with("/:method")) return call.fail(400, "missing ACL auth-method name");
   if (route.path.ends_with("/:rule")) return call.fail(400, "missing ACL binding rule ID");
   call.fail(500, std::string("missing ") +
-                     (!object                 ? "job"
-                      : *object == Ask::node  ? "node"
-                      : *object == Ask::alloc ? "allocation"
-                      : *object == Ask::eval  ? "evaluation"
-                                              : "deployment") +
+                     (!object                        ? "job"
+                      : *object == ObjectKind::node  ? "node"
+                      : *object == ObjectKind::alloc ? "allocation"
+                      : *object == ObjectKind::eval  ? "evaluation"
+                                                     : "deployment") +
                      " ID");
 }
 
@@ -64,7 +64,7 @@ bool is_about_one(const Route& route) {
 // Allocations, evaluations and deployments are in the namespace of their job, whatever the request names.
 bool has_own_namespace(const Route& route) {
   const auto object = resolved(route.path);
-  return object && *object != Ask::node && capabilities_of(route.right) != 0;
+  return object && *object != ObjectKind::node && capabilities_of(route.right) != 0;
 }
 
 // The namespace or node pool in which the asker needs the right before anything is looked up; "*": in any.
@@ -102,10 +102,10 @@ void handle(const Call& call, const Route& route, const std::string& where) {
                [&route](const Call& again) { answer(again, route); });
 }
 
-void with_object(const Call& found, const Route& route, Ask object) {
+void with_object(const Call& found, const Route& route, ObjectKind object) {
   if (found.asker().free() || !has_own_namespace(route)) return handle(found, route, place_of(found, route));
   // A node may still have an allocation that the servers have forgotten.
-  const auto* own = object == Ask::alloc ? found.api().own_node : nullptr;
+  const auto* own = object == ObjectKind::alloc ? found.api().own_node : nullptr;
   if (const auto alloc = own == nullptr ? nullptr : own->node.alloc(core::AllocId{found.id()})) {
     if (found.permits(alloc->ns)) handle(found, route, alloc->ns);
     return;
@@ -118,10 +118,7 @@ void with_object(const Call& found, const Route& route, Ask object) {
 }
 
 void unless_action(const Call& call, const Route& route) {
-  core::server::Query query;
-  query.ask = Ask::job;
-  query.ns = place_of(call, route);
-  query.id = call.id();
+  core::server::Query query{.request = cs::GetJob{call.id()}, .ns = place_of(call, route)};
   call.gateway().query(std::move(query), [call, &route](const core::Result<core::server::QueryAnswer>& job) {
     if (!job.ok()) return call.fail(job.error());
     if (job->json) return route.handle(call);
@@ -216,7 +213,7 @@ void answer(const Call& call, const Route& route) {
 bool is_safe_from_pages(const Call& call, const Route& route) {
   if (call.is(net::http::Method::options) || route.path == "/v1/client/stats") return true;
   if (call.api().enforces_acl() && !call.asker().token.empty()) return true;
-  return resolved(route.path) == Ask::alloc && core::is_uuid(call.id());
+  return resolved(route.path) == ObjectKind::alloc && core::is_uuid(call.id());
 }
 
 // Answers the CORS preflight that browsers send before a page of another origin may read an answer.

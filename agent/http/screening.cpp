@@ -63,7 +63,7 @@ Output try_job(const Arguments& arguments) {
 
 // Its jobs are validated by the simulation, which has limits of its own.
 Output try_simulation(const Arguments& arguments) {
-  core::server::SimulationWish request;
+  core::server::Simulate request;
   if (const auto document = tried_document(arguments);
       document.ok() && core::decode(document->root(), request).ok())
     core::to_compact_json(request);

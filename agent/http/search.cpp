@@ -13,7 +13,6 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 constexpr std::uint64_t kMatchesMax = 20;  // per kind; if there are more, the result is marked as truncated
@@ -22,23 +21,22 @@ using core::model::RecordKind;
 
 struct Context {
   std::string_view name;
-  Ask ask;
+  cs::QueryRequest request;
   Right right = Right::read_job;
-  RecordKind kind = RecordKind::name_space;  // of records
 };
-constexpr std::array<Context, 12> kContexts{
-    {{"allocs", Ask::allocs},
-     {"jobs", Ask::jobs},
-     {"nodes", Ask::nodes, Right::node_read},
-     {"evals", Ask::evals},
-     {"deployment", Ask::deployments},
-     {"plugins", Ask::csi_plugins, Right::plugin_list},
-     {"volumes", Ask::csi_volumes, Right::csi_list},
-     {"scaling_policy", Ask::scaling},
-     {"vars", Ask::variables, Right::variables_list},
-     {"namespaces", Ask::records, Right::see_namespace, RecordKind::name_space},
-     {"node_pools", Ask::records, Right::pool_read, RecordKind::node_pool},
-     {"host_volumes", Ask::host_volumes, Right::host_volume_read}}};
+const std::array<Context, 12> kContexts{
+    {{"allocs", cs::ListAllocs{}},
+     {"jobs", cs::ListJobs{}},
+     {"nodes", cs::ListNodes{}, Right::node_read},
+     {"evals", cs::ListEvals{}},
+     {"deployment", cs::ListDeployments{}},
+     {"plugins", cs::ListCsiPlugins{}, Right::plugin_list},
+     {"volumes", cs::ListCsiVolumes{}, Right::csi_list},
+     {"scaling_policy", cs::ListScalingPolicies{}},
+     {"vars", cs::ListVariables{}, Right::variables_list},
+     {"namespaces", cs::ListRecords{RecordKind::name_space}, Right::see_namespace},
+     {"node_pools", cs::ListRecords{RecordKind::node_pool}, Right::pool_read},
+     {"host_volumes", cs::ListHostVolumes{}, Right::host_volume_read}}};
 
 struct Body {
   std::string prefix, context;
@@ -124,15 +122,14 @@ void take(Search& search, std::string_view context, core::Result<QueryAnswer> fo
 
 void look(const std::shared_ptr<Search>& search, const Context& context) {
   const auto call = search->call.known_as(search->call.asker().identity, context.right);
-  auto query = call.query(context.ask, "");
+  auto query = call.query(context.request);
   if (!query.ok()) {
     take(*search, context.name, query.error());
     if (--search->waiting == 0) answer(*search);
     return;
   }
   query->prefix = search->prefix;
-  query->kind = context.kind;
-  if (context.ask == Ask::records) call.narrow_to_names(*query, context.right);
+  if (query->is<cs::ListRecords>()) call.narrow_to_names(*query, context.right);
   query->per_page = kMatchesMax;
   query->min_index = 0;
   search->call.gateway().query(std::move(*query), [search, name = context.name](auto found) {
@@ -153,7 +150,7 @@ bool may_search(const Asker& asker, std::string_view context, std::string_view n
   const auto* known =
       std::find_if(kContexts.begin(), kContexts.end(), [&](const Context& c) { return c.name == context; });
   if (asker.free() || known == kContexts.end()) return true;
-  if (known->ask == Ask::variables) return asker.identity->rights.has_variable_rule(ns);
+  if (known->request.is<cs::ListVariables>()) return asker.identity->rights.has_variable_rule(ns);
   if (known->right == Right::pool_read) return asker.identity->rights.has_pool_rule();
   return may(asker, known->right, ns);
 }
@@ -176,7 +173,7 @@ core::Status search(const Call& call) {
   search->waiting = 1;  // so that answers that come at once do not end it early
   std::erase_if(wanted, [&](const Context& c) {
     const bool lists_policies =
-        c.ask == Ask::scaling && may(call.asker(), Right::list_scaling_policies, call.ns());
+        c.request.is<cs::ListScalingPolicies>() && may(call.asker(), Right::list_scaling_policies, call.ns());
     return !lists_policies && !may_search(call.asker(), c.name, call.ns());
   });
   for (const auto& context : wanted) {

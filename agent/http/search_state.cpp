@@ -9,8 +9,6 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
-
 struct FuzzyBody {
   std::string text, context;
   template <class Visit>
@@ -38,8 +36,8 @@ struct NamedJobs {
   }
 };
 
-core::Result<core::server::StatusesWish> statuses_wish(const Call& call) {
-  core::server::StatusesWish wish;
+core::Result<core::server::ListJobStatuses> statuses_request(const Call& call) {
+  core::server::ListJobStatuses wish;
   TRY(wish.children, bool_parameter(call.request(), "include_children", false));
   if (!call.writes()) return wish;
   TRY(auto named, body_as<NamedJobs>(call));
@@ -59,23 +57,19 @@ core::Result<core::server::StatusesWish> statuses_wish(const Call& call) {
 }  // namespace
 
 core::Status job_statuses(const Call& call) {
-  TRY(const auto wish, statuses_wish(call));
-  TRY(auto query, call.query(Ask::job_statuses, ""));
-  query.wish = core::to_compact_json(wish);
-  call.read(std::move(query), "");
+  TRY(auto request, statuses_request(call));
+  call.read(std::move(request), "");
   return core::ok_status();
 }
 
-core::Status scaling_policies(const Call& call) {
-  TRY(auto query, call.query(Ask::scaling, ""));
-  query.wish = call.request().query.get("type").value_or("");
-  call.read(std::move(query), "");
-  return core::ok_status();
+void scaling_policies(const Call& call) {
+  call.read(
+      cs::ListScalingPolicies{.type_prefix = std::string(call.request().query.get("type").value_or(""))}, "");
 }
 
 // Looks in all namespaces that the asker may read.
 core::Status scaling_policy(const Call& call) {
-  TRY(auto query, query_from(call.request(), Ask::scaling, call.id()));
+  TRY(auto query, query_from(call.request(), cs::ListScalingPolicies{call.id()}));
   query.ns = "*";
   call.narrow(query);
   call.read(std::move(query), "policy not found");
@@ -104,22 +98,19 @@ core::Status search_fuzzy(const Call& call) {
     std::erase_if(names, [&](const std::string& name) { return call.ns() != "*" && call.ns() != name; });
     return names;
   };
-  core::server::FuzzyWish wish{.text = std::move(body.text),
-                               .context = std::move(body.context),
-                               .of_jobs = searched(Right::read_job),
-                               .of_volumes = searched(Right::csi_list),
-                               .namespaces = {},
-                               .pools = call.names_with(RecordKind::node_pool, Right::pool_read),
-                               .nodes = may(call.asker(), Right::node_read, ""),
-                               .plugins = may(call.asker(), Right::plugin_list, ""),
-                               .results_max = limits.results};
+  core::server::FuzzySearch wish{.text = std::move(body.text),
+                                 .context = std::move(body.context),
+                                 .of_jobs = searched(Right::read_job),
+                                 .of_volumes = searched(Right::csi_list),
+                                 .namespaces = {},
+                                 .pools = call.names_with(RecordKind::node_pool, Right::pool_read),
+                                 .nodes = may(call.asker(), Right::node_read, ""),
+                                 .plugins = may(call.asker(), Right::plugin_list, ""),
+                                 .results_max = limits.results};
   if (may_search(call.asker(), "namespaces", call.ns()))
     wish.namespaces = call.names_with(RecordKind::name_space, Right::see_namespace);
-  core::server::Query query;
-  query.ask = Ask::fuzzy;
-  query.ns = call.ns();
+  cs::Query query{.request = std::move(wish), .ns = call.ns()};
   if (!call.asker().free()) query.filter = listable_variables_filter(call.asker());
-  query.wish = core::to_compact_json(wish);
   call.read(std::move(query), "");
   return core::ok_status();
 }

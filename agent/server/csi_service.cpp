@@ -124,11 +124,8 @@ void CsiService::add_secrets(const std::shared_ptr<cs::FetchedCsiWork>& fetched,
 
 // A volume without secrets has no such variable: the map is empty then.
 void CsiService::secrets_of(const model::CsiVolume& volume, net::uv::Done<Items> done) {
-  cs::Query query;
-  query.ask = cs::Ask::variable;
-  query.ns = volume.ns;
-  query.id = model::csi_secrets_path(volume.id);
-  query.stale = true;
+  cs::Query query{
+      .request = cs::GetVariable{model::csi_secrets_path(volume.id)}, .ns = volume.ns, .stale = true};
   queries_.ask(std::move(query), [done = std::move(done)](const core::Result<cs::QueryAnswer>& found) {
     if (!found.ok()) return done(found.error());
     if (!found->json) return done(Items{});

@@ -61,12 +61,12 @@ void LocalGateway::hand_over(core::server::ServerName to, net::uv::Done<core::se
 }
 
 // An object that this server does not know yet is looked up with a query.
-void LocalGateway::namespace_of(core::server::Ask object, const std::string& id,
+void LocalGateway::namespace_of(core::server::ObjectKind object, const std::string& id,
                                 net::uv::Done<std::string> done) {
   const auto& view = *driver_.view();
-  if (object == core::server::Ask::alloc)
+  if (object == core::server::ObjectKind::alloc)
     if (const auto alloc = view.alloc(core::AllocId{id})) return done(alloc->ns);
-  if (object == core::server::Ask::eval)
+  if (object == core::server::ObjectKind::eval)
     if (const auto eval = view.eval(core::EvalId{id})) return done(eval->ns);
   Gateway::namespace_of(object, id, std::move(done));
 }

@@ -43,7 +43,7 @@ class LocalGateway final : public Gateway {
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) override {
     identities_.identify(secret, std::move(done));
   }
-  void namespace_of(core::server::Ask object, const std::string& id,
+  void namespace_of(core::server::ObjectKind object, const std::string& id,
                     net::uv::Done<std::string> done) override;
   std::vector<std::string> names(core::model::RecordKind kind) const override;
 

@@ -7,6 +7,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/log/payload.h"
+#include "core/server/queries/query_wire.h"
 #include "core/server/rpc/cluster_identity.h"
 #include "core/server/rpc/command_wire.h"
 #include "core/server/rpc/data_source.h"
@@ -28,6 +29,12 @@ constexpr core::Duration kWatchAgain = std::chrono::minutes(10);
 template <class T>
 core::Result<T> decode_body(core::ByteView body) {
   return core::from_json<T>(body, {.bytes = core::limits::kFrameBytesMax});
+}
+
+core::Result<cs::Query> decode_query(core::ByteView body, bool only_of_nodes) {
+  TRY(auto wire, decode_body<cs::WireQuery>(body));
+  if (only_of_nodes && !cs::is_node_query(wire.name)) return Error{Errc::denied, "Permission denied"};
+  return cs::from_wire(std::move(wire));
 }
 
 }  // namespace
@@ -70,10 +77,10 @@ void RpcService::call(std::uint16_t method, core::ByteView body,
 // A task's rights are looked at last, because they may change while a query blocks.
 core::Result<std::string> RpcService::shown_of(const cs::Query& asked, const std::string* whole) {
   if (acl_.enforced() && cs::asks_for_variables(asked)) {
-    const auto task = identities_.of_task(asked.task);
-    if (asked.ask == cs::Ask::variables)
+    const auto task = identities_.of_task(asked.sender.task);
+    if (asked.is<cs::ListVariables>())
       return core::acl::listable_variables(task->rights, whole != nullptr ? *whole : "[]");
-    if (!task->rights.variable(asked.ns, asked.id, core::acl::VariableAct::read))
+    if (!task->rights.variable(asked.ns, std::string(asked.id()), core::acl::VariableAct::read))
       return Error{Errc::denied, "Permission denied"};
   }
   if (whole == nullptr) return std::string();
@@ -81,20 +88,19 @@ core::Result<std::string> RpcService::shown_of(const cs::Query& asked, const std
 }
 
 void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> cancellation, Done done) {
-  auto asked = decode_body<cs::Query>(body);
+  auto asked = decode_query(body, acl_.enforced());
   if (!asked.ok()) return done(asked.error());
-  if (asked->ask == cs::Ask::identity)
-    return identities_.report(asked->id,
+  if (asked->is<cs::ResolveToken>())
+    return identities_.report(std::string(asked->id()),
                               [&driver = driver_, done](const core::Result<core::acl::Report>& report) {
                                 if (!report.ok()) return done(report.error());
                                 done(core::to_compact_json(cs::QueryReply{.found = true,
                                                                           .json = core::to_json(*report),
                                                                           .index = driver.view()->index(),
                                                                           .next_token = {},
-                                                                          .chooses = true}));
+                                                                          .selects = true}));
                               });
-  if (asked->ask == cs::Ask::record || asked->ask == cs::Ask::records)
-    return done(Error{Errc::denied, "Permission denied"});
+  if (asked->is<cs::GetRecord, cs::ListRecords>()) return done(Error{Errc::denied, "Permission denied"});
   if (const auto may = acl_.enforced() ? cs::check_query(*driver_.view(), *asked) : core::ok_status();
       !may.ok())
     return done(may.error());
@@ -109,7 +115,7 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
                          .known_leader = answer->known_leader,
                          .last_contact = answer->last_contact,
                          .next_token = answer->next_token,
-                         .chooses = true};
+                         .selects = true};
     done(core::to_compact_json(reply));
   });
 }

@@ -15,7 +15,6 @@ namespace {
 
 using core::Errc;
 using core::Error;
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 constexpr core::Duration kRootKeyWatch = std::chrono::minutes(10);
@@ -298,7 +297,8 @@ core::Result<std::string> Secrets::claims(std::string_view token) {
 }
 
 void Secrets::keys(const core::server::Query& query, net::uv::Done<QueryAnswer> done) {
-  if (query.ask != Ask::public_keys || !driver_.view()->root_keys().empty()) return done(present_keys(query));
+  if (!query.is<core::server::ListPublicKeys>() || !driver_.view()->root_keys().empty())
+    return done(present_keys(query));
   with_active([this, query, done = std::move(done)](const core::Result<Active>& first) {
     first.ok() ? done(present_keys(query)) : done(first.error());
   });
@@ -329,7 +329,7 @@ core::Result<QueryAnswer> Secrets::present_keys(const core::server::Query& query
   }
   open.end_array();
   open.end_object();
-  if (query.ask == Ask::public_keys) return in_json(open.take(), index);
+  if (query.is<core::server::ListPublicKeys>()) return in_json(open.take(), index);
   TRY(const auto chosen, core::filter::selected(query.filter, std::move(metas)));
   return in_json(chosen.empty() ? "[]" : core::to_json(chosen), index);
 }

@@ -45,7 +45,7 @@ class Secrets {
   void sign(std::vector<std::string> claims, net::uv::Done<std::vector<std::string>> done);
   // The claims of a token that one of our keys signed. Errc::denied.
   core::Result<std::string> claims(std::string_view token);
-  // Ask::root_keys: the keys' metadata for operators. Ask::public_keys: the public keys that verify tokens,
+  // ListRootKeys: the keys' metadata for operators. ListPublicKeys: the public keys that verify tokens,
   // as a JWK set (RFC 7517). Makes the first key if there is none: verifiers are set up before any task has a
   // token, and refuse an empty set or keep it for long.
   void keys(const core::server::Query& query, net::uv::Done<core::server::QueryAnswer> done);

@@ -15,8 +15,8 @@ namespace cli {
 namespace {
 
 using core::server::Becomes;
+using core::server::Simulate;
 using core::server::Simulated;
-using core::server::SimulationWish;
 
 constexpr auto kSimulating = "Error simulating";
 constexpr int kUnplaced = 2;
@@ -32,8 +32,8 @@ core::Result<core::server::SimulatedNodes> more_nodes(const Call& call, const st
   return core::server::SimulatedNodes{.count = *count, .like = node};
 }
 
-core::Result<SimulationWish> wish_of(const Call& call) {
-  SimulationWish wish;
+core::Result<Simulate> wish_of(const Call& call) {
+  Simulate wish;
   wish.drain = call.all("drain");
   wish.remove = call.all("remove-node");
   for (const auto& text : call.all("add-nodes")) {
@@ -80,7 +80,7 @@ void show_gaps(const Call& call, const Simulated& result) {
 }
 
 // The answer of the servers, or that for the state in a snapshot.
-core::Result<core::json::Document> simulated(const Call& call, SimulationWish wish) {
+core::Result<core::json::Document> simulated(const Call& call, Simulate wish) {
   if (!call.has("snapshot")) {
     TRY(auto reply, call.put(kSimulating, "/v1/operator/simulate", core::to_json(wish)));
     return std::move(reply.body);

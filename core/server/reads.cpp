@@ -78,7 +78,7 @@ struct Touch {
     add(Topic::service, model::JobKey{s.ns, JobId{s.service_name}});
     add(Topic::service, model::JobKey{"*", JobId{s.service_name}});
   }
-  // Ask::job_scale tells the wanted counts beside the allocations.
+  // GetJobScale returns the wanted counts beside the allocations.
   void job(const model::JobKey& k) const {
     add(Topic::jobs);
     add(Topic::statuses);

@@ -36,7 +36,7 @@ void Watchers::ask(std::size_t number) {
   self.life = self.at->life();
   self.since = world_.now();
   self.overdue = 0;
-  self.query.ask = core::server::Ask::evals;
+  self.query.request = core::server::ListEvals{};
   self.query.per_page = 1;
   self.query.stale = rng_.chance(400);
   self.query.min_index = self.seen.value;

@@ -56,12 +56,7 @@ core::server::RegisterJob registration_of(core::model::Job job) {
   return {.job = std::move(job), .enforce_index = false, .job_modify_index = {}, .preserve_counts = false};
 }
 
-core::server::Query a_job() {
-  core::server::Query query;
-  query.ask = core::server::Ask::job;
-  query.id = job_id(Kind::batch).text;
-  return query;
-}
+core::server::Query a_job() { return {core::server::GetJob{job_id(Kind::batch).text}}; }
 
 }  // namespace
 

@@ -66,11 +66,7 @@ void Leaving::drain() {
 }
 
 void Leaving::look() {
-  core::server::Query query;
-  query.ask = core::server::Ask::node;
-  query.id = node_.text;
-  query.min_index = seen_;
-  query.wait = kAsk;
+  core::server::Query query{.request = core::server::GetNode{node_.text}, .min_index = seen_, .wait = kAsk};
   gateway_.query(std::move(query),
                  lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) {
                    if (!answer.ok() || answer->json == nullptr) return again_.arm(loop_.now() + kAskAgain);

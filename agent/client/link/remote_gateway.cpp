@@ -9,6 +9,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/log/payload.h"
+#include "core/server/queries/query_wire.h"
 #include "core/server/rpc/command_wire.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
@@ -23,9 +24,9 @@ constexpr core::Duration kTimeout = std::chrono::minutes(6);
 // Leaves a quarter of the connection to the node's other requests, such as reports and identities.
 constexpr std::size_t kBlockingQueriesMax = core::limits::kRpcInFlightMax / 4 * 3;
 
-core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, bool chooses) {
+core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, bool selects) {
   TRY(auto reply, net::rpc::decoded<cs::QueryReply>(body));
-  if (chooses && !reply.chooses)
+  if (selects && !reply.selects)
     return core::Error{core::Errc::unsupported,
                        "the server that answered is of an earlier release, which cannot choose from a list"};
   cs::QueryAnswer answer;
@@ -66,15 +67,16 @@ void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) 
     return done(core::Error{core::Errc::busy, "this agent has reached its limit of " +
                                                   std::to_string(kBlockingQueriesMax) + " blocking queries"});
   blocking_ += blocks;
-  query.node = node_;
-  query.secret_id = secret_;
+  query.sender.node = node_;
+  query.sender.secret_id = secret_;
   const auto cancellation = std::exchange(query.cancellation, nullptr);
-  const auto id = call(cs::kMethodOf<cs::Query>, core::to_compact_json(query), true,
+  const auto wire = cs::to_wire(query);
+  const auto id = call(cs::kMethodOf<cs::Query>, core::to_compact_json(wire), true,
                        lifetime_.guard([this, blocks, cancellation, done,
-                                        chooses = cs::chooses(query)](const core::Result<core::Bytes>& body) {
+                                        selects = cs::selects(wire)](const core::Result<core::Bytes>& body) {
                          blocking_ -= blocks;
                          if (cancellation) cancellation->on_cancel({});
-                         done(answer_in(body, chooses));
+                         done(answer_in(body, selects));
                        }));
   if (id == 0 || !cancellation) return;
   query.min_index = 0;
@@ -118,10 +120,9 @@ void RemoteGateway::hand_over(cs::ServerName, net::uv::Done<cs::HandedOver> done
 // Sends only the digest of a token's secret to the servers. The identity of a task, which has dots, they
 // verify whole.
 void RemoteGateway::identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {
-  cs::Query asked;
-  asked.ask = cs::Ask::identity;
-  asked.id = secret.empty() || secret.find('.') != secret.npos ? std::string(secret)
-                                                               : net::secure::secret_digest(secret);
+  cs::Query asked{cs::ResolveToken{secret.empty() || secret.find('.') != secret.npos
+                                       ? std::string(secret)
+                                       : net::secure::secret_digest(secret)}};
   query(std::move(asked), [done = std::move(done)](const core::Result<cs::QueryAnswer>& answer) {
     if (!answer.ok()) return done(answer.error());
     const auto report = core::from_json<core::acl::Report>(answer->json ? *answer->json : "");

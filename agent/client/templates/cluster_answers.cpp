@@ -28,16 +28,16 @@ struct Namespaced {
   }
 };
 
-std::optional<core::server::Ask> ask_of(Need::Source source) {
-  switch (source) {
+std::optional<core::server::QueryRequest> request_for(const Need& need) {
+  switch (need.source) {
     case Need::Source::nomad_service:
-      return core::server::Ask::service;
+      return core::server::GetService{need.path};
     case Need::Source::nomad_services:
-      return core::server::Ask::services;
+      return core::server::ListServices{};
     case Need::Source::variable:
-      return core::server::Ask::variable;
+      return core::server::GetVariable{need.path};
     case Need::Source::variables:
-      return core::server::Ask::variables;
+      return core::server::ListVariables{};
     default:
       return std::nullopt;
   }
@@ -61,16 +61,12 @@ Value variable_list(const std::vector<core::model::VariableMeta>& all) {
 }  // namespace
 
 std::optional<core::server::Query> cluster_query(const Need& need, std::uint64_t index, core::Duration wait) {
-  const auto ask = ask_of(need.source);
-  if (!ask) return std::nullopt;
-  core::server::Query out;
-  out.ask = *ask;
-  (need.source == Need::Source::variables ? out.prefix : out.id) = need.path;
+  auto request = request_for(need);
+  if (!request) return std::nullopt;
+  core::server::Query out{.request = std::move(*request), .stale = true, .min_index = index, .wait = wait};
+  if (need.source == Need::Source::variables) out.prefix = need.path;
   if (!need.space.empty()) out.ns = need.space;
-  out.task = {need.reader[0], need.reader[1], need.reader[2], need.reader[3]};
-  out.stale = true;
-  out.min_index = index;
-  out.wait = wait;
+  out.sender.task = {need.reader[0], need.reader[1], need.reader[2], need.reader[3]};
   return out;
 }
 

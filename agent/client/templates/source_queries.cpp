@@ -37,8 +37,8 @@ SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource
       return refuse({core::Errc::unsupported,
                      "templates can only read their own region, not " + core::quoted(need.datacenter)},
                     std::move(done));
-    query->node = node.id;
-    query->secret_id = node.secret_id;
+    query->sender.node = node.id;
+    query->sender.secret_id = node.secret_id;
     const auto cancellation = query->cancellation = std::make_shared<core::server::Cancellation>();
     servers_.query(std::move(*query), [&loop = loop_, need,
                                        done](const core::Result<core::server::QueryAnswer>& answer) {

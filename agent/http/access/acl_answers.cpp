@@ -4,13 +4,11 @@
 namespace agent::http {
 
 using core::model::RecordKind;
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 void read_acl_list(const Call& call, RecordKind kind, const std::vector<std::string>* only) {
-  auto query = call.query(Ask::records, "");
+  auto query = call.query(cs::ListRecords{kind});
   if (!query.ok()) return call.fail(query.error());
-  query->kind = kind;
   if (only != nullptr) {
     const std::string member = kind == RecordKind::acl_role ? "ID" : "Name";
     std::string names = member + " == \"\"";
@@ -22,12 +20,11 @@ void read_acl_list(const Call& call, RecordKind kind, const std::vector<std::str
 
 void find_acl_object(const Call& call, RecordKind kind, const std::string& name, const std::string& missing,
                      const AclFound& then) {
-  auto query = call.query(Ask::record, name);
+  auto query = call.query(cs::GetRecord{kind, name});
   if (!query.ok()) return call.fail(query.error());
-  query->kind = kind;
   call.gateway().query(std::move(*query), [call, missing, then](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
-    found->json ? then(call, *found) : call.answer(Ask::record, *found, missing);
+    found->json ? then(call, *found) : call.answer(*found, missing);
   });
 }
 

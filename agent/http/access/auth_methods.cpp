@@ -29,9 +29,8 @@ std::string stubs_of(const QueryAnswer& answer) {
 
 template <class Entry>
 void list_stubs(const Call& call, RecordKind kind) {
-  auto query = call.query(core::server::Ask::records, "");
+  auto query = call.query(cs::ListRecords{kind});
   if (!query.ok()) return call.fail(query.error());
-  query->kind = kind;
   call.read(std::move(*query), "", stubs_of<Entry>);
 }
 

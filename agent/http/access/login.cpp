@@ -18,7 +18,6 @@ using core::model::AclToken;
 using core::model::AuthMethod;
 using core::model::BindingRule;
 using core::model::RecordKind;
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 struct LoginBody {
@@ -54,9 +53,7 @@ struct OidcReturnBody : OidcBody {
 // Calls `then` with all records of the kind.
 template <class T>
 void with_all(const Call& call, std::function<void(const std::vector<T>&)> then) {
-  core::server::Query query;
-  query.ask = Ask::records;
-  query.kind = T::kKind;
+  core::server::Query query{cs::ListRecords{T::kKind}};
   call.gateway().query(
       std::move(query), [call, then = std::move(then)](const core::Result<QueryAnswer>& all) {
         if (!all.ok()) return call.fail(all.error());
@@ -68,10 +65,7 @@ void with_all(const Call& call, std::function<void(const std::vector<T>&)> then)
 void with_method(const Call& call, const std::string& name, std::string_view type,
                  std::function<void(const AuthMethod&)> then) {
   if (name.empty()) return call.fail(400, "missing auth method name");
-  core::server::Query query;
-  query.ask = Ask::record;
-  query.kind = RecordKind::acl_auth_method;
-  query.id = name;
+  core::server::Query query{cs::GetRecord{RecordKind::acl_auth_method, name}};
   call.gateway().query(std::move(query),
                        [call, name, type, then = std::move(then)](const core::Result<QueryAnswer>& found) {
                          if (!found.ok()) return call.fail(found.error());
@@ -133,9 +127,7 @@ void with_oidc(const Call& call, const OidcBody& body,
         const auto& allowed = method.config->redirect_uris;
         if (std::find(allowed.begin(), allowed.end(), body.redirect_uri) == allowed.end())
           return call.fail(400, "unauthorized redirect URI: " + body.redirect_uri);
-        core::server::Query query;
-        query.ask = Ask::variable;
-        query.id = secret_path(method);
+        core::server::Query query{cs::GetVariable{secret_path(method)}};
         call.gateway().query(std::move(query), [call, method, then](const core::Result<QueryAnswer>& found) {
           if (!found.ok()) return call.fail(found.error());
           auto variable = core::from_json<core::model::OpenVariable>(found->json ? *found->json : "{}");

@@ -9,21 +9,18 @@ namespace agent::http {
 namespace {
 
 using core::model::RecordKind;
-using core::server::Ask;
 
 // Answers with the records that the asker may see.
 void read_records(const Call& call, RecordKind kind, Right right) {
-  auto query = call.query(Ask::records, "");
+  auto query = call.query(cs::ListRecords{kind});
   if (!query.ok()) return call.fail(query.error());
-  query->kind = kind;
   call.narrow_to_names(*query, right);
   call.read(std::move(*query), "");
 }
 
 void read_record(const Call& call, RecordKind kind, std::string_view missing) {
-  auto query = call.query(Ask::record, call.id());
+  auto query = call.query(cs::GetRecord{kind, call.id()});
   if (!query.ok()) return call.fail(query.error());
-  query->kind = kind;
   call.read(std::move(*query), missing);
 }
 
@@ -39,11 +36,11 @@ void set_record(const Call& call, std::string_view mismatch) {
 }
 
 // Answers with the nodes or jobs of one pool.
-void read_pool_list(const Call& call, Ask ask) {
-  auto query = call.query(ask, "");
+void read_pool_list(const Call& call, cs::QueryRequest list) {
+  auto query = call.query(std::move(list));
   if (!query.ok()) return call.fail(query.error());
   // The pool "all" contains every node, but only jobs that name it.
-  if (ask == Ask::jobs || call.id() != core::model::kAllPools)
+  if (query->is<cs::ListJobs>() || call.id() != core::model::kAllPools)
     query->filter = also_where(query->filter, "NodePool == " + filter_value(call.id()));
   call.read(std::move(*query), "");
 }
@@ -67,11 +64,11 @@ void set_pool(const Call& call) {
 void delete_pool(const Call& call) {
   call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::node_pool, call.id()}}});
 }
-void pool_nodes(const Call& call) { read_pool_list(call, Ask::nodes); }
+void pool_nodes(const Call& call) { read_pool_list(call, cs::ListNodes{}); }
 void pool_jobs(const Call& call) {
   if (call.ns() != "*" && !may(call.asker(), Right::list_jobs, call.ns()))
     return call.ok("[]", core::Index{1});
-  read_pool_list(call.known_as(call.asker().identity, Right::list_jobs), Ask::jobs);
+  read_pool_list(call.known_as(call.asker().identity, Right::list_jobs), cs::ListJobs{});
 }
 
 }  // namespace agent::http

@@ -100,8 +100,7 @@ void make_one_time_token(const Call& call) {
 core::Status exchange_one_time_token(const Call& call) {
   TRY(const auto body, body_as<ExchangeBody>(call));
   const core::model::RecordKey key{RecordKind::acl_secret, one_time_name(body.secret)};
-  TRY(auto query, call.query(core::server::Ask::record, key.name));
-  query.kind = key.kind;
+  TRY(auto query, call.query(cs::GetRecord{key.kind, key.name}));
   call.gateway().query(std::move(query), [call, key,
                                           secret = body.secret](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());

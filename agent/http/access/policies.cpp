@@ -80,8 +80,7 @@ void get_role(const Call& call) {
 }
 
 core::Status get_role_by_name(const Call& call) {
-  TRY(auto query, call.query(core::server::Ask::records, ""));
-  query.kind = RecordKind::acl_role;
+  TRY(auto query, call.query(cs::ListRecords{RecordKind::acl_role}));
   query.filter = "Name == " + filter_value(call.id());
   call.gateway().query(std::move(query), [call](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());

@@ -66,10 +66,7 @@ void change_token(const Call& call, const AclToken& token) {
 // Global tokens are changed in the authoritative region. Calls `here` for all others.
 void where_it_is_kept(const Call& call, const std::string& accessor, std::function<void()> here) {
   if (call.api().self.authority.empty()) return here();
-  core::server::Query query;
-  query.ask = core::server::Ask::record;
-  query.kind = RecordKind::acl_token;
-  query.id = accessor;
+  core::server::Query query{cs::GetRecord{RecordKind::acl_token, accessor}};
   call.gateway().query(
       std::move(query), [call, here = std::move(here)](const core::Result<QueryAnswer>& found) {
         if (!found.ok()) return call.fail(found.error());
@@ -116,8 +113,8 @@ core::Status bootstrap_acl(const Call& call) {
   }
   if (!body.secret.empty() && !core::is_uuid(body.secret)) return core::invalid("invalid acl token");
   const auto secret = body.secret.empty() ? net::secure::random_uuid() : body.secret;
-  TRY(auto query, call.query(core::server::Ask::record, core::model::kBootstrapRecord.name));
-  query.kind = core::model::kBootstrapRecord.kind;
+  TRY(auto query,
+      call.query(cs::GetRecord{core::model::kBootstrapRecord.kind, core::model::kBootstrapRecord.name}));
   call.gateway().query(std::move(query), [call, secret](const core::Result<QueryAnswer>& done) {
     if (!done.ok()) return call.fail(done.error());
     const auto reset = call.api().self.acl_reset ? call.api().self.acl_reset() : core::Index{};
@@ -142,8 +139,7 @@ core::Status list_tokens(const Call& call) {
     read_acl_list(call, RecordKind::acl_token);
     return core::ok_status();
   }
-  TRY(auto query, call.query(core::server::Ask::records, ""));
-  query.kind = RecordKind::acl_token;
+  TRY(auto query, call.query(cs::ListRecords{RecordKind::acl_token}));
   query.filter = also_where(query.filter, "Global == true");
   call.read(std::move(query), "");
   return core::ok_status();

@@ -11,7 +11,6 @@ namespace agent::http {
 namespace {
 
 namespace model = core::model;
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 // Nomad's TTL and delay, for locks that name none.
@@ -113,10 +112,7 @@ core::Result<core::server::SetVariable> wish_of(const Call& call, LockAct act) {
 // a conflict, the variable that caused it.
 void read_again(const Call& call, const model::VariableKey& key,
                 std::function<void(const std::string&)> done) {
-  core::server::Query query;
-  query.ask = Ask::variable;
-  query.ns = key.ns;
-  query.id = key.path;
+  core::server::Query query{.request = cs::GetVariable{key.path}, .ns = key.ns};
   call.gateway().query(std::move(query),
                        [call, key, done = std::move(done)](const core::Result<QueryAnswer>& answer) {
                          if (!answer.ok()) return call.fail(answer.error());
@@ -185,11 +181,11 @@ void keep_or_end_lock(const Call& call, LockAct act) {
 
 void variable(const Call& call) {
   if (!refused(call, {call.ns(), call.id()}))
-    call.read(Ask::variable, call.id(), "variable not found",
+    call.read(cs::GetVariable{call.id()}, "variable not found",
               call.asker().free() ? nullptr : without_lock_id);
 }
 
-void variables(const Call& call) { call.read(Ask::variables, "", ""); }
+void variables(const Call& call) { call.read(cs::ListVariables{}, ""); }
 
 core::Status set_variable(const Call& call) {
   TRY(const auto act, lock_act(call));
@@ -282,8 +278,7 @@ void rotate_root_key(const Call& call) {
   wish.key.key.publish_time = {*publish};
   call.submit(std::move(wish), [call](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok()) return call.fail(answer.error());
-    core::server::Query query;
-    query.ask = Ask::root_keys;
+    core::server::Query query{cs::ListRootKeys{}};
     call.gateway().query(
         std::move(query), [call, index = answer->index](const core::Result<QueryAnswer>& keys) {
           if (!keys.ok()) return call.fail(keys.error());
@@ -295,8 +290,7 @@ void rotate_root_key(const Call& call) {
 // The public keys that verify the tokens of tasks. Verifiers may cache them, since a key is published some
 // time before it is used to sign.
 void public_keys(const Call& call) {
-  core::server::Query query;
-  query.ask = Ask::public_keys;
+  core::server::Query query{cs::ListPublicKeys{}};
   call.gateway().query(std::move(query), [call](const core::Result<QueryAnswer>& keys) {
     if (!keys.ok()) return call.fail(keys.error());
     auto response = Response::json(net::http::Body(keys->json));

@@ -5,7 +5,7 @@
 namespace agent::http {
 
 void list_allocations(const Call& call) {
-  auto query = call.query(core::server::Ask::allocs, "");
+  auto query = call.query(cs::ListAllocs{});
   query.ok() ? read_long_list(call, std::move(*query)) : call.fail(query.error());
 }
 

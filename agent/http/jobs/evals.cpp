@@ -14,7 +14,6 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 // What the answer repeats of a related evaluation, and the links to others.
@@ -114,7 +113,7 @@ core::Status delete_evaluations(const Call& call) {
     return core::ok_status();
   }
   if (body.filter.empty()) return core::invalid("evals must be deleted by either ID or filter");
-  TRY(auto query, call.query(Ask::evals, ""));
+  TRY(auto query, call.query(cs::ListEvals{}));
   query.filter = body.filter;
   query.per_page = core::limits::kReapIdsMax;
   remove_found(call, std::move(query), 0);
@@ -126,19 +125,16 @@ core::Status evaluation(const Call& call) {
   const auto related = bool_parameter(call.request(), "related", false);
   if (!related.ok()) return core::invalid(related.error().detail);
   if (!*related) {
-    call.read(Ask::eval, call.id(), kMissing);
+    call.read(cs::GetEval{call.id()}, kMissing);
     return core::ok_status();
   }
-  TRY(auto query, call.query(Ask::eval, call.id()));
+  TRY(auto query, call.query(cs::GetEval{call.id()}));
   call.gateway().query(std::move(query), [call, kMissing](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
     if (!found->json) return call.fail(404, kMissing);
     const auto eval = core::from_json<RelatedEval>(*found->json, {.bytes = found->json->size()});
     if (!eval.ok()) return call.fail(eval.error());
-    core::server::Query of_job;
-    of_job.ask = Ask::job_evals;
-    of_job.id = eval->job_id;
-    of_job.ns = eval->ns;
+    core::server::Query of_job{.request = cs::ListJobEvals{eval->job_id}, .ns = eval->ns};
     call.gateway().query(std::move(of_job), [call, found = *found](const core::Result<QueryAnswer>& others) {
       if (!others.ok()) return call.fail(others.error());
       const std::string_view listed = others->json ? *others->json : std::string_view("[]");
@@ -156,7 +152,7 @@ core::Status count_evaluations(const Call& call) {
   if (!call.asker().free() && call.ns() == "*" &&
       call.names_with(core::model::RecordKind::name_space, call.right()).empty())
     return core::Error{core::Errc::denied, "Permission denied"};
-  TRY(auto query, call.query(Ask::evals, ""));
+  TRY(auto query, call.query(cs::ListEvals{}));
   call.read(std::move(query), "", [](const QueryAnswer& answer) {
     const auto all = core::json::parse(*answer.json, {.bytes = answer.json->size()});
     const auto count = all.ok() ? all->root().size() : 0;

@@ -22,8 +22,8 @@ void submit_job(const Call& call, core::server::RegisterJob command, std::vector
 
 // Reads an object and calls `then` with it. If there is none, answers the call itself.
 template <class T, class Then>
-void read_then(const Call& call, core::server::Ask ask, std::string missing, Then then) {
-  auto query = call.query(ask, call.id());
+void read_then(const Call& call, cs::QueryRequest request, std::string missing, Then then) {
+  auto query = call.query(std::move(request));
   if (!query.ok()) return call.fail(query.error());
   call.gateway().query(std::move(*query), [call, missing = std::move(missing), then = std::move(then)](
                                               const core::Result<core::server::QueryAnswer>& answer) {

@@ -12,7 +12,6 @@ namespace agent::http {
 namespace {
 
 using core::model::Job;
-using core::server::Ask;
 using core::server::QueryAnswer;
 
 core::server::RegisterJob over(Job job, core::Index current) {
@@ -26,9 +25,8 @@ core::server::RegisterJob over(Job job, core::Index current) {
 // Registers a stored version again, with the text that it was written in: a job that is scaled often would
 // soon have no version with its text.
 void register_again(const Call& call, core::server::RegisterJob command) {
-  auto query = call.query(Ask::job_submission, call.id());
+  auto query = call.query(cs::GetJobSubmission{call.id(), command.job.version});
   if (!query.ok()) return call.fail(query.error());
-  query->wish = std::to_string(command.job.version);
   call.gateway().query(std::move(*query),
                        [call, command = std::move(command)](const core::Result<QueryAnswer>& answer) mutable {
                          if (!answer.ok()) return call.fail(answer.error());
@@ -167,7 +165,7 @@ void scale(const Call& call, const ScaleBody& wanted, Job job) {
 core::Status revert_job(const Call& call) {
   TRY(auto body, body_for<RevertBody>(call));
   if (!body.version) return core::invalid("JobVersion must be specified");
-  read_then<std::vector<Job>>(call, Ask::job_versions, "job not found",
+  read_then<std::vector<Job>>(call, cs::ListJobVersions{call.id()}, "job not found",
                               [call, wanted = body](std::vector<Job> versions, const QueryAnswer&) {
                                 revert(call, wanted, std::move(versions));
                               });
@@ -204,7 +202,7 @@ core::Status scale_job(const Call& call) {
     return core::ok_status();
   }
   if (body.error) return core::invalid("scaling action should not contain count if error is true");
-  read_then<Job>(call, Ask::job, "job " + core::quoted(call.id()) + " not found",
+  read_then<Job>(call, cs::GetJob{call.id()}, "job " + core::quoted(call.id()) + " not found",
                  [call, wanted = body](Job job, const QueryAnswer&) { scale(call, wanted, std::move(job)); });
   return core::ok_status();
 }

@@ -18,7 +18,6 @@ namespace agent::http {
 namespace {
 
 using core::model::Job;
-using core::server::Ask;
 
 struct TagBody {
   std::uint64_t version = 0;
@@ -57,7 +56,7 @@ std::string tag_answer(const core::model::VersionTag& tag, core::Index index) {
 // Reads the tag as it was stored: its time is that of the log's entry.
 void answer_with_tag(const Call& call, const NamedTag& wanted, core::Index written) {
   read_then<std::vector<Job>>(
-      call.with_id(wanted.job.id.text), Ask::job_versions, "job versions not found",
+      call, cs::ListJobVersions{wanted.job.id.text}, "job versions not found",
       [call, wanted, written](const std::vector<Job>& versions, const core::server::QueryAnswer&) {
         const auto found = std::find_if(versions.begin(), versions.end(), [&](const Job& job) {
           return job.version_tag && job.version_tag->name == wanted.tag;
@@ -82,11 +81,9 @@ struct ListedAction : core::model::Action {
 
 core::Status job_submission(const Call& call) {
   const auto version = call.request().query.get("version").value_or("");
-  if (!core::parse_integer<std::uint64_t>(version))
-    return core::invalid("Unable to parse job submission version parameter");
-  TRY(auto query, call.query(Ask::job_submission, call.id()));
-  query.wish = version;
-  call.read(std::move(query), "job source not found");
+  const auto number = core::parse_integer<std::uint64_t>(version);
+  if (!number) return core::invalid("Unable to parse job submission version parameter");
+  call.read(cs::GetJobSubmission{call.id(), *number}, "job source not found");
   return core::ok_status();
 }
 
@@ -120,17 +117,17 @@ void untag_version(const Call& call) {
 }
 
 void job_actions(const Call& call) {
-  read_then<Job>(
-      call, Ask::job, "job not found", [call](const Job& job, const core::server::QueryAnswer& answer) {
-        std::vector<ListedAction> all;
-        for (const auto& group : job.groups)
-          for (const auto& task : group.tasks)
-            for (const auto& action : task.actions) all.push_back({action, task.name, group.name});
-        const auto chosen =
-            core::filter::selected(call.request().query.get("filter").value_or(""), std::move(all));
-        if (!chosen.ok()) return call.fail(400, chosen.error().detail);
-        call.ok(chosen->empty() ? "[]" : core::to_json(*chosen), answer);
-      });
+  read_then<Job>(call, cs::GetJob{call.id()}, "job not found",
+                 [call](const Job& job, const core::server::QueryAnswer& answer) {
+                   std::vector<ListedAction> all;
+                   for (const auto& group : job.groups)
+                     for (const auto& task : group.tasks)
+                       for (const auto& action : task.actions) all.push_back({action, task.name, group.name});
+                   const auto chosen = core::filter::selected(call.request().query.get("filter").value_or(""),
+                                                              std::move(all));
+                   if (!chosen.ok()) return call.fail(400, chosen.error().detail);
+                   call.ok(chosen->empty() ? "[]" : core::to_json(*chosen), answer);
+                 });
 }
 
 }  // namespace agent::http

@@ -277,11 +277,8 @@ core::Status plan_job(const Call& call) {
   job.region = region;
   settle_namespace(call, job);
   const auto ns = job.ns;
-  core::server::Query query;
-  query.ask = core::server::Ask::job_plan;
-  query.id = call.id();
-  query.wish = core::to_compact_json(core::server::DryRun{
-      .job = std::move(job), .diff = diff, .warnings = core::model::warning_text(sent.warnings)});
+  cs::Query query{
+      cs::PlanJob{.job = std::move(job), .diff = diff, .warnings = core::model::warning_text(sent.warnings)}};
   call.authorize(call.right(), ns, [query = std::move(query)](const Call& known) {
     known.gateway().query(query, [known](const core::Result<core::server::QueryAnswer>& planned) {
       planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
@@ -301,11 +298,11 @@ core::Status job_versions(const Call& call) {
   constexpr auto kMissing = "job versions not found";
   const bool has_base = !tag.empty() || !number.empty();
   if (!has_base && !diffs) {
-    call.read(core::server::Ask::job_versions, call.id(), kMissing, versions_without_diffs);
+    call.read(cs::ListJobVersions{call.id()}, kMissing, versions_without_diffs);
     return core::ok_status();
   }
   read_then<std::vector<VersionName>>(
-      call, core::server::Ask::job_versions, kMissing,
+      call, cs::ListJobVersions{call.id()}, kMissing,
       [call, has_base, tag = std::string(tag), version = *version](const std::vector<VersionName>& versions,
                                                                    const core::server::QueryAnswer& answer) {
         const auto base = std::find_if(versions.begin(), versions.end(), [&](const VersionName& one) {

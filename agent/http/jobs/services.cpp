@@ -4,7 +4,7 @@
 
 namespace agent::http {
 
-void service(const Call& call) { call.read(core::server::Ask::service, call.id(), "service not found"); }
+void service(const Call& call) { call.read(cs::GetService{call.id()}, "service not found"); }
 
 // /v1/service/NAME/ID: removes one instance.
 void delete_service(const Call& call) {

@@ -16,7 +16,6 @@ namespace agent::http {
 namespace {
 
 using core::model::TaskStatus;
-using core::server::Ask;
 
 struct Refusal {
   int status = 0;
@@ -159,7 +158,7 @@ void connect(const Call& call, const OtherAgent& agent, const Entitled& entitled
 }
 
 void pass_there(const Call& call, const std::string& alloc, const Entitled& entitled) {
-  find_agent(call, Ask::alloc, alloc, [call, entitled](const core::Result<OtherAgent>& agent) {
+  find_agent(call, cs::ObjectKind::alloc, alloc, [call, entitled](const core::Result<OtherAgent>& agent) {
     if (!agent.ok()) return refuse(call, {status_of(agent.error().code), agent.error().detail});
     connect(call, *agent, entitled);
   });
@@ -168,10 +167,7 @@ void pass_there(const Call& call, const std::string& alloc, const Entitled& enti
 // Checks all rights here: an agent of an earlier release checks none unless its own configuration has ACLs.
 void run_there(const Call& call, const std::string& alloc) {
   if (call.asker().identity == nullptr) return pass_there(call, alloc, {});
-  core::server::Query query;
-  query.ask = Ask::alloc;
-  query.id = alloc;
-  query.ns = "*";
+  core::server::Query query{.request = cs::GetAlloc{alloc}, .ns = "*"};
   call.gateway().query(std::move(query), [call,
                                           alloc](const core::Result<core::server::QueryAnswer>& answer) {
     if (!answer.ok()) return refuse(call, {status_of(answer.error().code), answer.error().detail});

@@ -75,7 +75,7 @@ core::Result<core::server::DrainNode> drain_in(const Call& call, NodeId node) {
 
 // Lists the node's allocations, without those of jobs that the asker may not read.
 core::Status node_allocations(const Call& call) {
-  TRY(auto query, query_from(call.request(), core::server::Ask::node_allocs, call.id()));
+  TRY(auto query, query_from(call.request(), cs::ListNodeAllocs{call.id()}));
   query.ns = "*";
   call.known_as(call.asker().identity, Right::read_job).narrow(query);
   read_long_list(call, std::move(query));

@@ -60,9 +60,9 @@ core::Result<AutopilotReport> settings_in(const core::server::QueryAnswer& store
 }
 
 void settings_of_the_past(const Call& call) {
-  auto query = call.query(core::server::Ask::record, core::server::kAutopilotRecord.name);
+  auto query =
+      call.query(cs::GetRecord{core::server::kAutopilotRecord.kind, core::server::kAutopilotRecord.name});
   if (!query.ok()) return call.fail(query.error());
-  query->kind = core::server::kAutopilotRecord.kind;
   call.gateway().query(std::move(*query), [call](const core::Result<core::server::QueryAnswer>& stored) {
     const auto report = stored.ok() ? settings_in(*stored) : stored.error();
     report.ok() ? answer_with_settings(call, *report) : call.fail(report.error());

@@ -50,8 +50,8 @@ bool asks_another(const Call& call) {
   }
   if (!node.empty()) {
     if (is_own(call, node)) return false;
-    resolve(call.with_id(std::string(node)), core::server::Ask::node,
-            [](const Call& found) { pass_to_node(found, core::server::Ask::node, found.id()); });
+    resolve(call.with_id(std::string(node)), core::server::ObjectKind::node,
+            [](const Call& found) { pass_to_node(found, core::server::ObjectKind::node, found.id()); });
     return true;
   }
   if (server.empty() || server == self.name || server == self.name + "." + self.region) return false;

@@ -21,8 +21,8 @@ std::string update_answer(bool updated, core::Index index) {
 }  // namespace
 
 core::Status get_scheduler_config(const Call& call) {
-  TRY(auto query, call.query(core::server::Ask::record, core::model::kSchedulerRecord.name));
-  query.kind = core::model::kSchedulerRecord.kind;
+  TRY(auto query,
+      call.query(cs::GetRecord{core::model::kSchedulerRecord.kind, core::model::kSchedulerRecord.name}));
   call.read(std::move(query), "", with_meta);
   return core::ok_status();
 }

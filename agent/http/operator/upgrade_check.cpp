@@ -22,7 +22,7 @@ std::string no_vault_findings(const core::server::QueryAnswer& answer) {
 
 // Clients of every release can use identities, so no node is outdated.
 void check_vault_identities(const Call& call) {
-  call.read(core::server::Ask::vault_check, "", "",
+  call.read(cs::ListJobsWithoutVaultIdentity{}, "",
             call.api().self.vault_identity ? no_vault_findings : vault_findings_of);
 }
 

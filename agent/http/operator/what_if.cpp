@@ -14,20 +14,18 @@ namespace agent::http {
 namespace {
 
 core::Result<core::server::Query> rebalance_query(const Call& call) {
-  TRY(auto query, call.query(core::server::Ask::rebalancing, ""));
-  core::server::RebalancingWish wish;
+  core::server::PlanRebalance wish;
   if (const auto max = call.request().query.get("max")) {
     const auto number = core::parse_integer<std::uint64_t>(*max);
     if (!number) return core::invalid("max is not a number");
     wish.moves_max = *number;
   }
-  query.wish = core::to_compact_json(wish);
-  return query;
+  return call.query(wish);
 }
 
 // Jobs and nodes that the request names need the rights of a plan, or of reading them: the answer tells at
 // least whether they exist.
-bool may_simulate(const Asker& asker, const core::server::SimulationWish& wish) {
+bool may_simulate(const Asker& asker, const core::server::Simulate& wish) {
   const auto may_in = [&](Right right, const std::string& ns) {
     return may(asker, right, ns.empty() ? "default" : ns);
   };
@@ -72,12 +70,11 @@ void read_readable_part(const Call& call, core::server::Query query) {
 }  // namespace
 
 core::Status simulate(const Call& call) {
-  TRY(auto query, call.query(core::server::Ask::simulation, ""));
-  TRY(auto wish, body_as<core::server::SimulationWish>(call));
+  TRY(auto wish, body_as<core::server::Simulate>(call));
   if (!may_simulate(call.asker(), wish)) return core::Error{core::Errc::denied, "Permission denied"};
   wish.region = call.region();
   wish.now = call.api().streams.loop.wall();
-  query.wish = core::to_compact_json(wish);
+  TRY(auto query, call.query(std::move(wish)));
   read_readable_part<core::server::Simulated>(call, std::move(query));
   return core::ok_status();
 }

@@ -36,7 +36,7 @@ class LongList : public std::enable_shared_from_this<LongList> {
  private:
   void begin(const core::Result<QueryAnswer>& page) {
     if (!page.ok()) return call_.fail(page.error());
-    if (page->next_token.empty()) return call_.answer(query_.ask, *page, "");
+    if (page->next_token.empty()) return call_.answer(*page, "", nullptr, starts_at_zero(query_));
     auto head = Response::json(core::Bytes());
     add_meta(head.headers, *page);
     if (net::http::accepts_gzip(call_.request().headers.find("Accept-Encoding").value_or(""))) {
@@ -99,7 +99,7 @@ void read_long_list(const Call& call, core::server::Query query) {
   if (!whole || pretty(call.request()) || call.old_client() || call.request().query.has("at") ||
       call.api().streams.crowded())
     return call.read(std::move(query), "");
-  query.per_page = query.ask == core::server::Ask::node_allocs ? kWholeRowsInFirstPiece : kRowsInPiece;
+  query.per_page = query.is<cs::ListNodeAllocs>() ? kWholeRowsInFirstPiece : kRowsInPiece;
   end_with_client(call.responder(), query);
   std::make_shared<LongList>(call, std::move(query))->read();
 }

@@ -12,7 +12,6 @@
 namespace agent::http {
 namespace {
 
-using core::server::Ask;
 using core::server::ChangeCsiVolume;
 using core::server::CsiListing;
 using core::server::CsiWish;
@@ -31,11 +30,7 @@ void forget_listing(const Call& call, const std::string& name) {
 // `over` is called when no answer is waited for any longer.
 void await_listing(const Call& call, const std::string& name, core::Instant until, core::Index seen,
                    const Next& over, const Answered& then) {
-  core::server::Query query;
-  query.ask = Ask::csi_listing;
-  query.id = name;
-  query.min_index = seen.value;
-  query.wait = kLookAfter;
+  core::server::Query query{.request = cs::GetCsiListing{name}, .min_index = seen.value, .wait = kLookAfter};
   call.gateway().query(std::move(query), [=](const core::Result<QueryAnswer>& answer) {
     if (answer.ok() && !answer->json && call.api().streams.loop.now() < until)
       return await_listing(call, name, until, answer->index, over, then);
@@ -78,10 +73,8 @@ void keep_secrets(const Call& call, const VolumeName& volume, Secrets secrets, N
 }
 
 void read_secrets(const Call& call, const VolumeName& volume, std::function<void(Secrets)> then) {
-  core::server::Query query;
-  query.ask = Ask::variable;
-  query.ns = volume.ns;
-  query.id = core::model::csi_secrets_path(volume.id);
+  core::server::Query query{.request = cs::GetVariable{core::model::csi_secrets_path(volume.id)},
+                            .ns = volume.ns};
   call.gateway().query(
       std::move(query), [call, then = std::move(then)](const core::Result<QueryAnswer>& answer) {
         if (!answer.ok()) return call.fail(answer.error());

@@ -7,7 +7,7 @@
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/model/volume/made_volume.h"
-#include "core/server/queries/host_volume_answers.h"
+#include "core/server/queries/view_answers.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {
@@ -16,7 +16,6 @@ namespace {
 namespace model = core::model;
 using core::Errc;
 using core::Error;
-using core::server::Ask;
 using core::server::HostVolumeWish;
 using core::server::QueryAnswer;
 
@@ -78,12 +77,10 @@ struct Waiting {
 };
 
 void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen) {
-  core::server::Query query;
-  query.ask = Ask::host_volume;
-  query.ns = waiting->wish.volume.ns;
-  query.id = waiting->wish.volume.id;
-  query.min_index = seen.value;
-  query.wait = kLookAgain;
+  core::server::Query query{.request = cs::GetHostVolume{waiting->wish.volume.id},
+                            .ns = waiting->wish.volume.ns,
+                            .min_index = seen.value,
+                            .wait = kLookAgain};
   waiting->call.gateway().query(std::move(query), [waiting](const core::Result<QueryAnswer>& answer) {
     if (!answer.ok() || !answer->json) return waiting->then(answer);
     const auto now = core::from_json<HostProgress>(*answer->json);
@@ -157,16 +154,13 @@ void make_host_volume(const Call& call, HostVolumeWish what) {
 }  // namespace
 
 void list_host_volumes(const Call& call) {
-  auto query = call.query(Ask::host_volumes, "");
-  if (!query.ok()) return call.fail(query.error());
   const auto& parameters = call.request().query;
-  query->wish = core::to_json(
-      core::server::HostVolumesWish{.node = std::string(parameters.get("node_id").value_or("")),
-                                    .node_pool = std::string(parameters.get("node_pool").value_or(""))});
-  call.read(std::move(*query), "");
+  call.read(cs::ListHostVolumes{.node = std::string(parameters.get("node_id").value_or("")),
+                                .node_pool = std::string(parameters.get("node_pool").value_or(""))},
+            "");
 }
 
-void read_host_volume(const Call& call) { call.read(Ask::host_volume, call.id(), "volume not found"); }
+void read_host_volume(const Call& call) { call.read(cs::GetHostVolume{call.id()}, "volume not found"); }
 
 void create_host_volume(const Call& call) { make_host_volume(call, HostVolumeWish::create); }
 
@@ -182,16 +176,14 @@ core::Status delete_host_volume(const Call& call) {
   return core::ok_status();
 }
 
-core::Status list_volume_claims(const Call& call) {
-  TRY(auto query, call.query(Ask::volume_claims, ""));
+void list_volume_claims(const Call& call) {
   const auto parameter = [&](const char* name) {
     return std::string(call.request().query.get(name).value_or(""));
   };
-  query.wish = core::to_json(core::server::VolumeClaimsWish{.job = parameter("job_id"),
-                                                            .task_group = parameter("task_group"),
-                                                            .volume_name = parameter("volume_name")});
-  call.read(std::move(query), "");
-  return core::ok_status();
+  call.read(core::server::ListVolumeClaims{.job = parameter("job_id"),
+                                           .task_group = parameter("task_group"),
+                                           .volume_name = parameter("volume_name")},
+            "");
 }
 
 void delete_volume_claim(const Call& call) {

@@ -56,10 +56,7 @@ class Taking : public std::enable_shared_from_this<Taking> {
   void next() {
     if (taken_.size() == wanted_.size()) return finish();
     const auto self = shared_from_this();
-    core::server::Query query;
-    query.ask = core::server::Ask::csi_volume;
-    query.ns = call_.ns();
-    query.id = now().source_id;
+    core::server::Query query{.request = cs::GetCsiVolume{now().source_id}, .ns = call_.ns()};
     call_.gateway().query(std::move(query), [self](const core::Result<core::server::QueryAnswer>& answer) {
       if (!answer.ok()) return self->call_.fail(answer.error());
       if (!answer->json)

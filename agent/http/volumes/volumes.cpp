@@ -25,7 +25,6 @@ namespace {
 namespace model = core::model;
 using core::Errc;
 using core::Error;
-using core::server::Ask;
 using core::server::CsiWish;
 using core::server::QueryAnswer;
 
@@ -64,12 +63,8 @@ bool is_under_way(model::CsiVolumeState state) {
 using Settled = std::function<void(const core::Result<QueryAnswer>&)>;
 void await_controller(const Call& call, const std::string& ns, const std::string& id, core::Instant until,
                       core::Index seen, Settled then) {
-  core::server::Query query;
-  query.ask = Ask::csi_volume;
-  query.ns = ns;
-  query.id = id;
-  query.min_index = seen.value;
-  query.wait = kLookAfter;
+  core::server::Query query{
+      .request = cs::GetCsiVolume{id}, .ns = ns, .min_index = seen.value, .wait = kLookAfter};
   call.gateway().query(std::move(query), [=](const core::Result<QueryAnswer>& answer) {
     if (!answer.ok() || !answer->json) return then(answer);
     const auto now = core::from_json<Progress>(*answer->json);
@@ -94,9 +89,7 @@ struct Controllers {
 void read_before(const Call& call, const VolumeName& volume, const std::string& plugin,
                  const std::function<void(VolumeBefore)>& then) {
   const auto with_volume = [=](const std::optional<model::CsiVolume>& stored) {
-    core::server::Query query;
-    query.ask = Ask::csi_plugin;
-    query.id = plugin.empty() && stored ? stored->plugin_id : plugin;
+    core::server::Query query{cs::GetCsiPlugin{plugin.empty() && stored ? stored->plugin_id : plugin}};
     call.gateway().query(std::move(query), [=](const core::Result<QueryAnswer>& found) {
       if (!found.ok()) return call.fail(found.error());
       const auto controllers = core::from_json<Controllers>(found->json ? *found->json : "{}");
@@ -104,10 +97,8 @@ void read_before(const Call& call, const VolumeName& volume, const std::string& 
       read_secrets(call, volume, [=](Secrets secrets) { then({stored, std::move(secrets), healthy}); });
     });
   };
-  core::server::Query query;
-  query.ask = Ask::record;
-  query.kind = model::RecordKind::csi_volume;
-  query.id = model::csi_key(volume.ns, volume.id).name;
+  core::server::Query query{
+      cs::GetRecord{model::RecordKind::csi_volume, model::csi_key(volume.ns, volume.id).name}};
   call.gateway().query(std::move(query), [call, with_volume](const core::Result<QueryAnswer>& found) {
     if (!found.ok()) return call.fail(found.error());
     if (!found->json) return with_volume(std::nullopt);
@@ -248,18 +239,15 @@ core::Status list_volumes(const Call& call) {
     list_host_volumes(call);
     return core::ok_status();
   }
-  TRY(auto query, call.query(Ask::csi_volumes, ""));
   if (!is_csi(call, "volumes")) return core::ok_status();
   const auto parameter = [&](const char* name) {
     return std::string(call.request().query.get(name).value_or(""));
   };
-  query.wish = core::to_json(
-      core::server::CsiVolumesWish{.plugin = parameter("plugin_id"), .node = parameter("node_id")});
-  call.read(std::move(query), "");
+  call.read(core::server::ListCsiVolumes{.plugin = parameter("plugin_id"), .node = parameter("node_id")}, "");
   return core::ok_status();
 }
 
-void read_volume(const Call& call) { call.read(Ask::csi_volume, call.id(), "volume not found"); }
+void read_volume(const Call& call) { call.read(cs::GetCsiVolume{call.id()}, "volume not found"); }
 void register_volume(const Call& call) { enrol(call, false); }
 void create_volume(const Call& call) { enrol(call, true); }
 
@@ -331,18 +319,17 @@ core::Status list_external_volumes(const Call& call) {
 }
 
 core::Status list_plugins(const Call& call) {
-  TRY(auto query, call.query(Ask::csi_plugins, ""));
+  TRY(auto query, call.query(cs::ListCsiPlugins{}));
   if (is_csi(call, "plugins")) call.read(std::move(query), "");
   return core::ok_status();
 }
 
 // Shows the plugin's allocations only in namespaces whose jobs the asker may read.
-core::Status read_plugin(const Call& call) {
-  TRY(auto query, call.query(Ask::csi_plugin, call.id()));
+void read_plugin(const Call& call) {
+  cs::GetCsiPlugin request{call.id()};
   if (!call.asker().free())
-    query.wish = core::to_json(call.names_with(model::RecordKind::name_space, Right::read_job));
-  call.read(std::move(query), "plugin not found");
-  return core::ok_status();
+    request.namespaces = call.names_with(model::RecordKind::name_space, Right::read_job);
+  call.read(std::move(request), "plugin not found");
 }
 
 }  // namespace agent::http

@@ -33,11 +33,10 @@ void if_manages(Identities& identities, const std::string& token, const net::rpc
 // The token is checked again after the wait, which its own deletion ends.
 void answer_with_records(const FetchReplicated& asked, const net::rpc::Reply& reply, ServerDriver& driver,
                          Queries& queries, Identities& identities) {
-  core::server::Query changed;
-  changed.ask = core::server::Ask::records;
-  changed.kind = core::model::kBootstrapRecord.kind;  // the shortest list with the index of all records
-  changed.min_index = asked.seen.value;
-  changed.wait = asked.wait;
+  // The shortest list with the index of all records.
+  core::server::Query changed{.request = core::server::ListRecords{core::model::kBootstrapRecord.kind},
+                              .min_index = asked.seen.value,
+                              .wait = asked.wait};
   queries.ask(std::move(changed), [&driver, &identities, reply,
                                    asked](const core::Result<core::server::QueryAnswer>& found) {
     if (!found.ok()) return reply.fail(found.error());

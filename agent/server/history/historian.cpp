@@ -22,7 +22,7 @@ using core::Index;
 using core::Result;
 using core::history::Subject;
 using core::model::Epochs;
-using core::server::Ask;
+namespace cs = core::server;
 using store::history::Late;
 using StatePtr = std::shared_ptr<const core::model::StateView>;
 
@@ -43,9 +43,12 @@ bool is_shown_of_the_past(const core::server::Query& query) {
       RecordKind::name_space, RecordKind::node_pool,       RecordKind::scheduler_config,
       RecordKind::autopilot,  RecordKind::acl_policy,      RecordKind::acl_role,
       RecordKind::acl_token,  RecordKind::acl_auth_method, RecordKind::acl_binding_rule};
-  if (query.ask == Ask::record || query.ask == Ask::records)
-    return std::find(std::begin(kShown), std::end(kShown), query.kind) != std::end(kShown);
-  return query.ask != Ask::variable && query.ask != Ask::root_keys && query.ask != Ask::identity;
+  const auto is_shown = [&](RecordKind kind) {
+    return std::find(std::begin(kShown), std::end(kShown), kind) != std::end(kShown);
+  };
+  if (const auto* one = query.request.get_if<cs::GetRecord>()) return is_shown(one->kind);
+  if (const auto* list = query.request.get_if<cs::ListRecords>()) return is_shown(list->kind);
+  return !query.is<cs::GetVariable, cs::ListRootKeys, cs::ResolveToken>();
 }
 
 // Moments and answers have the indexes of the API; the past counts entries of the log.

@@ -56,7 +56,9 @@ Meters::Meters(core::metrics::Registry& registry)
   cs::CommandKinds::each([&]<class T>(std::type_identity<T>) {
     if (const char* name = name_of<T>()) commands[cs::CommandKinds::kIndexOf<T>] = registry.sample(name);
   });
-  for (std::size_t i = 0; i < queries.size(); ++i) queries[i] = registry.sample(cs::kQuestions[i].metric);
+  cs::QueryKinds::each([&]<class T>(std::type_identity<T>) {
+    queries[cs::QueryKinds::kIndexOf<T>] = registry.sample("nomad.nomad." + std::string(T::kInfo.metric));
+  });
 }
 
 const core::metrics::Sample& Meters::scheduler(std::string_view type) const {

@@ -21,8 +21,8 @@ struct Meters {
   const core::metrics::Sample& of(const core::server::Command& command) const {
     return commands[command.index()];
   }
-  const core::metrics::Sample& of(core::server::Ask ask) const {
-    return queries[static_cast<std::size_t>(ask)];
+  const core::metrics::Sample& of(const core::server::QueryRequest& query) const {
+    return queries[query.index()];
   }
   // The time that the scheduler of this job type took for an evaluation.
   const core::metrics::Sample& scheduler(std::string_view type) const;
@@ -34,7 +34,7 @@ struct Meters {
   core::metrics::Counter members_joined, members_failed, members_left, members_updated;
 
   std::array<core::metrics::Sample, core::server::CommandKinds::kCount> commands;
-  std::array<core::metrics::Sample, words(core::server::Ask{}).size()> queries;
+  std::array<core::metrics::Sample, core::server::QueryKinds::kCount> queries;
   core::metrics::Sample service, batch, system;
   core::metrics::Sample plan_submit;
 };

@@ -51,10 +51,10 @@ void DryRuns::plan(View view, const core::server::Query& query, core::model::Sch
                    core::Rng rng, Done done) {
   plans_.fork(
       dry_run_limits("planning the job", kPlanTime),
-      [view = std::move(view), config = std::move(config), json = query.wish, rng,
+      [view = std::move(view), config = std::move(config),
+       request = query.request.as<core::server::PlanJob>(), rng,
        now = loop_.wall()](const net::isolate::Service&) -> net::isolate::Output {
-        TRY(auto request, core::from_json<core::server::DryRun>(json));
-        TRY(auto planned, core::server::dry_run(*view, std::move(request), rng, now, config));
+        TRY(auto planned, core::server::dry_run(*view, request, rng, now, config));
         return with_index(std::move(planned.json), planned.job_modify_index);
       },
       unpacking(std::move(done)));
@@ -64,7 +64,7 @@ void DryRuns::simulate(View view, const core::server::Query& query, Done done) {
   simulations_.fork(
       dry_run_limits("the simulation", kSimulationTime),
       [view = std::move(view), query](const net::isolate::Service&) -> net::isolate::Output {
-        TRY(const auto answer, core::server::view_answer(query.ask)(*view, query));
+        TRY(const auto answer, core::server::view_answer(*view, query));
         return with_index(*answer.json, answer.index);
       },
       unpacking(std::move(done)));

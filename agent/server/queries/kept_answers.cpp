@@ -2,8 +2,10 @@
 #include "agent/server/queries/kept_answers.h"
 
 #include "core/base/fields.h"
+#include "core/base/json_text.h"
 #include "core/base/limits.h"
 #include "core/model/shape.h"
+#include "core/server/queries/query_wire.h"
 #include "store/state/books.h"
 #include "store/state/read/reader.h"
 
@@ -13,28 +15,37 @@ namespace {
 using core::server::Query;
 using core::server::QueryAnswer;
 
-// How long answers are kept after their last use, and how large a kept list, or all kept nodes together, may
-// be.
+// How long answers are kept after their last use, and how large a kept list, or all kept objects together,
+// may be.
 constexpr core::Duration kKeep = std::chrono::seconds(10);
 constexpr std::size_t kKeptBytesMax = 16 * core::limits::kMiB;
 
 // The table on which the answer depends, if there is only one.
-std::optional<store::state::Table> only_table(core::server::Ask ask) {
-  if (ask == core::server::Ask::nodes) return store::state::Table::nodes;
-  if (ask == core::server::Ask::evals) return store::state::Table::evals;
+std::optional<store::state::Table> only_table(const Query& query) {
+  if (query.is<core::server::ListNodes>()) return store::state::Table::nodes;
+  if (query.is<core::server::ListEvals>()) return store::state::Table::evals;
   return std::nullopt;
+}
+
+std::shared_ptr<const std::string> shared_json(std::string json) {
+  return std::make_shared<const std::string>(core::json::with_controls_escaped(std::move(json)));
+}
+
+QueryAnswer answer_at(core::Index index, std::shared_ptr<const std::string> json) {
+  return {.json = std::move(json), .index = index, .next_token = {}};
 }
 
 }  // namespace
 
-std::string question_of(Query query) {
-  query.stale = false;
-  query.min_index = 0;
-  query.wait = {};
-  query.node = {};
-  query.secret_id.clear();
-  query.task = {};
-  return core::to_compact_json(query);
+std::string cache_key(const Query& query) {
+  auto wire = core::server::to_wire(query);
+  wire.stale = false;
+  wire.min_index = 0;
+  wire.wait = {};
+  wire.node = {};
+  wire.secret_id.clear();
+  wire.task = {};
+  return core::to_compact_json(wire);
 }
 
 KeptAnswers::KeptAnswers(net::uv::Loop& loop) : loop_(loop), timer_(loop, [this] { forget(); }) {}
@@ -43,14 +54,14 @@ void KeptAnswers::stay() { timer_.arm(loop_.now() + kKeep); }
 
 void KeptAnswers::forget() {
   lists_.clear();
-  nodes_.clear();
-  node_bytes_ = 0;
+  objects_.clear();
+  object_bytes_ = 0;
 }
 
 const QueryAnswer* KeptAnswers::find(store::Connection& db, const Query& query) {
-  const auto table = only_table(query.ask);
-  const auto kept = lists_.find(query.ask);
-  if (!table || kept == lists_.end() || kept->second.question != question_of(query)) return nullptr;
+  const auto table = only_table(query);
+  const auto kept = lists_.find(query.info().name);
+  if (!table || kept == lists_.end() || kept->second.key != cache_key(query)) return nullptr;
   const auto index = store::state::last_index(db, *table);
   if (!index.ok() || *index != kept->second.answer.index) return nullptr;
   stay();
@@ -58,23 +69,53 @@ const QueryAnswer* KeptAnswers::find(store::Connection& db, const Query& query) 
 }
 
 void KeptAnswers::keep(const Query& query, const QueryAnswer& answer) {
-  if (!only_table(query.ask) || !answer.json || answer.json->size() > kKeptBytesMax) return;
-  lists_[query.ask] = {question_of(query), answer};
+  if (!only_table(query) || !answer.json || answer.json->size() > kKeptBytesMax) return;
+  lists_[query.info().name] = {cache_key(query), answer};
   stay();
 }
 
-QueryAnswer KeptAnswers::node(const core::model::Node& node) {
-  if (node_bytes_ > kKeptBytesMax) nodes_.clear(), node_bytes_ = 0;
-  auto& kept = nodes_[node.id.text];
-  if (!kept.json || kept.index != node.modify_index) {
-    kept = {node.modify_index, std::make_shared<const std::string>(core::model::node_to_api(node))};
-    node_bytes_ += kept.json->size();
-  }
-  stay();
-  QueryAnswer out;
-  out.json = kept.json;
-  out.index = node.modify_index;
-  return out;
+template <class Encode>
+KeptAnswers::Json KeptAnswers::encoded(Objects objects, Encode encode) {
+  const auto* const key = objects.first.get();
+  if (const auto kept = objects_.find(key); kept != objects_.end() && kept->second.objects == objects)
+    return kept->second.json;
+  auto json = shared_json(encode());
+  if (object_bytes_ > kKeptBytesMax) objects_.clear(), object_bytes_ = 0;
+  object_bytes_ += json->size();
+  objects_[key] = {std::move(objects), json};
+  if (!timer_.armed()) stay();
+  return json;
+}
+
+KeptAnswers::Json KeptAnswers::job_json(const core::model::JobPtr& job) {
+  return encoded({job, nullptr}, [&] { return core::model::job_to_api(*job); });
+}
+
+// Only the database knows whether an earlier version of a job is stable or tagged.
+std::optional<QueryAnswer> KeptAnswers::alloc(const core::model::StateView& view, const core::AllocId& id) {
+  const auto found = view.alloc(id);
+  const auto job = found && found->job ? view.job(found->job_key()) : nullptr;
+  if (!job || job->job_modify_index != found->job->job_modify_index) return std::nullopt;
+  return answer_at(found->modify_index,
+                   encoded({found, job}, [&] { return core::model::alloc_to_api(*found, *job_json(job)); }));
+}
+
+std::optional<QueryAnswer> KeptAnswers::object(const core::model::StateView& view, const Query& query) {
+  namespace cs = core::server;
+  if (query.info().source != cs::ReadFrom::row || query.shape != core::model::Shape::current)
+    return std::nullopt;
+  const std::string id(query.id());
+  if (query.is<cs::GetAlloc>()) return alloc(view, core::AllocId{id});
+  if (const auto job = query.is<cs::GetJob>() ? view.job({query.ns, {id}}) : nullptr)
+    return answer_at(job->modify_index, job_json(job));
+  if (const auto node = query.is<cs::GetNode>() ? view.node({id}) : nullptr)
+    return answer_at(node->modify_index,
+                     encoded({node, nullptr}, [&] { return core::model::node_to_api(*node); }));
+  if (const auto summary = query.is<cs::GetJobSummary>() ? view.summary({query.ns, {id}}) : nullptr)
+    return answer_at(summary->modify_index, shared_json(core::to_json(*summary)));
+  if (const auto eval = query.is<cs::GetEval>() ? view.eval({id}) : nullptr)
+    return answer_at(eval->modify_index, shared_json(core::model::eval_to_api(*eval)));
+  return std::nullopt;
 }
 
 }  // namespace agent::server

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-// Answers that are kept for a while, because dashboards and clients ask for the same again and again: lists
-// that depend on a single table, until that table changes, and the JSON of single nodes.
+// Caches answers for a while, because dashboards and clients repeat their queries: lists that depend on a
+// single table, until that table changes, and the JSON of single objects.
 #pragma once
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 
+#include "core/model/view.h"
 #include "core/server/queries/query.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
@@ -22,28 +24,39 @@ class KeptAnswers {
   // The answer to the same query, if it is still valid; otherwise null.
   const core::server::QueryAnswer* find(store::Connection& db, const core::server::Query& query);
   void keep(const core::server::Query& query, const core::server::QueryAnswer& answer);
-  core::server::QueryAnswer node(const core::model::Node& node);
+  // Answers a query for a single object from memory, where a change is visible at once; the database may be
+  // seconds behind. Nullopt: the database has to answer, also that the object is missing.
+  std::optional<core::server::QueryAnswer> object(const core::model::StateView& view,
+                                                  const core::server::Query& query);
 
  private:
+  using Json = std::shared_ptr<const std::string>;
+  // The objects of the state are immutable, so their JSON is valid for as long as they are the same.
+  using Objects = std::pair<std::shared_ptr<const void>, std::shared_ptr<const void>>;
+
+  template <class Encode>
+  Json encoded(Objects objects, Encode encode);
+  Json job_json(const core::model::JobPtr& job);
+  std::optional<core::server::QueryAnswer> alloc(const core::model::StateView& view, const core::AllocId& id);
   void forget();
   void stay();
 
   net::uv::Loop& loop_;
   struct Kept {
-    std::string question;
+    std::string key;
     core::server::QueryAnswer answer;
   };
-  std::map<core::server::Ask, Kept> lists_;
-  struct KeptNode {
-    core::Index index;
-    std::shared_ptr<const std::string> json;
+  std::map<std::string_view, Kept> lists_;  // by the name of the query's kind
+  struct Encoded {
+    Objects objects;
+    Json json;
   };
-  std::unordered_map<std::string, KeptNode> nodes_;  // by id
-  std::size_t node_bytes_ = 0;                       // of JSON made since nodes_ was cleared
+  std::unordered_map<const void*, Encoded> objects_;  // by the first of its objects
+  std::size_t object_bytes_ = 0;                      // of JSON made since objects_ was cleared
   net::uv::Timer timer_;
 };
 
 // The query without what does not affect the answer. Equal for queries that can share a read.
-std::string question_of(core::server::Query query);
+std::string cache_key(const core::server::Query& query);
 
 }  // namespace agent::server

@@ -6,15 +6,15 @@
 #include "agent/server/queries/answer_from.h"
 #include "core/base/fields.h"
 #include "core/base/json_text.h"
-#include "core/server/queries/service_answers.h"
 #include "core/server/queries/view_answers.h"
 
 namespace agent::server {
 namespace {
 
-using core::server::Ask;
+namespace cs = core::server;
 using core::server::Query;
 using core::server::QueryAnswer;
+using core::server::ReadFrom;
 
 core::Result<QueryAnswer> converted(core::Result<store::state::Answer> read) {
   TRY(auto answer, std::move(read));
@@ -33,27 +33,6 @@ core::Result<QueryAnswer> from_rows(store::Connection& db, const Query& query) {
 // So many instances of a service are encoded in less time than a round trip to a thread takes.
 constexpr std::size_t kInstancesOnLoopMax = 64;
 
-// A single row with a known key: reading it on the loop costs less than a round trip to a thread.
-bool single(Ask ask) {
-  return ask == Ask::job || ask == Ask::node || ask == Ask::eval || ask == Ask::alloc ||
-         ask == Ask::job_summary || ask == Ask::variable;
-}
-
-// What those ask again and again who follow a rollout. In memory it is visible at once, while the database
-// may be seconds behind. Nothing: the database answers, also that the object is missing.
-std::optional<QueryAnswer> progress_in(const core::model::StateView& view, const Query& query) {
-  const auto answer = [](std::string json, core::Index index) {
-    return converted(store::state::Answer{.json = std::move(json), .index = index}).value();
-  };
-  if (query.ask == Ask::job_summary)
-    if (const auto summary = view.summary({query.ns, core::JobId{query.id}}))
-      return answer(core::to_json(*summary), summary->modify_index);
-  if (query.ask == Ask::eval)
-    if (const auto eval = view.eval(core::EvalId{query.id}))
-      return answer(core::model::eval_to_api(*eval, query.shape), eval->modify_index);
-  return std::nullopt;
-}
-
 // Different reads that wait for a thread in one lane. Blocking queries that have woken are not refused: they
 // hold their memory already, and one change may wake more than these.
 constexpr std::size_t kReadsQueuedMax = 4096, kCostlyReadsQueuedMax = 1024;
@@ -66,15 +45,16 @@ InTurns::Lane lane_of(const Query& query) {
 
 core::Result<QueryAnswer> answer_from(const core::model::StateView& view, store::Connection& db,
                                       const Query& query) {
-  if (query.ask == Ask::allocs && !query.reverse)
+  if (query.is<cs::ListAllocs>() && !query.reverse)
     return converted(store::state::list_allocs(db, view, query));
-  if (const auto answers = core::server::view_answer(query.ask)) return answers(view, query);
-  return query.ask == Ask::service ? core::server::service_instances(view, query) : from_rows(db, query);
+  const auto source = query.info().source;
+  const bool in_memory = source == ReadFrom::view || source == ReadFrom::child;
+  return in_memory ? cs::view_answer(view, query) : from_rows(db, query);
 }
 
 struct Queries::ListRead {
   Query query;
-  std::string question;
+  std::string key;
   std::vector<Ticket> askers;
   std::optional<core::Result<QueryAnswer>> answer = {};  // set by the thread
 };
@@ -190,18 +170,16 @@ void Queries::wake(Ticket ticket) {
 // wait for that. If the disk is full the database stays behind; then only stale queries are answered.
 void Queries::read(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
-  if (query.ask == Ask::node && query.shape == core::model::Shape::current)
-    if (const auto node = driver_.view()->node(core::NodeId{query.id}))
-      return end_read(ticket, kept_.node(*node));
-  if (auto found = progress_in(*driver_.view(), query)) return end_read(ticket, std::move(*found));
-  if (query.ask == Ask::service)
+  if (auto found = kept_.object(*driver_.view(), query)) return end_read(ticket, std::move(*found));
+  if (query.is<cs::GetService>())
     return in_turns_.run(lane_of(query), [this, ticket] { read_service(ticket); });
-  if (query.ask == Ask::job_plan || query.ask == Ask::simulation || query.ask == Ask::rebalancing)
-    return dry_run(ticket, query);
-  if (query.ask == Ask::record && query.kind == core::model::RecordKind::scheduler_config)
+  if (const auto* record = query.request.get_if<cs::GetRecord>();
+      record != nullptr && record->kind == core::model::RecordKind::scheduler_config)
     return end_read(ticket, settings());
-  if (core::server::view_answer(query.ask) != nullptr) return read_list(ticket, query);
-  if (query.ask == Ask::root_keys || query.ask == Ask::public_keys)
+  const auto source = query.info().source;
+  if (source == ReadFrom::child) return dry_run(ticket, query);
+  if (source == ReadFrom::view) return read_list(ticket, query);
+  if (source == ReadFrom::keyring)
     return secrets_.keys(query, lifetime_.guard([this, ticket](core::Result<QueryAnswer> keys) {
       end_read(ticket, std::move(keys));
     }));
@@ -220,7 +198,7 @@ void Queries::read_stored(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
   if (const auto begun = begin_view(); !begun.ok()) return end_read(ticket, begun.error());
   if (const auto* kept = kept_.find(*own_, query)) return end_read(ticket, *kept);
-  if (!single(query.ask)) return read_list(ticket, query);
+  if (query.info().source != ReadFrom::row) return read_list(ticket, query);
   end_read(ticket, from_rows(*own_, query));
 }
 
@@ -229,18 +207,18 @@ void Queries::read_stored(Ticket ticket) {
 void Queries::read_service(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
   const auto& view = *driver_.view();
-  const bool waits = !by_question_.empty() && by_question_.contains(question_of(query));
-  const bool cheap =
-      !waits && query.filter.empty() && view.services_named(query.ns, query.id).size() <= kInstancesOnLoopMax;
+  const bool waits = !by_key_.empty() && by_key_.contains(cache_key(query));
+  const bool cheap = !waits && query.filter.empty() &&
+                     view.services_named(query.ns, query.id()).size() <= kInstancesOnLoopMax;
   if (!cheap) return read_list(ticket, query);
-  end_read(ticket, core::server::service_instances(view, query));
+  end_read(ticket, core::server::view_answer(view, query));
 }
 
 void Queries::read_list(Ticket ticket, const Query& query) {
-  auto question = question_of(query) + (query.state ? to_string(query.state->index()) : "");
-  if (const auto same = by_question_.find(question); same != by_question_.end())
+  auto key = cache_key(query) + (query.state ? to_string(query.state->index()) : "");
+  if (const auto same = by_key_.find(key); same != by_key_.end())
     return same->second->askers.push_back(ticket);
-  const bool costly = !query.filter.empty() || query.ask == Ask::fuzzy;
+  const bool costly = !query.filter.empty() || query.is<cs::FuzzySearch>();
   const auto lane = costly ? Readers::costly : Readers::plain;
   const auto queued_max = costly ? kCostlyReadsQueuedMax : kReadsQueuedMax;
   const bool woken = open_.at(ticket).answer.index != core::Index{};
@@ -248,17 +226,17 @@ void Queries::read_list(Ticket ticket, const Query& query) {
     return end_read(ticket,
                     core::Error{core::Errc::busy, "too many queries are waiting: the limit is " +
                                                       std::to_string(queued_max) + "; try again later"});
-  const auto read = std::make_shared<ListRead>(ListRead{query, question, {ticket}});
-  by_question_.emplace(std::move(question), read);
+  const auto read = std::make_shared<ListRead>(ListRead{query, key, {ticket}});
+  by_key_.emplace(std::move(key), read);
   readers_->submit(lane, {.begin = [this, read] { return begin_list_read(read); },
                           .done = [this, read] { end_list_read(*read); }});
 }
 
 Readers::Work Queries::begin_list_read(const std::shared_ptr<ListRead>& read) {
-  by_question_.erase(read->question);
+  by_key_.erase(read->key);
   return [read, view = read->query.state ? read->query.state : driver_.view()](store::Connection& db) {
     auto& answer = read->answer.emplace(answer_from(*view, db, read->query));
-    if (answer.ok() && read->query.ask == Ask::allocs && !answer->next_token.empty()) answer->state = view;
+    if (answer.ok() && read->query.is<cs::ListAllocs>() && !answer->next_token.empty()) answer->state = view;
   };
 }
 
@@ -271,7 +249,7 @@ void Queries::end_list_read(const ListRead& read) {
 
 void Queries::dry_run(Ticket ticket, const Query& query) {
   auto done = [this, ticket](core::Result<QueryAnswer> answer) { end_read(ticket, std::move(answer)); };
-  if (query.ask != Ask::job_plan) return dry_runs_.simulate(driver_.view(), query, std::move(done));
+  if (!query.is<cs::PlanJob>()) return dry_runs_.simulate(driver_.view(), query, std::move(done));
   dry_runs_.plan(driver_.view(), query, driver_.scheduler_config(), rng_.fork(), std::move(done));
 }
 
@@ -346,11 +324,11 @@ void Queries::start(Ticket ticket, Reading::Finish) {
 void Queries::finish(Ticket ticket, core::Result<QueryAnswer> answer) {
   const auto asked = std::move(open_.extract(ticket).mapped());
   if (asked.watch != 0) driver_.unwatch(asked.watch);
-  if (asked.reads) driver_.meters().of(asked.query.ask).add(loop_.now() - asked.at);
+  if (asked.reads) driver_.meters().of(asked.query.request).add(loop_.now() - asked.at);
   if (asked.query.cancellation) asked.query.cancellation->on_cancel({});
   if (!asked.done) return;
   // Decrypted only now, so that a blocking query decrypts nothing before it returns.
-  if (answer.ok() && answer->json && asked.query.ask == Ask::variable)
+  if (answer.ok() && answer->json && asked.query.is<cs::GetVariable>())
     return secrets_.open_variable(std::move(*answer), asked.done);
   asked.done(std::move(answer));
 }

@@ -4,8 +4,7 @@
 //
 // Lists with the same query are read once for all callers that asked before the read begins, so a change
 // that wakes thousands of blocking queries costs one read. InTurns spreads the answers over several turns of
-// the loop. Single nodes, evaluations and summaries of jobs, and the instances of services, are answered from
-// memory.
+// the loop. Single jobs, allocations, nodes and evaluations are answered from memory (kept_answers.h).
 #pragma once
 
 #include <memory>
@@ -98,7 +97,7 @@ class Queries {
   std::unique_ptr<store::Connection> own_;  // used on the loop
   std::optional<store::Transaction> view_;  // a read transaction on own_
   // Those that wait for a thread; shared with the job on it.
-  std::unordered_map<std::string, std::shared_ptr<ListRead>> by_question_;
+  std::unordered_map<std::string, std::shared_ptr<ListRead>> by_key_;
   std::unique_ptr<Readers> readers_;
   DryRuns dry_runs_;
   InTurns in_turns_;

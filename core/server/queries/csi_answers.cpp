@@ -181,21 +181,19 @@ Index nodes_index(const model::StateView& view) {
   return out;
 }
 
-bool is_asked_for(const CsiVolume& volume, const Query& query, const CsiVolumesWish& wish) {
+bool is_asked_for(const CsiVolume& volume, const Query& query, const ListCsiVolumes& request) {
   if (query.ns != "*" && volume.ns != query.ns) return false;
-  if (!volume.id.starts_with(query.prefix) || !volume.plugin_id.starts_with(wish.plugin)) return false;
-  return wish.node.empty() || std::any_of(volume.claims.begin(), volume.claims.end(), [&](const auto& claim) {
-           return counts(claim.second) && claim.second.node.text.starts_with(wish.node);
+  if (!volume.id.starts_with(query.prefix) || !volume.plugin_id.starts_with(request.plugin)) return false;
+  return request.node.empty() ||
+         std::any_of(volume.claims.begin(), volume.claims.end(), [&](const auto& claim) {
+           return counts(claim.second) && claim.second.node.text.starts_with(request.node);
          });
 }
 
 }  // namespace
 
-Result<QueryAnswer> csi_volume_list(const model::StateView& view, const Query& query) {
-  CsiVolumesWish wish;
-  if (!query.wish.empty()) {
-    TRY(wish, from_json<CsiVolumesWish>(query.wish));
-  }
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListCsiVolumes& request,
+                                const Query& query) {
   std::optional<filter::Filter> filter;
   if (!query.filter.empty()) {
     TRY(filter, filter::Filter::parse(query.filter));
@@ -204,7 +202,7 @@ Result<QueryAnswer> csi_volume_list(const model::StateView& view, const Query& q
   std::vector<std::pair<CsiVolume, model::RecordPtr>> chosen;
   Status status = Unit{};
   model::each_csi_volume(view, [&](const CsiVolume& volume, const model::RecordPtr& record) {
-    if (!status.ok() || !is_asked_for(volume, query, wish)) return;
+    if (!status.ok() || !is_asked_for(volume, query, request)) return;
     const auto wanted = filter ? filter->matches(volume) : Result<bool>(true);
     if (!wanted.ok())
       status = wanted.error();
@@ -235,8 +233,9 @@ Result<QueryAnswer> csi_volume_list(const model::StateView& view, const Query& q
   return answer;
 }
 
-Result<QueryAnswer> csi_volume_read(const model::StateView& view, const Query& query) {
-  const auto record = view.record(model::csi_key(query.ns, query.id));
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetCsiVolume& request,
+                                const Query& query) {
+  const auto record = view.record(model::csi_key(query.ns, request.id));
   if (!record) return no_csi_answer(view.records_index());
   return csi_answer(volume_json(model::csi_volume(*record), *record, view), view.records_index());
 }
@@ -251,7 +250,7 @@ std::string csi_plugin_json(const CsiPlugin& plugin) {
   return w.take();
 }
 
-Result<QueryAnswer> csi_plugin_list(const model::StateView& view, const Query& query) {
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListCsiPlugins&, const Query& query) {
   std::vector<PluginStub> all;
   for (const auto& [id, plugin] : model::csi_plugins(view)) all.push_back(stub_of(plugin));
   TRY(auto page, list_page(std::move(all), query));
@@ -260,16 +259,16 @@ Result<QueryAnswer> csi_plugin_list(const model::StateView& view, const Query& q
   return answer;
 }
 
-Result<QueryAnswer> csi_plugin_read(const model::StateView& view, const Query& query) {
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetCsiPlugin& request, const Query&) {
   const auto plugins = model::csi_plugins(view);
-  const auto found = plugins.find(query.id);
+  const auto found = plugins.find(request.id);
   if (found == plugins.end()) return no_csi_answer(nodes_index(view));
   const auto& plugin = found->second;
   std::set<AllocId> allocs;
   for (const auto* half : {&plugin.controllers, &plugin.nodes})
     for (const auto& [node, info] : *half) allocs.insert(info.alloc);
-  if (!query.wish.empty()) {  // the namespaces that the asker may read
-    TRY(const auto readable, from_json<std::vector<std::string>>(query.wish));
+  if (request.namespaces) {
+    const auto& readable = *request.namespaces;
     std::erase_if(allocs, [&](const AllocId& id) {
       const auto alloc = view.alloc(id);
       return !alloc || std::find(readable.begin(), readable.end(), alloc->ns) == readable.end();
@@ -285,8 +284,8 @@ Result<QueryAnswer> csi_plugin_read(const model::StateView& view, const Query& q
   return csi_answer(w.take(), nodes_index(view));
 }
 
-Result<QueryAnswer> csi_listing(const model::StateView& view, const Query& query) {
-  const auto record = view.record({model::RecordKind::csi_listing, query.id});
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetCsiListing& request, const Query&) {
+  const auto record = view.record({model::RecordKind::csi_listing, request.id});
   if (!record) return no_csi_answer(view.records_index());
   TRY(const auto listing, model::decode_record<CsiListing>(*record));
   if (!listing.done) return no_csi_answer(view.records_index());

@@ -242,10 +242,10 @@ std::string answer_of(const model::StateView& view, const sched::Decision& decis
 
 }  // namespace
 
-Result<DryRunAnswer> dry_run(const model::StateView& view, DryRun wish, Rng rng, WallTime now,
+Result<DryRunAnswer> dry_run(const model::StateView& view, PlanJob request, Rng rng, WallTime now,
                              const model::SchedulerConfig& config) {
-  const auto region = wish.job.region;
-  TRY(const auto registering, prepared(view, std::move(wish.job), region, rng, now));
+  const auto region = request.job.region;
+  TRY(const auto registering, prepared(view, std::move(request.job), region, rng, now));
   const auto& [stored, job, eval] = registering;
   const Registered registered(view, job);
   const auto options = sched::options_of(config);
@@ -253,13 +253,13 @@ Result<DryRunAnswer> dry_run(const model::StateView& view, DryRun wish, Rng rng,
   const auto remedies = remedies_of(registered, *job, decision, options, rng);
   const auto updates = count(registered, *job, decision);
   std::optional<model::JobDiff> diff;
-  if (wish.diff) {
+  if (request.diff) {
     diff = model::diff(stored.get(), *job);
     model::annotate(*diff, updates);
   }
   const auto index = stored ? stored->job_modify_index : Index{};
   return DryRunAnswer{.json = answer_of(view, decision, remedies, updates, diff, index,
-                                        model::next_launch(*job, now), wish.warnings),
+                                        model::next_launch(*job, now), request.warnings),
                       .job_modify_index = index};
 }
 

@@ -7,27 +7,16 @@
 #include "core/base/rng.h"
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/view.h"
+#include "core/server/queries/query_kinds.h"
 
 namespace core::server {
-
-struct DryRun {
-  model::Job job;
-  bool diff = false;     // also list the differences from the registered job
-  std::string warnings;  // repeated in the answer
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Job", &DryRun::job);
-    visit("Diff", &DryRun::diff);
-    visit("Warnings", &DryRun::warnings);
-  }
-};
 
 struct DryRunAnswer {
   std::string json;        // as the API has it
   Index job_modify_index;  // of the registered job; 0: none
 };
 // Fails with the error that registering the job would give.
-Result<DryRunAnswer> dry_run(const model::StateView& view, DryRun wish, Rng rng, WallTime now,
+Result<DryRunAnswer> dry_run(const model::StateView& view, PlanJob request, Rng rng, WallTime now,
                              const model::SchedulerConfig& config = model::default_scheduler_config());
 
 // The job as registering it would store it. Errors as above.

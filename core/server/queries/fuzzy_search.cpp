@@ -24,29 +24,29 @@ struct Hit {
 
 class Fuzzy {
  public:
-  Fuzzy(const model::StateView& view, const FuzzyWish& wish) : view_(view), wish_(wish) {
-    std::transform(wish.text.begin(), wish.text.end(), std::back_inserter(text_), small);
+  Fuzzy(const model::StateView& view, const FuzzySearch& request) : view_(view), request_(request) {
+    std::transform(request.text.begin(), request.text.end(), std::back_inserter(text_), small);
   }
 
   void search() {
     view_.each_job([&](const model::JobPtr& job) {
       if (reads(job->ns)) look_at(*job);
     });
-    if (wish_.nodes)
+    if (request_.nodes)
       view_.each_node([&](const model::NodePtr& node) { note("nodes", node->name, {node->id.text}); });
-    for (const auto& name : wish_.namespaces) note("namespaces", name, {});
-    for (const auto& name : wish_.pools) note("node_pools", name, {});
+    for (const auto& name : request_.namespaces) note("namespaces", name, {});
+    for (const auto& name : request_.pools) note("node_pools", name, {});
     view_.each_eval([&](const model::EvalPtr& eval) {
       if (reads(eval->ns)) note_id("evals", eval->id.text);
     });
     view_.each_deployment([&](const model::DeploymentPtr& deployment) {
       if (reads(deployment->ns)) note_id("deployment", deployment->id.text);
     });
-    if (wish_.plugins && wants("plugins"))
+    if (request_.plugins && wants("plugins"))
       for (const auto& [id, plugin] : model::csi_plugins(view_)) note("plugins", id, {});
     if (wants("volumes"))
       model::each_csi_volume(view_, [&](const model::CsiVolume& volume, const model::RecordPtr&) {
-        if (among(wish_.of_volumes, volume.ns)) note("volumes", volume.id, {volume.ns});
+        if (among(request_.of_volumes, volume.ns)) note("volumes", volume.id, {volume.ns});
       });
     if (wants("scaling_policy")) look_at_policies();
   }
@@ -77,7 +77,7 @@ class Fuzzy {
       });
       w.key(context);
       w.begin_array();
-      for (std::size_t i = 0; i < std::min<std::size_t>(hits.size(), wish_.results_max); ++i)
+      for (std::size_t i = 0; i < std::min<std::size_t>(hits.size(), request_.results_max); ++i)
         write(w, hits[i]);
       w.end_array();
     }
@@ -86,7 +86,7 @@ class Fuzzy {
     w.begin_object();
     for (const auto& [context, hits] : hits_) {
       w.key(context);
-      w.boolean(hits.size() > wish_.results_max);
+      w.boolean(hits.size() > request_.results_max);
     }
     w.end_object();
     w.key("Index");
@@ -102,11 +102,13 @@ class Fuzzy {
  private:
   using Scope = std::vector<std::string>;
 
-  bool wants(std::string_view context) const { return wish_.context == "all" || wish_.context == context; }
+  bool wants(std::string_view context) const {
+    return request_.context == "all" || request_.context == context;
+  }
   static bool among(const std::vector<std::string>& names, const std::string& name) {
     return std::find(names.begin(), names.end(), name) != names.end();
   }
-  bool reads(const std::string& ns) const { return among(wish_.of_jobs, ns); }
+  bool reads(const std::string& ns) const { return among(request_.of_jobs, ns); }
 
   void add(std::string_view context, Hit hit) {
     if (wants(context)) hits_[std::string(context)].push_back(std::move(hit));
@@ -125,10 +127,7 @@ class Fuzzy {
   }
 
   void look_at_policies() {
-    Query query;
-    query.ns = "*";
-    query.prefix = text_;
-    const auto answer = scaling_policies(view_, query);
+    const auto answer = view_answer(view_, {.request = ListScalingPolicies{}, .ns = "*", .prefix = text_});
     if (!answer.ok()) return;
     const auto list = json::parse(*answer->json, {.bytes = answer->json->size()});
     for (std::size_t i = 0; list.ok() && i < list->root().size(); ++i) {
@@ -177,7 +176,7 @@ class Fuzzy {
   }
 
   const model::StateView& view_;
-  const FuzzyWish& wish_;
+  const FuzzySearch& request_;
   std::string text_;
   std::string lowered_;  // the name under comparison; a member, so that its memory is reused
   std::map<std::string, std::vector<Hit>> hits_;
@@ -190,9 +189,9 @@ bool is_fuzzy_context(std::string_view name) {
          std::find(kFuzzyContexts.begin(), kFuzzyContexts.end(), name) != kFuzzyContexts.end();
 }
 
-Result<QueryAnswer> fuzzy_search(const model::StateView& view, const Query& query) {
-  TRY(const auto wish, from_json<FuzzyWish>(query.wish));
-  Fuzzy fuzzy(view, wish);
+Result<QueryAnswer> view_answer(const model::StateView& view, const FuzzySearch& request,
+                                const Query& query) {
+  Fuzzy fuzzy(view, request);
   fuzzy.search();
   TRY(fuzzy.search_variables(query));
   QueryAnswer out;

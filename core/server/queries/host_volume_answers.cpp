@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/queries/host_volume_answers.h"
+#include "core/server/queries/view_answers.h"
 
 #include <algorithm>
 #include <optional>
@@ -105,15 +105,12 @@ Result<QueryAnswer> page_of(model::RecordKind kind, const model::StateView& view
 
 }  // namespace
 
-Result<QueryAnswer> host_volume_list(const model::StateView& view, const Query& query) {
-  HostVolumesWish wish;
-  if (!query.wish.empty()) {
-    TRY(wish, from_json<HostVolumesWish>(query.wish));
-  }
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListHostVolumes& request,
+                                const Query& query) {
   const auto is = [&](const MadeVolume& volume) {
     return (volume.id.starts_with(query.prefix) || volume.name.starts_with(query.prefix)) &&
-           volume.node.text.starts_with(wish.node) &&
-           (wish.node_pool.empty() || volume.node_pool == wish.node_pool);
+           volume.node.text.starts_with(request.node) &&
+           (request.node_pool.empty() || volume.node_pool == request.node_pool);
   };
   const auto write = [&](JsonMembers& out, const MadeVolume& volume, const model::Record& record) {
     add_stub(out, volume, record, view);
@@ -121,8 +118,9 @@ Result<QueryAnswer> host_volume_list(const model::StateView& view, const Query& 
   return page_of<MadeVolume>(model::RecordKind::host_volume, view, query, is, write);
 }
 
-Result<QueryAnswer> host_volume_read(const model::StateView& view, const Query& query) {
-  const auto record = view.record(model::made_volume_key(query.ns, query.id));
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetHostVolume& request,
+                                const Query& query) {
+  const auto record = view.record(model::made_volume_key(query.ns, request.id));
   if (!record) {
     QueryAnswer none;
     none.index = std::max(view.records_index(), Index{1});
@@ -145,15 +143,12 @@ Result<QueryAnswer> host_volume_read(const model::StateView& view, const Query& 
   return host_volume_answer(w.take(), view);
 }
 
-Result<QueryAnswer> volume_claim_list(const model::StateView& view, const Query& query) {
-  VolumeClaimsWish wish;
-  if (!query.wish.empty()) {
-    TRY(wish, from_json<VolumeClaimsWish>(query.wish));
-  }
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListVolumeClaims& request,
+                                const Query& query) {
   const auto is = [&](const model::VolumeClaim& claim) {
-    return claim.id.starts_with(query.prefix) && (wish.job.empty() || claim.job.text == wish.job) &&
-           (wish.task_group.empty() || claim.task_group == wish.task_group) &&
-           (wish.volume_name.empty() || claim.volume_name == wish.volume_name);
+    return claim.id.starts_with(query.prefix) && (request.job.empty() || claim.job.text == request.job) &&
+           (request.task_group.empty() || claim.task_group == request.task_group) &&
+           (request.volume_name.empty() || claim.volume_name == request.volume_name);
   };
   const auto write = [](JsonMembers& out, const model::VolumeClaim& claim, const model::Record& record) {
     out.add("ID", claim.id)

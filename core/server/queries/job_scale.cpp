@@ -52,8 +52,9 @@ void count(const model::Allocation& alloc, GroupScale& group) {
 
 }  // namespace
 
-Result<QueryAnswer> job_scale(const model::StateView& view, const Query& query) {
-  const model::JobKey key{query.ns, JobId{query.id}};
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobScale& request,
+                                const Query& query) {
+  const model::JobKey key{query.ns, JobId{request.id}};
   QueryAnswer out;
   out.index = view.index();
   const auto job = view.job(key);

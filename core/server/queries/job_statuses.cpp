@@ -135,20 +135,20 @@ void write_status(json::Writer& w, const Listed& item) {
 
 class Statuses {
  public:
-  Statuses(const model::StateView& view, const Query& query, const StatusesWish& wish)
-      : view_(view), query_(query), wish_(wish) {}
+  Statuses(const model::StateView& view, const Query& query, const ListJobStatuses& request)
+      : view_(view), query_(query), request_(request) {}
 
   Status collect(const std::optional<filter::Filter>& filter) {
-    if (!wish_.jobs.empty()) {
+    if (!request_.jobs.empty()) {
       // Each once: a request could otherwise multiply the allocations of one job.
-      for (const auto& key : std::set(wish_.jobs.begin(), wish_.jobs.end()))
+      for (const auto& key : std::set(request_.jobs.begin(), request_.jobs.end()))
         if (const auto job = view_.job(key)) TRY(add(job, filter));
       return Unit{};
     }
     Status status = Unit{};
     view_.each_job([&](const model::JobPtr& job) {
       const bool listed = (query_.ns == "*" || job->ns == query_.ns) &&
-                          (wish_.children || job->parent_id.empty()) &&
+                          (request_.children || job->parent_id.empty()) &&
                           job->id.text.starts_with(query_.prefix);
       if (status.ok() && listed) status = add(job, filter);
     });
@@ -194,19 +194,19 @@ class Statuses {
 
   const model::StateView& view_;
   const Query& query_;
-  const StatusesWish& wish_;
+  const ListJobStatuses& request_;
   std::vector<Listed> found_;
 };
 
 }  // namespace
 
-Result<QueryAnswer> job_statuses(const model::StateView& view, const Query& query) {
-  TRY(const auto wish, from_json<StatusesWish>(query.wish.empty() ? "{}" : query.wish));
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobStatuses& request,
+                                const Query& query) {
   std::optional<filter::Filter> filter;
   if (!query.filter.empty()) {
     TRY(filter, filter::Filter::parse(query.filter));
   }
-  Statuses statuses(view, query, wish);
+  Statuses statuses(view, query, request);
   TRY(statuses.collect(filter));
   const auto found = statuses.take();
   QueryAnswer out;

@@ -35,7 +35,7 @@ void write_node_use(json::Writer& w, const model::Node& node, const model::Amoun
 
 }  // namespace
 
-Result<QueryAnswer> node_use(const model::StateView& view, const Query&) {
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListNodeUsage&, const Query&) {
   json::Writer w;
   w.begin_array();
   view.each_node([&](const model::NodePtr& node) { write_node_use(w, *node, view.used_on(node->id)); });

@@ -3,17 +3,17 @@
 
 #include "core/sched/rebalance.h"
 #include "core/sched/scheduler.h"
+#include "core/server/queries/view_answers.h"
 
 namespace core::server {
 
-Result<QueryAnswer> rebalancing(const model::StateView& view, const Query& query) {
-  TRY(const auto wish, core::from_json<RebalancingWish>(query.wish));
-  if (wish.moves_max == 0 || wish.moves_max > kMovesMax)
+Result<QueryAnswer> view_answer(const model::StateView& view, const PlanRebalance& request, const Query&) {
+  if (request.moves_max == 0 || request.moves_max > kMovesMax)
     return invalid("MaxMoves must be between 1 and " + std::to_string(kMovesMax));
   Rng rng(1);  // the same question gets the same answer
   const auto config = model::scheduler_config(view, model::default_scheduler_config());
   ProposedMoves out;
-  for (const auto& move : sched::rebalance(view, wish.moves_max, sched::options_of(config), rng)) {
+  for (const auto& move : sched::rebalance(view, request.moves_max, sched::options_of(config), rng)) {
     const auto& alloc = *move.alloc;
     out.moves.push_back({.alloc = alloc.id,
                          .ns = alloc.ns,

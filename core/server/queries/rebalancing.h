@@ -12,14 +12,6 @@ namespace core::server {
 
 inline constexpr std::uint64_t kMovesMax = 1000;
 
-struct RebalancingWish {
-  std::uint64_t moves_max = 10;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("MaxMoves", &RebalancingWish::moves_max);
-  }
-};
-
 struct ProposedMove {
   AllocId alloc;
   std::string ns;
@@ -48,8 +40,5 @@ struct ProposedMoves {
     visit("Moves", &ProposedMoves::moves);
   }
 };
-
-// Ask::rebalancing: the wish and the answer as JSON.
-Result<QueryAnswer> rebalancing(const model::StateView& view, const Query& query);
 
 }  // namespace core::server

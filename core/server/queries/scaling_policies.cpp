@@ -44,19 +44,20 @@ std::string policy_id(const ScalingTarget& target) {
 
 class ScalingPolicies {
  public:
-  ScalingPolicies(const model::StateView& view, const Query& query) : view_(view), query_(query) {}
+  ScalingPolicies(const model::StateView& view, const ListScalingPolicies& request, const Query& query)
+      : view_(view), request_(request), query_(query) {}
 
   Result<QueryAnswer> answer() {
     view_.each_job([&](const model::JobPtr& job) {
-      const bool asked =
-          (query_.ns == "*" || job->ns == query_.ns) && (query_.job.empty() || job->id.text == query_.job);
+      const bool asked = (query_.ns == "*" || job->ns == query_.ns) &&
+                         (request_.job.empty() || job->id.text == request_.job);
       if (asked && !job->stop) add(*job);
     });
     TRY(auto page, list_page(std::move(found_), query_));
-    if (query_.id.empty()) writer_.begin_array();
+    if (request_.id.empty()) writer_.begin_array();
     for (const auto& policy : page.items) write(policy);
-    if (query_.id.empty()) writer_.end_array();
-    if (query_.id.empty() || !page.items.empty())
+    if (request_.id.empty()) writer_.end_array();
+    if (request_.id.empty() || !page.items.empty())
       out_.json = std::make_shared<const std::string>(writer_.take());
     out_.next_token = std::move(page.next_token);
     return std::move(out_);
@@ -85,8 +86,8 @@ class ScalingPolicies {
     if (!task.empty()) policy.target.emplace("Task", task);
     policy.id = policy_id(policy.target);
     if (policy.type.empty()) policy.type = "horizontal";
-    if (!query_.id.empty() && policy.id != query_.id) return;
-    if (!query_.wish.empty() && !policy.type.starts_with(query_.wish)) return;
+    if (!request_.id.empty() && policy.id != request_.id) return;
+    if (!policy.type.starts_with(request_.type_prefix)) return;
     policy.ns = job.ns;
     policy.create_index = job.create_index;
     policy.modify_index = job.job_modify_index;
@@ -104,7 +105,7 @@ class ScalingPolicies {
     member("Enabled", policy.enabled);
     member("Type", policy.type);
     member("Target", policy.target);
-    if (!query_.id.empty()) {
+    if (!request_.id.empty()) {
       member("Policy", policy.policy);
       member("Min", policy.min);
       member("Max", policy.max);
@@ -115,6 +116,7 @@ class ScalingPolicies {
   }
 
   const model::StateView& view_;
+  const ListScalingPolicies& request_;
   const Query& query_;
   json::Writer writer_;
   QueryAnswer out_;
@@ -123,8 +125,9 @@ class ScalingPolicies {
 
 }  // namespace
 
-Result<QueryAnswer> scaling_policies(const model::StateView& view, const Query& query) {
-  return ScalingPolicies(view, query).answer();
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListScalingPolicies& request,
+                                const Query& query) {
+  return ScalingPolicies(view, request, query).answer();
 }
 
 }  // namespace core::server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/queries/service_answers.h"
+#include "core/server/queries/view_answers.h"
 
 #include <algorithm>
 
@@ -51,11 +51,10 @@ QueryAnswer no_instances(const model::StateView& view) {
   return out;
 }
 
-Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView& view, const Query& query) {
+Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView& view, const Query& query,
+                                      const std::string& choose = {}) {
   TRY(all, accepted_instances(std::move(all), query.filter));
-  if (query.ask == Ask::service) {
-    TRY(all, chosen_instances(std::move(all), query.choose));
-  }
+  TRY(all, chosen_instances(std::move(all), choose));
   if (query.reverse) std::reverse(all.begin(), all.end());
   auto out = no_instances(view);
   std::uint64_t listed = 0;
@@ -77,18 +76,20 @@ Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView&
 
 }  // namespace
 
-Result<QueryAnswer> service_instances(const model::StateView& view, const Query& query) {
-  return page_of_instances(view.services_named(query.ns, query.id), view, query);
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetService& request, const Query& query) {
+  return page_of_instances(view.services_named(query.ns, request.id), view, query, request.choose);
 }
 
-Result<QueryAnswer> alloc_services(const model::StateView& view, const Query& query) {
-  const AllocId alloc{query.id};
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListAllocServices& request,
+                                const Query& query) {
+  const AllocId alloc{request.id};
   if (!view.alloc(alloc)) return no_instances(view);
   return page_of_instances(view.services_of(alloc), view, query);
 }
 
-Result<QueryAnswer> job_services(const model::StateView& view, const Query& query) {
-  const model::JobKey job{query.ns, JobId{query.id}};
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobServices& request,
+                                const Query& query) {
+  const model::JobKey job{query.ns, JobId{request.id}};
   if (!view.job(job)) return no_instances(view);
   Registrations all;
   for (const auto& alloc : view.allocs_of(job))

@@ -9,6 +9,7 @@
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
 #include "core/server/queries/dry_run.h"
+#include "core/server/queries/view_answers.h"
 
 namespace core::server {
 namespace {
@@ -348,19 +349,18 @@ class Simulation {
 
 }  // namespace
 
-Result<Simulated> simulate(const StateView& view, SimulationWish wish) {
-  Simulation simulation(view, wish.now);
-  for (const auto& nodes : wish.add) TRY(simulation.add(nodes));
-  for (const auto& node : wish.drain) TRY(simulation.drain(node));
-  for (const auto& node : wish.remove) TRY(simulation.remove(node));
-  for (const auto& job : wish.stop) TRY(simulation.stop(job));
-  for (auto& job : wish.jobs) TRY(simulation.run_job(std::move(job), wish.region));
+Result<Simulated> simulate(const StateView& view, Simulate request) {
+  Simulation simulation(view, request.now);
+  for (const auto& nodes : request.add) TRY(simulation.add(nodes));
+  for (const auto& node : request.drain) TRY(simulation.drain(node));
+  for (const auto& node : request.remove) TRY(simulation.remove(node));
+  for (const auto& job : request.stop) TRY(simulation.stop(job));
+  for (auto& job : request.jobs) TRY(simulation.run_job(std::move(job), request.region));
   return simulation.run();
 }
 
-Result<QueryAnswer> simulation(const StateView& view, const Query& query) {
-  TRY(auto wish, core::from_json<SimulationWish>(query.wish));
-  TRY(const auto simulated, simulate(view, std::move(wish)));
+Result<QueryAnswer> view_answer(const model::StateView& view, const Simulate& request, const Query&) {
+  TRY(const auto simulated, simulate(view, request));
   QueryAnswer out;
   out.json = std::make_shared<const std::string>(core::to_json(simulated));
   out.index = view.index();

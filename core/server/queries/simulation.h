@@ -12,36 +12,6 @@
 
 namespace core::server {
 
-struct SimulatedNodes {
-  std::uint64_t count = 1;
-  std::string like;  // the node that they equal; empty: the most frequent kind
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Count", &SimulatedNodes::count);
-    visit("Like", &SimulatedNodes::like);
-  }
-};
-
-// Nodes are given by id, by the beginning of it, or by name.
-struct SimulationWish {
-  std::vector<std::string> drain = {}, remove = {};
-  std::vector<SimulatedNodes> add = {};
-  std::vector<model::Job> jobs = {};  // to be registered
-  std::vector<model::JobKey> stop = {};
-  std::string region = {};  // of the cluster
-  WallTime now = {};
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("DrainNodes", &SimulationWish::drain);
-    visit("RemoveNodes", &SimulationWish::remove);
-    visit("AddNodes", &SimulationWish::add);
-    visit("Jobs", &SimulationWish::jobs);
-    visit("StopJobs", &SimulationWish::stop);
-    visit("Region", &SimulationWish::region);
-    visit("Now", &SimulationWish::now);
-  }
-};
-
 enum class Becomes { placed, moved, replaced, stopped };  // replaced: on the node where it was
 constexpr std::array<std::string_view, 4> words(Becomes) {
   return {"placed", "moved", "replaced", "stopped"};
@@ -101,8 +71,6 @@ struct Simulated {
 
 // Errc::not_found, conflict: a node or job that does not exist, or several nodes that the text may mean; else
 // the error that registering a job would give.
-Result<Simulated> simulate(const model::StateView& view, SimulationWish wish);
-// Ask::simulation: the wish and the answer as JSON.
-Result<QueryAnswer> simulation(const model::StateView& view, const Query& query);
+Result<Simulated> simulate(const model::StateView& view, Simulate request);
 
 }  // namespace core::server

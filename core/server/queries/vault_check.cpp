@@ -22,7 +22,8 @@ bool has_such_task(const model::Job& job) {
 
 }  // namespace
 
-Result<QueryAnswer> vault_check(const model::StateView& view, const Query&) {
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobsWithoutVaultIdentity&,
+                                const Query&) {
   json::Writer w;
   w.begin_array();
   view.each_job([&](const model::JobPtr& job) {

@@ -55,24 +55,17 @@ bool completes_id(const Query& query, const std::string& member) {
          (query.filter.starts_with(begin) && query.filter.find('"', begin.size()) == query.filter.size() - 1);
 }
 
+// Services are for templates and DNS, variables for templates. A node reads nodes and allocations to pass on
+// requests to /v1/client, and to follow its own drain.
+using NodeQueries = Kinds<ResolveToken, GetService, ListServices, ListPublicKeys, GetNode, GetAlloc,
+                          ListNodes, ListAllocs, GetVariable, ListVariables>;
+
 bool is_needed_by_node(const Query& query) {
-  switch (query.ask) {
-    case Ask::service:  // for templates and DNS
-    case Ask::services:
-    case Ask::public_keys:
-    case Ask::node:  // to pass on requests to /v1/client, and to follow its own drain
-    case Ask::alloc:
-      return true;
-    case Ask::nodes:
-      return completes_id(query, "Name");
-    case Ask::allocs:
-      return completes_id(query, "Namespace");
-    case Ask::variable:  // for the templates of a task
-    case Ask::variables:
-      return !query.task.task.empty() && query.filter.empty() && query.per_page == 0;
-    default:
-      return false;
-  }
+  if (query.is<ListNodes>()) return completes_id(query, "Name");
+  if (query.is<ListAllocs>()) return completes_id(query, "Namespace");
+  if (asks_for_variables(query))
+    return !query.sender.task.task.empty() && query.filter.empty() && query.per_page == 0;
+  return is_node_query(query.info().name);
 }
 
 void copy_members(json::Writer& w, json::Value object, std::initializer_list<std::string_view> names) {
@@ -132,24 +125,30 @@ Status check_node(const model::StateView& view, const NodeId& node, std::string_
   return model::check_secret(*known, secret);
 }
 
+bool is_node_query(std::string_view name) {
+  bool found = false;
+  NodeQueries::each([&]<class Kind>(std::type_identity<Kind>) { found = found || Kind::kInfo.name == name; });
+  return found;
+}
+
 // A question about a token is proved by the token. An agent that has not registered yet must be able to ask
 // it, so that an operator can look at that agent.
 Status check_query(const model::StateView& view, const Query& query) {
-  if (query.ask == Ask::identity) return Unit{};
+  if (query.is<ResolveToken>()) return Unit{};
   const Error refused{Errc::denied, "Permission denied"};
-  if (query.node.empty()) return refused;
-  TRY(check_node(view, query.node, query.secret_id));
+  if (query.sender.node.empty()) return refused;
+  TRY(check_node(view, query.sender.node, query.sender.secret_id));
   if (!is_needed_by_node(query)) return refused;
   // Not a refusal: this server may be behind the one that has told the node of the task.
-  if (asks_for_variables(query) && !runs_on(view, query.task, query.node))
+  if (asks_for_variables(query) && !runs_on(view, query.sender.task, query.sender.node))
     return Error{Errc::not_found, "no such task is known to run on the node"};
   return Unit{};
 }
 
 Result<std::string> answer_for_node(const Query& query, const std::string& whole) {
-  const bool list = query.ask == Ask::nodes || query.ask == Ask::allocs;
-  const bool other_node = query.ask == Ask::node && query.id != query.node.text;
-  if (!list && !other_node && query.ask != Ask::alloc) return whole;
+  const bool list = query.is<ListNodes, ListAllocs>();
+  const bool other_node = query.is<GetNode>() && query.id() != query.sender.node.text;
+  if (!list && !other_node && !query.is<GetAlloc>()) return whole;
   TRY(const auto document, json::parse(whole, {.bytes = whole.size()}));
   const auto root = document.root();
   json::Writer w;

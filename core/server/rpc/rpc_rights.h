@@ -33,9 +33,10 @@ Caller caller_of(std::uint16_t method);
 // Errc::not_found if there is no such node, denied if the secret is not its own.
 Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret);
 
-inline bool asks_for_variables(const Query& query) {
-  return query.ask == Ask::variable || query.ask == Ask::variables;
-}
+inline bool asks_for_variables(const Query& query) { return query.is<GetVariable, ListVariables>(); }
+// With ACLs: whether nodes may send queries of this kind (QueryInfo::name). Others are refused before their
+// arguments, which may be whole jobs, are decoded.
+bool is_node_query(std::string_view name);
 // With ACLs: whether the sender may ask this. Errors as above. Of variables it may have what the query's task
 // may read, which the caller has to see to.
 Status check_query(const model::StateView& view, const Query& query);

@@ -129,6 +129,7 @@ Result<Answer> list_allocs(Connection& db, const ListOptions& options) {
 // The database may be ahead of the view, and the index must not promise more than the list has.
 Result<Answer> list_allocs(Connection& db, const model::StateView& view, const core::server::Query& query) {
   ASSERT(!query.reverse);
+  const auto& request = query.request.as<core::server::ListAllocs>();
   TRY(const auto prefix, uuid_prefix("alloc", query.prefix));
   TRY(const auto chosen, Chosen::by({.filter = query.filter}));
   TRY(const auto index, last_index(db, Table::allocs));
@@ -141,7 +142,7 @@ Result<Answer> list_allocs(Connection& db, const model::StateView& view, const c
     wanted = chosen.has(alloc);
     if (!wanted.ok() || !*wanted) return wanted.ok();
     if (!page.begin_item(alloc.id.text)) return false;
-    model::write_alloc_stub(row, alloc, alloc.job->type, query.resources, query.task_states);
+    model::write_alloc_stub(row, alloc, alloc.job->type, request.resources, request.task_states);
     // Rows are of similar sizes: this saves copying a page each time it grows.
     if (page.out().size() == 1)
       page.out().reserve(std::min<std::size_t>(query.per_page, 1000) * row.view().size() * 9 / 8);

@@ -145,12 +145,10 @@ Result<Answer> list_job_versions(Connection& db, const model::JobKey& job, const
   return missing(index);
 }
 
-Result<Answer> get_job_submission(Connection& db, const model::JobKey& job, std::string_view version) {
-  const auto number = core::parse_integer<std::uint64_t>(version);
-  if (!number) return core::invalid("a submission without its version");
+Result<Answer> get_job_submission(Connection& db, const model::JobKey& job, std::uint64_t version) {
   {
     TRY(auto rows,
-        db.query(select_versions() + " AND v.listed AND v.version = ?3", job.ns, job.id.text, *number));
+        db.query(select_versions() + " AND v.listed AND v.version = ?3", job.ns, job.id.text, version));
     TRY(const bool found, rows.step());
     if (found) {
       TRY(const auto row, read_row(kVersionTable, rows, width(kJobTable)));

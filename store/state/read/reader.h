@@ -57,7 +57,7 @@ core::Result<core::raft::SnapshotMeta> read_meta(Connection& db);
 core::Result<core::Index> read_index(Connection& db);
 
 // The list of allocations from a state in memory, which needs no decoding for a filter, and stays the same
-// from page to page. REQUIRES: not query.reverse.
+// from page to page. REQUIRES: a ListAllocs, not reversed.
 core::Result<Answer> list_allocs(Connection& db, const core::model::StateView& view,
                                  const core::server::Query& query);
 // The index at which the table last changed: X-Nomad-Index of a list of its objects.
@@ -74,9 +74,9 @@ core::Result<Answer> list_jobs(Connection& db, const ListOptions& options);
 core::Result<Answer> get_job(Connection& db, const core::model::JobKey& job, core::model::Shape shape = {});
 core::Result<Answer> list_job_versions(Connection& db, const core::model::JobKey& job,
                                        const ListOptions& options = {});
-// The text that a version of the job was written in. `version`: its number.
+// The text that a version of the job was written in.
 core::Result<Answer> get_job_submission(Connection& db, const core::model::JobKey& job,
-                                        std::string_view version);
+                                        std::uint64_t version);
 core::Result<Answer> get_job_summary(Connection& db, const core::model::JobKey& job);
 // `all`: also allocations of an earlier, purged job with the same id.
 core::Result<Answer> list_job_allocs(Connection& db, const core::model::JobKey& job, bool all,
@@ -127,76 +127,7 @@ core::Result<Answer> list_job_deployments(Connection& db, const core::model::Job
 // The JSON is "null" if there is none.
 core::Result<Answer> latest_deployment(Connection& db, const core::model::JobKey& job);
 
-// Calls the function that answers the query.
-inline core::Result<Answer> answer(Connection& db, const core::server::Query& query) {
-  using core::server::Ask;
-  const core::model::JobKey job{query.ns, core::JobId{query.id}};
-  const ListOptions list{.prefix = query.prefix,
-                         .ns = query.ns,
-                         .per_page = query.per_page,
-                         .next_token = query.next_token,
-                         .filter = query.filter,
-                         .reverse = query.reverse,
-                         .os = query.ask == Ask::nodes && query.wish == "os",
-                         .resources = query.resources,
-                         .task_states = query.task_states,
-                         .job = query.job,
-                         .status = query.status,
-                         .shape = query.shape};
-  switch (query.ask) {
-    case Ask::jobs:
-      return list_jobs(db, list);
-    case Ask::job:
-      return get_job(db, job, query.shape);
-    case Ask::job_versions:
-      return list_job_versions(db, job, list);
-    case Ask::job_submission:
-      return get_job_submission(db, job, query.wish);
-    case Ask::job_summary:
-      return get_job_summary(db, job);
-    case Ask::job_allocs:
-      return list_job_allocs(db, job, query.all, list);
-    case Ask::job_evals:
-      return list_job_evals(db, job, list);
-    case Ask::nodes:
-      return list_nodes(db, list);
-    case Ask::node:
-      return get_node(db, core::NodeId{query.id}, query.shape);
-    case Ask::node_allocs:
-      return list_node_allocs(db, core::NodeId{query.id}, list);
-    case Ask::evals:
-      return list_evals(db, list);
-    case Ask::eval:
-      return get_eval(db, core::EvalId{query.id}, query.shape);
-    case Ask::eval_allocs:
-      return list_eval_allocs(db, core::EvalId{query.id}, list);
-    case Ask::allocs:
-      return list_allocs(db, list);
-    case Ask::alloc:
-      return get_alloc(db, core::AllocId{query.id}, query.shape);
-    case Ask::deployments:
-      return list_deployments(db, list);
-    case Ask::deployment:
-      return get_deployment(db, core::DeploymentId{query.id});
-    case Ask::deployment_allocs:
-      return list_deployment_allocs(db, core::DeploymentId{query.id}, list);
-    case Ask::job_deployments:
-      return list_job_deployments(db, job, query.all, list);
-    case Ask::job_deployment:
-      return latest_deployment(db, job);
-    case Ask::services:
-      return query.wish == "versions" ? list_service_versions(db) : list_services(db, list);
-    case Ask::records:
-      return list_records(db, query.kind, list);
-    case Ask::record:
-      return get_record(db, {query.kind, query.id});
-    case Ask::variables:
-      return list_variables(db, list);
-    case Ask::variable:
-      return get_variable(db, {query.ns, query.id});
-    default:  // answered from memory: core/server/queries/view_answers.h, agent/server/queries
-      return core::Error{core::Errc::unsupported, "not answered from the database"};
-  }
-}
+// Calls the function that answers the query. Errc::unsupported: its kind is not read from the database.
+core::Result<Answer> answer(Connection& db, const core::server::Query& query);
 
 }  // namespace store::state

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The cluster's own service catalogue: service names with the tags of all their instances, or with their
-// versions. Single instances are answered from memory (core/server/queries/service_answers.h).
+// versions. Single instances are answered from memory (core/server/queries/view_answers.h).
 #include <algorithm>
 #include <map>
 #include <set>

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "core/base/fields.h"
+#include "core/server/queries/query_wire.h"
 #include "core/server/rpc/methods.h"
 #include "net/rpc/client_pool.h"
 #include "net/uv/timer.h"
@@ -152,14 +153,9 @@ class WatchingClients {
     loop_.run();
   }
   void watch(net::rpc::ClientPool& pool, std::uint64_t index) {
-    cs::Query query;
-    query.ask = cs::Ask::service;
-    query.id = "s0";
-    query.stale = true;
-    query.min_index = index;
-    query.wait = 5min;
-    pool.request({server()}, cs::kMethodOf<cs::Query>, core::to_compact_json(query), {.timeout = 6min},
-                 [this, &pool](const core::Result<core::Bytes>& body) {
+    cs::Query query{.request = cs::GetService{"s0"}, .stale = true, .min_index = index, .wait = 5min};
+    pool.request({server()}, cs::kMethodOf<cs::Query>, core::to_compact_json(cs::to_wire(query)),
+                 {.timeout = 6min}, [this, &pool](const core::Result<core::Bytes>& body) {
                    const auto reply = body.ok() ? core::from_json<cs::QueryReply>(*body) : body.error();
                    if (!reply.ok()) return;
                    if (reply->json.find(address_) != std::string::npos)

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <set>
 
+#include "core/server/queries/query_wire.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "net/rpc/client_pool.h"
@@ -54,7 +55,7 @@ class RpcCaller {
     if (!answer) t_.run();
     return *answer;
   }
-  std::string ask(const cs::Query& query) {
+  std::string ask(const cs::WireQuery& query) {
     const auto text = send(cs::kMethodOf<cs::Query>, core::to_json(query));
     const auto reply = core::from_json<cs::QueryReply>(text);
     return reply.ok() ? reply->json : text;
@@ -91,36 +92,31 @@ TEST_CASE("with ACLs each RPC request is refused to all but its callers", "[inte
   const auto own = test::NodeBuilder(1).build();
   REQUIRE(
       caller.send(cs::kMethodOf<cs::RegisterNode>, core::to_json(cs::RegisterNode{own})).starts_with("{"));
-  const auto of_node = [&](cs::Ask ask, const std::string& id) {
-    cs::Query query;
-    query.ask = ask;
-    query.id = id;
-    query.node = own.id;
-    query.secret_id = own.secret_id;
-    return query;
+  const auto of_node = [&](cs::QueryRequest request) {
+    return cs::to_wire({.request = std::move(request), .sender = {own.id, own.secret_id}});
   };
   std::set<std::string_view> for_nodes, for_strangers;
-  for (std::size_t i = 0; i < cs::kQuestions.size(); ++i) {
-    auto query = of_node(static_cast<cs::Ask>(i), "");
-    if (caller.ask(query) != "Permission denied") for_nodes.insert(cs::kQuestions[i].word);
+  cs::QueryKinds::each([&]<class Kind>(std::type_identity<Kind>) {
+    auto query = of_node(Kind{});
+    if (caller.ask(query) != "Permission denied") for_nodes.insert(Kind::kInfo.name);
     query.node = {};
-    if (caller.ask(query) != "Permission denied") for_strangers.insert(cs::kQuestions[i].word);
-  }
+    if (caller.ask(query) != "Permission denied") for_strangers.insert(Kind::kInfo.name);
+  });
   CHECK(for_strangers == std::set<std::string_view>{"identity"});
   CHECK(for_nodes ==
         std::set<std::string_view>{"alloc", "identity", "node", "public-keys", "service", "services"});
 
   CHECK(
-      caller.ask(of_node(cs::Ask::alloc, server.alloc)) ==
+      caller.ask(of_node(cs::GetAlloc{server.alloc})) ==
       R"({"ID":")" + server.alloc + R"(","Namespace":"default","NodeID":")" + server.node +
           R"(","TaskGroup":"g","Job":{"TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Driver":"raw_exec"}]}]}})");
-  CHECK_THAT(caller.ask(of_node(cs::Ask::node, server.node)),
+  CHECK_THAT(caller.ask(of_node(cs::GetNode{server.node})),
              Catch::Contains("HTTPAddr") && !Catch::Contains("Attributes"));
-  CHECK_THAT(caller.ask(of_node(cs::Ask::node, own.id.text)), Catch::Contains("DrainStrategy"));
-  auto of_others = of_node(cs::Ask::variable, "nomad/jobs/private");
+  CHECK_THAT(caller.ask(of_node(cs::GetNode{own.id.text})), Catch::Contains("DrainStrategy"));
+  auto of_others = of_node(cs::GetVariable{"nomad/jobs/private"});
   of_others.task = {"default", "private", "g", "t"};
   CHECK(caller.ask(of_others) == "no such task is known to run on the node");
-  auto list = of_node(cs::Ask::allocs, "");
+  auto list = of_node(cs::ListAllocs{});
   list.per_page = 2;
   CHECK(caller.ask(list) == R"([{"ID":")" + server.alloc + "\"}]");
   list.filter = R"(Namespace == "default" and JobID == "private")";

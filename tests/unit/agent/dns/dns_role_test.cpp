@@ -19,7 +19,7 @@ namespace {
 class Catalogue final : public agent::Gateway {
  public:
   void query(Query query, net::uv::Done<QueryAnswer> done) override {
-    if (query.ask == core::server::Ask::services) return void(listing = std::move(done));
+    if (query.is<core::server::ListServices>()) return void(listing = std::move(done));
     queries.push_back(query);
     if (silent) return;
     if (!reachable) return done(core::Error{core::Errc::unavailable, "no servers"});
@@ -29,7 +29,7 @@ class Catalogue final : public agent::Gateway {
   QueryAnswer answer() const {
     QueryAnswer out;
     out.index = index;
-    out.json = std::make_shared<const std::string>(services.at(queries.back().id));
+    out.json = std::make_shared<const std::string>(services.at(std::string(queries.back().id())));
     return out;
   }
   void change(const std::string& name, const std::string& json) {

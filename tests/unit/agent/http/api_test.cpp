@@ -7,7 +7,7 @@ using namespace test;
 
 TEST_CASE("only a client that looks like v0.1.2 is answered in its shapes", "[http]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::eval_allocs] = "[]";
+  rig.gateway.answers[test::kKind<cs::ListEvalAllocs>] = "[]";
   rig.get_old("/v1/evaluation/e1/allocations");
   CHECK(rig.gateway.queries.back().shape == core::model::Shape::v0_1_2);
   rig.get("/v1/evaluation/e1/allocations");
@@ -28,10 +28,10 @@ TEST_CASE("an object that is missing is a 404 with the index to wait from", "[ht
 
 TEST_CASE("deployments are asked for like everything else", "[http]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job_deployment] = "null";
+  rig.gateway.answers[test::kKind<cs::GetLatestDeployment>] = "null";
   CHECK(rig.get("/v1/job/a/b/deployment?index=3").body.text() == "null");
-  CHECK(rig.gateway.queries.back().ask == Ask::job_deployment);
-  CHECK(rig.gateway.queries.back().id == "a/b");
+  CHECK(rig.gateway.queries.back().is<cs::GetLatestDeployment>());
+  CHECK(rig.gateway.queries.back().id() == "a/b");
   CHECK(rig.gateway.queries.back().min_index == 3);
 }
 
@@ -138,10 +138,10 @@ TEST_CASE("force-leave needs a name and takes any", "[http]") {
 
 TEST_CASE("search gathers ids of every kind, and what cannot match is no error", "[http]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::jobs] = R"([{"ID":"web"},{"ID":"web-2"}])";
-  rig.gateway.answers[Ask::nodes] = "[]";
-  rig.gateway.errors[Ask::allocs] = {core::Errc::rejected, "no UUID"};
-  rig.gateway.errors[Ask::evals] = {core::Errc::rejected, "no UUID"};
+  rig.gateway.answers[test::kKind<cs::ListJobs>] = R"([{"ID":"web"},{"ID":"web-2"}])";
+  rig.gateway.answers[test::kKind<cs::ListNodes>] = "[]";
+  rig.gateway.errors[test::kKind<cs::ListAllocs>] = {core::Errc::rejected, "no UUID"};
+  rig.gateway.errors[test::kKind<cs::ListEvals>] = {core::Errc::rejected, "no UUID"};
   const auto answer = rig.put("/v1/search", R"({"Prefix":"web","Context":"all"})");
   CHECK(answer.status == 200);
   CHECK(answer.headers.find("X-Nomad-Index") == "7");
@@ -152,13 +152,13 @@ TEST_CASE("search gathers ids of every kind, and what cannot match is no error",
   CHECK(rig.put("/v1/search", R"({"Prefix":"w","Context":"jobs"})").body.text().find("nodes") ==
         std::string::npos);
   CHECK(rig.put("/v1/search", R"({"Prefix":"w","Context":"moons"})").status == 500);
-  rig.gateway.errors[Ask::jobs] = {core::Errc::no_leader, "No cluster leader"};
+  rig.gateway.errors[test::kKind<cs::ListJobs>] = {core::Errc::no_leader, "No cluster leader"};
   CHECK(rig.put("/v1/search", R"({"Prefix":"web"})").body.text() == "No cluster leader");
 }
 
 TEST_CASE("versions of a job stand in an object of their own", "[http]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job_versions] = R"([{"ID":"a"}])";
+  rig.gateway.answers[test::kKind<cs::ListJobVersions>] = R"([{"ID":"a"}])";
   CHECK(rig.get("/v1/job/a/versions").body.text() ==
         R"({"Versions":[{"ID":"a"}],"Diffs":null,"Index":7,"LastContact":0,"KnownLeader":true})");
   CHECK(rig.get("/v1/job/a/versions?pretty").body.text().find("    \"Versions\": [") != std::string::npos);

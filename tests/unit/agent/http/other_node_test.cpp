@@ -16,9 +16,9 @@ struct TwoAgents : HttpRig {
   explicit TwoAgents(net::http::Handler far) : HttpRig(false), other(http.t.loop, std::move(far)) {
     const auto bound = other.listen(support::kLoopback);
     REQUIRE(bound.ok());
-    gateway.answers[Ask::alloc] = R"({"ID":"far","NodeID":"n2"})";
-    gateway.answers[Ask::node] = R"({"ID":"n2","Status":"ready","HTTPAddr":")" +
-                                 net::uv::join_host_port(bound->ip, bound->port) + R"("})";
+    gateway.answers[test::kKind<cs::GetAlloc>] = R"({"ID":"far","NodeID":"n2"})";
+    gateway.answers[test::kKind<cs::GetNode>] = R"({"ID":"n2","Status":"ready","HTTPAddr":")" +
+                                                net::uv::join_host_port(bound->ip, bound->port) + R"("})";
   }
   net::http::Server other;
 };
@@ -58,7 +58,7 @@ TEST_CASE("a refusal of the other agent arrives as it is, a missing one is named
   auto answer = rig.get(target);
   CHECK(answer.status == 404);
   CHECK(answer.body.text() == "no such file");
-  rig.gateway.answers[Ask::node] = R"({"ID":"n2","Status":"down","HTTPAddr":"127.0.0.1:1"})";
+  rig.gateway.answers[test::kKind<cs::GetNode>] = R"({"ID":"n2","Status":"down","HTTPAddr":"127.0.0.1:1"})";
   answer = rig.get(target);
   CHECK(answer.status == 404);
   CHECK(answer.body.text() == "No path to node");

@@ -86,7 +86,7 @@ TEST_CASE("an object that was read can be sent again", "[http]") {
   HttpRig rig;
   const char* stored =
       R"({"Namespace":"default","Path":"a","CreateIndex":5,"ModifyIndex":6,"CreateTime":7,"ModifyTime":8,"Items":{"b":"c"}})";
-  rig.gateway.answers[Ask::variable] = stored;
+  rig.gateway.answers[test::kKind<cs::GetVariable>] = stored;
   CHECK(rig.put("/v1/var/a", stored).status == 200);
   const auto elsewhere = rig.put("/v1/var/other", stored);
   CHECK(elsewhere.status == 400);

@@ -16,8 +16,10 @@
 namespace test {
 
 namespace cs = core::server;
-using core::server::Ask;
 using net::http::Method;
+
+template <class Kind>
+inline constexpr std::size_t kKind = cs::QueryKinds::kIndexOf<Kind>;
 
 class FakeGateway : public agent::Gateway {
  public:
@@ -29,11 +31,13 @@ class FakeGateway : public agent::Gateway {
     queries.push_back(query);
     cs::QueryAnswer answer;
     answer.index = core::Index{7};
-    if (const auto found = answers.find(query.ask); found != answers.end())
+    if (const auto found = answers.find(query.request.index()); found != answers.end())
       answer.json = std::make_shared<const std::string>(found->second);
     if (query.next_token.empty())
-      if (const auto next = pages.find(query.ask); next != pages.end()) answer.next_token = next->second;
-    if (const auto refused = errors.find(query.ask); refused != errors.end()) return done(refused->second);
+      if (const auto next = pages.find(query.request.index()); next != pages.end())
+        answer.next_token = next->second;
+    if (const auto refused = errors.find(query.request.index()); refused != errors.end())
+      return done(refused->second);
     done(std::move(answer));
   }
   void leader(bool, net::uv::Done<std::string> done) override { done(std::string("127.0.0.1:4647")); }
@@ -74,9 +78,9 @@ class FakeGateway : public agent::Gateway {
   std::map<std::string, core::acl::IdentityPtr> people;  // by secret
   std::vector<core::raft::Entry> log;
   std::vector<cs::ServerName> removed;
-  std::map<Ask, std::string> answers;  // others are missing
-  std::map<Ask, std::string> pages;    // of answers that have a second page: where it begins
-  std::map<Ask, core::Error> errors;
+  std::map<std::size_t, std::string> answers;  // others are missing
+  std::map<std::size_t, std::string> pages;    // of answers that have a second page: where it begins
+  std::map<std::size_t, core::Error> errors;
   std::vector<cs::Query> queries;
   std::vector<cs::Command> commands;
 };

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <set>
 
+#include "core/server/queries/query_wire.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;
@@ -108,7 +109,7 @@ TEST_CASE("every parameter of a list changes what the state is asked", "[http][r
       suit(rig, route);
       rig.get(path_of(route));
       if (sample == kSamples.end() || rig.gateway.queries.empty()) continue;
-      const auto plain = core::to_json(rig.gateway.queries.back());
+      const auto plain = core::to_json(cs::to_wire(rig.gateway.queries.back()));
       rig.get(path_of(route) + "?" + name + "=" + sample->second);
       CAPTURE(route.path, name);
       CHECK(core::to_json(rig.gateway.queries.back()) != plain);
@@ -141,8 +142,8 @@ TEST_CASE("a broken filter, a broken number and a broken escape are refused befo
 TEST_CASE("the beginning of an id is enough, and a node's name, unless it is meant for several",
           "[http][routes]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::nodes] = R"([{"ID":"n1-whole"}])";
-  rig.gateway.answers[Ask::allocs] = R"([{"ID":"a1-whole"},{"ID":"a1-other"}])";
+  rig.gateway.answers[test::kKind<cs::ListNodes>] = R"([{"ID":"n1-whole"}])";
+  rig.gateway.answers[test::kKind<cs::ListAllocs>] = R"([{"ID":"a1-whole"},{"ID":"a1-other"}])";
   CHECK(rig.put("/v1/node/big%22box/purge").status == 200);
   CHECK(rig.gateway.commands.back().as<cs::PurgeNode>().node.text == "n1-whole");
   CHECK(rig.gateway.queries.back().filter == R"(Name == "big\x22box")");
@@ -178,7 +179,7 @@ TEST_CASE("a node says who it is, and has nothing to renew", "[http][routes]") {
 
 TEST_CASE("jobs without an identity for Vault are listed unless the agent gives them one", "[http][routes]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::vault_check] = R"([{"ID":"old"}])";
+  rig.gateway.answers[test::kKind<cs::ListJobsWithoutVaultIdentity>] = R"([{"ID":"old"}])";
   const std::string path = "/v1/operator/upgrade-check/vault-workload-identity";
   CHECK(rig.get(path).body.text().starts_with(
       R"({"JobsWithoutVaultIdentity":[{"ID":"old"}],"OutdatedNodes":[])"));
@@ -198,10 +199,10 @@ TEST_CASE("what a route reads of a job is no part of the job's name", "[http][ro
 
 TEST_CASE("a plan is asked of the state, and of a job that its path names", "[http][routes]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job_plan] = R"({"Diff":null})";
+  rig.gateway.answers[test::kKind<cs::PlanJob>] = R"({"Diff":null})";
   const auto answer = rig.put("/v1/job/web/plan", R"({"Job":{"ID":"web","TaskGroups":[]},"Diff":true})");
   CHECK(answer.body.text() == R"({"Diff":null})");
-  CHECK(rig.gateway.queries.back().wish.find(R"("Diff":true)") != std::string::npos);
+  CHECK(rig.gateway.queries.back().request.as<cs::PlanJob>().diff);
   CHECK(rig.put("/v1/job/web/plan", R"({"Job":{"ID":"web/plan","TaskGroups":[]}})").status == 400);
   CHECK(rig.gateway.commands.empty());
 }

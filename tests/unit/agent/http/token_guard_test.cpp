@@ -48,7 +48,7 @@ struct BlockingRig {
     api.self.region = "global";
     api.self.server = api.acl = true;
     gateway.loop = &http.t.loop;
-    gateway.answers[Ask::jobs] = "[]";
+    gateway.answers[test::kKind<cs::ListJobs>] = "[]";
     gateway.people["t"] = with_rules(R"(namespace "*" { policy = "read" } agent { policy = "read" })");
   }
   ~BlockingRig() { gateway.held = nullptr; }

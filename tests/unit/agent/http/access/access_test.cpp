@@ -90,8 +90,8 @@ TEST_CASE("an unknown token is refused on all routes that need a right", "[http]
 
 TEST_CASE("in a namespace counts what is allowed there", "[http][acl]") {
   GuardedApi api;
-  api.gateway.answers[Ask::jobs] = "[]";
-  api.gateway.answers[Ask::job] = R"({"ID":"web","Namespace":"default"})";
+  api.gateway.answers[test::kKind<cs::ListJobs>] = "[]";
+  api.gateway.answers[test::kKind<cs::GetJob>] = R"({"ID":"web","Namespace":"default"})";
   CHECK(api.status("reader", Method::get, "/v1/jobs") == 200);
   CHECK(api.status("reader", Method::get, "/v1/jobs?namespace=apps") == 403);
   CHECK(api.status("reader", Method::get, "/v1/job/web") == 200);
@@ -115,7 +115,8 @@ TEST_CASE("a job goes where its body says, whatever the address does", "[http][a
 
 TEST_CASE("an allocation is in the namespace of its job, whatever the address says", "[http][acl]") {
   GuardedApi api;
-  api.gateway.answers[Ask::alloc] = R"({"ID":"a1b2c3d4-0000-0000-0000-000000000000","Namespace":"apps"})";
+  api.gateway.answers[test::kKind<cs::GetAlloc>] =
+      R"({"ID":"a1b2c3d4-0000-0000-0000-000000000000","Namespace":"apps"})";
   const std::string alloc = "/v1/allocation/a1b2c3d4-0000-0000-0000-000000000000";
   CHECK(api.status("reader", Method::get, alloc + "?namespace=default") == 403);
   CHECK(api.status("team", Method::get, alloc) == 200);
@@ -124,7 +125,7 @@ TEST_CASE("an allocation is in the namespace of its job, whatever the address sa
 
 TEST_CASE("lists show what the asker may see", "[http][acl]") {
   GuardedApi api;
-  api.gateway.answers[Ask::jobs] = "[]";
+  api.gateway.answers[test::kKind<cs::ListJobs>] = "[]";
   CHECK(api.status("reader", Method::get, "/v1/jobs?namespace=*") == 200);
   REQUIRE_FALSE(api.gateway.queries.empty());
   CHECK_FALSE(api.gateway.queries.back().filter.empty());
@@ -134,7 +135,7 @@ TEST_CASE("lists show what the asker may see", "[http][acl]") {
 
 TEST_CASE("nodes, servers and agents have rights of their own", "[http][acl]") {
   GuardedApi api;
-  api.gateway.answers[Ask::nodes] = "[]";
+  api.gateway.answers[test::kKind<cs::ListNodes>] = "[]";
   CHECK(api.status("reader", Method::get, "/v1/nodes") == 403);
   CHECK(api.status("ops", Method::get, "/v1/nodes") == 200);
   CHECK(api.status("ops", Method::put, "/v1/system/gc") == 403);
@@ -145,7 +146,7 @@ TEST_CASE("nodes, servers and agents have rights of their own", "[http][acl]") {
 
 TEST_CASE("without ACLs there are none of their routes, and no token is looked at", "[http][acl]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::jobs] = "[]";
+  rig.gateway.answers[test::kKind<cs::ListJobs>] = "[]";
   CHECK(rig.get("/v1/acl/tokens").status == 400);
   CHECK(rig.get("/v1/jobs").status == 200);
 }
@@ -156,8 +157,9 @@ TEST_CASE("host volumes have rights of their own, of which the larger include th
       person("maker", R"(namespace "apps" { capabilities = ["host-volume-create"] })");
   api.gateway.people["keeper"] =
       person("keeper", R"(namespace "apps" { capabilities = ["host-volume-write"] })");
-  api.gateway.answers[Ask::host_volumes] = api.gateway.answers[Ask::csi_volumes] = "[]";
-  api.gateway.answers[Ask::host_volume] = R"({"ID":"v","State":"ready"})";
+  api.gateway.answers[test::kKind<cs::ListHostVolumes>] =
+      api.gateway.answers[test::kKind<cs::ListCsiVolumes>] = "[]";
+  api.gateway.answers[test::kKind<cs::GetHostVolume>] = R"({"ID":"v","State":"ready"})";
   const std::string volume = R"({"Volume":{"Name":"data","PluginID":"mkdir","Namespace":"apps"}})";
   const std::string here = "?namespace=apps";
   CHECK(api.status("maker", Method::get, "/v1/volumes?type=host&namespace=apps") == 200);
@@ -197,7 +199,7 @@ TEST_CASE("what shows or replaces the whole state, or changes who votes, needs a
 TEST_CASE("a fine capability allows its own action and no other", "[http][acl]") {
   GuardedApi api;
   const std::string id = "a1b2c3d4-0000-0000-0000-000000000000";
-  api.gateway.answers[Ask::deployment] = R"({"Namespace":"default"})";
+  api.gateway.answers[test::kKind<cs::GetDeployment>] = R"({"Namespace":"default"})";
   const std::map<std::string, std::pair<Method, std::string>> actions{
       {"fail-deployment", {Method::put, "/v1/deployment/fail/" + id}},
       {"pause-deployment", {Method::put, "/v1/deployment/pause/" + id}},
@@ -276,8 +278,9 @@ TEST_CASE("nothing is learnt from filters or shortened ids that the token may no
   GuardedApi api;
   api.gateway.people["lister"] = person("lister", R"(namespace "default" { capabilities = ["list-jobs"] })");
   api.gateway.people["agent"] = person("agent", R"(agent { policy = "read" })");
-  api.gateway.answers[Ask::jobs] = api.gateway.answers[Ask::records] = "[]";
-  api.gateway.answers[Ask::allocs] = api.gateway.answers[Ask::nodes] = R"([{"ID":"b1"},{"ID":"b2"}])";
+  api.gateway.answers[test::kKind<cs::ListJobs>] = api.gateway.answers[test::kKind<cs::ListRecords>] = "[]";
+  api.gateway.answers[test::kKind<cs::ListAllocs>] = api.gateway.answers[test::kKind<cs::ListNodes>] =
+      R"([{"ID":"b1"},{"ID":"b2"}])";
   const std::string by_env = "/v1/jobs?filter=Stop==false+or+TaskGroups.0.Tasks.0.Env.KEY==a";
   CHECK(api.status("lister", Method::get, "/v1/jobs?filter=Stop==false") == 200);
   CHECK(api.status("lister", Method::get, by_env) == 403);
@@ -305,7 +308,8 @@ TEST_CASE("reverting needs the rights to volumes that submitting needs", "[http]
       type +
       R"(","Source":"keys","ReadOnly":true}},"Tasks":[{"Name":"t","Driver":"docker","Config":{"image":"x"},"VolumeMounts":[{"Volume":"v","Destination":"/v","PropagationMode":")" +
       mode + R"("}]}]}]})";
-  api.gateway.answers[Ask::job_versions] = R"([{"ID":"web","Version":1,"JobModifyIndex":2},)" + job + "]";
+  api.gateway.answers[test::kKind<cs::ListJobVersions>] =
+      R"([{"ID":"web","Version":1,"JobModifyIndex":2},)" + job + "]";
   for (const std::string token : {"plain", "reads", "all"}) {
     CAPTURE(type, mode, token);
     const int expected = token == enough || token == "all" ? 200 : 403;
@@ -319,7 +323,7 @@ TEST_CASE("a simulation shows and takes only what the token may read", "[http][a
   GuardedApi api;
   api.gateway.people["both"] =
       person("both", R"(operator { policy = "read" } namespace "shop" { policy = "read" })");
-  api.gateway.answers[Ask::simulation] =
+  api.gateway.answers[test::kKind<cs::Simulate>] =
       R"({"Allocs":[{"Job":{"Namespace":"shop"},"Name":"seen"},{"Job":{"Namespace":"bank"},"Name":"secret"}],
                                              "Unplaced":[{"Job":{"Namespace":"bank"},"TaskGroup":"secret"}]})";
   const auto simulate = [&](const std::string& body) {

@@ -40,14 +40,14 @@ class Registry : public FakeGateway {
     const auto tell = [&](std::string json) {
       answer.json = std::make_shared<const std::string>(std::move(json));
     };
-    if (query.ask == Ask::records) {
+    if (const auto* list = query.request.get_if<cs::ListRecords>()) {
       std::string all;
-      state.each_record(query.kind,
+      state.each_record(list->kind,
                         [&](const auto& record) { all += (all.empty() ? "" : ",") + record->doc.text; });
       tell("[" + all + "]");
-    } else if (query.ask == Ask::record) {
-      if (const auto record = state.record({query.kind, query.id})) tell(record->doc.text);
-    } else if (const auto found = variables.find(query.id); found != variables.end()) {
+    } else if (const auto* one = query.request.get_if<cs::GetRecord>()) {
+      if (const auto record = state.record({one->kind, one->id})) tell(record->doc.text);
+    } else if (const auto found = variables.find(std::string(query.id())); found != variables.end()) {
       tell("{\"Items\":" + core::to_json(found->second) + "}");
     }
     done(std::move(answer));

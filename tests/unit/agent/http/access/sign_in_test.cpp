@@ -42,7 +42,7 @@ struct SignInApi : HttpRig {
 
 TEST_CASE("everybody may see which auth methods there are, and no more", "[http][sign-in]") {
   SignInApi api;
-  api.gateway.answers[Ask::records] = "[" + std::string(kMethod) + "]";
+  api.gateway.answers[test::kKind<cs::ListRecords>] = "[" + std::string(kMethod) + "]";
   const auto list = api.ask("", Method::get, "/v1/acl/auth-methods");
   CHECK(list.status == 200);
   CHECK(list.body.text() ==
@@ -52,7 +52,7 @@ TEST_CASE("everybody may see which auth methods there are, and no more", "[http]
 
 TEST_CASE("the client secret is stored as a variable, which only managers read", "[http][sign-in]") {
   SignInApi api;
-  api.gateway.answers[Ask::record] = kMethod;
+  api.gateway.answers[test::kKind<cs::GetRecord>] = kMethod;
   std::string body = kMethod;
   body.replace(body.find("redacted"), 8, "s3cret");
   const auto written = api.ask("boss", Method::put, "/v1/acl/auth-method/work", body);
@@ -68,8 +68,8 @@ TEST_CASE("the client secret is stored as a variable, which only managers read",
   CHECK(api.ask("boss", Method::put, "/v1/acl/auth-method/work", kMethod).status == 200);
   CHECK(api.gateway.commands.size() == 3);
 
-  api.gateway.answers[Ask::variable] = "{}";
-  api.gateway.answers[Ask::variables] = "[]";
+  api.gateway.answers[test::kKind<cs::GetVariable>] = "{}";
+  api.gateway.answers[test::kKind<cs::ListVariables>] = "[]";
   CHECK(api.ask("dev", Method::get, "/v1/var/app").status == 200);
   CHECK(api.ask("dev", Method::get, "/v1/var/nomad/auth-methods/work").status == 403);
   CHECK(api.ask("dev", Method::put, "/v1/var/nomad/auth-methods/work", R"({"Items":{"a":"b"}})").status ==
@@ -103,7 +103,7 @@ TEST_CASE("a login says what is missing", "[http][sign-in]") {
   CHECK(told("/v1/acl/login", R"({"AuthMethodName":"ci","LoginToken":"a.b.c"})") ==
         "auth-method \"ci\" not found");
   CHECK(told("/v1/acl/oidc/auth-url", R"({"AuthMethodName":"work"})") == "missing client nonce");
-  api.gateway.answers[Ask::record] = kMethod;
+  api.gateway.answers[test::kKind<cs::GetRecord>] = kMethod;
   CHECK(told("/v1/acl/login", R"({"AuthMethodName":"work","LoginToken":"a.b.c"})") ==
         "auth-method \"work\" is of type OIDC, not JWT");
   CHECK(told("/v1/acl/oidc/auth-url",

@@ -17,7 +17,7 @@ constexpr const char* kStored =
     R"({"Namespace":"default","Path":"app","ModifyIndex":5,"Items":{"k":"v"},"Lock":{"ID":"mine","TTL":"15s","LockDelay":"15s"}})";
 
 struct Vars : HttpRig {
-  Vars() { gateway.answers[Ask::variable] = kStored; }
+  Vars() { gateway.answers[test::kKind<cs::GetVariable>] = kStored; }
   std::string refusal(const std::string& query, const std::string& body) {
     const auto answer = put("/v1/var/app?" + query, body);
     CHECK(answer.status == 400);

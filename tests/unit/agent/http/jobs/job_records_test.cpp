@@ -37,12 +37,12 @@ TEST_CASE("the text of a version is asked for by its number", "[http][jobs]") {
   HttpRig rig;
   CHECK(rig.get("/v1/job/web/submission").body.text() == "Unable to parse job submission version parameter");
   CHECK(rig.get("/v1/job/web/submission?version=3").body.text() == "job source not found");
-  CHECK(rig.gateway.queries.back().wish == "3");
+  CHECK(rig.gateway.queries.back().request.as<cs::GetJobSubmission>().version == 3);
 }
 
 TEST_CASE("a version gets a tag, or loses it", "[http][jobs]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job_versions] =
+  rig.gateway.answers[test::kKind<cs::ListJobVersions>] =
       R"([{"ID":"a/b","VersionTag":{"Name":"good","Description":"d","TaggedTime":5}}])";
   const auto tagged = rig.put("/v1/job/a%2Fb/versions/good/tag", R"({"Version":2,"Description":"d"})");
   CHECK(tagged.body.text() == R"({"Name":"good","Description":"d","TaggedTime":5,"Index":0})");
@@ -58,7 +58,7 @@ TEST_CASE("a version gets a tag, or loses it", "[http][jobs]") {
 
 TEST_CASE("versions are compared with the one before, or with a named one", "[http][jobs]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job_versions] =
+  rig.gateway.answers[test::kKind<cs::ListJobVersions>] =
       R"([{"ID":"web","Version":2,"Priority":30},{"ID":"web","Version":1,"Priority":20},)"
       R"({"ID":"web","Version":0,"Priority":10,"VersionTag":{"Name":"first"}}])";
   const auto old_values = [&](const std::string& query) {
@@ -77,7 +77,8 @@ TEST_CASE("versions are compared with the one before, or with a named one", "[ht
 
 TEST_CASE("who scales says why, also when nothing changes", "[http][jobs]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job] = R"({"ID":"web","JobModifyIndex":4,"TaskGroups":[{"Name":"g","Count":2}]})";
+  rig.gateway.answers[test::kKind<cs::GetJob>] =
+      R"({"ID":"web","JobModifyIndex":4,"TaskGroups":[{"Name":"g","Count":2}]})";
   rig.put("/v1/job/web/scale", R"({"Count":3,"Target":{"Group":"g"},"Message":"busy","Meta":{"a":1}})");
   const auto& changed = last<cs::RegisterJob>(rig);
   CHECK(changed.job.groups[0].count == 3);
@@ -93,7 +94,8 @@ TEST_CASE("who scales says why, also when nothing changes", "[http][jobs]") {
 
 TEST_CASE("a job is scaled if it has the given index; zero is none", "[http][jobs]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job] = R"({"ID":"web","JobModifyIndex":4,"TaskGroups":[{"Name":"g","Count":2}]})";
+  rig.gateway.answers[test::kKind<cs::GetJob>] =
+      R"({"ID":"web","JobModifyIndex":4,"TaskGroups":[{"Name":"g","Count":2}]})";
   rig.put("/v1/job/web/scale", R"({"Count":3,"Target":{"Group":"g"},"JobModifyIndex":3})");
   CHECK(last<cs::RegisterJob>(rig).job_modify_index == core::Index{3});
   rig.put("/v1/job/web/scale", R"({"Count":3,"Target":{"Group":"g"},"JobModifyIndex":0})");
@@ -102,10 +104,12 @@ TEST_CASE("a job is scaled if it has the given index; zero is none", "[http][job
 
 TEST_CASE("a scaled job keeps the text that it was written in", "[http][jobs]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job] = R"({"ID":"web","Version":3,"TaskGroups":[{"Name":"g","Count":2}]})";
-  rig.gateway.answers[Ask::job_submission] = R"({"Source":"job","Format":"hcl2","JobID":"web","Version":3})";
+  rig.gateway.answers[test::kKind<cs::GetJob>] =
+      R"({"ID":"web","Version":3,"TaskGroups":[{"Name":"g","Count":2}]})";
+  rig.gateway.answers[test::kKind<cs::GetJobSubmission>] =
+      R"({"Source":"job","Format":"hcl2","JobID":"web","Version":3})";
   CHECK(rig.put("/v1/job/web/scale", R"({"Count":3,"Target":{"Group":"g"}})").status == 200);
-  CHECK(rig.gateway.queries.back().wish == "3");
+  CHECK(rig.gateway.queries.back().request.as<cs::GetJobSubmission>().version == 3);
   REQUIRE(last<cs::RegisterJob>(rig).submission);
   CHECK(last<cs::RegisterJob>(rig).submission->source == "job");
 }
@@ -113,8 +117,8 @@ TEST_CASE("a scaled job keeps the text that it was written in", "[http][jobs]") 
 TEST_CASE("all evaluations that a filter chooses are deleted, in as many steps as it takes",
           "[http][evals]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::evals] = R"([{"ID":"e1"},{"ID":"e2"}])";
-  rig.gateway.pages[Ask::evals] = "e3";
+  rig.gateway.answers[test::kKind<cs::ListEvals>] = R"([{"ID":"e1"},{"ID":"e2"}])";
+  rig.gateway.pages[test::kKind<cs::ListEvals>] = "e3";
   const auto answer =
       rig.http.call(Method::delete_, "/v1/evaluations", R"({"Filter":"Status == \"pending\""})");
   CHECK(answer.body.text() == R"({"Count":4,"Index":0})");
@@ -126,7 +130,7 @@ TEST_CASE("all evaluations that a filter chooses are deleted, in as many steps a
 
 TEST_CASE("a job's actions are listed with their tasks", "[http][jobs]") {
   HttpRig rig;
-  rig.gateway.answers[Ask::job] =
+  rig.gateway.answers[test::kKind<cs::GetJob>] =
       R"({"ID":"web","TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Actions":[{"Name":"a","Command":"ls"}]}]}]})";
   CHECK(rig.get("/v1/job/web/actions").body.text() ==
         R"([{"Name":"a","Command":"ls","Args":null,"TaskName":"t","TaskGroupName":"g"}])");

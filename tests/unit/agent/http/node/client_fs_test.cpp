@@ -121,7 +121,7 @@ TEST_CASE("what cannot be read is refused with a reason", "[http][fs]") {
 
 TEST_CASE("an allocation of another node has no path from here", "[http][fs]") {
   HttpRig rig(false);
-  rig.gateway.answers[Ask::alloc] = R"({"ID":"a1"})";
+  rig.gateway.answers[test::kKind<cs::GetAlloc>] = R"({"ID":"a1"})";
   const auto answer = rig.get("/v1/client/fs/ls/a1");
   CHECK(answer.status == 404);
   CHECK(answer.body.text() == "No path to node");

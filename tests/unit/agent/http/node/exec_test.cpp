@@ -127,7 +127,7 @@ TEST_CASE("an agent checks all rights to a command before it looks for the node"
       core::acl::parse_policy(R"(namespace "default" { capabilities = ["alloc-exec"] })").value());
   rig.gateway.people["one"] = who;
   const auto outcome = [&](const std::string& token, const std::string& ns, const std::string& driver) {
-    rig.gateway.answers[Ask::alloc] =
+    rig.gateway.answers[test::kKind<cs::GetAlloc>] =
         R"({"ID":"a1","NodeID":"n2","TaskGroup":"g","Namespace":")" + ns +
         R"(","Job":{"TaskGroups":[{"Name":"g","Tasks":[{"Name":"web","Driver":")" + driver + R"("}]}]}})";
     rig.talk(std::string(kShell) + "&ws_handshake=true", {R"({"version":1,"auth_token":")" + token + "\"}"});
@@ -213,15 +213,15 @@ TEST_CASE("an agent without the allocation carries the bytes to the one that has
   });
   const auto address = server.listen(support::kLoopback);
   REQUIRE(address.ok());
-  rig.gateway.answers[Ask::alloc] = R"({"ID":"a1","NodeID":"n1"})";
-  rig.gateway.answers[Ask::node] =
+  rig.gateway.answers[test::kKind<cs::GetAlloc>] = R"({"ID":"a1","NodeID":"n1"})";
+  rig.gateway.answers[test::kKind<cs::GetNode>] =
       R"({"ID":"n1","Status":"ready","HTTPAddr":"127.0.0.1:)" + std::to_string(address->port) + "\"}";
   rig.talk(kShell, {R"({"stdin":{"data":"aGk=","close":true}})"});
   REQUIRE(rig.heard.size() == 4);
   CHECK(rig.heard.front() == R"({"stdout":{"data":"aGk="}})");
   CHECK(rig.end.code == 1000);
   CHECK(rig.asked.at(0).from == "127.0.0.1 through 127.0.0.1");
-  rig.gateway.answers[Ask::node] = R"({"ID":"n1","Status":"down","HTTPAddr":"127.0.0.1:1"})";
+  rig.gateway.answers[test::kKind<cs::GetNode>] = R"({"ID":"n1","Status":"down","HTTPAddr":"127.0.0.1:1"})";
   rig.talk(kShell, {});
   CHECK(rig.end.reason == "No path to node");
 }

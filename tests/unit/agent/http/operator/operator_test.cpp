@@ -83,7 +83,7 @@ TEST_CASE("a wrong index or type is refused by name", "[http][operator]") {
 TEST_CASE("the scheduler's settings are read and set as Nomad's clients do", "[http][operator]") {
   constexpr auto kPath = "/v1/operator/scheduler/configuration";
   HttpRig rig;
-  rig.gateway.answers[Ask::record] = R"({"SchedulerAlgorithm":"spread","ModifyIndex":7})";
+  rig.gateway.answers[test::kKind<cs::GetRecord>] = R"({"SchedulerAlgorithm":"spread","ModifyIndex":7})";
   CHECK(
       rig.get(kPath).body.text() ==
       R"({"SchedulerConfig":{"SchedulerAlgorithm":"spread","ModifyIndex":7},"Index":7,"LastContact":0,"KnownLeader":true})");

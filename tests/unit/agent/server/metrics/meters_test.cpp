@@ -36,8 +36,8 @@ TEST_CASE("commands are timed under the names of Nomad's calls", "[metrics][serv
 TEST_CASE("each kind of query and scheduler has a name of its own", "[metrics][server]") {
   Registry registry({.for_sinks = true}, core::WallTime{});
   const Meters meters(registry);
-  meters.of(cs::Ask::jobs).add(1.0);
-  meters.of(cs::Ask::job_deployment).add(1.0);
+  meters.of(cs::QueryRequest(cs::ListJobs{})).add(1.0);
+  meters.of(cs::QueryRequest(cs::GetLatestDeployment{})).add(1.0);
   meters.scheduler("service").add(1.0);
   meters.scheduler("batch").add(1.0);
   meters.scheduler("system").add(1.0);

@@ -22,7 +22,7 @@ struct Listing {
   Texts all(const char* member) {
     Texts out;
     do {
-      const auto answer = server::job_statuses(state, query);
+      const auto answer = server::view_answer(state, query);
       REQUIRE(answer.ok());
       const auto page = json::parse(*answer->json);
       REQUIRE(page.ok());
@@ -34,7 +34,7 @@ struct Listing {
   }
 
   test::MemoryState state;
-  server::Query query;
+  server::Query query{server::ListJobStatuses{}};
 };
 
 }  // namespace
@@ -71,7 +71,6 @@ TEST_CASE("a job's status has those of its children, also when it is asked for b
                           job.status = model::JobStatus::running;
                         })
                         .share());
-  if (GENERATE(false, true))
-    listing.query.wish = to_json(server::StatusesWish{.jobs = {{"default", {"cron"}}}});
+  if (GENERATE(false, true)) listing.query.request = server::ListJobStatuses{.jobs = {{"default", {"cron"}}}};
   CHECK(listing.all("ChildStatuses") == Texts{R"(["running"])"});
 }

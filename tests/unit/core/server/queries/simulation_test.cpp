@@ -15,7 +15,7 @@ namespace {
 
 struct Scene : test::SmallCluster {
   // "web.g[0] moved a -> b", sorted by name; what found no place as "web.g lacks 2".
-  std::vector<std::string> result(SimulationWish wish) {
+  std::vector<std::string> result(Simulate wish) {
     wish.now = now();
     const auto simulated = simulate(state(), std::move(wish));
     if (!simulated.ok()) return {simulated.error().detail};

@@ -176,16 +176,15 @@ TEST_CASE("only what is in the storage is deleted there", "[server][csi]") {
 TEST_CASE("a page of volumes begins where the last one ended, whatever is gone", "[server][csi]") {
   Storage s(false);
   for (const char* const id : {"a", "b", "c"}) s.done(s.wish(CsiWish::enroll, test::csi_volume(id)));
-  server::Query query;
-  query.ns = "default";
+  server::Query query{server::ListCsiVolumes{}};
   query.per_page = 1;
   query.reverse = GENERATE(false, true);
-  const auto first = server::csi_volume_list(s.fed.view(), query);
+  const auto first = server::view_answer(s.fed.view(), query);
   REQUIRE(first.ok());
   CHECK(first->next_token == "default/b");
   s.done(s.wish(CsiWish::deregister, test::csi_volume("b")));
   query.next_token = first->next_token;
-  const auto second = server::csi_volume_list(s.fed.view(), query);
+  const auto second = server::view_answer(s.fed.view(), query);
   REQUIRE(second.ok());
   CHECK(second->json->find(query.reverse ? R"("ID":"a")" : R"("ID":"c")") != std::string::npos);
   CHECK(second->next_token.empty());

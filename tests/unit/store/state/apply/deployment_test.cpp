@@ -7,7 +7,6 @@
 
 using namespace core;
 using namespace core::model;
-using core::server::Ask;
 using test::JobBuilder;
 
 namespace {
@@ -197,19 +196,16 @@ TEST_CASE("deployments are read as they were written, and collected when they ar
           "[state][deployment]") {
   Deployed d;
   d.report(1, true);
-  const auto asked = [&](Ask ask, const std::string& id) {
-    core::server::Query query;
-    query.ask = ask;
-    query.id = id;
-    return test::good(store::state::answer(d.reader, query));
+  const auto asked = [&](core::server::QueryRequest request) {
+    return test::good(store::state::answer(d.reader, {std::move(request)}));
   };
-  CHECK(asked(Ask::deployment, d.id.text).json == to_json(*d.deployment()));
-  CHECK(asked(Ask::job_deployment, "web").json == to_json(*d.deployment()));
-  CHECK(asked(Ask::deployments, "").json == "[" + to_json(*d.deployment()) + "]");
-  CHECK(asked(Ask::job_deployments, "web").json == asked(Ask::deployments, "").json);
-  CHECK(test::Json(asked(Ask::deployment_allocs, d.id.text).json).size() == 3);
-  CHECK(asked(Ask::job_deployment, "other").json == "null");
-  CHECK_FALSE(asked(Ask::deployment, test::uuid(1)).found);
+  CHECK(asked(core::server::GetDeployment{d.id.text}).json == to_json(*d.deployment()));
+  CHECK(asked(core::server::GetLatestDeployment{"web"}).json == to_json(*d.deployment()));
+  CHECK(asked(core::server::ListDeployments{}).json == "[" + to_json(*d.deployment()) + "]");
+  CHECK(asked(core::server::ListJobDeployments{"web"}).json == asked(core::server::ListDeployments{}).json);
+  CHECK(test::Json(asked(core::server::ListDeploymentAllocs{d.id.text}).json).size() == 3);
+  CHECK(asked(core::server::GetLatestDeployment{"other"}).json == "null");
+  CHECK_FALSE(asked(core::server::GetDeployment{test::uuid(1)}).found);
 
   d.scene.done(
       Reaped{.collected_by = "deployment-gc", .evals = {}, .allocs = {}, .jobs = {}, .deployments = {d.id}});
@@ -218,7 +214,7 @@ TEST_CASE("deployments are read as they were written, and collected when they ar
   d.scene.done(
       Reaped{.collected_by = "deployment-gc", .evals = {}, .allocs = {}, .jobs = {}, .deployments = {d.id}});
   CHECK_FALSE(d.deployment());
-  CHECK(asked(Ask::deployments, "").json == "[]");
+  CHECK(asked(core::server::ListDeployments{}).json == "[]");
 }
 
 TEST_CASE("a resumed deployment has its whole progress deadline again", "[state][deployment]") {
@@ -255,6 +251,6 @@ TEST_CASE("the version that a revert makes has the text of the one that it goes 
                                    .description = "",
                                    .revert = true,
                                    .evals = {}});
-  CHECK_THAT(test::good(store::state::get_job_submission(d.reader, d.scene.key, "3")).json,
+  CHECK_THAT(test::good(store::state::get_job_submission(d.reader, d.scene.key, 3)).json,
              Catch::Contains("the good one"));
 }

@@ -5,7 +5,7 @@
 
 #include "core/model/stored_record.h"
 #include "core/server/commands/commands.h"
-#include "core/server/queries/host_volume_answers.h"
+#include "core/server/queries/view_answers.h"
 #include "tests/support/csi_scene.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/support/printers.h"
@@ -97,10 +97,7 @@ struct Volumes {
     fed.done(event);
   }
   std::string shown_state() {
-    server::Query query;
-    query.ns = "default";
-    query.id = test::made_volume(1).id;
-    const auto answer = server::host_volume_read(fed.view(), query);
+    const auto answer = server::view_answer(fed.view(), {server::GetHostVolume{test::made_volume(1).id}});
     REQUIRE(answer.ok());
     if (!answer->json) return "";
     for (const auto* state : {"pending", "ready", "unavailable"})

@@ -8,7 +8,6 @@
 #include "tests/unit/store/state/reading.h"
 
 using namespace core::model;
-using core::server::Ask;
 using test::Json;
 using test::Names;
 using test::Reading;
@@ -38,15 +37,13 @@ struct Beside : Reading {
     return {.job = scene.key, .name = name, .description = {}, .version = {}, .removed = true};
   }
   store::state::Answer submission(int version) {
-    return test::good(store::state::get_job_submission(reader, scene.key, std::to_string(version)));
+    return test::good(store::state::get_job_submission(reader, scene.key, version));
   }
   Names versions() {
     return test::parsed(store::state::list_job_versions(reader, scene.key)).column("Version");
   }
   Json scale() {
-    core::server::Query query;
-    query.id = "web";
-    const auto answer = core::server::job_scale(scene.view(), query);
+    const auto answer = core::server::view_answer(scene.view(), {core::server::GetJobScale{"web"}});
     REQUIRE(answer.ok());
     return Json(answer->json ? *answer->json : "null");
   }

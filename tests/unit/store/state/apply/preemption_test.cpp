@@ -24,8 +24,7 @@ TEST_CASE("a placement stops what it preempts, and both say so", "[state][preemp
   CHECK(victim->desired_status == DesiredStatus::evict);
   CHECK(*victim->preempted_by == winner->id);
 
-  core::server::Query query;
-  query.ask = core::server::Ask::allocs;
+  core::server::Query query{core::server::ListAllocs{}};
   const Json list(test::good(store::state::answer(r.reader, query)).json);
   REQUIRE(list.size() == 2);
   const std::size_t first = list.member(0, "ID") == core::quoted(victim->id.text) ? 0 : 1;

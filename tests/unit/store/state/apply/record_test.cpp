@@ -7,7 +7,6 @@
 
 using namespace core::model;
 using core::Errc;
-using core::server::Ask;
 using test::Json;
 using test::Names;
 
@@ -32,17 +31,11 @@ struct Records : test::Reading {
     return {.only_if = {}, .records = {}, .removed = {{kind, name}}};
   }
 
-  store::state::Answer answer(Ask ask, RecordKind kind, const std::string& id = "",
-                              const std::string& filter = "") {
-    core::server::Query query;
-    query.ask = ask;
-    query.kind = kind;
-    query.id = id;
-    query.filter = filter;
-    return test::good(store::state::answer(reader, query));
+  store::state::Answer answer(core::server::QueryRequest request, const std::string& filter = "") {
+    return test::good(store::state::answer(reader, {.request = std::move(request), .filter = filter}));
   }
   Names names(RecordKind kind, const std::string& filter = "") {
-    return Json(answer(Ask::records, kind, "", filter).json).column("Name");
+    return Json(answer(core::server::ListRecords{kind}, filter).json).column("Name");
   }
 };
 
@@ -62,13 +55,13 @@ TEST_CASE("namespaces are listed with their indexes, chosen by a filter, and fou
   const auto changed = r.put(Records::ns("apps", "of all"));
   CHECK(r.names(RecordKind::name_space) == Names{"\"apps\"", "\"default\""});
   CHECK(r.names(RecordKind::name_space, "Description contains \"of all\"") == Names{"\"apps\""});
-  const Json apps(r.answer(Ask::record, RecordKind::name_space, "apps").json);
+  const Json apps(r.answer(core::server::GetRecord{RecordKind::name_space, "apps"}).json);
   CHECK(apps.member("Description") == "\"of all\"");
   CHECK(apps.member("CreateIndex") == to_string(made));
   CHECK(apps.member("ModifyIndex") == to_string(changed));
   CHECK(apps.member("Hash").size() > 40);
-  CHECK(r.answer(Ask::records, RecordKind::name_space).index == changed);
-  CHECK_FALSE(r.answer(Ask::record, RecordKind::name_space, "other").found);
+  CHECK(r.answer(core::server::ListRecords{RecordKind::name_space}).index == changed);
+  CHECK_FALSE(r.answer(core::server::GetRecord{RecordKind::name_space, "other"}).found);
 }
 
 TEST_CASE("what says the same again is not written again", "[state][records]") {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 // The cluster's own catalogue of services.
-#include "core/server/queries/service_answers.h"
+#include "core/server/queries/view_answers.h"
 #include "core/server/reads.h"
 #include "tests/unit/store/state/reading.h"
 
 using core::model::ClientStatus;
 using core::model::ServiceRegistration;
-using core::server::Ask;
 using core::server::Query;
 using core::server::QueryAnswer;
 using test::Json;
@@ -28,12 +27,7 @@ ServiceRegistration instance_on(const core::model::Allocation& alloc, const std:
   return out;
 }
 
-Query about(const std::string& id, Ask ask = Ask::service) {
-  Query query;
-  query.ask = ask;
-  query.id = id;
-  return query;
-}
+Query about(const std::string& name) { return {core::server::GetService{name}}; }
 
 // Allocations 1 to 3 are placed.
 struct Catalogue : test::Reading {
@@ -45,10 +39,7 @@ struct Catalogue : test::Reading {
   }
   store::state::Answer names() { return test::good(store::state::list_services(reader, {})); }
   QueryAnswer answer(const Query& query) const {
-    const auto answers = query.ask == Ask::service          ? core::server::service_instances
-                         : query.ask == Ask::alloc_services ? core::server::alloc_services
-                                                            : core::server::job_services;
-    auto found = answers(scene.view(), query);
+    auto found = core::server::view_answer(scene.view(), query);
     REQUIRE(found.ok());
     return *found;
   }
@@ -70,10 +61,10 @@ TEST_CASE("services are listed by name, with the tags of all their instances", "
   CHECK(c.instances("web") == 2);
   CHECK(c.instances("other") == 0);
   CHECK(c.names().index > index);
-  CHECK(c.ids(about("web", Ask::job_services)).size() == 3);
-  CHECK(c.ids(about(c.scene.alloc(1)->id.text, Ask::alloc_services)).size() == 1);
-  CHECK(c.answer(about("other", Ask::job_services)).json == nullptr);
-  CHECK(c.answer(about("other", Ask::alloc_services)).json == nullptr);
+  CHECK(c.ids({core::server::ListJobServices{"web"}}).size() == 3);
+  CHECK(c.ids({core::server::ListAllocServices{c.scene.alloc(1)->id.text}}).size() == 1);
+  CHECK(c.answer({core::server::ListJobServices{"other"}}).json == nullptr);
+  CHECK(c.answer({core::server::ListAllocServices{"other"}}).json == nullptr);
 }
 
 TEST_CASE("pages of all namespaces have each service once, in either order", "[state][services]") {
@@ -127,14 +118,14 @@ TEST_CASE("the same few instances are chosen for the same key", "[state][service
   Catalogue c;
   for (std::uint64_t n = 1; n <= 3; ++n) c.enter(n, "web");
   auto query = about("web");
-  query.choose = "2|key";
+  query.request.as<core::server::GetService>().choose = "2|key";
   const auto chosen = c.ids(query);
   CHECK(chosen.size() == 2);
   CHECK(c.ids(query) == chosen);
-  query.choose = "9|key";
+  query.request.as<core::server::GetService>().choose = "9|key";
   CHECK(c.ids(query) == c.ids(about("web")));
-  query.choose = GENERATE("2", "0|key", "2|", "two|key");
-  CHECK_FALSE(core::server::service_instances(c.scene.view(), query).ok());
+  query.request.as<core::server::GetService>().choose = GENERATE("2", "0|key", "2|", "two|key");
+  CHECK_FALSE(core::server::view_answer(c.scene.view(), query).ok());
 }
 
 TEST_CASE("instances are filtered, reversed and paged", "[state][services]") {
@@ -240,10 +231,7 @@ TEST_CASE("metadata of a service is stored, and services of a release without it
 TEST_CASE("the version of a service changes with its instances, and with no others", "[state][services]") {
   Catalogue c;
   const auto versions = [&] {
-    core::server::Query query;
-    query.ask = Ask::services;
-    query.wish = "versions";
-    return test::good(store::state::answer(c.reader, query)).json;
+    return test::good(store::state::answer(c.reader, {core::server::ListServices{.versions = true}})).json;
   };
   const auto entry = [](const std::string& name, int instances, core::Index index) {
     return R"({"Namespace":"default","ServiceName":")" + name + R"(","Instances":)" +

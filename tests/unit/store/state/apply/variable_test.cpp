@@ -11,7 +11,6 @@ using core::model::VariableKey;
 using core::model::VariableLocked;
 using core::model::VariableSet;
 using core::model::VariableUnlocked;
-using core::server::Ask;
 using test::Json;
 
 namespace {
@@ -46,18 +45,15 @@ struct Variables : test::Reading {
   }
   store::state::Answer list(const std::string& prefix = "", std::uint64_t per_page = 0,
                             const std::string& token = "", bool reverse = false) {
-    core::server::Query query;
-    query.ask = Ask::variables;
-    query.prefix = prefix;
-    query.per_page = per_page;
-    query.next_token = token;
-    query.reverse = reverse;
+    core::server::Query query{.request = core::server::ListVariables{},
+                              .prefix = prefix,
+                              .per_page = per_page,
+                              .next_token = token,
+                              .reverse = reverse};
     return answer(query);
   }
   store::state::Answer one(const std::string& path) {
-    core::server::Query query;
-    query.ask = Ask::variable;
-    query.id = path;
+    core::server::Query query{core::server::GetVariable{path}};
     return answer(query);
   }
   std::vector<std::string> paths(const store::state::Answer& listed) {
@@ -197,9 +193,7 @@ TEST_CASE("who holds a lock can be seen, but not in lists", "[state][variables]"
   v.scene.done(lock("a", "mine"));
   CHECK(v.one("a").json.find(R"("Lock":{"ID":"mine","TTL":"15s","LockDelay":"15s"})") != std::string::npos);
   CHECK(v.list().json.find(R"("Lock":{"ID":"","TTL":"15s","LockDelay":"15s"})") != std::string::npos);
-  core::server::Query query;
-  query.ask = Ask::variables;
-  query.filter = "Lock.ID == \"mine\"";
+  core::server::Query query{.request = core::server::ListVariables{}, .filter = "Lock.ID == \"mine\""};
   CHECK(v.paths(v.answer(query)).empty());
 }
 
