@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What an agent knows about whether its cluster enforces ACLs. It is a fact of the cluster
+// An agent's knowledge of whether its cluster enforces ACLs. It is a fact of the cluster
 // (core/model/access/acl_enforcement.h), so that an agent whose own configuration lacks `acl` is no way
 // around them.
 #pragma once

@@ -10,7 +10,7 @@
 
 namespace cli {
 
-// What the API takes for it: an index, or a time in RFC 3339. Besides these, `typed` may be "14:05" or
+// The moment in the API's form: an index, or a time in RFC 3339. Besides these, `typed` may be "14:05" or
 // "14:05:02" (the last time the clock showed that), "2026-11-22" with or without such a time, all in the
 // local zone, or a duration: so long before `now`.
 core::Result<std::string> api_moment(std::string_view typed, core::WallTime now);

@@ -69,7 +69,7 @@ class TaskHookDriver {
   SourceQueries sources_;
   std::optional<VaultHealth> vault_health_;
   net::uv::LazyWorker token_files_, renderings_;
-  // Of calls in flight that can be cancelled. A rendering is abandoned when its entry is destroyed.
+  // Handles of calls in flight that can be cancelled. A rendering is abandoned when its entry is destroyed.
   std::map<CallId, std::function<void()>> cancels_;
   std::map<CallId, std::unique_ptr<CommandRun>> scripts_;
   std::map<core::client::TaskId, std::function<void(hooks::Readiness)>> starting_;

@@ -28,7 +28,7 @@ class TaskSockets {
   MakeStep step();
   // Follows the tasks of the node, which must outlive this.
   void serve(NodeDriver& node);
-  // Who answers on the sockets. Until then connections are closed.
+  // Sets the handler of the sockets. Until then connections are closed.
   void on_connection(OnConnection answer) { answer_ = std::move(answer); }
 
  private:

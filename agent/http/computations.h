@@ -21,7 +21,7 @@ void screen_body(const Call& call, std::string_view route, std::function<void(co
 void diff_versions(const Call& call, const std::string& versions, std::optional<std::size_t> base,
                    net::uv::Done<std::string> done);
 
-// What `nomad compute` runs for these functions, and for /v1/jobs/parse.
+// The entry points of `nomad compute` for these functions, and for /v1/jobs/parse.
 extern const net::isolate::Function kParseJob, kTryJob, kTrySimulation, kTryPolicy, kDiffVersions;
 
 }  // namespace agent::http

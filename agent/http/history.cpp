@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kChangesPerPage = 1000, kChangesPerPageMax = 10'000;
 
-// Of their routes, those that read take `at`.
+// The read routes of these objects take the parameter `at`.
 constexpr std::string_view kPathsWithPast[] = {"/v1/job",
                                                "/v1/node",
                                                "/v1/allocation",
@@ -51,7 +51,7 @@ core::Result<std::optional<Moment>> moment_in(const Request& request, const char
                        " is neither an index nor a time such as 2026-11-22T14:05:00Z");
 }
 
-// Who asked for a change is for management tokens, as the log is.
+// The origin of a change is shown only to management tokens, as the log is.
 core::history::Sight sight_of(const Asker& asker) {
   if (asker.free()) return {};
   return {.jobs_in = [asker](std::string_view ns) { return may(asker, Right::read_job, ns); },

@@ -35,8 +35,8 @@ std::optional<std::string_view> passed_for(const Request& request);
 // the connection ends when the asker's token no longer is.
 void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Entitled entitled = {});
 
-// What a node answers in a tunnel: of `all` routes, which outlive the result, only those that other agents
-// pass on to it.
+// The routes that a node serves in a tunnel: of `all` routes, which outlive the result, only those that other
+// agents pass on to it.
 net::http::Router routes_of_node(const net::http::Router& all);
 
 // Sends the request to that agent, and its answer to the client, piece by piece as it comes.

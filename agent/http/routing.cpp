@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What happens between a request and the handler of its route: who answers it, whether the asker may, and
-// which object is meant.
+// The steps between a request and the handler of its route: which agent answers it, whether the asker may,
+// and which object is meant.
 #include <set>
 #include <utility>
 

@@ -13,7 +13,7 @@
 
 namespace agent::http {
 
-// What the asker must still be allowed.
+// The permission that the caller must keep.
 using Entitled = std::function<bool(const Asker&)>;
 Entitled having(Right right, std::string where);
 

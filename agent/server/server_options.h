@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the agent's configuration says to the state machines of core/server.
+// Translates the agent's configuration into the options of core/server.
 #pragma once
 
 #include "agent/config/config.h"
@@ -8,7 +8,7 @@
 
 namespace agent::server {
 
-// Of Raft.
+// Raft's options.
 core::Duration heartbeat_interval(const config::Config& config);
 core::server::Config server_config(const config::Config& config, const core::ServerId& id,
                                    bool cluster_created);

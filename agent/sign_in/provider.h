@@ -13,7 +13,7 @@ namespace agent::sign_in {
 struct Provider {
   SigningKeys keys;
   std::string issuer;  // empty: any
-  // Of OIDC.
+  // For OIDC.
   std::string authorize_url, token_url, user_info_url;
   bool secret_in_body = false;  // it does not take the client's secret in a header
 };
@@ -38,7 +38,7 @@ struct TradedTokens {
 };
 core::Result<TradedTokens> trade(const core::model::AuthConfig& config, const Provider& provider,
                                  const CodeTrade& what);
-// What the provider says of the person, as JSON.
+// The user's claims from the provider, as JSON.
 core::Result<std::string> user_info(const core::model::AuthConfig& config, const Provider& provider,
                                     const std::string& access_token);
 

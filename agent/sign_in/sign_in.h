@@ -29,7 +29,7 @@ class SignIn {
   // secret, `client_secret` is a key that all servers know, and is not sent to the provider.
   void begin(const Method& method, std::string client_secret, OidcRequest request,
              net::uv::Done<std::string> done);
-  // What the provider says of that person, as JSON.
+  // That user's claims from the provider, as JSON.
   struct Return {
     OidcRequest request;
     std::string state, code;  // as the browser brought them back
@@ -44,7 +44,7 @@ class SignIn {
     ProviderPtr provider;
     core::Instant since;
   };
-  // What a worker needs to know, and what it finds out.
+  // The input and the result of a worker's job.
   struct Task {
     Method method;
     ProviderPtr provider;          // null: to be looked up

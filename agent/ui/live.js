@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a page shows, kept up to date. The event stream says that something changed, and the page's requests
+// Keeps the data of a page up to date. The event stream says that something changed, and the page's requests
 // are then repeated. Where there is no stream (it is disabled, or the token may not listen), a blocking query
 // waits for a change of the first request's answer instead.
 import m from 'mithril';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a task writes, as it writes it. Only the end is kept, so that a talkative task does not fill the
+// Follows a task's output. Only the end is kept, so that a talkative task does not fill the
 // browser.
 import m from 'mithril';
 
@@ -45,7 +45,7 @@ export const Logs = {
       Logs.follow(state, alloc);
     };
     const option = (value, text = value) => m('option', {value}, text);
-    // Whoever scrolled up to read stays there.
+    // A reader who scrolled up is not moved to the end.
     const atEnd = (dom) => dom.scrollHeight - dom.scrollTop - dom.clientHeight < 40;
     return [
       m('.buttons',

@@ -70,7 +70,7 @@ export const facts = (pairs) =>
 export const title = (text, ...more) => m('h1', [text, ' ', ...more]);
 export const section = (name, ...content) => m('section', {'aria-label': name}, [m('h2', name), ...content]);
 
-// What happened, newest first: [when, kind, text].
+// Events, newest first: [when, kind, text].
 export const events = (list) =>
     m('ul.events', {tabindex: 0, 'aria-label': 'Events'},
       list.reverse().map(
@@ -82,7 +82,7 @@ export const field = (given, name, label, more, tag = 'input') => m('label', [
   m(tag, {value: given[name] || '', oninput: ({target}) => (given[name] = target.value), ...more}),
 ]);
 
-// What does the same in a shell: a command, or its words.
+// The equivalent in a shell: a command, or its words.
 export const inShell = (...words) =>
     m('p.shell',
       [m('span', 'The same in a shell: '), m('code', words.length > 1 ? command(...words) : words[0])]);

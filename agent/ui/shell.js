@@ -53,7 +53,7 @@ class Session {
     this.fit.observe(dom);
   }
 
-  // What is typed before the connection stands is sent then.
+  // Input typed before the connection is open is sent once it is.
   send(message) {
     if (this.socket.readyState === WebSocket.CONNECTING) this.early.push(message);
     if (this.socket.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(message));

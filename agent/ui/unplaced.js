@@ -24,7 +24,7 @@ async function advise(state, {JobID: id, Namespace: namespace, ModifyIndex: inde
     if (state.index === index) state.remedies = plan.Remedies;
     m.redraw();
   } catch {
-    // Who may not plan the job sees the reasons alone.
+    // A token that may not plan the job gets only the reasons.
   }
 }
 

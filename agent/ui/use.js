@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the tasks of an allocation used in the last hour: the figures that its node kept, and between them
+// The resource usage of an allocation's tasks in the last hour: the figures that its node kept, and between them
 // those that were read while the page was open.
 import m from 'mithril';
 

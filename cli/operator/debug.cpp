@@ -62,7 +62,7 @@ class Bundle {
   core::Status add(const std::string& name, std::string_view content) {
     return archive_.add(folder_ + "/" + name, without_secrets(content), call_.context.now());
   }
-  // What the agent refuses is in the bundle as well: its answer says why.
+  // Refused requests go into the bundle as well: the response says why.
   template <std::size_t size>
   core::Status gather(const std::string& where, const DebugFile (&files)[size]) {
     for (const auto& file : files) {

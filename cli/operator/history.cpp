@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What happened and why: `history`, `why`, `state at` and `state diff`.
+// The commands about the past: `history`, `why`, `state at` and `state diff`.
 #include "cli/common/history_answers.h"
 #include "cli/moment.h"
 

@@ -11,7 +11,7 @@
 
 namespace cli {
 
-// Of a CSI plugin.
+// A volume of a CSI plugin.
 struct VolumeFile : core::model::CsiVolume {
   std::map<std::string, std::string> secrets;
   template <class Visit>

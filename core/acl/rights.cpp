@@ -34,7 +34,7 @@ std::size_t literal_size(std::string_view pattern) {
 
 bool is_pattern(std::string_view name) { return name.find('*') != name.npos; }
 
-// What the rule that applies to the name allows.
+// The capabilities of the rule that applies to the name.
 Capabilities allowed_in(const std::map<std::string, Capabilities, std::less<>>& rules,
                         std::string_view name) {
   if (const auto exact = rules.find(name); exact != rules.end()) return allowed(exact->second);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a set of policies allows together.
+// The combined rights of a set of policies.
 //
 // A rule with the exact name of a namespace, pool or path overrides all rules with '*'. Without one, the
 // closest match applies: the pattern whose '*' match the fewest characters, and among equally close ones the
@@ -33,7 +33,7 @@ class Rights {
  public:
   // The rights of a management token: everything.
   static Rights management();
-  // What a task may do without a policy: read its own variables, and services.
+  // The rights of a task without a policy: to read its own variables, and services.
   static Rights of_task(model::Workload task);
   void add(const Policy& policy);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What somebody who signs in may do: claims of the provider get the names that the auth method gives them,
+// The rights of a user who signs in: claims of the provider get the names that the auth method gives them,
 // and binding rules turn them into roles and policies.
 #pragma once
 
@@ -14,7 +14,7 @@
 
 namespace core::acl {
 
-// What selectors and names in binding rules can use.
+// The values that selectors and names in binding rules can use.
 struct Claims {
   std::map<std::string, std::string> value;
   std::map<std::string, std::vector<std::string>> list;

@@ -58,8 +58,8 @@ class Outbox {
   Calls<Request> calls_;
 };
 
-// What each entry of a state machine waits for: the reply to one call, or a time. A new wait replaces the
-// entry's previous one, so a late reply never reaches a state that did not ask for it.
+// The pending wait of each entry of a state machine: the reply to one call, or a time. A new wait replaces
+// the entry's previous one, so a late reply never reaches a state that did not ask for it.
 template <class Key, class Request>
 class Waits {
  public:

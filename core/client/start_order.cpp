@@ -112,7 +112,7 @@ std::optional<StartOrder::Wait> StartOrder::wait_of(const AllocRunner& runner, c
 std::optional<StartOrder::Wait> StartOrder::wait_for(const AllocRunner& other, const AllocRunner& runner,
                                                      const Look& look) const {
   const auto &alloc = *runner.alloc(), &theirs = *other.alloc();
-  // Of two that both wait, only the later one waits for the other. So there is no cycle.
+  // If two allocations both wait, only the later one waits for the other. So there is no cycle.
   if (holds(theirs.id) && !was_placed_before(theirs, alloc)) return std::nullopt;
   const bool leaving = is_leaving(other);
   if (!leaving && !look.assignments.confirmed(theirs.id)) return Wait{theirs.id, ""};

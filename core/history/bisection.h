@@ -19,7 +19,7 @@ std::vector<Step> steps_between(std::span<const HistoryEntry> history, Index goo
                                 bool versions_only);
 
 enum class Verdict { good, bad, unknown };
-// What comes before `steps` is good. Returns the first bad step, with the unknown ones just before it;
+// The state before `steps` is good. Returns the first bad step, with the unknown ones just before it;
 // nothing if the last step is good after all. Judges about log2 of the steps.
 Result<std::vector<Step>> bisect(std::span<const Step> steps,
                                  const std::function<Result<Verdict>(const Step&)>& judge);

@@ -22,7 +22,7 @@ enum class Kind : std::uint8_t { job, node, alloc, eval, deployment };
 constexpr std::array<std::string_view, 5> words(Kind) {
   return {"job", "node", "allocation", "evaluation", "deployment"};
 }
-// What a history entry means for the search of causes (why.h).
+// The role of a history entry in the search of causes (why.h).
 enum class Turn : std::uint8_t {
   detail,    // follows from others, and causes nothing by itself
   begun,     // a version was submitted, an allocation placed, an evaluation or a deployment created
@@ -66,7 +66,7 @@ struct HistoryEntry {
   }
 };
 
-// What an id is looked up by: of a UUID its first eight digits, since people type no more.
+// The lookup key of an id: for a UUID its first eight digits, since people type no more.
 std::string_view key_of(std::string_view id);
 
 // Visits history entries up to an index, newest first, until `visit` returns false: those whose `id`, `job`,
@@ -74,7 +74,7 @@ std::string_view key_of(std::string_view id);
 using Visitor = std::function<bool(const HistoryEntry&)>;
 using Walk = std::function<Status(std::string_view id, Index up_to, const Visitor& visit)>;
 
-// What somebody may see today.
+// The objects that a caller may see today.
 struct Sight {
   std::function<bool(std::string_view ns)> jobs_in = {};  // unset: in every namespace
   bool nodes = true;

@@ -24,7 +24,7 @@ Found newest(const Walk& walk, std::string_view id, Index up_to, const Visitor& 
 bool is_a(const HistoryEntry& one, Kind kind, Turn turn) { return one.kind == kind && one.turn == turn; }
 bool same_job(const HistoryEntry& a, const HistoryEntry& b) { return a.job == b.job && a.ns == b.ns; }
 
-// What the present state of an object can be traced from.
+// The entries from which the present state of an object can be traced.
 bool is_decisive(const HistoryEntry& one) {
   if (one.kind == Kind::eval || one.kind == Kind::deployment) return one.turn == Turn::failed;
   if (one.event == "Reaped") return false;  // forgetting changes nothing

@@ -20,7 +20,7 @@ void say_changed(const model::Allocation* was, const model::Allocation& now, His
 void say_changed(const model::Evaluation* was, const model::Evaluation& now, HistoryEntries& out);
 void say_changed(const model::Deployment* was, const model::Deployment& now, HistoryEntries& out);
 
-// Of allocations and evaluations nothing is said: garbage collection removes them when all is over.
+// Removed allocations and evaluations are not mentioned: garbage collection removes them when all is over.
 void say_removed(const model::JobKey& job, HistoryEntries& out);
 void say_removed(const NodeId& node, const std::string& name, HistoryEntries& out);
 

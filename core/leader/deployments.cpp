@@ -27,7 +27,7 @@ bool has_progressed(const DeployedGroup& group, const model::FindAlloc& find) {
          });
 }
 
-// What the allocations of a deployment ask of the leader.
+// The action that the allocations of a deployment need from the leader.
 struct Survey {
   Index health;                             // when the last one became healthy
   const DeployedGroup* hopeless = nullptr;  // a group whose unhealthy allocation ends the deployment

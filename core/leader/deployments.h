@@ -33,8 +33,8 @@ class Deployments {
   // The next advance() checks all active deployments of the view.
   void rebuild(const model::StateView& view);
   void on_change(const model::Change& change);
-  // What to do now, after changes and passed deadlines. A step is repeated only if it does not show in the
-  // state after a while.
+  // The steps that are due, after changes and passed deadlines. A step is repeated only if it does not show
+  // in the state after a while.
   Step advance(const model::StateView& view, Instant now, WallTime wall);
   std::optional<Instant> next_deadline() const { return deadlines_.next(); }
 

@@ -19,7 +19,7 @@ class StoppingUse {
   // `view` must outlive this.
   StoppingUse(const model::StateView& view, const model::Node& node);
 
-  // What one plan does on the node.
+  // The effects of one plan on the node.
   struct Step {
     const model::Plan& plan;
     const std::vector<const model::Placement*>& placements;

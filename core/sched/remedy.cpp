@@ -14,7 +14,7 @@ namespace {
 
 using model::Amount;
 
-// Of a job with more constraints than this, only the first are tried: each is one look at all nodes.
+// Only this many constraints of a job are tried: each is one look at all nodes.
 constexpr std::size_t kConstraintsTried = 16;
 
 Amount lacking(const Amount& wanted, const Amount& capacity) {
@@ -54,7 +54,7 @@ std::string text_of(const model::Constraint& constraint) {
   return constraint.operand + (constraint.ltarget.empty() ? "" : " " + constraint.ltarget);
 }
 
-// What the group's placements would replace.
+// The allocations that the group's placements would replace.
 std::vector<model::AllocPtr> older(const model::StateView& view, const model::Job& job, std::size_t group) {
   auto out = view.allocs_of(model::key(job));
   std::erase_if(out, [&](const model::AllocPtr& alloc) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What would help a group for which no node has room. Each proposal was tried with the real placement, or is
+// Remedies for a group for which no node has room. Each proposal was tried with the real placement, or is
 // the arithmetic of one node.
 #pragma once
 

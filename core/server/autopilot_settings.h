@@ -19,7 +19,7 @@ struct AutopilotSettings {
   std::uint64_t max_trailing_logs = 250;
   std::uint64_t min_quorum = 0;  // autopilot never leaves fewer voters
   Duration stabilization_time = std::chrono::seconds(10);
-  // Of Nomad Enterprise. Upgrades never migrate servers here, so the second may be true.
+  // Settings of Nomad Enterprise. Upgrades never migrate servers here, so the second may be true.
   bool redundancy_zones = false, no_upgrade_migration = false, custom_upgrades = false;
   std::string hash = {};
   template <class Visit>

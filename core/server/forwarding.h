@@ -24,7 +24,7 @@
 
 namespace core::server {
 
-// Who leads, as one server sees it.
+// The leadership, as one server sees it.
 struct Leadership {
   const ServerId* leader = nullptr;  // null: unknown
   bool leads = false;                // this server, which has applied all that earlier leaders committed

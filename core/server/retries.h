@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What an error says about the request that it answers: whether it may be sent again.
+// Decides from an error whether its request may be sent again.
 #pragma once
 
 #include "core/base/result.h"

@@ -38,7 +38,7 @@ class Storing {
   struct Finish {};   // the write
   using Step = std::variant<Rest, Apply, Install, Gather, Finish>;
 
-  // What people should know, once or from time to time while it lasts.
+  // A message for operators, logged once or from time to time while it lasts.
   struct Notice {
     enum class What { full, has_space, locked, free, large_log };
     What what;

@@ -9,7 +9,7 @@
 
 namespace core::server {
 
-// What blocking queries wait for: any change to one kind of object, or to one object, or to the
+// The changes that blocking queries wait for: any change to one kind of object, or to one object, or to the
 // allocations and evaluations that belong to one.
 enum class Topic : std::uint8_t {
   nodes,

@@ -16,7 +16,7 @@ class Roster;
 
 namespace core::server {
 
-// What a worker makes of one evaluation.
+// A worker's result for one evaluation.
 struct ScheduleTask {
   model::EvalPtr eval;
   std::string token;          // the broker's lease

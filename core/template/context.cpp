@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a rendering has asked for, the secrets among it, and the work that it has done.
+// The data that a rendering has requested, the secrets among it, and the work that it has done.
 #include <algorithm>
 
 #include "core/base/limits.h"

@@ -39,7 +39,7 @@ class Connect {
 };
 
 inline bool is_socket_path(const uv::HostPort& server) { return server.host.starts_with('/'); }
-// What a request to the server says in its Host header.
+// The Host header of a request to the server.
 inline std::string host_header(const uv::HostPort& server) {
   return is_socket_path(server) ? "localhost" : uv::join_host_port(server.host, server.port);
 }

@@ -26,7 +26,7 @@ class Gzip {
   std::unique_ptr<State> state_;  // null: there was no memory
 };
 
-// What gzip() made of something. Not for what others send: the result can be a thousand times as long.
+// Decompresses the output of gzip(). Not for untrusted input: the result can be a thousand times as long.
 core::Result<core::Bytes> gunzip(core::ByteView compressed);
 
 // Whether the client that sent this Accept-Encoding reads gzip.

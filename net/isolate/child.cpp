@@ -18,7 +18,7 @@
 namespace net::isolate {
 namespace {
 
-// Of a temporary file, such as one in which SQLite sorts.
+// The largest temporary file, such as one in which SQLite sorts.
 constexpr rlim_t kFileBytesMax = rlim_t{2} << 30;
 // Sanitizers make code this much slower and larger.
 #ifdef SANITIZED
@@ -35,7 +35,7 @@ bool lower_limit(decltype(RLIMIT_DATA) resource, rlim_t to) {
   return ::setrlimit(resource, &limit) == 0;
 }
 
-// What RLIMIT_DATA counts: private writable mappings.
+// The memory that RLIMIT_DATA counts: private writable mappings.
 std::optional<std::uint64_t> data_bytes() {
   char text[256] = {};
   const int fd = ::open("/proc/self/statm", O_RDONLY);

@@ -30,7 +30,7 @@ core::Result<std::string> make_jwt(std::string_view algorithm, std::string_view 
 // Signed with EdDSA.
 std::string make_jwt(const Key& key, std::string_view key_id, std::string_view claims);
 
-// What a token says of its signature.
+// The header of a token, which describes its signature.
 struct JwtSignature {
   std::string algorithm, key_id;
   std::string_view text;

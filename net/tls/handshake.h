@@ -25,7 +25,7 @@ class Handshake {
     uv::Worker* worker = nullptr;
     // Sent to a peer that does not speak TLS.
     core::Bytes answer_to_plain = {};
-    // What the caller has read from the connection already.
+    // The bytes that the caller has read from the connection already.
     core::Bytes arrived = {};
     // Called before `done` if the handshake succeeds.
     std::function<void(const Session&)> on_complete = {};

@@ -75,7 +75,7 @@ struct Tunnel : std::enable_shared_from_this<Tunnel> {
     end = how.ok() ? core::Status(core::Error{core::Errc::unavailable, "unexpected EOF"}) : how;
     deliver();
   }
-  // What the callbacks do may destroy the stream, replace the callbacks, or pause.
+  // The callbacks may destroy the stream, replace the callbacks, or pause.
   void deliver() {
     const auto self = shared_from_this();
     if (wire && reading && !come.empty()) {

@@ -20,7 +20,7 @@ namespace {
 
 using core::ByteView;
 
-// What RFC 7518 demands of RSA, section 3.3.
+// The minimum for RSA in RFC 7518, section 3.3.
 constexpr int kRsaBitsLeast = 2048;
 
 struct Scheme {

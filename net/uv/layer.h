@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What can stand between a connection and its user, such as encryption. The user has a Stream as ever.
+// A layer between a connection and its user, such as encryption. The user has a Stream as ever.
 #pragma once
 
 #include <functional>

@@ -31,7 +31,7 @@ void append_checked(Bytes& out, ByteView bytes) {
   out.append(bytes).append(sum.bytes());
 }
 
-// What append_checked() was given.
+// The bytes that append_checked() was given.
 Result<Bytes> read_checked(File& file, std::uint64_t offset, std::size_t size) {
   TRY(auto bytes, file.read_exactly(offset, size + kWordBytes));
   TRY(const auto sum, core::Reader(ByteView(bytes).substr(size)).u64());

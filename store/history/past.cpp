@@ -10,7 +10,7 @@ namespace {
 
 // Two moments can be looked at in turns.
 constexpr std::size_t kReplicasMax = 2;
-// What a state needs of memory and of disk, by the size of its checkpoint: for itself, and for what the log
+// The memory and disk that a state needs, by the size of its checkpoint: for itself, and for what the log
 // adds.
 constexpr std::uint64_t kNeedPerCheckpointByte = 3, kNeedLeast = 64 * core::limits::kMiB;
 

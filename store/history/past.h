@@ -44,7 +44,7 @@ class Past {
   // The state after this entry, until the next call. Errc::not_found: it is not kept, or not there yet. With
   // `replayed` it is made from a checkpoint before the entry, even if there is one at it.
   Result<Replica*> state_at(Index index, const Late& late, bool replayed = false);
-  // What some entries after this one did. Errors as above. REQUIRES: index < last().
+  // The effects of some entries after this one. Errors as above. REQUIRES: index < last().
   Result<core::server::Applied> applied_after(Index index, const Late& late);
 
   // Adds to the index what the server has just applied to the state `before`.

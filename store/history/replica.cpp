@@ -32,7 +32,7 @@ Status copy_checkpoint(Env& env, File& checkpoint, const std::string& path) {
   return copy->close();
 }
 
-// What cannot be decoded is left to the state machine, which says why.
+// An entry that cannot be decoded is left to the state machine, which says why.
 void decode(std::vector<log::Entry>& entries) {
   for (auto& entry : entries) {
     if (entry.kind != core::raft::EntryKind::command) continue;

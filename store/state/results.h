@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a state machine did, as core/server takes it.
+// The results of a state machine, in the form that core/server takes.
 #pragma once
 
 #include <span>

@@ -5,7 +5,7 @@
 //   1. The agent starts: known volumes are made again, since a plugin may have to mount them, and offered.
 //   2. Servers say with the assignments that the node's volumes changed: their list is fetched.
 //   3. One after the other, on a worker: make, write the record, offer, report; or withdraw, delete, report.
-// What fails is reported; what could not be reported is done again, which is safe.
+// Failures are reported; work whose report was lost is done again, which is safe.
 #pragma once
 
 #include <deque>

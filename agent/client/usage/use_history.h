@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What each task used in the last hour, also one that has ended since. It is kept in memory only, 2 KB for
+// The resource usage of each task in the last hour, ended tasks included. It is kept in memory only, 2 KB for
 // each task, and begins again with the agent.
 #pragma once
 

@@ -96,7 +96,7 @@ void make_one_time_token(const Call& call) {
       });
 }
 
-// Whoever is first gets the token: the record is removed before the token is told.
+// The first caller gets the token: the record is removed before the token is returned.
 core::Status exchange_one_time_token(const Call& call) {
   TRY(const auto body, body_as<ExchangeBody>(call));
   const core::model::RecordKey key{RecordKind::acl_secret, one_time_name(body.secret)};

@@ -93,7 +93,7 @@ void bootstrap_with(const Call& call, const std::string& secret, core::Index res
   make_token(call, std::move(token), secret, std::move(change));
 }
 
-// What requests stand for that show no token, or need none.
+// The token shown for requests that have none, or need none.
 std::string token_of_all(const std::string& accessor, const std::string& name) {
   AclToken token;
   token.accessor_id = accessor;

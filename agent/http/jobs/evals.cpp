@@ -16,7 +16,7 @@ namespace {
 
 using core::server::QueryAnswer;
 
-// What the answer repeats of a related evaluation, and the links to others.
+// The members of a related evaluation that the answer has, and its links to others.
 struct RelatedEval {
   std::string id, type, triggered_by, ns, job_id, node_id, deployment_id, status, status_description;
   std::int64_t priority = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What is kept about a job besides its specification: the text that it was written in, the tags of its
+// The records of a job besides its specification: the text that it was written in, the tags of its
 // versions, and how it was scaled. Also the actions of its tasks.
 #include <algorithm>
 #include <cstdint>

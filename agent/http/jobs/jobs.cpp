@@ -21,7 +21,7 @@ using core::Error;
 using core::server::Answer;
 namespace json = core::json;
 
-// What names a version of a job. The rest of it is not decoded on the event loop.
+// The number and tag of a job's version. The rest of the job is not decoded on the event loop.
 struct VersionName {
   struct Tag {
     std::string name;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What this machine is and has, for people who look for the cause of a problem (/v1/agent/host).
+// A description of this machine, for troubleshooting (/v1/agent/host).
 #pragma once
 
 #include <string>

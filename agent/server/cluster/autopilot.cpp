@@ -111,7 +111,7 @@ core::server::ServerHealth Autopilot::judged(const core::raft::Peer& peer,
   }
   out.healthy = since.has_value();
   if (since) out.stable_since.at = loop_.wall() + (*since - loop_.now());
-  // Of the others' logs the leader knows how far they reach, and the term only where they reach its own end.
+  // The leader knows the last index of the others' logs, and the term only where they reach its own end.
   if (out.last_index == raft.last.index) out.last_term = raft.last.term;
   return out;
 }

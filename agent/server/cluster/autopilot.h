@@ -25,7 +25,7 @@ class Autopilot {
 
   // Call when the leader or the set of servers has changed.
   void look();
-  // What this server knows; only the leader's own report says how the others do.
+  // This server's view; only the leader's own report says how the others do.
   core::server::AutopilotReport report() const;
 
  private:

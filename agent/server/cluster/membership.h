@@ -28,7 +28,7 @@ class Membership {
   void hand_over(core::server::HandOver ask, net::uv::Done<core::server::HandedOver> done);
   // How the leader judges the servers. Errors: no_leader, unavailable.
   void report(core::server::AskAutopilot ask, net::uv::Done<core::server::AutopilotReport> done);
-  // What report() answers while this server leads.
+  // The result of report() while this server leads.
   void report_with(std::function<core::server::AutopilotReport()> report) { report_ = std::move(report); }
   // Registers the handlers for requests that other servers forward.
   void serve(net::rpc::Dispatcher& dispatcher);

@@ -112,8 +112,8 @@ void Replicator::apply_next() {
   forwarder_.submit(std::move(change),
                     lifetime_.guard([this](const core::Result<core::server::Answer>& written) {
                       if (!written.ok()) fault_ = written.error().detail;
-                      // What is in use here is tried again when the authority next answers; anything else at
-                      // once.
+                      // Removing an object that is in use here is retried when the authority next answers;
+                      // anything else at once.
                       if (!written.ok() && written.error().code != core::Errc::rejected) seen_ = {};
                       apply_next();
                     }));

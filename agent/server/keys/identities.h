@@ -24,7 +24,7 @@ class Identities {
   // Errc::denied: the token does not exist or has expired. An unknown token is looked up again once this
   // server's state is current, since it may have been created a moment ago on another server.
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done);
-  // What the state says about a token, for agents that have no state. `shown`: the digest of its secret, or
+  // Looks a token up in the state, for agents that have no state. `shown`: the digest of its secret, or
   // the whole identity of a task. Looked up again as by identify().
   void report(const std::string& shown, net::uv::Done<core::acl::Report> done);
   core::acl::IdentityPtr of_task(const core::model::Workload& task);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Who may do what: tokens, and the policies and roles that they have.
+// Access control: tokens, and the policies and roles that they have.
 import m from 'mithril';
 
 import {Action} from '../action.js';

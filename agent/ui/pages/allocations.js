@@ -5,7 +5,7 @@ import m from 'mithril';
 import {allocLink, badge, jobLink, nodeLink, when} from '../parts.js';
 import {Table} from '../table.js';
 
-// What is to run and does not comes first, then the newest.
+// Allocations that should run and do not come first, then the newest.
 const kOrder = ['failed', 'lost', 'unknown', 'pending', 'running', 'complete'];
 const rank = (alloc) => (alloc.DesiredStatus === 'run' ? 0 : 10) + kOrder.indexOf(alloc.ClientStatus);
 

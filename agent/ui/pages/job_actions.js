@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What can be done to a job as a whole. view: that of its page.
+// The actions on a whole job. view: that of its page.
 import m from 'mithril';
 
 import {Action} from '../action.js';

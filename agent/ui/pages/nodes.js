@@ -7,7 +7,7 @@ import {Table} from '../table.js';
 
 const kOrder = ['down', 'disconnected', 'initializing', 'ready'];
 
-// What keeps new work from a node: its state, a drain, or somebody's word.
+// The reason why a node gets no new work: its status, a drain, or ineligibility.
 export function states(node) {
   const out = [badge(node.Status)];
   if (node.Drain)

@@ -13,7 +13,7 @@ import {allocations, statusOf} from './jobs.js';
 import {liveHealth} from './servers.js';
 import {troubles} from './troubles.js';
 
-// Of a kind, in case thousands fail at once.
+// The limit for each kind, in case thousands fail at once.
 const kMost = 200;
 const kJobsShown = 12;
 // Only a node knows how full its disk is.

@@ -30,7 +30,7 @@ const kKinds = {
   policies: ['Policies', (one) => link(policyPath(one.Name), one.Name)],
 };
 
-// What the agent's search leaves out, or finds without saying where it belongs. What a token may not list is
+// Objects that the agent's search leaves out, or finds without their scope. Those that a token may not list are
 // not found.
 async function inLists(text) {
   const list = (path) => change('GET', path).catch(() => []);

@@ -46,7 +46,7 @@ const waiting = (blocked) => blocked.map(
         evaluation, 'blocked',
         i < kAdvised ? m(Unplaced, {evaluation}) : reasons(evaluation.FailedTGAllocs)));
 
-// What last happened to the task that failed, other than the decision not to try again.
+// The last event of the failed task, other than the decision not to try again.
 function cause(alloc) {
   const [name, task] = Object.entries(alloc.TaskStates || {}).find(([, one]) => one.Failed) || [];
   const event = task?.Events?.findLast(

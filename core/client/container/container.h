@@ -26,7 +26,7 @@ struct Image {
   std::string id, name;
   bool fetched = false;  // by this node, which may remove it again
 };
-// What an agent saves to find the container again.
+// The handle that an agent saves to find the container again.
 struct Handle {
   std::string container, image, image_name, boot;
   bool fetched = false;
@@ -141,7 +141,7 @@ class Container {
   using State =
       std::variant<Finished, FetchingImage, JoiningNetwork, Creating, RemovingLeftover, Starting, Inspecting,
                    Waiting, ConfirmingExit, ReadingExit, RecordingExit, DrainingLogs, Removing>;
-  // What the client knows of this run.
+  // The client's knowledge of this run.
   enum class Life { starting, attaching, running, ending };
 
   void on(const StartAsked& in);

@@ -26,21 +26,21 @@ inline Status decode(json::Value v, DurationText& out) {
 }
 
 struct AuthConfig {
-  // Of OIDC, and of JWT as one way to find the provider's keys.
+  // For OIDC, and for JWT as one way to find the provider's keys.
   std::string discovery_url;
   std::vector<std::string> discovery_ca;  // PEM; empty: the authorities that the system trusts
   // Further addresses ("https://host") at which the provider may have its endpoints.
   std::vector<std::string> endpoint_addresses;
-  // Of OIDC. The state has kRedacted in place of the secret, which is in a variable: secret_path().
+  // For OIDC. The state has kRedacted in place of the secret, which is in a variable: secret_path().
   std::string client_id, client_secret;
   std::vector<std::string> scopes, redirect_uris;
   bool disable_user_info = false, disable_pkce = false;
   std::optional<bool> enable_pkce;  // as clients of Nomad 1.10 say it
-  // Of JWT: the keys, or where they are.
+  // For JWT: the keys, or where they are.
   std::vector<std::string> public_keys;  // PEM
   std::string jwks_url, jwks_ca;
   DurationText expiration_leeway, not_before_leeway, clock_skew_leeway;
-  // Of both.
+  // For both.
   std::vector<std::string> audiences, issuers, algorithms;
   std::map<std::string, std::string> claims, list_claims;  // claim -> name in binding rules
   bool verbose_logging = false;
@@ -75,7 +75,7 @@ struct AuthConfig {
 };
 
 inline constexpr std::string_view kJwtMethod = "JWT", kOidcMethod = "OIDC";
-// What the API shows in place of a secret. Who writes it back keeps the secret.
+// The API shows this in place of a secret. Writing it back keeps the secret.
 inline constexpr std::string_view kRedacted = "redacted";
 
 struct AuthMethod {
@@ -104,7 +104,7 @@ struct AuthMethod {
   std::string_view record_name() const { return name; }
 };
 
-// What lists show of it, also to people who have no token yet.
+// The stub in lists, which is shown also to callers who have no token yet.
 struct AuthMethodStub {
   std::string name, type;
   bool is_default = false;

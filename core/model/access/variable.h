@@ -61,7 +61,7 @@ struct Variable {
   std::optional<VariableLock> lock = {};
   Index create_index, modify_index;
   WallTime create_time, modify_time;
-  // Who must be the writer; empty: anybody.
+  // The lock that the writer must hold; empty: none.
   std::string holder() const { return lock && !lock->lapsed ? lock->id : std::string(); }
 };
 using VariablePtr = std::shared_ptr<const Variable>;

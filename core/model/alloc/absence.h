@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a task group asks for when the node of its allocations disconnects, read from either spelling that a
+// A task group's settings for when the node of its allocations disconnects, read from either spelling that a
 // job may use: the disconnect block, or the older keys of the group.
 #pragma once
 
@@ -29,7 +29,8 @@ struct Absence {
   bool forgives() const { return lost_after > Duration::zero() || !replace; }
 };
 Absence absence(const TaskGroup& group);
-// Of the allocation's group, in the job version that was placed. The defaults if the allocation has no job.
+// The settings of the allocation's group, in the job version that was placed. The defaults if the allocation
+// has no job.
 Absence absence(const Allocation& alloc);
 
 // When the servers stop waiting for the node and mark its allocations as lost; nullopt: never because of time

@@ -20,8 +20,8 @@ TaskEvent result_event(const std::map<std::string, std::string>& values, WallTim
 // The jobs whose children dispatch this one; none if it is not parameterized.
 std::vector<JobId> jobs_followed(const Job& job);
 
-// What the tasks of these allocations pass on. If several set a key, the last one by the names of allocation
-// and task counts.
+// The results that the tasks of these allocations pass on. If several set a key, the last one by the names of
+// allocation and task counts.
 std::map<std::string, std::string> result_of(std::vector<AllocPtr> allocs);
 
 // The dispatch of `follower`, without an id, for the child `complete` with its result. It gets those keys of

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a scheduler proposes, based on the state at one index, in the compact form that the log stores: the
+// A scheduler's proposal, based on the state at one index, in the compact form that the log stores: the
 // resources of a task group once, a short record per placement, and the job only by its id and version.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a client reports of each task of an allocation.
+// A client's report on each task of an allocation.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a job or group waits for before it starts (Job::after): other jobs of its namespace, each with the
-// state that it has to reach: "migrate:complete", "db:healthy". core/sched/reconcile/awaited.h tells whether
-// it has.
+// The dependencies that a job or group waits for before it starts (Job::after): other jobs of its namespace,
+// each with the state that it has to reach: "migrate:complete", "db:healthy". core/sched/reconcile/awaited.h
+// tells whether it has.
 #pragma once
 
 #include <functional>
@@ -23,7 +23,7 @@ struct Awaited {
 // Errc::invalid if the text is no such condition. An id may contain colons: the last one counts.
 Result<Awaited> read_awaited(std::string_view text);
 
-// What the group waits for, with what all of its job does; each once.
+// The dependencies of the group and of its job; each once.
 std::vector<std::string> awaited_by(const Job& job, const TaskGroup& group);
 // The same for all groups together.
 std::vector<std::string> awaited_by(const Job& job);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Consul's service mesh, as the `connect` block of a group's service configures it. Service::connect holds
-// the block in the API's form; this file decodes it and adds to the group what it implies: a proxy task, and
+// Consul's service mesh, as the `connect` block of a group's service configures it. This file
+// has the block in the API's form, and adds to the group what it implies: a proxy task, and
 // a port for the proxy.
 #pragma once
 

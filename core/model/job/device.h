@@ -44,7 +44,7 @@ struct DeviceGroup {
   friend bool operator==(const DeviceGroup& a, const DeviceGroup& b) { return same_fields(a, b); }
 };
 
-// What a task asks for: "gpu", "nvidia/gpu" or "nvidia/gpu/Tesla T4".
+// A task's request for devices: "gpu", "nvidia/gpu" or "nvidia/gpu/Tesla T4".
 struct DeviceRequest {
   std::string name;
   std::int64_t count = 1;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decodes the free-form parts of service checks: when a failing check restarts its task, and the headers of
+// Parts of service checks: when a failing check restarts its task, and the headers of
 // HTTP checks.
 #pragma once
 

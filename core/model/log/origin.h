@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Who asked for a change. Empty for what the cluster and its nodes do by themselves.
+// The caller who asked for a change. Empty for changes that the cluster and its nodes make by themselves.
 #pragma once
 
 #include <string>

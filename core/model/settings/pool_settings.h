@@ -13,7 +13,7 @@
 
 namespace core::model {
 
-// What is not set is as in the cluster's SchedulerConfig.
+// Unset members are as in the cluster's SchedulerConfig.
 struct PoolScheduling {
   std::string algorithm;
   std::optional<bool> memory_oversubscription;

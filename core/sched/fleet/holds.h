@@ -29,8 +29,8 @@ class HoldIndex {
   // True if a core or device of `held` is taken, or named twice.
   bool collides(const model::Holdings& held) const;
 
-  // What each task of the group gets, or why it cannot: "cores", "devices: ...". Nothing is taken: add() the
-  // answer to take it.
+  // The cores and devices for each task of the group, or the one that is exhausted: "cores", "devices: ...".
+  // Nothing is taken: add() the answer to take it.
   Result<model::Holdings> offer(const model::PlanGroup& asked) const;
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What holds at the end of every scheduling pass, whatever the state and the job. It is always checked: the
-// work is proportional to the plan, and a plan that breaks a rule is a bug, not a matter for the leader's
+// The invariants at the end of every scheduling pass, whatever the state and the job. It is always checked:
+// the work is proportional to the plan, and a plan that breaks a rule is a bug, not a matter for the leader's
 // plan check.
 #pragma once
 
@@ -11,8 +11,9 @@
 
 namespace core::sched {
 
-// Aborts at the first broken rule: an allocation is stopped and placed, a port is given twice on one address,
-// or a new allocation has the name of another. `allocs`: those that the job had before, in id order.
+// Aborts at the first broken rule: an allocation is stopped and placed, or placed twice; one of another job
+// is stopped, or one of this job preempted; a port is given twice on one address; or a new allocation has the
+// name of another. `allocs`: those that the job had before, in id order.
 void check(const model::Plan& plan, const model::Job& job, const std::vector<model::AllocPtr>& allocs);
 // The same for a node that the plan fills beyond its capacity. One that was too full before may stay so.
 void check(const Occupancy& occupancy, const Fleet& fleet);

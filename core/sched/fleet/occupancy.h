@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What is used on each host while one plan is made: the fleet's use, less what is released, plus what it
-// has placed so far. Ports, cores and devices are indexed only for hosts that placements consider.
+// The resources in use on each host while one plan is made: the fleet's use, less what is released, plus what
+// it has placed so far. Ports, cores and devices are indexed only for hosts that placements consider.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the settings about node pools mean for jobs.
+// Applies the settings of node pools to jobs.
 #pragma once
 
 #include <string>

@@ -8,7 +8,7 @@
 namespace core::sched {
 namespace {
 
-// Of so many nodes where preemption helps, the best is taken. Looking at all of a large cluster would take
+// The best of this many nodes where preemption helps is taken. Looking at all of a large cluster would take
 // too long for each placement.
 constexpr std::size_t kNodesCompared = 32;
 

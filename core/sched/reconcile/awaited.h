@@ -14,8 +14,8 @@ namespace core::sched {
 // Whether all instances of the job's current version, among `allocs`, have exited successfully.
 bool is_complete(const model::Job& job, const std::vector<model::AllocPtr>& allocs);
 
-// What the group still waits for, as in Job::after. A group also waits while a deployment of the other groups
-// runs that began without it: that is told as "JOB:healthy" with the job's own id.
+// The dependencies that the group still waits for, as in Job::after. A group also waits while a deployment of
+// the other groups runs that began without it: that is told as "JOB:healthy" with the job's own id.
 std::vector<std::string> missing_for(const model::StateView& view, const model::Job& job,
                                      const model::TaskGroup& group);
 

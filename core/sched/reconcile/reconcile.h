@@ -49,7 +49,7 @@ struct GroupWork {
   std::vector<model::AllocPtr> update;  // may be possible in place
   std::vector<Place> replace;           // updates that need a new allocation, in name order
   std::vector<Place> place;
-  // Of the group's deployment (deploying.h).
+  // The state of the group's deployment (deploying.h).
   std::size_t replace_max = ~std::size_t{0};  // so many of `replace` may go now
   std::int64_t unsettled = 0;                 // its allocations that are not healthy yet
   bool unhealthy = false;                     // one of them is unhealthy, and was not replaced yet

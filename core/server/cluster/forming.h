@@ -34,7 +34,7 @@ class Forming {
     std::uint64_t expect = 0;        // servers that begin a cluster together; 0: only join
     std::vector<std::string> peers;  // addresses to greet; may include this server's
   };
-  // What this server knows of its cluster at the moment.
+  // This server's current view of its cluster.
   struct Known {
     const raft::Configuration& configuration;  // in force
     const std::string& cluster_id;             // empty: the first leader has not created it yet
@@ -84,7 +84,7 @@ class Forming {
   void joined(bool taken_in);
   void corrected() { correcting_ = false; }
 
-  // What the leader changes for a server that asks to join; nullopt: nothing, it is a member under that
+  // The change of configuration for a server that asks to join; nullopt: none, it is a member under that
   // address. A new one becomes a voter once it has proved stable (autopilot.h).
   static std::optional<raft::PeerChange> taking_in(const JoinCluster& who, const Known& known);
 

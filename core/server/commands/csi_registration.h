@@ -22,7 +22,7 @@ namespace core::server {
 
 using CsiSecrets = std::map<std::string, std::string>;
 
-// What a request finds of a volume before it changes anything.
+// The state of a volume before a request changes it.
 struct CsiVolumeBefore {
   std::optional<model::CsiVolume> stored;
   CsiSecrets secrets;

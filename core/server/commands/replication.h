@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// What other regions copy from the authoritative one: policies, roles, auth methods, binding rules, global
-// tokens with the digests of their secrets, namespaces and node pools. The leader of such a region asks for
-// all of them, and changes its own state until it has the same. It remembers nothing else, so a new leader,
-// or one whose state was restored, needs no special case.
+// The records that other regions copy from the authoritative one: policies, roles, auth methods, binding
+// rules, global tokens with the digests of their secrets, namespaces and node pools. The leader of such a
+// region asks for all of them, and changes its own state until it has the same. It remembers nothing else, so
+// a new leader, or one whose state was restored, needs no special case.
 #pragma once
 
 #include <string>

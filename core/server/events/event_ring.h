@@ -17,7 +17,7 @@
 
 namespace core::server {
 
-// What one write changed.
+// The changes of one write.
 class EventBatch {
  public:
   EventBatch(std::uint16_t type, std::vector<model::Change> changes)

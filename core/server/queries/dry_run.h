@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What registering a job would do: runs the real scheduler over the current state, and writes nothing.
+// The dry run of a registration: runs the real scheduler over the current state, and writes nothing.
 #pragma once
 
 #include <string>

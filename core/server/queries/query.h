@@ -88,7 +88,7 @@ struct ClusterStatus {
   }
 };
 
-// What a blocking query waits for.
+// The key whose changes wake a blocking query.
 WatchKey watch_key(const Query& query);
 
 }  // namespace core::server

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the scheduler would do to a cluster if nodes or jobs came or went: the real scheduler works on a copy
-// of the state until nothing more can be placed. Tasks of the copy start at once and are healthy, and updates
-// replace all allocations at once, so the result is what the cluster would come to, not the way there.
+// Simulates the scheduler's work on a cluster if nodes or jobs came or went: the real scheduler works on a
+// copy of the state until nothing more can be placed. Tasks of the copy start at once and are healthy, and
+// updates replace all allocations at once, so the result is what the cluster would come to, not the way
+// there.
 #pragma once
 
 #include <string>

@@ -23,7 +23,8 @@ class AllocPacker {
 
   // REQUIRES: `w` is compact and inside an object; each allocation has its job.
   void write_members(json::Writer& w, const std::vector<model::AllocPtr>& allocs);
-  // Of the texts that were kept since all were last dropped; exceeds `bytes_max` by one text at most.
+  // The size of the texts that were kept since all were last dropped; exceeds `bytes_max` by one text at
+  // most.
   std::size_t bytes() const { return bytes_; }
 
  private:

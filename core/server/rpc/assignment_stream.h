@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a server sends to a client that watches its assignment: all of it at first and after most changes, and
-// only the new allocations if the others are as they were. Otherwise filling a node with n allocations would
-// send n²/2 ids.
+// The items that a server sends to a client that watches its assignment: all of it at first and after most
+// changes, and only the new allocations if the others are as they were. Otherwise filling a node with n
+// allocations would send n²/2 ids.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a client asks of the servers besides commands: to be told of its assignments, and to get the
+// A client's requests to the servers besides commands: to be told of its assignments, and to get the
 // allocations that it does not have yet. Bodies are the JSON of the field lists.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a server tells clients of its cluster before it has one.
+// The cluster id that a server reports before it has a cluster.
 #pragma once
 
 #include <string_view>

@@ -12,7 +12,7 @@
 
 namespace core::server {
 
-// Who may send a request while ACLs are enabled. Without them anyone may send all.
+// The senders that a request allows while ACLs are enabled. Without them anyone may send all.
 enum class Caller : std::uint8_t {
   anyone,
   node,      // the request has a node's id and secret, which are checked where it is carried out

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the schema got for host volumes that are made by command. They are stored as records.
+// The part of the schema for dynamic host volumes. They are stored as records.
 #pragma once
 
 namespace store::state {
