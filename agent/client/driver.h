@@ -22,6 +22,10 @@
 #include "core/client/task_address.h"
 #include "core/model/node/node.h"
 
+namespace net::uv {
+class Worker;
+}
+
 namespace agent::client {
 
 // Absolute paths on the host. Tasks can replace all but `control`, so these are opened through place().
@@ -163,6 +167,9 @@ class Driver {
   virtual std::string_view name() const = 0;
   // The driver's attributes and health for the node. May block.
   virtual core::model::DriverInfo fingerprint() = 0;
+  // Starts the slow part of the fingerprint, such as `java -version`, on the worker, and calls `done` when
+  // fingerprint() knows its result. Returns false if the driver has no such part. Called once.
+  virtual bool probe(net::uv::Worker&, const std::function<void()>& /*done*/) { return false; }
   // Tasks see /alloc, /local and /secrets instead of paths on the host.
   virtual bool has_own_root() const = 0;
   // Tasks run from an image and get none of the agent's environment variables.

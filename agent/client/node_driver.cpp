@@ -61,13 +61,21 @@ void NodeDriver::begin() {
     if (!runner.done()) going_on.insert(id);
   networks_.begin(going_on);
   if (options_.volumes != nullptr) options_.volumes->begin(going_on);
-  for (const auto& [name, driver] : drivers_)
-    driver->begin(options_.node.id, [this, told = driver.get()] {
+  for (const auto& [name, driver] : drivers_) {
+    const auto renew = [this, changed = driver.get()] {
       change_node([&](core::model::Node& node) {
-        renew_driver(*told, loop_.wall(), node);
+        renew_driver(*changed, loop_.wall(), node);
         return true;
       });
-    });
+    };
+    driver->begin(options_.node.id, renew);
+    const auto probed = [this, renew] {
+      renew();
+      link_.release();
+    };
+    // A node that registered without one of its drivers would lose the system jobs that need it.
+    if (driver->probe(removals_, probed)) link_.hold();
+  }
   tell(cc::Woke{});
 }
 

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "agent/client/networks/program.h"
+#include "net/uv/worker.h"
 
 namespace agent::client {
 namespace {
@@ -50,9 +51,18 @@ Result<JavaVersion> parse_java_version(std::string_view said) {
   return Error{Errc::unsupported, "java -version does not say which one it is"};
 }
 
+bool Java::probe(net::uv::Worker& worker, const std::function<void()>& done) {
+  const auto submitted = worker.submit(ask_java, [this, done](auto version) {
+    host_ = std::move(version);
+    done();
+  });
+  ASSERT(submitted.ok());
+  return true;
+}
+
 core::model::DriverInfo Java::fingerprint() {
   core::model::DriverInfo info;
-  if (!host_) host_ = ask_java();
+  if (!host_) return info;
   const auto why_not = host_->ok() ? hindrance() : host_->error().detail;
   info.detected = info.healthy = why_not.empty();
   info.health_description = why_not.empty() ? "Healthy" : why_not;

@@ -20,11 +20,12 @@ class Java final : public Exec {
 
   std::string_view name() const override { return "java"; }
   core::model::DriverInfo fingerprint() override;
+  bool probe(net::uv::Worker& worker, const std::function<void()>& done) override;
 
  private:
   core::Result<Program> program(const TaskSpec& spec) const override;
 
-  std::optional<core::Result<JavaVersion>> host_;  // read only once, because it takes a moment
+  std::optional<core::Result<JavaVersion>> host_;  // unset until probe() is done
 };
 
 }  // namespace agent::client

@@ -8,6 +8,7 @@
 
 #include "agent/client/drivers/power_button.h"
 #include "agent/client/networks/program.h"
+#include "net/uv/worker.h"
 
 namespace agent::client {
 namespace {
@@ -76,9 +77,18 @@ Result<std::map<std::string, std::string>> read_port_map(const core::model::Task
 
 }  // namespace
 
+bool Qemu::probe(net::uv::Worker& worker, const std::function<void()>& done) {
+  const auto submitted = worker.submit(ask_version, [this, done](auto version) {
+    version_ = std::move(version);
+    done();
+  });
+  ASSERT(submitted.ok());
+  return true;
+}
+
 core::model::DriverInfo Qemu::fingerprint() {
   core::model::DriverInfo info;
-  if (!version_) version_ = ask_version();
+  if (!version_) return info;
   const auto why_not = version_->ok() ? hindrance() : version_->error().detail;
   info.detected = info.healthy = why_not.empty();
   info.health_description = why_not.empty() ? "Healthy" : why_not;

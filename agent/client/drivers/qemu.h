@@ -20,6 +20,7 @@ class Qemu final : public Exec {
 
   std::string_view name() const override { return "qemu"; }
   core::model::DriverInfo fingerprint() override;
+  bool probe(net::uv::Worker& worker, const std::function<void()>& done) override;
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 
@@ -31,7 +32,7 @@ class Qemu final : public Exec {
   std::unique_ptr<RunningTask> with_button(const TaskSpec& spec, std::unique_ptr<RunningTask> machine);
 
   std::vector<std::string> image_paths_;
-  std::optional<core::Result<std::string>> version_;  // read only once, because it takes a moment
+  std::optional<core::Result<std::string>> version_;  // unset until probe() is done
 };
 
 }  // namespace agent::client

@@ -258,7 +258,14 @@ void ServerLink::on_tunnel(OnTunnel serve) {
                          });
 }
 
+void ServerLink::release() {
+  ASSERT(holds_ > 0);
+  if (--holds_ > 0) return;
+  for (const auto& request : std::exchange(held_, {})) send(request);
+}
+
 void ServerLink::send(const cc::Request& request) {
+  if (holds_ > 0) return held_.push_back(request);
   std::visit([this](const auto& r) { on(r); }, request);
 }
 

@@ -47,6 +47,9 @@ class ServerLink {
   // Sets the node that is registered, and whose id and secret are sent with requests.
   void set_node(core::model::Node node) { node_ = std::move(node); }
   void send(const core::client::Request& request);
+  // Keeps the requests of send() back until each hold() is matched by a release().
+  void hold() { ++holds_; }
+  void release();
   // Gets signed identity tokens for tasks of this node.
   void sign(std::vector<core::server::IdentityWanted> identities,
             net::uv::Done<core::server::SignedIdentities> done);
@@ -130,6 +133,8 @@ class ServerLink {
   std::vector<net::uv::Address> replaced_;     // used until one of the servers that replace them has answered
   core::Duration ttl_{};                       // of the last heartbeat
   std::vector<std::function<void()>> unsent_;  // requests to send once an address is known
+  unsigned holds_ = 0;
+  std::vector<core::client::Request> held_;
   HomeCluster home_;
   std::string vetted_for_;  // the cluster for which the current connections were checked
   net::rpc::Dispatcher dispatcher_;
