@@ -10,6 +10,7 @@
 
 #include "agent/client/drivers/processes.h"
 #include "agent/client/executor/cgroup.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/executor/wire.h"
 #include "agent/client/posix.h"
 
@@ -42,10 +43,10 @@ bool end_leftovers(const std::string& control_dir, const std::string& cgroup) {
   bool left = false;
   if (const auto text = posix::read_file(control_dir + "/" + kBegunFile); text.ok()) {
     const auto begun = parse_begun(*text, posix::boot_id());
-    if (begun.ok() && begun->pid > 0 && begun->start_ticks != 0 &&
+    if (begun.ok() && begun->pid > 1 && begun->start_ticks != 0 &&
         posix::start_ticks(begun->pid) == begun->start_ticks) {
-      ::kill(-begun->pid, SIGKILL);
-      ::kill(begun->pid, SIGKILL);
+      signal_process_group(begun->pid, SIGKILL);
+      signal_process(begun->pid, SIGKILL);
       left = true;
     }
   }

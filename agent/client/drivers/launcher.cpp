@@ -14,6 +14,7 @@
 
 #include "agent/client/executor/executor.h"
 #include "agent/client/executor/inside.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/posix.h"
 #include "agent/process/open_files.h"
 
@@ -111,7 +112,7 @@ Result<std::string> Launcher::ask_host() const {
   if (failed != 0) return Error{Errc::io, "start " + options_.file + ": " + std::strerror(failed)};
   theirs = Descriptor(-1);
   auto text = read_all(ours);
-  if (!text.ok()) ::kill(pid, SIGKILL);
+  if (!text.ok()) signal_process(pid, SIGKILL);
   while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
   }
   return text;

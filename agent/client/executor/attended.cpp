@@ -18,6 +18,8 @@
 #include <string>
 #include <tuple>
 
+#include "agent/client/executor/signals.h"
+
 namespace agent::client {
 namespace {
 
@@ -74,7 +76,7 @@ int bury(int child) {
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
-  ::kill(-child, SIGKILL);  // kills the command's remaining processes
+  signal_process_group(child, SIGKILL);  // kills the command's remaining processes
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
@@ -129,8 +131,8 @@ int attend(const Attended& command) {
     if (ready[0].revents != 0) code = bury(command.child);
     if (ready[1].revents != 0 && !hear(command.terminal)) wanted = false;
     if ((!wanted || ready[2].revents != 0) && !code) {
-      ::kill(-command.child, SIGKILL);
-      ::kill(command.child, SIGKILL);  // it may not have its own process group yet
+      signal_process_group(command.child, SIGKILL);
+      signal_process(command.child, SIGKILL);  // it may not have its own process group yet
       code = bury(command.child);
     }
     if (ready[3].revents != 0 && !in.read()) in.add(kEndOfInput);

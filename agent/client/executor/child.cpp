@@ -13,6 +13,7 @@
 
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/paths/node_file.h"
 
@@ -131,7 +132,7 @@ std::vector<char*> to_vector(const std::vector<std::string>& words, const std::s
   ::sigfillset(&all);
   for (;;) {
     const int number = ::sigwaitinfo(&all, nullptr);
-    if (number > 0 && number != SIGCHLD) ::kill(task, number);
+    if (number > 0 && number != SIGCHLD) signal_process(task, number);
     if (number != SIGCHLD) continue;
     for (int pid = 0, status = 0; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
       if (pid != task) continue;

@@ -20,6 +20,7 @@
 
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/inside.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/executor/supervisor.h"
 #include "agent/client/executor/trial.h"
 
@@ -60,7 +61,8 @@ void look_after_the_dead(std::vector<int>& supervisors, int signals) {
   }
   for (int pid = 0; (pid = ::waitpid(-1, nullptr, WNOHANG)) > 0;) std::erase(supervisors, pid);
   for (const int child : children())
-    if (std::find(supervisors.begin(), supervisors.end(), child) == supervisors.end()) ::kill(child, SIGKILL);
+    if (std::find(supervisors.begin(), supervisors.end(), child) == supervisors.end())
+      signal_process(child, SIGKILL);
 }
 
 int open_child_signals() {

@@ -21,6 +21,7 @@
 #include "agent/client/executor/child.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/posix.h"
 #include "core/base/text/integer.h"
 
@@ -178,11 +179,11 @@ int wait_for(int child, long seconds) {
   ::sigaddset(&heard, SIGCHLD);
   const timespec patience{seconds, 0};
   const bool in_time = ::sigtimedwait(&heard, nullptr, &patience) >= 0;
-  if (!in_time) ::kill(-child, SIGKILL);
+  if (!in_time) signal_process_group(child, SIGKILL);
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
-  ::kill(-child, SIGKILL);  // kills the command's remaining processes
+  signal_process_group(child, SIGKILL);  // kills the command's remaining processes
   if (!in_time) return kTimedOut;
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }

@@ -23,6 +23,7 @@
 #include "agent/client/executor/child.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/rotating_log.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/executor/wire.h"
 #include "agent/client/paths/beneath.h"
 
@@ -310,7 +311,7 @@ void Supervisor::obey(const Message& message) {
 void Supervisor::signal_task(int number) {
   if (ended_) return;
   if (number == SIGSTOP || number == SIGCONT) return signal_group(number);
-  ::kill(child_, number);
+  signal_process(child_, number);
 }
 
 // SIGSTOP and SIGCONT go to the whole process group: a process cannot forward SIGSTOP, because it cannot
@@ -319,7 +320,8 @@ void Supervisor::signal_group(int number) {
   const auto inside = launch_.isolation ? children_of(child_) : std::vector<int>{child_};
   if (inside.empty()) return;
   stands_still_ = number == SIGSTOP;
-  ::kill(-inside.front(), number);  // the task is the oldest child; orphans of its namespace come after it
+  signal_process_group(inside.front(),
+                       number);  // the task is the oldest child; orphans of its namespace come after it
 }
 
 void Supervisor::on_signal() {
@@ -370,11 +372,11 @@ void Supervisor::tell(const Message& message) {
 // Kills everything that the task has started. The number of rounds is limited, because some processes cannot
 // be killed.
 void Supervisor::kill_all() {
-  if (child_ > 0) ::kill(-child_, SIGKILL);
+  if (child_ > 0) signal_process_group(child_, SIGKILL);
   for (int round = 0; round < 200; ++round) {
     bool left = cgroup_ && cgroup_->kill();
     // Orphaned processes are our children now, even if they are in another session.
-    for (const int orphan : children()) ::kill(orphan, SIGKILL);
+    for (const int orphan : children()) signal_process(orphan, SIGKILL);
     int pid = 0;
     while ((pid = ::waitpid(-1, nullptr, WNOHANG)) > 0) {
     }

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "agent/client/executor/attended.h"
+#include "agent/client/executor/signals.h"
 #include "agent/client/posix.h"
 
 namespace agent::client {
@@ -147,7 +148,7 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   const bool in_time =
       read_to_end({{out.ours.number(), &end.out}, {errors.ours.number(), &end.err}}, deadline) &&
       await_end(pid, deadline);
-  if (!in_time) ::kill(-pid, SIGKILL);
+  if (!in_time) signal_process_group(pid, SIGKILL);
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }

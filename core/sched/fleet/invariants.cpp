@@ -40,14 +40,20 @@ bool is_known(const std::vector<model::AllocPtr>& allocs, const AllocId& id) {
 
 void check(const model::Plan& plan, const model::Job& job, const std::vector<model::AllocPtr>& allocs) {
   std::vector<std::string_view> stopped;
-  for (const auto& stop : plan.stops)
+  for (const auto& stop : plan.stops) {
+    ASSERT(is_known(allocs, stop.id));
     if (!stop.only_notes()) stopped.push_back(stop.id.text);
+  }
   std::sort(stopped.begin(), stopped.end());
 
   std::vector<std::pair<std::uint64_t, std::string_view>> names;
   std::vector<Given> ports;
+  std::vector<std::string_view> placed;
   for (const auto& placement : plan.placements) {
     ASSERT(placement.group < plan.groups.size());
+    ASSERT(!placement.node_id.empty());
+    placed.push_back(placement.id.text);
+    for (const auto& victim : placement.preempted) ASSERT(!is_known(allocs, victim));
     if (is_known(allocs, placement.id)) {  // updated in place: keeps its name and ports
       ASSERT(!std::binary_search(stopped.begin(), stopped.end(), placement.id.text));
       continue;
@@ -68,6 +74,7 @@ void check(const model::Plan& plan, const model::Job& job, const std::vector<mod
   }
   ASSERT(!has_twice(ports));
   ASSERT(!has_twice(names));
+  ASSERT(!has_twice(placed));
 }
 
 void check(const Occupancy& occupancy, const Fleet& fleet) {
