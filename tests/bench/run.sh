@@ -16,7 +16,7 @@ echo "median [lowest, highest] of ${BENCH_ROUNDS:-3} rounds"
 if [ "$mode" = bench-compare ]; then
   for agent in "$ours" "$PEER"; do
     echo "--- $agent"
-    NOMAD_BIN=$agent build/release/nomad-load start idle register tasks
+    NOMAD_BIN=$agent build/release/nomad-load start idle register objects tasks
   done
   exit
 fi

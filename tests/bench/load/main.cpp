@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
-// With arguments, runs only these scenarios: start idle register register-batch heartbeat nodes read tasks
-// logs exec containers reattach artifact commits three failover handover form leave crowd https woken events
-// slow list place-100k place-10k place-rate place-small lost system reconnect place-1m services dns templates
-// jobs history-writes history history-10m log state. BENCH_ROUNDS sets how often each is measured, every time
-// with new agents (default 3; the last four scenarios run once).
+// With arguments, runs only these scenarios: start idle register register-batch heartbeat nodes read objects
+// tasks logs exec containers reattach artifact commits three failover handover form leave crowd https woken
+// events slow list place-100k place-10k place-rate place-small lost system reconnect place-1m services dns
+// templates jobs history-writes history history-10m log state. BENCH_ROUNDS sets how often each is measured,
+// every time with new agents (default 3; the last four scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -94,18 +94,24 @@ std::string job(std::uint64_t number) {
   return integration::api_job("load-" + std::to_string(number), "sleep 1");
 }
 
-void start() {
+// The median of five starts, until the API has a leader.
+double start_ms(const std::vector<std::string>& arguments, const std::string& config) {
   std::vector<double> samples;
   for (int i = 0; i < 5; ++i) {
     Directory data;
-    Agent agent({.arguments = {}, .config = kServerConfig, .data_dir = data.path(), .ports = {}});
+    Agent agent({.arguments = arguments, .config = config, .data_dir = data.path(), .ports = {}});
     const auto begun = Clock::now();
     agent.start();
     while (!leads(agent) && Clock::now() - begun < std::chrono::seconds(10)) {
     }
     samples.push_back(Seconds(Clock::now() - begun).count() * 1000);
   }
-  row("start of a server until a leader answers", percentile(samples, 50), "ms");
+  return percentile(samples, 50);
+}
+
+void start() {
+  row("start of a server until a leader answers", start_ms({}, kServerConfig), "ms");
+  row("start of a dev agent until a leader answers", start_ms({"-dev"}, kDevConfig), "ms");
 }
 
 void idle() {
@@ -235,6 +241,27 @@ double until_running(const Agent& agent, const std::string& id, std::size_t coun
   }
 }
 
+void object_reads() {
+  Dev dev;
+  dev.agent.put("/v1/jobs", integration::api_job("read", "while :; do sleep 1000; done"));
+  until_running(dev.agent, "read", 1);
+  const auto allocs = dev.agent.get("/v1/job/read/allocations").body;
+  const auto alloc = allocs.substr(allocs.find("\"ID\":\"") + 6, 36);
+  const auto read = [&](const std::string& what, const std::string& target) {
+    throughput(dev.agent, what + ", 16 connections", [&] {
+      return http_load(
+          dev.agent.ports().http, 100'000, 16,
+          [&](auto) {
+            return HttpRequest{target, ""};
+          },
+          std::chrono::seconds(5));
+    });
+  };
+  read("reads of one job", "/v1/job/read");
+  read("reads of one allocation", "/v1/allocation/" + alloc);
+  dev.agent.remove("/v1/job/read");
+}
+
 std::vector<pid_t> executors(const Agent& agent) {
   auto found = descendants(agent.pid());
   std::erase_if(found, [](pid_t pid) { return command_of(pid).find("nomad executor") == std::string::npos; });
@@ -305,6 +332,7 @@ int main(int argc, char** argv) {
                                                                   {"heartbeat", heartbeats},
                                                                   {"nodes", connected_nodes},
                                                                   {"read", reads},
+                                                                  {"objects", object_reads},
                                                                   {"tasks", tasks},
                                                                   {"isolated", isolated_tasks},
                                                                   {"logs", log_capture},
