@@ -233,7 +233,7 @@ void Agent::start_tunnels(net::http::ServerOptions options) {
     server_ ? server_->tunnels().open(node, std::move(done)) : client_->tunnel(node, std::move(done));
   };
   if (!client_) return;
-  options.connections_per_address_max = http::Streams::kTalksMax;  // one server asks for many users
+  options.connections_per_address_max = core::limits::kOpenStreamsMax;  // one server asks for many users
   for_tunnels_ = std::make_unique<net::http::Server>(
       loop_,
       logged([router = http::routes_of_node(*router_)](net::http::Request request,

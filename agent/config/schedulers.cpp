@@ -4,11 +4,12 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/base/limits.h"
+
 namespace agent::config {
 namespace {
 
 constexpr const char* kJobSchedulers[] = {"batch", "service", "sysbatch", "system"};
-constexpr std::int64_t kSchedulersMax = 256;  // each is a thread
 
 }  // namespace
 
@@ -17,9 +18,9 @@ Schedulers Schedulers::of(const Server& server) {
 }
 
 core::Status Schedulers::check() const {
-  if (workers < 0 || workers > kSchedulersMax)
+  if (workers < 0 || workers > core::limits::kSchedulersMax)
     return core::invalid("num_schedulers cannot be " + std::to_string(workers) + ". Must be between 0 and " +
-                         std::to_string(kSchedulersMax));
+                         std::to_string(core::limits::kSchedulersMax));
   for (const auto& type : enabled)
     if (type != "_core" && std::count(std::begin(kJobSchedulers), std::end(kJobSchedulers), type) == 0)
       return core::invalid("enabled_schedulers: there is no scheduler " + core::quoted(type));

@@ -12,6 +12,7 @@
 #include "agent/config/lists.h"
 #include "agent/config/schedulers.h"
 #include "agent/log/syslog.h"
+#include "core/base/limits.h"
 #include "core/base/log.h"
 #include "core/model/job/held.h"
 #include "net/http/client.h"
@@ -126,9 +127,6 @@ Status check_key(const Secret& key) {
   return parsed.ok() ? Status(Unit{}) : core::within("Invalid encryption key", parsed.error());
 }
 
-// Enough to change keys. When a stranger connects, each key costs one attempt to verify it.
-constexpr std::size_t kRpcKeysMax = 8;
-
 Status check_schedulers(const Server& s) {
   if (const auto own = Schedulers::of(s).check(); !own.ok()) return broken("server." + own.error().detail);
   const auto& config = s.default_scheduler_config;
@@ -173,8 +171,8 @@ Status check_server(const Server& s) {
     return broken("gossip_profile must be \"lan\" or \"wan\", not \"" + s.gossip_profile + "\"");
   TRY(check_key(s.encrypt));
   for (const auto& key : s.rpc_key.texts) TRY(check_key({key}));
-  if (s.rpc_key.texts.size() > kRpcKeysMax)
-    return broken("rpc_key has more than " + std::to_string(kRpcKeysMax) + " keys");
+  if (s.rpc_key.texts.size() > core::limits::kRpcKeysMax)
+    return broken("rpc_key has more than " + std::to_string(core::limits::kRpcKeysMax) + " keys");
   return check_join(s);
 }
 

@@ -17,9 +17,10 @@ using core::server::QueryAnswer;
 
 // Each watched service is a request that waits at a server, and one connection has room for 4096.
 constexpr std::size_t kServicesMax = 1024;
-constexpr core::Duration kWait = 5min, kForgottenAfter = 10min, kNoneFor = 1s, kRetry = 1s, kPatience = 3s;
+constexpr core::Duration kWait = 5min, kForgottenAfter = 10min, kNoneFor = 1s, kRetry = 1s,
+                         kLookupTimeout = 3s;
 // For a service that is in the copy. Resolvers wait for a second or more.
-constexpr core::Duration kPatienceWithCopy = 500ms;
+constexpr core::Duration kLookupTimeoutWithCopy = 500ms;
 
 }  // namespace
 
@@ -60,7 +61,7 @@ void Directory::find(const std::string& ns, const std::string& service, net::uv:
                    .first->second;
   one.used = loop_.now();
   one.waiting.push_back(std::move(done));
-  one.timer.arm(loop_.now() + (copy_.find(name) ? kPatienceWithCopy : kPatience));
+  one.timer.arm(loop_.now() + (copy_.find(name) ? kLookupTimeoutWithCopy : kLookupTimeout));
   ask(name, one);
 }
 

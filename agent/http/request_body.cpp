@@ -5,6 +5,7 @@
 #include <array>
 
 #include "core/base/assert.h"
+#include "core/base/limits.h"
 #include "core/hcl/diagnostics.h"
 #include "net/http/headers.h"
 
@@ -62,9 +63,6 @@ core::Error unknown_member(const std::string& where, std::string_view name, cons
                        (near.empty() ? "" : "; did you mean " + std::string(near) + "?"));
 }
 
-// In a body of the largest size each would have 64 bytes.
-constexpr std::size_t kListedObjectsMax = 65536;
-
 // In a list of objects, null stands for one with default values.
 std::size_t listed_objects(Value v) {
   std::size_t count = 0;
@@ -81,9 +79,9 @@ std::size_t listed_objects(Value v) {
 }  // namespace
 
 core::Status check_object_count(Value body) {
-  if (listed_objects(body) <= kListedObjectsMax) return core::ok_status();
+  if (listed_objects(body) <= core::limits::kListedObjectsMax) return core::ok_status();
   return core::Error{core::Errc::too_large, "the lists in the request body exceed the limit of " +
-                                                std::to_string(kListedObjectsMax) + " objects"};
+                                                std::to_string(core::limits::kListedObjectsMax) + " objects"};
 }
 
 core::Status check_names(const Call& call, Value object, const Names& known, const std::string& where) {

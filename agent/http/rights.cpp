@@ -40,7 +40,7 @@ bool may_in_namespace(const core::acl::Rights& rights, Right right, std::string_
 bool is_written(const core::model::TaskGroup& group, const std::string& volume) {
   return std::any_of(group.tasks.begin(), group.tasks.end(), [&](const core::model::Task& task) {
     return std::any_of(task.volume_mounts.begin(), task.volume_mounts.end(), [&](const auto& mount) {
-      return mount.volume == volume && mount.propagation_mode == "bidirectional";
+      return mount.volume == volume && mount.propagation_mode == core::model::Propagation::bidirectional;
     });
   });
 }
@@ -135,7 +135,7 @@ bool may_mount(const Asker& asker, const core::model::Job& job) {
   const auto& rights = asker.identity->rights;
   for (const auto& group : job.groups) {
     for (const auto& [name, volume] : group.volumes) {
-      const bool csi = volume.type == "csi", written = is_written(group, name);
+      const bool csi = volume.type == core::model::VolumeType::csi, written = is_written(group, name);
       if (csi && !(rights.may(job.ns, bit(Capability::csi_mount_volume)) && rights.plugin(Level::read)))
         return false;
       if ((!csi || written) && !rights.volume(volume.source, volume.read_only && !written)) return false;

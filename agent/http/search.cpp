@@ -9,13 +9,12 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 
 namespace agent::http {
 namespace {
 
 using core::server::QueryAnswer;
-
-constexpr std::uint64_t kMatchesMax = 20;  // per kind; if there are more, the result is marked as truncated
 
 using core::model::RecordKind;
 
@@ -130,7 +129,7 @@ void look(const std::shared_ptr<Search>& search, const Context& context) {
   }
   query->prefix = search->prefix;
   if (query->is<cs::ListRecords>()) call.narrow_to_names(*query, context.right);
-  query->per_page = kMatchesMax;
+  query->per_page = core::limits::kSearchMatchesMax;
   query->min_index = 0;
   search->call.gateway().query(std::move(*query), [search, name = context.name](auto found) {
     take(*search, name, std::move(found));

@@ -37,21 +37,22 @@ struct NamedJobs {
 };
 
 core::Result<core::server::ListJobStatuses> statuses_request(const Call& call) {
-  core::server::ListJobStatuses wish;
-  TRY(wish.children, bool_parameter(call.request(), "include_children", false));
-  if (!call.writes()) return wish;
+  core::server::ListJobStatuses request;
+  TRY(request.children, bool_parameter(call.request(), "include_children", false));
+  if (!call.writes()) return request;
   TRY(auto named, body_as<NamedJobs>(call));
   if (named.jobs.empty()) return core::Error{core::Errc::invalid, "no jobs in request"};
-  wish.children = wish.children || named.children;
+  request.children = request.children || named.children;
   for (auto& job : named.jobs) {
     auto ns = job.ns.empty() ? std::string("default") : std::move(job.ns);
     if (ns != "*" && may(call.asker(), call.right(), ns))
-      wish.jobs.push_back({std::move(ns), core::JobId{std::move(job.id)}});
+      request.jobs.push_back({std::move(ns), core::JobId{std::move(job.id)}});
   }
-  if (wish.jobs.empty() && !call.asker().free()) return core::Error{core::Errc::denied, "Permission denied"};
+  if (request.jobs.empty() && !call.asker().free())
+    return core::Error{core::Errc::denied, "Permission denied"};
   // An empty list would mean all jobs, so ask for one that does not exist.
-  if (wish.jobs.empty()) wish.jobs.push_back({});
-  return wish;
+  if (request.jobs.empty()) request.jobs.push_back({});
+  return request;
 }
 
 }  // namespace
@@ -98,18 +99,18 @@ core::Status search_fuzzy(const Call& call) {
     std::erase_if(names, [&](const std::string& name) { return call.ns() != "*" && call.ns() != name; });
     return names;
   };
-  core::server::FuzzySearch wish{.text = std::move(body.text),
-                                 .context = std::move(body.context),
-                                 .of_jobs = searched(Right::read_job),
-                                 .of_volumes = searched(Right::csi_list),
-                                 .namespaces = {},
-                                 .pools = call.names_with(RecordKind::node_pool, Right::pool_read),
-                                 .nodes = may(call.asker(), Right::node_read, ""),
-                                 .plugins = may(call.asker(), Right::plugin_list, ""),
-                                 .results_max = limits.results};
+  core::server::FuzzySearch request{.text = std::move(body.text),
+                                    .context = std::move(body.context),
+                                    .of_jobs = searched(Right::read_job),
+                                    .of_volumes = searched(Right::csi_list),
+                                    .namespaces = {},
+                                    .pools = call.names_with(RecordKind::node_pool, Right::pool_read),
+                                    .nodes = may(call.asker(), Right::node_read, ""),
+                                    .plugins = may(call.asker(), Right::plugin_list, ""),
+                                    .results_max = limits.results};
   if (may_search(call.asker(), "namespaces", call.ns()))
-    wish.namespaces = call.names_with(RecordKind::name_space, Right::see_namespace);
-  cs::Query query{.request = std::move(wish), .ns = call.ns()};
+    request.namespaces = call.names_with(RecordKind::name_space, Right::see_namespace);
+  cs::Query query{.request = std::move(request), .ns = call.ns()};
   if (!call.asker().free()) query.filter = listable_variables_filter(call.asker());
   call.read(std::move(query), "");
   return core::ok_status();

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "core/base/id.h"
+#include "core/base/limits.h"
 #include "core/base/time.h"
 #include "net/isolate/pool.h"
 #include "net/tls/context.h"
@@ -41,8 +42,7 @@ struct Streams {
   // How long another agent may take to answer a client that has closed its sending side.
   core::Duration patience = std::chrono::minutes(1);
 
-  static constexpr std::size_t kTalksMax = 1000;
-  bool crowded() const { return talks.size() >= kTalksMax; }
+  bool crowded() const { return talks.size() >= core::limits::kOpenStreamsMax; }
   void keep(std::shared_ptr<void> talk) { talks[talk.get()] = std::move(talk); }
   // Deferred, since the connection itself calls this.
   void drop(void* talk) {

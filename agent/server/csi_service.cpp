@@ -31,39 +31,40 @@ std::vector<std::string> ids_of(const std::vector<cs::CsiWork>& work) {
 }  // namespace
 
 struct CsiService::Claiming {
-  cs::ClaimCsiVolume wish;
+  cs::ClaimCsiVolume request;
   core::Instant until;
   Done done;
 };
 struct CsiService::Fetching {
-  cs::FetchCsiWork wish;
+  cs::FetchCsiWork request;
   core::Instant until;
   std::vector<std::string> known;  // ids of the work that the node already knows
   bool looked = false;
   Done done;
 };
 
-void CsiService::claim(cs::ClaimCsiVolume wish, Done done) {
+void CsiService::claim(cs::ClaimCsiVolume request, Done done) {
   auto claiming =
-      std::make_shared<Claiming>(Claiming{std::move(wish), loop_.now() + kAttachWait, std::move(done)});
-  forwarder_.submit(claiming->wish, lifetime_.guard([this, claiming](const core::Result<cs::Answer>& taken) {
-    if (!taken.ok()) return claiming->done(taken.error());
-    driver_.barrier(lifetime_.guard([this, claiming](const core::Result<cs::Answer>& current) {
-      current.ok() ? look(claiming) : claiming->done(current.error());
-    }));
-  }));
+      std::make_shared<Claiming>(Claiming{std::move(request), loop_.now() + kAttachWait, std::move(done)});
+  forwarder_.submit(
+      claiming->request, lifetime_.guard([this, claiming](const core::Result<cs::Answer>& taken) {
+        if (!taken.ok()) return claiming->done(taken.error());
+        driver_.barrier(lifetime_.guard([this, claiming](const core::Result<cs::Answer>& current) {
+          current.ok() ? look(claiming) : claiming->done(current.error());
+        }));
+      }));
 }
 
 void CsiService::look(const std::shared_ptr<Claiming>& claiming) {
   const auto& view = *driver_.view();
-  const auto alloc = view.alloc(claiming->wish.alloc);
+  const auto alloc = view.alloc(claiming->request.alloc);
   const auto* group = alloc && alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
-  const auto wish =
-      group == nullptr ? decltype(group->volumes.begin()){} : group->volumes.find(claiming->wish.volume);
-  if (group == nullptr || wish == group->volumes.end())
+  const auto request =
+      group == nullptr ? decltype(group->volumes.begin()){} : group->volumes.find(claiming->request.volume);
+  if (group == nullptr || request == group->volumes.end())
     return claiming->done(Error{Errc::not_found, "allocation not found"});
   const auto volume =
-      model::find_csi_volume(view, alloc->ns, model::volume_source_of(wish->second, alloc->name));
+      model::find_csi_volume(view, alloc->ns, model::volume_source_of(request->second, alloc->name));
   const auto claim = volume ? volume->claims.find(alloc->id) : decltype(volume->claims.begin()){};
   if (!volume || claim == volume->claims.end())
     return claiming->done(Error{Errc::unavailable, "the volume was released meanwhile"});
@@ -86,21 +87,21 @@ void CsiService::look(const std::shared_ptr<Claiming>& claiming) {
   });
 }
 
-void CsiService::fetch(const cs::FetchCsiWork& wish, Done done) {
-  const auto wait = std::clamp(wish.wait, core::Duration::zero(), kWorkWaitMax);
-  look(std::make_shared<Fetching>(Fetching{wish, loop_.now() + wait, {}, false, std::move(done)}));
+void CsiService::fetch(const cs::FetchCsiWork& request, Done done) {
+  const auto wait = std::clamp(request.wait, core::Duration::zero(), kWorkWaitMax);
+  look(std::make_shared<Fetching>(Fetching{request, loop_.now() + wait, {}, false, std::move(done)}));
 }
 
 void CsiService::look(const std::shared_ptr<Fetching>& fetching) {
   const auto& view = *driver_.view();
   // A plugin that has just become healthy is a change of its node, and may bring work that waited for it.
-  const auto node = view.node(fetching->wish.node);
+  const auto node = view.node(fetching->request.node);
   const auto index = std::max(view.records_index(), node ? node->modify_index : core::Index{});
-  auto work = cs::csi_work(view, fetching->wish.node);
+  auto work = cs::csi_work(view, fetching->request.node);
   auto ids = ids_of(work);
   const bool first = !std::exchange(fetching->looked, true);
   if (first) fetching->known = ids;
-  if (fetching->wish.min_index == index && ids == fetching->known && loop_.now() < fetching->until) {
+  if (fetching->request.min_index == index && ids == fetching->known && loop_.now() < fetching->until) {
     driver_.watch({cs::Topic::records, ""}, std::min(kLookForWork, fetching->until - loop_.now()),
                   lifetime_.guard([this, fetching] { look(fetching); }));
     return;

@@ -24,9 +24,9 @@ class CsiService {
       : loop_(loop), driver_(driver), forwarder_(forwarder), queries_(queries) {}
 
   // Answers once the volume is attached to the client's node, or with an error if that failed.
-  void claim(core::server::ClaimCsiVolume wish, Done done);
+  void claim(core::server::ClaimCsiVolume request, Done done);
   // REQUIRES: the caller has authenticated the node.
-  void fetch(const core::server::FetchCsiWork& wish, Done done);
+  void fetch(const core::server::FetchCsiWork& request, Done done);
 
  private:
   struct Claiming;

@@ -20,7 +20,7 @@ using core::Error;
 using core::model::AuthConfig;
 using net::http::Outgoing;
 
-constexpr core::Duration kProviderPatience = std::chrono::seconds(10);
+constexpr core::Duration kProviderTimeout = std::chrono::seconds(10);
 constexpr std::size_t kProviderBytesMax = core::limits::kMiB;
 constexpr std::uint16_t kHttpPort = 80, kHttpsPort = 443;
 
@@ -43,7 +43,7 @@ core::Result<Place> place_of(const std::string& url) {
   return Place{std::move(at), target.starts_with('/') ? target : "/" + target};
 }
 
-// Who can change what the provider answers must not be able to send us anywhere.
+// An attacker who controls the provider's responses must not be able to direct us to any address.
 core::Status check_named(const AuthConfig& config, const std::string& url, const Place& place) {
   auto named = config.endpoint_addresses;
   named.push_back(config.discovery_url);
@@ -66,7 +66,7 @@ core::Result<std::string> ask(const AuthConfig& config, const std::string& url, 
   TRY(const auto place, place_of(url));
   TRY(check_named(config, url, place));
   request.target = place.target;
-  request.timeout = kProviderPatience;
+  request.timeout = kProviderTimeout;
   request.body_bytes_max = kProviderBytesMax;
   request.headers.set("Accept", "application/json");
   if (place.at.https) {

@@ -16,7 +16,6 @@ using core::Errc;
 using core::Error;
 
 constexpr std::size_t kVaultRequestsMax = 16;  // in flight
-constexpr std::size_t kVaultAnswerBytesMax = 8 * core::limits::kMiB;
 constexpr core::Duration kVaultTimeout = std::chrono::seconds(60);
 // Certificates are read again after this time, because they may have been replaced.
 constexpr core::Duration kVaultTlsLifetime = std::chrono::minutes(1);
@@ -77,7 +76,7 @@ core::Status Api::start(const Exchange& exchange) {
                           .target = path < exchange.url.size() ? exchange.url.substr(path) : "/",
                           .body = request.body,
                           .timeout = kVaultTimeout,
-                          .body_bytes_max = kVaultAnswerBytesMax};
+                          .body_bytes_max = core::limits::kVaultResponseBytesMax};
   if (https) {
     TRY(out.tls, tls());
   }

@@ -21,7 +21,7 @@ namespace {
 using core::model::AuthMethodStub;
 
 constexpr auto kLoginFailing = "Error performing login";
-constexpr core::Duration kBrowserPatience = std::chrono::minutes(5);
+constexpr core::Duration kBrowserTimeout = std::chrono::minutes(5);
 
 struct AuthUrl {
   std::string url;
@@ -71,7 +71,7 @@ core::Result<Reply> login_by_browser(const Call& call, const AuthMethodStub& met
     return core::invalid("The provider has no web address to sign in at");
   const net::http::Query query(
       std::string_view(there.url).substr(std::min(there.url.find('?') + 1, there.url.size())));
-  const auto back = listener.wait(std::string(query.get("state").value_or("")), kBrowserPatience, [&] {
+  const auto back = listener.wait(std::string(query.get("state").value_or("")), kBrowserTimeout, [&] {
     // Standard output may be read by a program.
     call.err("Sign in with your browser. If none opens, visit this address:\n\n    " + there.url + "\n");
     (void)open_browser(there.url);  // the user has the address

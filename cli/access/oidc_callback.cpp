@@ -34,7 +34,7 @@ core::Result<OidcListener> OidcListener::at(const std::string& address) {
   return out;
 }
 
-core::Result<OidcCallback> OidcListener::wait(const std::string& state, core::Duration patience,
+core::Result<OidcCallback> OidcListener::wait(const std::string& state, core::Duration timeout,
                                               const std::function<void()>& ready) const {
   net::uv::Loop loop;
   std::optional<core::Result<OidcCallback>> outcome;
@@ -54,12 +54,12 @@ core::Result<OidcCallback> OidcListener::wait(const std::string& state, core::Du
   });
   const auto listening = server.listen({ip_, port_});
   if (!listening.ok()) return core::within("cannot wait for the browser", listening.error());
-  end.arm(loop.now() + patience);
+  end.arm(loop.now() + timeout);
   ready();
   loop.run();
   if (!outcome)
     return core::Error{core::Errc::timeout,
-                       "the browser did not come back within " + core::format_duration(patience)};
+                       "the browser did not come back within " + core::format_duration(timeout)};
   return std::move(*outcome);
 }
 

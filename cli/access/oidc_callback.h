@@ -24,7 +24,7 @@ class OidcListener {
   // Listens, calls `ready`, and waits for the browser. `state` comes back with it; requests with another one
   // are answered and ignored. Errc::denied: the provider refused; timeout; in_use: another program listens
   // there.
-  core::Result<OidcCallback> wait(const std::string& state, core::Duration patience,
+  core::Result<OidcCallback> wait(const std::string& state, core::Duration timeout,
                                   const std::function<void()>& ready) const;
 
  private:

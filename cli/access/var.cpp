@@ -92,7 +92,7 @@ core::Result<std::optional<std::uint64_t>> wanted_index(const Call& call) {
 Error conflict(const Call& call, std::uint64_t wanted, const Reply& reply) {
   const auto stored = call.shown<VariableMeta>("Error reading variable", reply.body.root());
   const auto there = stored.ok() ? stored->modify_index.value : 0;
-  // Of a variable that somebody else has locked, the answer has only the name.
+  // The answer has only the name of a variable that somebody else has locked.
   if (there == 0 && stored.ok() && call.api.get("/v1/var/" + path_id(stored->path)).ok())
     return {Errc::conflict, "The variable is locked: only who holds the lock can change it"};
   std::string text = "Check-and-Set conflict: ";
@@ -140,7 +140,7 @@ core::Status set_item(const std::string& word, core::model::Items& items) {
   return core::ok_status();
 }
 
-core::Result<OpenVariable> wish(const Call& call) {
+core::Result<OpenVariable> request(const Call& call) {
   OpenVariable out;
   out.ns.clear();
   std::size_t next = 0;
@@ -163,7 +163,7 @@ core::Result<OpenVariable> wish(const Call& call) {
 core::Result<int> put(Call& call) {
   TRY(const auto format, format_of(call, "none", {"go-template", "hcl", "json", "none", "table"}));
   TRY(const auto index, wanted_index(call));
-  TRY(auto variable, wish(call));
+  TRY(auto variable, request(call));
   const auto wanted = index.value_or(variable.modify_index.value);
   Api::Parameters parameters;
   if (!call.has("force")) parameters.emplace_back("cas", std::to_string(wanted));

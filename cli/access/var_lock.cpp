@@ -32,7 +32,7 @@ constexpr core::Duration kRenewAgainMin = std::chrono::milliseconds(100);
 // Between two attempts to acquire the lock; and how long one request waits for a change of the variable.
 constexpr core::Duration kPauseMin = std::chrono::seconds(1), kWatchMax = std::chrono::minutes(5);
 
-struct LockWish {
+struct LockOptions {
   OpenVariable variable;
   std::vector<std::string> command;
   core::Duration ttl{}, delay{}, backoff{};
@@ -47,7 +47,7 @@ core::Result<core::Duration> time_from(const Call& call, const char* flag, core:
   return *time;
 }
 
-// What a shell runs is one text.
+// A shell takes the command as one argument.
 std::vector<std::string> in_shell(const Call& call, const std::vector<std::string>& words) {
   std::string all;
   for (const auto& word : words) all += (all.empty() ? "" : " ") + word;
@@ -56,8 +56,8 @@ std::vector<std::string> in_shell(const Call& call, const std::vector<std::strin
   return {std::move(shell), "-c", std::move(all)};
 }
 
-core::Result<LockWish> lock_wish(const Call& call) {
-  LockWish out;
+core::Result<LockOptions> lock_options(const Call& call) {
+  LockOptions out;
   out.variable.ns.clear();
   std::size_t next = 0;
   std::string path;
@@ -78,11 +78,12 @@ core::Result<LockWish> lock_wish(const Call& call) {
   return out;
 }
 
-std::string lock_body(const LockWish& wish) {
+std::string lock_body(const LockOptions& options) {
   OpenVariable body;
-  body.ns = wish.variable.ns;
-  body.items = wish.variable.items;
-  body.lock = {.id = {}, .ttl = core::format_duration(wish.ttl), .delay = core::format_duration(wish.delay)};
+  body.ns = options.variable.ns;
+  body.items = options.variable.items;
+  body.lock = {
+      .id = {}, .ttl = core::format_duration(options.ttl), .delay = core::format_duration(options.delay)};
   return core::to_json(body);
 }
 
@@ -94,12 +95,12 @@ struct HeldLock {
 };
 
 // Tries again when the variable changes, and after `backoff` at the latest.
-core::Result<HeldLock> acquire(const Call& call, const LockWish& wish, net::uv::Loop& loop) {
-  const auto path = "/v1/var/" + path_id(wish.variable.path);
+core::Result<HeldLock> acquire(const Call& call, const LockOptions& options, net::uv::Loop& loop) {
+  const auto path = "/v1/var/" + path_id(options.variable.path);
   for (bool told = false;; told = true) {
     const auto before = call.api.get(path);
     const auto asked = loop.now();
-    const auto reply = call.api.change(path, lock_body(wish), {{"lock-acquire", ""}});
+    const auto reply = call.api.change(path, lock_body(options), {{"lock-acquire", ""}});
     if (!reply.ok()) return reply.error();
     if (!reply->conflict) {
       OpenVariable locked;
@@ -108,11 +109,11 @@ core::Result<HeldLock> acquire(const Call& call, const LockWish& wish, net::uv::
       OpenVariable mine;
       mine.ns = locked.ns;
       mine.lock = {.id = locked.lock->id, .ttl = {}, .delay = {}};
-      return HeldLock{.path = path, .body = core::to_json(mine), .until = asked + wish.ttl};
+      return HeldLock{.path = path, .body = core::to_json(mine), .until = asked + options.ttl};
     }
     if (call.has("early-return")) return Error{Errc::conflict, "somebody else holds the lock"};
     if (!told && call.has("verbose")) call.err("Somebody else holds the lock: waiting for it");
-    const auto pause = std::max(wish.backoff, kPauseMin);
+    const auto pause = std::max(options.backoff, kPauseMin);
     if (before.ok() && before->index > 0 &&
         call.api
             .get(path, {{"index", std::to_string(before->index)},
@@ -127,9 +128,9 @@ core::Result<HeldLock> acquire(const Call& call, const LockWish& wish, net::uv::
 
 class GuardedCommand {
  public:
-  GuardedCommand(const Call& call, const LockWish& wish, HeldLock lock, net::uv::Loop& loop)
+  GuardedCommand(const Call& call, const LockOptions& options, HeldLock lock, net::uv::Loop& loop)
       : call_(call),
-        wish_(wish),
+        options_(options),
         lock_(std::move(lock)),
         loop_(loop),
         client_(loop),
@@ -141,7 +142,8 @@ class GuardedCommand {
     TRY(server_, call_.api.url());
     // In a session of its own, so that a signal reaches everything that the command has started.
     auto started = net::uv::Process::spawn(
-        loop_, {.file = wish_.command.front(), .args = wish_.command, .stdio = {0, 1, 2}, .detached = true},
+        loop_,
+        {.file = options_.command.front(), .args = options_.command, .stdio = {0, 1, 2}, .detached = true},
         [this](net::uv::ProcessExit exit) {
           exit_ = exit;
           if (lost_) signal(SIGKILL);  // what it has started and left behind
@@ -149,13 +151,13 @@ class GuardedCommand {
         });
     if (!started.ok()) {
       release();
-      return core::within("cannot run " + core::quoted(wish_.command.front()), started.error());
+      return core::within("cannot run " + core::quoted(options_.command.front()), started.error());
     }
     process_.emplace(std::move(*started));
     std::vector<net::uv::Signal> passed_on;
     for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT})
       passed_on.emplace_back(loop_, number, [this, number] { signal(number); });
-    renew_.arm(lock_.until - wish_.ttl * 3 / 10);
+    renew_.arm(lock_.until - options_.ttl * 3 / 10);
     loop_.run();
     if (lost_) return core::within("the lock was lost, and the command ended", *lost_);
     release();
@@ -184,22 +186,22 @@ class GuardedCommand {
     if (lost_) return;
     if (answer.ok() && answer->status == 200) {
       failures_ = 0;
-      lock_.until = asked + wish_.ttl;
-      return renew_.arm(asked + wish_.ttl * 7 / 10);
+      lock_.until = asked + options_.ttl;
+      return renew_.arm(asked + options_.ttl * 7 / 10);
     }
     const auto why = answer.ok() ? Error{Errc::conflict, answer->body.text()} : answer.error();
     const bool refused = answer.ok() && answer->status < 500 && answer->status != kBusy;
-    if (refused || ++failures_ > wish_.retries) return lose(why);
+    if (refused || ++failures_ > options_.retries) return lose(why);
     if (call_.has("verbose")) call_.err("The lock is not renewed yet: " + why.detail);
     const auto left = lock_.until - loop_.now();
-    renew_.arm(loop_.now() + std::max(left / (wish_.retries - failures_ + 2), kRenewAgainMin));
+    renew_.arm(loop_.now() + std::max(left / (options_.retries - failures_ + 2), kRenewAgainMin));
   }
 
   // Nobody can acquire the lock before its delay is over. The command must have ended by then.
   void lose(Error why) {
     lost_ = std::move(why);
     signal(SIGTERM);
-    kill_.arm(std::max(lock_.until, loop_.now()) + wish_.delay);
+    kill_.arm(std::max(lock_.until, loop_.now()) + options_.delay);
   }
 
   void release() {
@@ -208,7 +210,7 @@ class GuardedCommand {
   }
 
   const Call& call_;
-  const LockWish& wish_;
+  const LockOptions& options_;
   HeldLock lock_;
   net::uv::Loop& loop_;
   net::http::Client client_;
@@ -221,12 +223,12 @@ class GuardedCommand {
 };
 
 core::Result<int> lock_variable(Call& call) {
-  TRY(const auto wish, lock_wish(call));
+  TRY(const auto options, lock_options(call));
   net::uv::Loop loop;
-  auto lock = acquire(call, wish, loop);
+  auto lock = acquire(call, options, loop);
   if (!lock.ok()) return core::within("Lock error", lock.error());
   if (call.has("verbose")) call.err("The lock is held: running the command");
-  auto code = GuardedCommand(call, wish, std::move(*lock), loop).run();
+  auto code = GuardedCommand(call, options, std::move(*lock), loop).run();
   if (!code.ok()) return core::within("Lock error", code.error());
   return code;
 }

@@ -78,7 +78,7 @@ void show_group_ports(const Call& call, const Allocation& alloc) {
       }
   if (rows.size() == 1) return;
   const auto& mode = alloc.shared->networks.front().mode;
-  call.out("\nAllocation Addresses" + (mode.empty() ? "" : " (mode = \"" + mode + "\")") + "\n" +
+  call.out("\nAllocation Addresses" + (mode.empty() ? "" : " (mode = \"" + mode.text() + "\")") + "\n" +
            call.table(rows));
 }
 

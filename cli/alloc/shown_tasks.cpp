@@ -15,7 +15,8 @@ ShownTask shown_task(const core::model::TaskGroup* group, const std::string& nam
   if (group == nullptr) return out;
   const auto task = std::ranges::find(group->tasks, name, &core::model::Task::name);
   if (task == group->tasks.end()) return out;
-  if (task->lifecycle) out.lifecycle = task->lifecycle->hook + (task->lifecycle->sidecar ? " sidecar" : "");
+  if (task->lifecycle)
+    out.lifecycle = task->lifecycle->hook.text() + (task->lifecycle->sidecar ? " sidecar" : "");
   for (const auto& mount : task->volume_mounts) {
     const auto volume = group->volumes.find(mount.volume);
     if (volume == group->volumes.end()) continue;

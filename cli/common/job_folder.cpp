@@ -15,8 +15,6 @@ namespace files = std::filesystem;
 using core::Errc;
 using core::Error;
 
-constexpr std::size_t kFilesMax = 100'000;
-
 std::string home() {
   const char* const value = std::getenv("HOME");
   return value == nullptr ? "" : value;
@@ -45,8 +43,9 @@ core::Result<std::vector<std::string>> list(const files::path& folder, const std
        entry.increment(problem)) {
     std::error_code ignored;
     if (entry->is_regular_file(ignored)) out.push_back(entry->path().lexically_relative(root).string());
-    if (out.size() > kFilesMax)
-      return Error{Errc::too_large, path + " holds over " + std::to_string(kFilesMax) + " files"};
+    if (out.size() > core::limits::kJobFolderFilesMax)
+      return Error{Errc::too_large,
+                   path + " holds over " + std::to_string(core::limits::kJobFolderFilesMax) + " files"};
   }
   if (problem) return Error{Errc::io, path + ": " + problem.message()};
   return out;

@@ -53,7 +53,7 @@ bool is_named(const Names& names, const std::string& name) {
   return names.empty() || std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// What runs now, of the groups that were named.
+// The running allocations of the named groups.
 core::Result<std::vector<AllocStub>> running_allocs(const Call& call, const std::string& job) {
   TRY(auto allocs, call.read<std::vector<AllocStub>>("Error retrieving allocations",
                                                      "/v1/job/" + path_id(job) + "/allocations"));
@@ -168,7 +168,7 @@ core::Result<int> restart_job(Call& call) {
     return call.misused("Name tasks with -task or give -all-tasks, not both");
   if (call.has("reschedule")) {
     TRY(const auto job, call.read<core::model::Job>("Error querying job", "/v1/job/" + path_id(id)));
-    if (job.type == "sysbatch")
+    if (job.type == core::model::JobType::sysbatch)
       return core::Error{core::Errc::rejected,
                          "Jobs of type \"sysbatch\" are not allowed to be rescheduled."};
   }

@@ -7,6 +7,7 @@
 #include "cli/common/job_file.h"
 #include "cli/common/web_page.h"
 #include "cli/job/launch_text.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/alloc/deployment.h"
 
@@ -22,7 +23,7 @@ core::Result<std::string> request_body(const ReadJob& file, const Call& call) {
   w.key("Job");
   w.raw(core::model::job_to_api(file.job));
   // Servers keep no longer text, and with it the request could be too long for them.
-  if (file.submission.size() <= core::model::kSubmissionBytesMax) {
+  if (file.submission.size() <= core::limits::kSubmissionBytesMax) {
     w.key("Submission");
     core::encode(w, file.submission);
   }

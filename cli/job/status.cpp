@@ -80,7 +80,7 @@ void show_job(const Call& call, const Job& job) {
   const bool old = call.old && !job.starts_others();  // unknown to v0.1.2
   std::vector<std::pair<std::string, std::string>> lines{{"ID", job.id.text}, {"Name", job.name}};
   if (!old) lines.emplace_back("Submit Date", absolute_time(job.submit_time));
-  lines.insert(lines.end(), {{"Type", job.type},
+  lines.insert(lines.end(), {{"Type", job.type.text()},
                              {"Priority", std::to_string(job.priority)},
                              {"Datacenters", joined(job.datacenters)}});
   if (!old) lines.insert(lines.end(), {{"Namespace", job.ns}, {"Node Pool", job.node_pool}});

@@ -33,19 +33,19 @@ core::Result<core::server::SimulatedNodes> more_nodes(const Call& call, const st
 }
 
 core::Result<Simulate> wish_of(const Call& call) {
-  Simulate wish;
-  wish.drain = call.all("drain");
-  wish.remove = call.all("remove-node");
+  Simulate request;
+  request.drain = call.all("drain");
+  request.remove = call.all("remove-node");
   for (const auto& text : call.all("add-nodes")) {
-    TRY(wish.add.emplace_back(), more_nodes(call, text));
+    TRY(request.add.emplace_back(), more_nodes(call, text));
   }
   const auto ns = call.api.name_space();
-  for (const auto& id : call.all("stop-job")) wish.stop.push_back({ns, core::JobId{id}});
+  for (const auto& id : call.all("stop-job")) request.stop.push_back({ns, core::JobId{id}});
   for (const auto& path : call.all("job")) {
     TRY(auto file, read_job(path, file_options(call), Style::v1_1_0));
-    wish.jobs.push_back(std::move(file.job));
+    request.jobs.push_back(std::move(file.job));
   }
-  return wish;
+  return request;
 }
 
 std::string job_name(const core::model::JobKey& job) {
@@ -80,23 +80,23 @@ void show_gaps(const Call& call, const Simulated& result) {
 }
 
 // The answer of the servers, or that for the state in a snapshot.
-core::Result<core::json::Document> simulated(const Call& call, Simulate wish) {
+core::Result<core::json::Document> simulated(const Call& call, Simulate request) {
   if (!call.has("snapshot")) {
-    TRY(auto reply, call.put(kSimulating, "/v1/operator/simulate", core::to_json(wish)));
+    TRY(auto reply, call.put(kSimulating, "/v1/operator/simulate", core::to_json(request)));
     return std::move(reply.body);
   }
   const auto loaded = ::agent::load_snapshot(call.text("snapshot"));
   if (!loaded.ok()) return core::within("Error reading snapshot", loaded.error());
-  wish.region = loaded->region;
-  wish.now = call.context.now();
-  const auto result = core::server::simulate(*loaded->view, std::move(wish));
+  request.region = loaded->region;
+  request.now = call.context.now();
+  const auto result = core::server::simulate(*loaded->view, std::move(request));
   if (!result.ok()) return core::within(kSimulating, result.error());
   return core::json::parse(core::to_json(*result));
 }
 
 core::Result<int> simulate(Call& call) {
-  TRY(auto wish, wish_of(call));
-  TRY(const auto answer, simulated(call, std::move(wish)));
+  TRY(auto request, wish_of(call));
+  TRY(const auto answer, simulated(call, std::move(request)));
   if (call.as_data()) return call.show_data(answer.root());
   TRY(const auto result, call.shown<Simulated>(kSimulating, answer.root()));
   show_changes(call, result, Becomes::moved, "Moved");

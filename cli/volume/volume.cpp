@@ -176,10 +176,10 @@ core::Result<int> register_volume(Call& call) {
   TRY(const auto file, volume_in_file(call));
   if (const auto* host = std::get_if<core::model::MadeVolume>(&file))
     return make_host_volume(call, *host, true);
-  TRY(const auto wish, volume_request(call, std::get<VolumeFile>(file)));
-  TRY(call.put("Error registering volume", "/v1/volume/csi/" + path_id(wish.id), wish.body,
-               in_namespace(call, wish.ns)));
-  call.out("Volume \"" + wish.id + "\" registered!");
+  TRY(const auto request, volume_request(call, std::get<VolumeFile>(file)));
+  TRY(call.put("Error registering volume", "/v1/volume/csi/" + path_id(request.id), request.body,
+               in_namespace(call, request.ns)));
+  call.out("Volume \"" + request.id + "\" registered!");
   return 0;
 }
 
@@ -196,9 +196,9 @@ core::Result<int> create_volume(Call& call) {
   TRY(const auto file, volume_in_file(call));
   if (const auto* host = std::get_if<core::model::MadeVolume>(&file))
     return make_host_volume(call, *host, false);
-  TRY(const auto wish, volume_request(call, std::get<VolumeFile>(file)));
-  TRY(const auto reply, call.put(kFailing, "/v1/volume/csi/" + path_id(wish.id) + "/create", wish.body,
-                                 in_namespace(call, wish.ns)));
+  TRY(const auto request, volume_request(call, std::get<VolumeFile>(file)));
+  TRY(const auto reply, call.put(kFailing, "/v1/volume/csi/" + path_id(request.id) + "/create", request.body,
+                                 in_namespace(call, request.ns)));
   TRY(const auto made, call.shown<CreatedVolumes>(kFailing, reply.body.root()));
   for (const auto& volume : made.volumes)
     call.out("Created external volume " + volume.external_id + " with ID " + volume.id);

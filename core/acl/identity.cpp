@@ -78,7 +78,9 @@ Report look_up(const model::StateView& view, const model::Workload& task) {
   Report out;
   out.task = task;
   view.each_record(RecordKind::acl_policy, [&](const model::RecordPtr& record) {
-    const auto attached = model::decode_record<Attachment>(*record);
+    const auto* stored = model::contents_of<model::AclPolicy>(*record);
+    const auto attached =
+        stored != nullptr ? Attachment{stored->tasks} : model::decode_record<Attachment>(*record);
     if (attached.ok() && !(attached->tasks && attached->tasks->includes(task))) return;
     auto policy = model::decode_record<model::AclPolicy>(*record);
     if (policy.ok())

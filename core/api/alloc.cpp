@@ -115,7 +115,7 @@ void write_network_status(json::Writer& w, const Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   if (group == nullptr) return;
   for (const auto& network : group->networks)
-    if (!network.mode.empty() && network.mode != "host") return;
+    if (!network.is_host()) return;
   w.key("NetworkStatus");
   w.raw(R"({"InterfaceName":"","Address":"","AddressIPv6":"","DNS":null})");
 }

@@ -39,7 +39,7 @@ void write_node_networks(json::Writer& w, const std::vector<NetworkResource>& ne
   w.begin_array();
   for (const auto& network : networks) {
     JsonMembers members(w);
-    members.add("Mode", network.mode.empty() ? std::string("host") : network.mode)
+    members.add("Mode", network.mode.empty() ? std::string("host") : network.mode.text())
         .add("Device", network.device)
         .add("MacAddress", std::string())
         .add("Speed", network.mbits);

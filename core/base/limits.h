@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Every limit in the system, with its reason. Exceeding one is an error that the caller sees, never a
-// silent cut.
+// The limits that users can meet (docs/limits.md), and those that several parts share, with their reasons.
+// Exceeding one is an error that the caller sees, never a silent cut.
 #pragma once
 
 #include <cstddef>
@@ -140,5 +140,61 @@ inline constexpr std::size_t kVariablePathBytesMax = 128;
 inline constexpr std::size_t kIdBytesMax = 512;
 // Instances of one task group: more than any cluster we know runs, few enough to plan in memory.
 inline constexpr std::int64_t kGroupCountMax = 100'000;
+
+// Jobs and their records. Where Nomad has a limit, this is the same.
+inline constexpr std::int64_t kJobCountMax = 10 * kGroupCountMax;  // all groups together
+inline constexpr std::size_t kJobDescriptionMax = 1000;            // in the `ui` block
+inline constexpr std::size_t kServiceNameMax = 63;                 // a DNS label
+inline constexpr std::size_t kCheckNotesMax = 255;
+inline constexpr std::size_t kActionNameMax = 128;
+inline constexpr std::size_t kDispatchPayloadBytesMax = 16 * 1024;  // it goes into the log
+inline constexpr std::size_t kSubmissionBytesMax = 1'000'000;       // a larger job file is not kept
+inline constexpr std::size_t kTagNameMax = 128;                     // as other names in paths
+inline constexpr std::size_t kTagDescriptionMax = 1000;
+inline constexpr std::size_t kScalingNoteBytesMax = 16 * kKiB;  // twenty are stored for each group
+inline constexpr std::size_t kJobFolderFilesMax = 100'000;      // that `fileset` looks at
+
+// Names and descriptions of other objects, as in Nomad.
+inline constexpr std::size_t kNamespaceNameMax = 128;
+inline constexpr std::size_t kNamespaceDescriptionMax = 256;
+inline constexpr std::size_t kPoolNameMax = 128;
+inline constexpr std::size_t kPoolDescriptionMax = 256;
+inline constexpr std::size_t kAclNameMax = 128;
+inline constexpr std::size_t kAclTextMax = 256;  // descriptions, and tokens' names
+inline constexpr std::size_t kLockIdBytesMax = 128;
+inline constexpr std::size_t kHostVolumeNameBytesMax = 128;
+
+// Requests to the API: these bound the memory that callers can make a server use.
+inline constexpr std::size_t kListedObjectsMax = 65536;  // 64 bytes each in the largest body
+inline constexpr std::size_t kExecHandshakeBytesMax = 16 * kKiB;
+inline constexpr std::size_t kOpenStreamsMax = 1000;    // logs, events, exec
+inline constexpr std::uint64_t kSearchMatchesMax = 20;  // of each kind; then marked as truncated
+inline constexpr std::size_t kPastQueriesWaitingMax = 32;
+inline constexpr unsigned kPastStatementsMax = 8;       // SQL on past states, at a time
+inline constexpr std::size_t kDifferencesMax = 20'000;  // lines of `state diff`; more than anybody reads
+inline constexpr std::uint64_t kRebalanceMovesMax = 1000;
+inline constexpr std::uint64_t kSimulatedNodesMax = 10'000;
+inline constexpr std::size_t kFilterDepthMax = 100;                           // of parentheses and "not"
+inline constexpr std::size_t kSqlRowsMax = 10'000, kSqlBytesMax = 16 * kMiB;  // then marked as cut off
+// Different list queries that wait for a thread: plain ones, and those with a filter or a search.
+inline constexpr std::size_t kReadsQueuedMax = 4096, kCostlyReadsQueuedMax = 1024;
+// Leaves a quarter of a client's connection to its other requests, such as reports and identities.
+inline constexpr std::size_t kBlockingQueriesMax = kRpcInFlightMax / 4 * 3;
+
+// On a client: these bound what a task or its node puts into memory, the log or the network.
+inline constexpr std::size_t kMigratedEntriesMax = 200'000;  // files of a migrated ephemeral disk
+inline constexpr int kMigratedDepthMax = 200;
+inline constexpr std::size_t kTaskResultBytesMax = 4096;            // it goes into the log with each report
+inline constexpr std::size_t kNodeMetaChangesBytesMax = 64 * kKiB;  // sent with each registration
+inline constexpr std::size_t kSeccompProfileBytesMax = 1 << 20;
+inline constexpr long kArtifactRedirectsMax = 10;
+inline constexpr std::size_t kCheckOutputBytesMax = 3 * 1024;  // the rest is cut off
+inline constexpr std::size_t kVaultResponseBytesMax = 8 * kMiB;
+
+// An agent's configuration and metrics.
+inline constexpr std::int64_t kSchedulersMax = 256;  // each is a thread
+inline constexpr std::size_t kRpcKeysMax = 8;        // each is tried for a new connection
+inline constexpr std::size_t kKeyringKeysMax = 32;   // each is tried for a gossip packet
+inline constexpr std::size_t kSeriesMax = 4096;      // of each kind; an agent has a few hundred itself
 
 }  // namespace core::limits

@@ -10,7 +10,7 @@ namespace core::client {
 bool asks_for_network(const model::Allocation& alloc) {
   if (alloc.shared->networks.empty()) return false;
   const auto& network = alloc.shared->networks.front();
-  return (!network.mode.empty() && network.mode != "host") || network.dns.filled();
+  return !network.is_host() || network.dns.filled();
 }
 
 AllocSetup::Output AllocSetup::step(const Input& input, Now) {

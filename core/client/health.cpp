@@ -24,7 +24,7 @@ model::UpdateStrategy update_of(const model::Allocation& alloc) {
   return group == nullptr ? model::UpdateStrategy{} : group->update.value_or(alloc.job->update);
 }
 
-// What the `update` block says of health, in the form of the `migrate` block.
+// The health settings of the `update` block, in the form of the `migrate` block.
 model::MigrateStrategy terms_of_deployment(const model::Allocation& alloc) {
   const auto update = update_of(alloc);
   return {.health_check = update.health_check,
@@ -51,8 +51,8 @@ void Health::watch(const model::Allocation& alloc, Now now) {
   const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
   if (group == nullptr) return;
   const auto terms = id.empty() ? model::migrate_of(alloc) : terms_of_deployment(alloc);
-  judged_ = id.empty() ? model::is_replacement(alloc) : terms.health_check != "manual";
-  uses_services_ = terms.health_check != "task_states";
+  judged_ = id.empty() ? model::is_replacement(alloc) : terms.health_check != model::HealthSource::manual;
+  uses_services_ = terms.health_check != model::HealthSource::task_states;
   needs_checks_ = uses_services_ && has_checks(*group);
   min_healthy_time_ = terms.min_healthy_time;
   healthy_deadline_ = terms.healthy_deadline;

@@ -18,9 +18,11 @@ enum class Role {
 inline Role role_of(const model::Task& task) {
   if (!task.lifecycle) return Role::main;
   const auto& hook = task.lifecycle->hook;
-  if (hook == "prestart") return task.lifecycle->sidecar ? Role::prestart_sidecar : Role::prestart;
-  if (hook == "poststart") return task.lifecycle->sidecar ? Role::poststart_sidecar : Role::poststart;
-  if (hook == "poststop") return Role::poststop;
+  if (hook == model::LifecycleHook::prestart)
+    return task.lifecycle->sidecar ? Role::prestart_sidecar : Role::prestart;
+  if (hook == model::LifecycleHook::poststart)
+    return task.lifecycle->sidecar ? Role::poststart_sidecar : Role::poststart;
+  if (hook == model::LifecycleHook::poststop) return Role::poststop;
   return Role::main;
 }
 

@@ -20,9 +20,9 @@ T first_set(const std::optional<T>& a, const std::optional<T>& b, T fallback) {
 }
 
 bool restarts_on_success(const model::Job& job, const model::Task& task) {
-  if (task.lifecycle && task.lifecycle->hook == "poststop") return false;
+  if (task.lifecycle && task.lifecycle->hook == model::LifecycleHook::poststop) return false;
   if (task.lifecycle && !task.lifecycle->hook.empty()) return task.lifecycle->sidecar;
-  return job.type != "batch" && job.type != "sysbatch";
+  return !job.ends();
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ RestartRules restart_rules(const model::Job& job, const model::TaskGroup& group,
   return {.attempts = first_set<std::int64_t>(own.attempts, shared.attempts, 0),
           .interval = first_set<Duration>(own.interval, shared.interval, 0s),
           .delay = first_set<Duration>(own.delay, shared.delay, 0s),
-          .mode_delay = first_set<std::string>(own.mode, shared.mode, "fail") == "delay",
+          .mode_delay = first_set(own.mode, shared.mode, {}) == model::RestartMode::delay,
           .on_success = restarts_on_success(job, task)};
 }
 

@@ -13,10 +13,10 @@ using namespace std::chrono_literals;
 
 // How long a server may be silent before the next one is asked too. At the longest, the default grace period
 // of 10 s is enough to try nine servers; clusters with short TTLs usually have short grace periods.
-constexpr Duration kPatienceLeast = 250ms, kPatienceMost = 1s;
-constexpr int kPatiencesInTtl = 8;
+constexpr Duration kHedgeDelayMin = 250ms, kHedgeDelayMax = 1s;
+constexpr int kHedgesInTtl = 8;
 // A first registration waits for a commit, often together with those of all other nodes.
-constexpr Duration kPatienceAtStart = 2s;
+constexpr Duration kHedgeDelayAtStart = 2s;
 // A server that runs answers within 5 s, even without a leader.
 constexpr Duration kServerHung = 6s;
 // After a server failed and came back, its clients return to it: they look for it about this often.
@@ -44,9 +44,9 @@ ServerChoice::Output ServerChoice::step(const Input& input, Instant now) {
 ServerChoice::Output ServerChoice::on(const Begun& in, Instant now) {
   round_ = Round{.unasked = in.servers,
                  .open = {},
-                 .patience = in.ttl == Duration::zero()
-                                 ? kPatienceAtStart
-                                 : std::clamp(in.ttl / kPatiencesInTtl, kPatienceLeast, kPatienceMost),
+                 .hedge_delay = in.ttl == Duration::zero()
+                                    ? kHedgeDelayAtStart
+                                    : std::clamp(in.ttl / kHedgesInTtl, kHedgeDelayMin, kHedgeDelayMax),
                  .next_at = now,
                  .failure = {Errc::unavailable, "no servers"}};
   if (now < return_at_)
@@ -62,7 +62,7 @@ ServerChoice::Output ServerChoice::on(const Answered& in, Instant now) {
   ASSERT(asked);
   if (in.status.ok() || !blames_server(in.status.error().code)) return end(in.status, in.server);
   const auto code = in.status.error().code;
-  // What a server has said tells more than that another one cannot be reached.
+  // An error from a server is more useful than that another one cannot be reached.
   if (code != Errc::unavailable || !round_->worth_repeating) round_->failure = in.status.error();
   round_->worth_repeating = round_->worth_repeating || code != Errc::unavailable;
   round_->repeated = round_->repeated || code == Errc::timeout || code == Errc::unknown_fate;
@@ -89,7 +89,7 @@ ServerChoice::Output ServerChoice::ask_next(Instant now) {
   auto server = round.unasked.front();
   std::erase(round.unasked, server);
   round.open.emplace(server, now);
-  round.next_at = now + round.patience;
+  round.next_at = now + round.hedge_delay;
   return {.ask = std::move(server)};
 }
 

@@ -70,7 +70,7 @@ class ServerChoice {
   struct Round {
     std::vector<Server> unasked;
     std::map<Server, Instant> open;  // with the time at which each was asked
-    Duration patience{};
+    Duration hedge_delay{};
     Instant next_at;
     Error failure;
     bool worth_repeating = false;  // a server is running, and may have a leader soon

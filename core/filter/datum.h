@@ -108,8 +108,8 @@ constexpr Kind kind_of() {
     return Kind::natural;
   else if constexpr (std::floating_point<T>)
     return Kind::real;
-  else if constexpr (std::same_as<T, std::string> || std::same_as<T, std::string_view> ||
-                     std::same_as<T, Timestamp> || kIsWord<T> || HasWords<T>)
+  else if constexpr (std::convertible_to<T, std::string_view> || std::same_as<T, Timestamp> || kIsWord<T> ||
+                     HasWords<T>)
     return Kind::text;
   else if constexpr (kIsList<T>)
     return Kind::list;

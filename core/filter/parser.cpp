@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/base/json_text.h"
+#include "core/base/limits.h"
 #include "core/filter/budget.h"
 #include "core/filter/expression.h"
 #include "core/filter/text.h"
@@ -12,7 +13,6 @@
 namespace core::filter {
 namespace {
 
-constexpr std::size_t kDepthMax = 100;  // of parentheses and of "not"
 // Filters are parsed on the event loop, to refuse malformed ones early.
 constexpr std::uint64_t kParsingWork = 16'000'000;
 
@@ -137,7 +137,7 @@ class Parser {
   std::optional<Expression> all_of() { return several(Expression::Kind::all, "and", &Parser::one); }
 
   std::optional<Expression> one() {
-    if (depth_ == kDepthMax) return refuse(at_, "grouping", "Nested too deeply");
+    if (depth_ == limits::kFilterDepthMax) return refuse(at_, "grouping", "Nested too deeply");
     ++depth_;
     auto out = negation();
     if (!out) out = group();

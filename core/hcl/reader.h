@@ -11,6 +11,7 @@
 #include <span>
 
 #include "core/base/id.h"
+#include "core/base/text/keyword.h"
 #include "core/base/time.h"
 #include "core/hcl/evaluate.h"
 
@@ -29,6 +30,13 @@ Status assign(const Value& value, std::map<std::string, std::string>& out);
 template <class Tag>
 Status assign(const Value& value, Id<Tag>& out) {
   return assign(value, out.text);
+}
+template <class E>
+Status assign(const Value& value, Keyword<E>& out) {
+  std::string text;
+  TRY(assign(value, text));
+  out = text;
+  return Unit{};
 }
 template <class T>
 Status assign(const Value& value, std::optional<T>& out) {

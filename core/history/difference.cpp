@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/api/diff.h"
+#include "core/base/limits.h"
 
 namespace core::history {
 namespace {
@@ -68,10 +69,10 @@ void compare_work(const model::StateView& from, const model::StateView& to, cons
   for (const auto& deployment : to.deployments_of(key))
     say_changed(from.deployment(deployment->id).get(), *deployment, out);
   for (const auto& alloc : to.allocs_of(key))
-    if (out.size() <= kDifferencesMax) say_changed(from.alloc(alloc->id).get(), *alloc, out);
+    if (out.size() <= limits::kDifferencesMax) say_changed(from.alloc(alloc->id).get(), *alloc, out);
   // One that ended and was collected in between.
   for (const auto& alloc : from.allocs_of(key)) {
-    if (alloc->terminal() || to.alloc(alloc->id) || out.size() > kDifferencesMax) continue;
+    if (alloc->terminal() || to.alloc(alloc->id) || out.size() > limits::kDifferencesMax) continue;
     auto gone = *alloc;
     gone.desired_status = model::DesiredStatus::stop;
     gone.desired_description = std::string("it is gone");
@@ -90,7 +91,7 @@ HistoryEntries difference(const model::StateView& from, const model::StateView& 
     });
   HistoryEntries out;
   for (const auto& key : jobs) {
-    if (out.size() > kDifferencesMax) return out;
+    if (out.size() > limits::kDifferencesMax) return out;
     if (const auto now = to.job(key))
       compare_job(from.job(key), *now, detail, out);
     else

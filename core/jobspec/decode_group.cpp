@@ -72,7 +72,7 @@ GroupPlaces read_tasks(BodyReader& in, const json::Raw& vault, model::TaskGroup&
     auto& task = out.tasks.emplace_back();
     auto place = read_task(block, label.text, task);
     places[task.name] = std::move(place);
-    if (task.vault.text.empty()) task.vault = vault;
+    if (task.vault.empty()) task.vault = vault;
   });
   return places;
 }
@@ -114,7 +114,7 @@ model::TaskGroup group_of(model::Task task, const Inherited& inherited) {
   group.update = inherited.update;
   group.migrate = inherited.migrate;
   group.reschedule_policy = inherited.reschedule;
-  if (task.vault.text.empty()) task.vault = inherited.vault;
+  if (task.vault.empty()) task.vault = inherited.vault;
   group.tasks.push_back(std::move(task));
   return group;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The `service` block, with its checks and its `connect` block.
 #include "core/jobspec/decode_parts.h"
+#include "core/model/job/connect.h"
+#include "core/model/job/service.h"
 
 namespace core::jobspec {
 namespace {
@@ -175,7 +177,7 @@ void read_service(BodyReader& in, std::vector<model::Service>& out) {
   in.blocks("check", [&](BodyReader& check) { read_check(check, service.checks.emplace_back()); });
   const auto restart = read_check_restart(in);
   for (auto& check : service.checks)
-    if (check.check_restart.text.empty()) check.check_restart = restart;
+    if (check.check_restart.empty()) check.check_restart = restart;
   in.block("connect", [&](BodyReader& connect) {
     ApiObject object(connect);
     object.boolean("native", "Native");

@@ -25,7 +25,7 @@ bool asks_for_network(const std::vector<const model::Placement*>& placements) {
 bool asks_for_host_volumes(const std::vector<const model::Placement*>& placements, const model::Plan& plan,
                            const model::StateView& view) {
   return std::any_of(placements.begin(), placements.end(),
-                     [&](const auto* p) { return !VolumeUse::wishes(view, plan, *p).empty(); });
+                     [&](const auto* p) { return !VolumeUse::requests(view, plan, *p).empty(); });
 }
 
 bool asks_to_hold(const std::vector<const model::Placement*>& placements) {
@@ -249,7 +249,7 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
     used += other.added;
     if (!volumes && !network && !holds) continue;
     for (const auto* placement : other.part->placements) {
-      if (volumes) volumes->add(VolumeUse::wishes(view, *other.plan, *placement));
+      if (volumes) volumes->add(VolumeUse::requests(view, *other.plan, *placement));
       if (network) ports->add(placement->networks);
       if (holds) holds->add(placement->held);
     }
@@ -258,9 +258,9 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
     if (holds && holds->collides(placement->held)) return "cores or devices are taken";
     if (holds) holds->add(placement->held);
     if (volumes) {
-      const auto wishes = VolumeUse::wishes(view, plan, *placement);
-      if (auto why = volumes->refusal(plan.job.ns, wishes); !why.empty()) return why;
-      volumes->add(wishes);
+      const auto requests = VolumeUse::requests(view, plan, *placement);
+      if (auto why = volumes->refusal(plan.job.ns, requests); !why.empty()) return why;
+      volumes->add(requests);
     }
     if (!network) continue;
     if (ports->collides(placement->networks)) return "reserved port collision";

@@ -18,12 +18,12 @@ class VolumeUse {
 
   // The host volumes that the placement asks for, with the sources of its allocation. None for an older
   // version of the job, which the view does not have.
-  static std::vector<model::Volume> wishes(const model::StateView& view, const model::Plan& plan,
-                                           const model::Placement& placement);
+  static std::vector<model::Volume> requests(const model::StateView& view, const model::Plan& plan,
+                                             const model::Placement& placement);
   void add(const model::Allocation& alloc);
-  void add(const std::vector<model::Volume>& wishes);
+  void add(const std::vector<model::Volume>& requests);
   // Why the volumes cannot be had beside those that were added; empty if they can.
-  std::string refusal(const std::string& ns, const std::vector<model::Volume>& wishes) const;
+  std::string refusal(const std::string& ns, const std::vector<model::Volume>& requests) const;
 
  private:
   const model::StateView& view_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/metrics/registry.h"
 
+#include "core/base/limits.h"
+
 namespace core::metrics {
 
 template <class Handle, class Series>
@@ -8,7 +10,7 @@ Handle Registry::open(Table<Series>& table, std::string_view name, Labels labels
   if (!options_.filter.allows(name)) return {};
   auto key = Table<Series>::key(name, labels);
   if (const auto* number = table.find(key)) return Handle(this, *number);
-  if (table.size() >= kSeriesMax) return {};
+  if (table.size() >= limits::kSeriesMax) return {};
   return Handle(this, table.add(std::move(key), {std::string(name), std::move(labels)}));
 }
 

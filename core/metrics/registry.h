@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // All counters, gauges and samples, in memory: the last minute in intervals of ten seconds. Code that records
 // asks for a handle by name once; recording through it takes no lookup, no allocation and no clock. A default
-// handle records nothing, and so does one whose name the filter refuses or that came after kSeriesMax others.
+// handle records nothing, and so does one whose name the filter refuses or that came after limits::kSeriesMax
+// others.
 //
 // If there are external sinks, the registry also keeps what was recorded since it was last sent to them:
 // counters as their sum, gauges as their last value, samples one by one.
@@ -14,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/limits.h"
 #include "core/base/time.h"
 #include "core/metrics/filter.h"
 #include "core/metrics/intervals.h"
@@ -67,8 +69,6 @@ class Registry {
     Filter filter = {};
     bool for_sinks = false;  // keep what take_unsent() hands out
   };
-  // The most series of one kind. An agent has a few hundred of its own; the others belong to its jobs.
-  static constexpr std::size_t kSeriesMax = 4096;
   // The most samples kept for sinks; sinks do not get those beyond it.
   static constexpr std::size_t kUnsentSamplesMax = 16384;
 

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the headers of large structs declare with FIELDS_ELSEWHERE.
+// Instantiates the functions that the headers of large structs declare with FIELDS_ELSEWHERE.
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/deployment.h"
 #include "core/model/alloc/eval.h"
 #include "core/model/alloc/plan.h"
 #include "core/model/alloc/registration.h"
+#include "core/model/job/connect.h"
 #include "core/model/job/csi.h"
 #include "core/model/job/job.h"
 #include "core/model/job/resources.h"
+#include "core/model/job/service.h"
 #include "core/model/job/task.h"
 #include "core/model/job/template.h"
 #include "core/model/node/node.h"

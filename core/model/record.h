@@ -4,6 +4,7 @@
 // struct for its contents.
 #pragma once
 
+#include <any>
 #include <array>
 #include <memory>
 #include <string>
@@ -54,11 +55,26 @@ struct RecordKey {
   }
 };
 
+// A record's document as its struct (core/server/stored_records.h). A copy is empty, since its document may
+// be edited.
+struct RecordContents {
+  RecordContents() = default;
+  RecordContents(const RecordContents&) {}
+  RecordContents(RecordContents&&) = default;
+  RecordContents& operator=(RecordContents other) {
+    value = std::move(other.value);
+    return *this;
+  }
+  ~RecordContents() = default;
+  std::any value;
+};
+
 struct Record {
   RecordKind kind = RecordKind::name_space;
   std::string name;
   json::Raw doc;
   Index create_index, modify_index;
+  RecordContents contents = {};  // not stored; read it with the functions of stored_record.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Kind", &Record::kind);

@@ -8,9 +8,17 @@
 
 namespace core::model {
 
+// The contents of a record of the state, without a copy. Null if it does not decode, or is not from the
+// state.
+template <class T>
+const T* contents_of(const Record& record) {
+  return std::any_cast<T>(&record.contents.value);
+}
+
 // Errc::corrupt names the record and what is wrong with it.
 template <class T>
 Result<T> decode_record(const Record& record) {
+  if (const auto* contents = contents_of<T>(record)) return *contents;
   auto decoded = from_json<T>(record.doc.text, {.bytes = record.doc.text.size()});
   if (decoded.ok()) return decoded;
   return Error{Errc::corrupt, "the stored " + std::string(to_word(record.kind)) + " " +

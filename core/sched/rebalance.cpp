@@ -54,7 +54,7 @@ struct Trial {
   std::vector<Move> moves;
 };
 
-// What may be moved away from a node so that a group fits there.
+// The allocations that may be moved away from a node so that a group fits there.
 struct Way {
   std::vector<AllocPtr> allocs;
   Amount size;  // of all of them
@@ -93,7 +93,7 @@ class Rebalancing {
       return alloc && alloc->desired_transition.elsewhere.value_or(false);
     };
     view_.each_job([&](const JobPtr& job) {
-      if (job->type != "service") return;
+      if (job->type != model::JobType::service) return;
       for (const auto& alloc : view_.allocs_of(model::key(*job)))
         if (moves(alloc)
                 ? !alloc->client_terminal()
@@ -149,7 +149,7 @@ class Rebalancing {
     if (alloc.terminal() || alloc.client_status != ClientStatus::running || alloc.is_canary()) return nullptr;
     if (alloc.desired_transition.migrate.value_or(false)) return nullptr;
     const auto job = view_.job(alloc.job_key());
-    if (!job || job->stop || job->type != "service" || !is_current(alloc, *job)) return nullptr;
+    if (!job || job->stop || job->type != model::JobType::service || !is_current(alloc, *job)) return nullptr;
     const auto* const group = job->group(alloc.task_group);
     if (group == nullptr || keeps_data(*group) || spare(*job, *group) <= 0) return nullptr;
     return group;

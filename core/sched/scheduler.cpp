@@ -101,7 +101,7 @@ class Pass {
   std::string unfit() const {
     if (std::find(kTriggers.begin(), kTriggers.end(), eval_.triggered_by) == kTriggers.end())
       return "scheduler cannot handle '" + eval_.triggered_by + "' evaluation reason";
-    const auto& type = job_ ? job_->type : eval_.type;
+    const auto& type = job_ ? job_->type.text() : eval_.type;
     if (std::find(kTypes.begin(), kTypes.end(), type) == kTypes.end())
       return "scheduler cannot handle job type '" + type + "'";
     return {};

@@ -46,7 +46,7 @@ struct Config {
   Duration gc_interval = 5min;
   // Versions of a job that are kept, and the longest text of a job that is kept with its version.
   std::size_t versions_kept = limits::kJobVersionsKept;
-  std::size_t submission_bytes_max = model::kSubmissionBytesMax;
+  std::size_t submission_bytes_max = limits::kSubmissionBytesMax;
   model::TokenLifetimes token_lifetimes = {};
   // A snapshot is due after this many entries since the last, or by their size (compaction.h).
   std::uint64_t snapshot_every = 65536;

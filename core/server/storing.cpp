@@ -31,7 +31,7 @@ constexpr std::size_t kSmallEntries = 4;
 constexpr Duration kFullAgain = std::chrono::milliseconds(500);
 constexpr Duration kLockedAgain = std::chrono::milliseconds(100);
 // Most programs lock the database only briefly: up to this time readers wait too, and nothing is reported.
-constexpr Duration kLockedPatience = std::chrono::seconds(5);
+constexpr Duration kLockedGrace = std::chrono::seconds(5);
 constexpr Duration kTellAgain = std::chrono::minutes(1);
 // While the write-ahead log cannot restart because a reader uses it, every transaction appends the same index
 // pages to it again: write less often.
@@ -183,7 +183,7 @@ bool Storing::failed(const Error& error, Instant now) {
 void Storing::tell_locked(const Error& error, Instant now) {
   auto& [full, since, told] = *trouble_;
   if (!since) since = now;
-  if (now - *since < kLockedPatience) return;
+  if (now - *since < kLockedGrace) return;
   refuse(
       {Errc::unavailable,
        "another program has the state database locked, the newest changes cannot be read until it is done: " +

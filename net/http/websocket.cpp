@@ -60,7 +60,7 @@ WebSocket::WebSocket(uv::Loop& loop, uv::Stream stream, core::Bytes leftover, Si
       frames_(side),
       leftover_(std::move(leftover)),
       begin_(loop, [this] { on_bytes(std::exchange(leftover_, {})); }),
-      patience_(loop, [this] { end({.code = WebSocketEnd::kBroken, .reason = "no answer to the goodbye"}); }),
+      timeout_(loop, [this] { end({.code = WebSocketEnd::kBroken, .reason = "no answer to the goodbye"}); }),
       stream_(std::move(stream)) {
   stream_.on_drained([this] { on_sent(); });
   stream_.read([this](core::ByteView bytes) { on_bytes(bytes); },
@@ -108,7 +108,7 @@ void WebSocket::close(const WebSocketEnd& how) {
 // The time limit for the closing handshake starts only when the peer has received everything.
 void WebSocket::on_sent() {
   if (over_) return;
-  if (closing_) return patience_.arm(loop_.now() + kGoodbye);
+  if (closing_) return timeout_.arm(loop_.now() + kGoodbye);
   if (callbacks_.on_drained) callbacks_.on_drained();
 }
 
@@ -118,7 +118,7 @@ void WebSocket::resume() { stream_.resume(); }
 // Callers return right after this: `on_end` may destroy this object.
 void WebSocket::end(const WebSocketEnd& how) {
   if (std::exchange(over_, true)) return;
-  patience_.disarm();
+  timeout_.disarm();
   const auto tell = callbacks_.on_end;
   tell(WebSocketEnd(how));
 }

@@ -55,7 +55,7 @@ class WebSocket {
   bool reading_ = false;  // messages are being delivered; what on_message sends is written after them
   bool closing_ = false, over_ = false;
   uv::Deferred begin_;
-  uv::Timer patience_;
+  uv::Timer timeout_;
   uv::Stream stream_;
 };
 

@@ -49,7 +49,7 @@ void JobBook::discount(const model::Allocation& alloc) {
 }
 
 model::JobStatus derive_status(const model::Job& job, const JobBook& book, std::size_t evals_coming) {
-  const bool lasting = job.type == "system" || job.starts_others();
+  const bool lasting = job.type == core::model::JobType::system || job.starts_others();
   if (lasting) return job.stop ? model::JobStatus::dead : model::JobStatus::running;
   if (book.live_allocs > 0) return model::JobStatus::running;
   if (book.live_evals + evals_coming > 0) return model::JobStatus::pending;

@@ -118,7 +118,7 @@ std::vector<Bytes> grpc_answers() {
           settings + frame(3, 0, 1, Bytes(4, 1))};
 }
 
-using Volumes = agent::client::csi::ListVolumes::Answer;
+using Volumes = agent::client::csi::ListVolumes::Response;
 void protobuf(ByteView in) {
   const auto message = net::grpc::from_protobuf<Volumes>(in);
   if (!message.ok()) return;

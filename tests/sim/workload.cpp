@@ -158,7 +158,7 @@ void Workload::fail_one_of(const core::JobId& job) {
   const auto view = server->server().view();
   for (const auto& alloc : view->allocs_of({"default", job})) {
     const auto node = view->node(alloc->node_id);
-    if (!node || alloc->terminal() || alloc->job->type != "service") continue;
+    if (!node || alloc->terminal() || alloc->job->type != core::model::JobType::service) continue;
     core::server::UpdateAllocs update{.node = node->id, .secret_id = node->secret_id, .allocs = {}};
     update.allocs.push_back({.id = alloc->id,
                              .client_status = ClientStatus::failed,
@@ -252,7 +252,7 @@ void Workload::report(const core::model::Node& self, const core::model::StateVie
       next = ClientStatus::running;
     else if (alloc->job->ends() && rng_.chance(300))
       next = end_of(alloc->id);
-    else if (alloc->job->type == "service" && users_ && rng_.chance(10))
+    else if (alloc->job->type == core::model::JobType::service && users_ && rng_.chance(10))
       next = ClientStatus::failed;
     const bool judged = next == ClientStatus::running && alloc->client_status == next &&
                         (!alloc->deployment_id->empty() || core::model::is_replacement(*alloc)) &&

@@ -33,8 +33,8 @@ inline auto having(const core::model::MadeVolume& volume) {
   };
 }
 
-inline core::model::Volume host_wish(const std::string& source = "data",
-                                     const std::string& access_mode = "") {
+inline core::model::Volume host_volume_command(const std::string& source = "data",
+                                               const std::string& access_mode = "") {
   core::model::Volume wish;
   wish.name = "data";
   wish.type = "host";

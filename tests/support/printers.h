@@ -18,6 +18,10 @@ template <class Tag>
 struct StringMaker<core::Id<Tag>> {
   static std::string convert(const core::Id<Tag>& v) { return '"' + v.text + '"'; }
 };
+template <class E>
+struct StringMaker<core::Keyword<E>> {
+  static std::string convert(const core::Keyword<E>& v) { return '"' + v.text() + '"'; }
+};
 template <>
 struct StringMaker<core::WallTime> {
   static std::string convert(core::WallTime v) { return v.set() ? core::format_rfc3339(v) : "(no time)"; }

@@ -10,6 +10,7 @@
 #include <climits>
 
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 
 namespace agent::client {
 namespace {
@@ -19,9 +20,6 @@ using core::Error;
 using core::Result;
 using core::Status;
 using net::uv::Descriptor;
-
-constexpr std::size_t kEntriesMax = 200'000;
-constexpr int kDepthMax = 200;
 
 DataEntry entry_of(std::string path, const struct stat& info) {
   return {.path = std::move(path),
@@ -42,13 +40,14 @@ std::string target_of(int directory, const std::string& name) {
 
 Status list_inside(const Descriptor& directory, const std::string& path, int depth,
                    std::vector<DataEntry>& out) {
-  if (depth > kDepthMax) return Error{Errc::too_large, path + " is nested too deeply"};
+  if (depth > core::limits::kMigratedDepthMax) return Error{Errc::too_large, path + " is nested too deeply"};
   for (const auto& name : paths::list(directory.number())) {
     struct stat info {};
     if (::fstatat(directory.number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0) continue;
     if (!S_ISDIR(info.st_mode) && !S_ISREG(info.st_mode) && !S_ISLNK(info.st_mode)) continue;
-    if (out.size() >= kEntriesMax)
-      return Error{Errc::too_large, "more than " + std::to_string(kEntriesMax) + " files"};
+    if (out.size() >= core::limits::kMigratedEntriesMax)
+      return Error{Errc::too_large,
+                   "more than " + std::to_string(core::limits::kMigratedEntriesMax) + " files"};
     out.push_back(entry_of(path + "/" + name, info));
     if (S_ISLNK(info.st_mode)) out.back().target = target_of(directory.number(), name);
     if (!S_ISDIR(info.st_mode)) continue;

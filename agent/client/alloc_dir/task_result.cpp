@@ -3,6 +3,7 @@
 
 #include "agent/client/templates/env_file.h"
 #include "agent/client/templates/place.h"
+#include "core/base/limits.h"
 #include "core/client/task_events.h"
 #include "core/model/alloc/chain.h"
 #include "core/model/job/job.h"
@@ -11,13 +12,11 @@ namespace agent::client {
 namespace {
 
 constexpr const char* kResultFile = "result.env";
-// It is stored in the log and in the state, with each report of the allocation.
-constexpr std::size_t kBytesMax = 4096;
 
 core::Result<std::map<std::string, std::string>> values_in(const paths::Place& local) {
   TRY(const auto text, read_from({.root = local.root, .path = local.path + "/" + kResultFile}));
-  if (text.size() > kBytesMax)
-    return core::invalid("it has more than " + std::to_string(kBytesMax) + " bytes");
+  if (text.size() > core::limits::kTaskResultBytesMax)
+    return core::invalid("it has more than " + std::to_string(core::limits::kTaskResultBytesMax) + " bytes");
   return parse_env_file(text);
 }
 

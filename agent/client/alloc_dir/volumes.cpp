@@ -59,7 +59,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
     const auto asked = group.volumes.find(mount.volume);
     if (asked == group.volumes.end())
       return Error{Errc::not_found, "the group has no volume " + core::quoted(mount.volume)};
-    if (asked->second.type == "csi") {
+    if (asked->second.type == core::model::VolumeType::csi) {
       const auto brought = mounted.find(mount.volume);
       if (brought == mounted.end())
         return Error{Errc::not_found,
@@ -67,7 +67,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
       out.push_back({.from = brought->second.path,
                      .to = env.replace(mount.destination),
                      .read_only = mount.read_only || asked->second.read_only || brought->second.read_only,
-                     .propagation = mount.propagation_mode,
+                     .propagation = mount.propagation_mode.text(),
                      .trusted = brought->second.trusted});
       continue;
     }
@@ -82,7 +82,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
     out.push_back({.from = offered->second.path,
                    .to = env.replace(mount.destination),
                    .read_only = mount.read_only || asked->second.read_only || offered->second.read_only,
-                   .propagation = mount.propagation_mode,
+                   .propagation = mount.propagation_mode.text(),
                    .trusted = place.root});
   }
   return out;

@@ -35,11 +35,11 @@ core::Result<paths::Descriptor> make_destination(int base, const std::string& pa
 
 // In mode "file" the destination is the path of the file itself.
 Status deliver_file(int from, const std::string& name, const Fetched& what, const FetchOrder& order) {
-  if (what.mode == "dir")
+  if (what.mode == core::model::ArtifactMode::dir)
     return core::invalid(
         "it is a single file, and mode \"dir\" needs an archive, a directory or a repository");
-  const auto [parent, new_name] =
-      paths::split_last(what.mode == "file" ? what.destination : what.destination + "/");
+  const auto [parent, new_name] = paths::split_last(
+      what.mode == core::model::ArtifactMode::file ? what.destination : what.destination + "/");
   TRY(const auto target, make_destination(what.base, parent, order));
   return move_entry(from, name, target.number(), new_name.empty() ? name : new_name);
 }
@@ -61,7 +61,7 @@ Status deliver(const Fetched& what, const FetchOrder& order) {
     }
     content = std::move(*directory);
   }
-  if (is_file || what.mode == "file") {
+  if (is_file || what.mode == core::model::ArtifactMode::file) {
     const auto names = paths::list(content.number());
     if (names.size() != 1 || paths::find_directory(content.number(), names.front()).ok())
       return core::invalid("it is not a single file, which mode \"file\" needs");

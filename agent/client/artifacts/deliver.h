@@ -7,13 +7,14 @@
 
 #include "agent/client/artifacts/order.h"
 #include "core/base/result.h"
+#include "core/model/job/keywords.h"
 
 namespace agent::client {
 
 struct Fetched {
   int work = -1;
-  std::string part;         // of what was fetched; empty: all
-  std::string mode;         // the artifact's
+  std::string part;  // of what was fetched; empty: all
+  core::Keyword<core::model::ArtifactMode> mode;
   int base = -1;            // directory that contains the destination
   std::string destination;  // relative to the base
 };

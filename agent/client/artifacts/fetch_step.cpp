@@ -134,9 +134,10 @@ class FetchStep final : public SetupStep {
       auto mark = mark_of(artifact);
       if (done_.contains(mark)) continue;
       TRY(const auto source, core::model::parse_artifact_source(artifact.source, artifact.options));
-      const bool names_file = artifact.mode == "file" && !artifact.destination.ends_with('/');
+      const bool names_file =
+          artifact.mode == core::model::ArtifactMode::file && !artifact.destination.ends_with('/');
       TRY(artifact.destination, host_path(spec.dirs, spec.own_root, artifact.destination));
-      if (artifact.mode == "file" && !names_file) artifact.destination += "/";
+      if (artifact.mode == core::model::ArtifactMode::file && !names_file) artifact.destination += "/";
       TRY(const auto owner, owner_of(spec, artifact));
       FetchOrder order{.artifacts = {std::move(artifact)},
                        .task_dir = spec.dirs.task,

@@ -11,6 +11,7 @@
 #include "agent/client/artifacts/authorities.h"
 #include "agent/client/posix.h"
 #include "agent/process/library.h"
+#include "core/base/limits.h"
 
 namespace agent::client {
 namespace {
@@ -20,7 +21,6 @@ using core::Error;
 using core::Result;
 using core::Status;
 
-constexpr long kRedirectsMax = 10;
 constexpr long kConnectSeconds = 30;
 constexpr long kReceivedAtOnce = 256 << 10;  // libcurl's default is 16 KiB, with a poll() for each
 constexpr long kSilentSeconds = 60;          // the connection is considered dead after this time without data
@@ -130,7 +130,7 @@ Status download(const Download& what, int file) {
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
   set(CURLOPT_FOLLOWLOCATION, 1L);
-  set(CURLOPT_MAXREDIRS, kRedirectsMax);
+  set(CURLOPT_MAXREDIRS, core::limits::kArtifactRedirectsMax);
   set(CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
   set(CURLOPT_LOW_SPEED_LIMIT, 1L);
   set(CURLOPT_LOW_SPEED_TIME, kSilentSeconds);

@@ -23,11 +23,11 @@ class Calls {
   // Error texts name the call: "NodeStageVolume: not found: no such disk". `done` may destroy this object,
   // which cancels all pending calls.
   template <class Request>
-  void ask(const Request& request, core::Duration timeout, net::uv::Done<typename Request::Answer> done) {
+  void ask(const Request& request, core::Duration timeout, net::uv::Done<typename Request::Response> done) {
     send(Request::kMethod, net::grpc::to_protobuf(request), timeout,
          [done = std::move(done)](const core::Result<core::Bytes>& body) {
            if (!body.ok()) return done(body.error());
-           auto answer = net::grpc::from_protobuf<typename Request::Answer>(*body);
+           auto answer = net::grpc::from_protobuf<typename Request::Response>(*body);
            if (!answer.ok()) return done(core::within(name_of(Request::kMethod), answer.error()));
            done(std::move(answer));
          });

@@ -49,7 +49,7 @@ CreateVolume creation_of(const CsiWork& work) {
 // Checks that the plugin confirmed each requested capability. Older plugins may leave out those that they do
 // not know.
 std::string not_confirmed(const std::vector<VolumeCapability>& asked,
-                          const ValidateVolumeCapabilities::Answer& answer) {
+                          const ValidateVolumeCapabilities::Response& answer) {
   if (!answer.confirmed)
     return answer.message.empty() ? "the plugin does not confirm what the volume can do" : answer.message;
   for (const auto& wanted : asked) {
@@ -96,8 +96,8 @@ std::int32_t entries_of(const CsiWork& work) {
 void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWork)> done) {
   // A failed call is reported only as an error. `missing_is_fine`: not_found means that there was nothing to
   // do.
-  const auto then = [&]<class Answer>(Answer*, auto read, bool missing_is_fine = false) {
-    return [done, read, missing_is_fine, secrets = work.secrets](const core::Result<Answer>& answer) {
+  const auto then = [&]<class Response>(Response*, auto read, bool missing_is_fine = false) {
+    return [done, read, missing_is_fine, secrets = work.secrets](const core::Result<Response>& answer) {
       ReportCsiWork report;
       if (answer.ok())
         read(*answer, report);
@@ -111,8 +111,8 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
   switch (work.verb) {
     case CsiVerb::create:
       return plugin.ask(creation_of(work), kWorkTime,
-                        then(static_cast<CreateVolume::Answer*>(nullptr),
-                             [](const CreateVolume::Answer& made, ReportCsiWork& report) {
+                        then(static_cast<CreateVolume::Response*>(nullptr),
+                             [](const CreateVolume::Response& made, ReportCsiWork& report) {
                                if (made.volume.volume_id.empty())
                                  report.error = "CreateVolume: the plugin does not say which volume it made";
                                report.external_id = made.volume.volume_id;
@@ -133,8 +133,8 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
                                      .parameters = volume.parameters,
                                      .secrets = work.secrets},
           kWorkTime,
-          then(static_cast<ValidateVolumeCapabilities::Answer*>(nullptr),
-               [asked](const ValidateVolumeCapabilities::Answer& answer, ReportCsiWork& report) {
+          then(static_cast<ValidateVolumeCapabilities::Response*>(nullptr),
+               [asked](const ValidateVolumeCapabilities::Response& answer, ReportCsiWork& report) {
                  report.error = not_confirmed(asked, answer);
                }));
     }
@@ -147,8 +147,8 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
                                   .secrets = work.secrets,
                                   .volume_context = volume.context},
           kWorkTime,
-          then(static_cast<ControllerPublishVolume::Answer*>(nullptr),
-               [](const ControllerPublishVolume::Answer& answer, ReportCsiWork& report) {
+          then(static_cast<ControllerPublishVolume::Response*>(nullptr),
+               [](const ControllerPublishVolume::Response& answer, ReportCsiWork& report) {
                  report.publish_context = answer.publish_context;
                }));
     case CsiVerb::detach:
@@ -159,8 +159,8 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
     case CsiVerb::list:
       return plugin.ask(ListVolumes{.max_entries = entries_of(work), .starting_token = work.starting_token},
                         kWorkTime,
-                        then(static_cast<ListVolumes::Answer*>(nullptr),
-                             [](const ListVolumes::Answer& answer, ReportCsiWork& report) {
+                        then(static_cast<ListVolumes::Response*>(nullptr),
+                             [](const ListVolumes::Response& answer, ReportCsiWork& report) {
                                for (const auto& entry : answer.entries)
                                  report.volumes.push_back(listed(entry));
                                report.next_token = answer.next_token;
@@ -171,8 +171,8 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
                                        .secrets = work.secrets,
                                        .parameters = work.snapshot.parameters},
                         kWorkTime,
-                        then(static_cast<CreateSnapshot::Answer*>(nullptr),
-                             [](const CreateSnapshot::Answer& made, ReportCsiWork& report) {
+                        then(static_cast<CreateSnapshot::Response*>(nullptr),
+                             [](const CreateSnapshot::Response& made, ReportCsiWork& report) {
                                if (made.snapshot.snapshot_id.empty())
                                  report.error =
                                      "CreateSnapshot: the plugin does not say which snapshot it made";
@@ -186,8 +186,8 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
                                       .starting_token = work.starting_token,
                                       .secrets = work.secrets},
                         kWorkTime,
-                        then(static_cast<ListSnapshots::Answer*>(nullptr),
-                             [](const ListSnapshots::Answer& answer, ReportCsiWork& report) {
+                        then(static_cast<ListSnapshots::Response*>(nullptr),
+                             [](const ListSnapshots::Response& answer, ReportCsiWork& report) {
                                for (const auto& entry : answer.entries)
                                  report.snapshots.push_back(shown(entry.snapshot));
                                report.next_token = answer.next_token;

@@ -30,7 +30,7 @@ struct PluginInfo {
 };
 struct GetPluginInfo : Empty {
   static constexpr const char* kMethod = "/csi.v1.Identity/GetPluginInfo";
-  using Answer = PluginInfo;
+  using Response = PluginInfo;
 };
 
 // Each kind of capability is sent as one number in a nested message.
@@ -66,10 +66,10 @@ struct Capabilities {
 enum class PluginCan : std::int32_t { unknown = 0, controller_service = 1, accessibility_constraints = 2 };
 struct GetPluginCapabilities : Empty {
   static constexpr const char* kMethod = "/csi.v1.Identity/GetPluginCapabilities";
-  using Answer = Capabilities<PluginCan>;
+  using Response = Capabilities<PluginCan>;
 };
 
-struct ProbeAnswer {
+struct ProbeResponse {
   struct Bool {
     bool value = false;
     template <class Visit>
@@ -80,12 +80,12 @@ struct ProbeAnswer {
   std::optional<Bool> ready;  // empty means ready
   template <class Visit>
   static void numbered(Visit&& visit) {
-    visit(1, &ProbeAnswer::ready);
+    visit(1, &ProbeResponse::ready);
   }
 };
 struct Probe : Empty {
   static constexpr const char* kMethod = "/csi.v1.Identity/Probe";
-  using Answer = ProbeAnswer;
+  using Response = ProbeResponse;
 };
 
 // ---- volumes ---------------------------------------------------------------------------------------
@@ -163,16 +163,16 @@ enum class ControllerCan : std::int32_t {
 };
 struct ControllerGetCapabilities : Empty {
   static constexpr const char* kMethod = "/csi.v1.Controller/ControllerGetCapabilities";
-  using Answer = Capabilities<ControllerCan>;
+  using Response = Capabilities<ControllerCan>;
 };
 
 struct CreateVolume {
   static constexpr const char* kMethod = "/csi.v1.Controller/CreateVolume";
-  struct Answer {
+  struct Response {
     VolumeInfo volume;
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::volume);
+      visit(1, &Response::volume);
     }
   };
   struct CapacityRange {
@@ -226,7 +226,7 @@ struct CreateVolume {
 
 struct DeleteVolume {
   static constexpr const char* kMethod = "/csi.v1.Controller/DeleteVolume";
-  using Answer = Empty;
+  using Response = Empty;
   std::string volume_id;
   Texts secrets;
   template <class Visit>
@@ -238,11 +238,11 @@ struct DeleteVolume {
 
 struct ControllerPublishVolume {
   static constexpr const char* kMethod = "/csi.v1.Controller/ControllerPublishVolume";
-  struct Answer {
+  struct Response {
     Texts publish_context;
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::publish_context);
+      visit(1, &Response::publish_context);
     }
   };
   std::string volume_id, node_id;
@@ -262,7 +262,7 @@ struct ControllerPublishVolume {
 
 struct ControllerUnpublishVolume {
   static constexpr const char* kMethod = "/csi.v1.Controller/ControllerUnpublishVolume";
-  using Answer = Empty;
+  using Response = Empty;
   std::string volume_id, node_id;
   Texts secrets;
   template <class Visit>
@@ -282,13 +282,13 @@ struct ValidateVolumeCapabilities {
       visit(2, &Confirmed::capabilities);
     }
   };
-  struct Answer {
+  struct Response {
     std::optional<Confirmed> confirmed;
     std::string message;  // the reason, if not confirmed
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::confirmed);
-      visit(2, &Answer::message);
+      visit(1, &Response::confirmed);
+      visit(2, &Response::message);
     }
   };
   std::string volume_id;
@@ -334,13 +334,13 @@ struct ListVolumes {
       visit(2, &Entry::status);
     }
   };
-  struct Answer {
+  struct Response {
     std::vector<Entry> entries;
     std::string next_token;
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::entries);
-      visit(2, &Answer::next_token);
+      visit(1, &Response::entries);
+      visit(2, &Response::next_token);
     }
   };
   std::int32_t max_entries = 0;
@@ -357,27 +357,27 @@ struct ListVolumes {
 enum class NodeCan : std::int32_t { unknown = 0, stage_unstage_volume = 1 };
 struct NodeGetCapabilities : Empty {
   static constexpr const char* kMethod = "/csi.v1.Node/NodeGetCapabilities";
-  using Answer = Capabilities<NodeCan>;
+  using Response = Capabilities<NodeCan>;
 };
 
 struct NodeGetInfo : Empty {
   static constexpr const char* kMethod = "/csi.v1.Node/NodeGetInfo";
-  struct Answer {
+  struct Response {
     std::string node_id;
     std::int64_t max_volumes = 0;
     std::optional<Topology> accessible_topology;
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::node_id);
-      visit(2, &Answer::max_volumes);
-      visit(3, &Answer::accessible_topology);
+      visit(1, &Response::node_id);
+      visit(2, &Response::max_volumes);
+      visit(3, &Response::accessible_topology);
     }
   };
 };
 
 struct NodeStageVolume {
   static constexpr const char* kMethod = "/csi.v1.Node/NodeStageVolume";
-  using Answer = Empty;
+  using Response = Empty;
   std::string volume_id;
   Texts publish_context;
   std::string staging_path;
@@ -396,7 +396,7 @@ struct NodeStageVolume {
 
 struct NodeUnstageVolume {
   static constexpr const char* kMethod = "/csi.v1.Node/NodeUnstageVolume";
-  using Answer = Empty;
+  using Response = Empty;
   std::string volume_id, staging_path;
   template <class Visit>
   static void numbered(Visit&& visit) {
@@ -407,7 +407,7 @@ struct NodeUnstageVolume {
 
 struct NodePublishVolume {
   static constexpr const char* kMethod = "/csi.v1.Node/NodePublishVolume";
-  using Answer = Empty;
+  using Response = Empty;
   std::string volume_id;
   Texts publish_context;
   std::string staging_path, target_path;
@@ -429,7 +429,7 @@ struct NodePublishVolume {
 
 struct NodeUnpublishVolume {
   static constexpr const char* kMethod = "/csi.v1.Node/NodeUnpublishVolume";
-  using Answer = Empty;
+  using Response = Empty;
   std::string volume_id, target_path;
   template <class Visit>
   static void numbered(Visit&& visit) {

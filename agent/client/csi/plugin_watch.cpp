@@ -27,9 +27,9 @@ PluginWatch::PluginWatch(net::uv::Loop& loop, PluginTask task, Hooks hooks)
 }
 
 template <class Request>
-void PluginWatch::ask(const Request& request, std::function<void(const typename Request::Answer&)> then) {
+void PluginWatch::ask(const Request& request, std::function<void(const typename Request::Response&)> then) {
   calls_.ask(request, kAnswerTime,
-             [this, then = std::move(then)](const core::Result<typename Request::Answer>& answer) {
+             [this, then = std::move(then)](const core::Result<typename Request::Response>& answer) {
                if (!answer.ok()) return unwell(answer.error());
                then(*answer);
              });
@@ -38,7 +38,7 @@ void PluginWatch::ask(const Request& request, std::function<void(const typename 
 // After the plugin was unhealthy its capabilities are read again, because it may have been replaced by
 // another version.
 void PluginWatch::probe() {
-  ask(Probe{}, [this](const ProbeAnswer& answer) {
+  ask(Probe{}, [this](const ProbeResponse& answer) {
     if (answer.ready && !answer.ready->value)
       return unwell({core::Errc::unavailable, "Probe: the plugin is not ready yet"});
     if (healthy()) return next_.arm(loop_.now() + kProbe);
@@ -60,7 +60,7 @@ void PluginWatch::probe() {
 // A plugin of type "monolith" may have no controller part; its capabilities tell.
 void PluginWatch::ask_controller() {
   if (!task_.config.has_controller_half() ||
-      (task_.config.type == "monolith" && !learned_.requires_controller))
+      (task_.config.type == core::model::CsiPluginType::monolith && !learned_.requires_controller))
     return ask_node();
   ask(ControllerGetCapabilities{}, [this](const Capabilities<ControllerCan>& can) {
     learned_.controller = core::model::CsiControllerInfo{
@@ -75,7 +75,7 @@ void PluginWatch::ask_controller() {
 
 void PluginWatch::ask_node() {
   if (!task_.config.has_node_half()) return well();
-  ask(NodeGetInfo{}, [this](const NodeGetInfo::Answer& node) {
+  ask(NodeGetInfo{}, [this](const NodeGetInfo::Response& node) {
     if (node.node_id.empty())
       return unwell({core::Errc::corrupt, "NodeGetInfo: the plugin does not say which node this is"});
     auto& info = learned_.node.emplace();

@@ -43,7 +43,7 @@ class PluginWatch {
   void well();
   void unwell(const core::Error& error);
   template <class Request>
-  void ask(const Request& request, std::function<void(const typename Request::Answer&)> then);
+  void ask(const Request& request, std::function<void(const typename Request::Response&)> then);
 
   net::uv::Loop& loop_;
   PluginTask task_;

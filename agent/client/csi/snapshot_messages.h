@@ -32,11 +32,11 @@ struct SnapshotInfo {
 
 struct CreateSnapshot {
   static constexpr const char* kMethod = "/csi.v1.Controller/CreateSnapshot";
-  struct Answer {
+  struct Response {
     SnapshotInfo snapshot;
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::snapshot);
+      visit(1, &Response::snapshot);
     }
   };
   std::string source_volume_id, name;
@@ -52,7 +52,7 @@ struct CreateSnapshot {
 
 struct DeleteSnapshot {
   static constexpr const char* kMethod = "/csi.v1.Controller/DeleteSnapshot";
-  using Answer = Empty;
+  using Response = Empty;
   std::string snapshot_id;
   Texts secrets;
   template <class Visit>
@@ -64,14 +64,14 @@ struct DeleteSnapshot {
 
 struct ListSnapshots {
   static constexpr const char* kMethod = "/csi.v1.Controller/ListSnapshots";
-  using Entry = CreateSnapshot::Answer;
-  struct Answer {
+  using Entry = CreateSnapshot::Response;
+  struct Response {
     std::vector<Entry> entries;
     std::string next_token;
     template <class Visit>
     static void numbered(Visit&& visit) {
-      visit(1, &Answer::entries);
-      visit(2, &Answer::next_token);
+      visit(1, &Response::entries);
+      visit(2, &Response::next_token);
     }
   };
   std::int32_t max_entries = 0;

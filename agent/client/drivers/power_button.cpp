@@ -15,7 +15,7 @@ PowerButton::PowerButton(net::uv::Loop& loop, paths::Place monitor, std::unique_
     : loop_(loop),
       monitor_(std::move(monitor)),
       machine_(std::move(machine)),
-      patience_(loop, [this] { machine_->kill(signal_, kAfterButton); }) {}
+      timeout_(loop, [this] { machine_->kill(signal_, kAfterButton); }) {}
 
 void PowerButton::kill(int signal, core::Duration grace) {
   signal_ = signal;
@@ -28,7 +28,7 @@ void PowerButton::kill(int signal, core::Duration grace) {
                      stream_.emplace(std::move(*stream));
                      stream_->read([](core::ByteView) {}, [](const core::Status&) {});
                      stream_->write("system_powerdown\n");
-                     patience_.arm(loop_.now() + grace);
+                     timeout_.arm(loop_.now() + grace);
                    });
 }
 

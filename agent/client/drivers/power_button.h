@@ -39,7 +39,7 @@ class PowerButton final : public RunningTask {
   net::uv::Descriptor open_{-1};
   std::optional<net::uv::UnixConnect> connect_;
   std::optional<net::uv::Stream> stream_;
-  net::uv::Timer patience_;
+  net::uv::Timer timeout_;
 };
 
 }  // namespace agent::client

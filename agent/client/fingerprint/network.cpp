@@ -31,7 +31,7 @@ void fingerprint_network(const FingerprintOptions& options, Fingerprint& out) {
   const auto chosen = own_network(options);
   if (!chosen) return;
   core::model::NetworkResource network;
-  network.mode = "host";
+  network.mode = core::model::NetworkMode::host;
   network.device = chosen->interface;
   network.ip = chosen->ip;
   network.cidr = chosen->ip + (chosen->ip.find(':') == std::string::npos ? "/32" : "/128");

@@ -12,8 +12,6 @@ namespace agent::client {
 namespace {
 
 constexpr std::string_view kMetaKey = "dynamic_meta";
-// All changes together, as JSON. They go to the servers with each registration of the node.
-constexpr std::size_t kChangesBytesMax = 64 * core::limits::kKiB;
 
 }  // namespace
 
@@ -55,9 +53,10 @@ core::Result<NodeMeta> store_meta(store::client_state::ClientDb& db,
     core::encode(w, value);
   }
   w.end_object();
-  if (w.view().size() > kChangesBytesMax)
+  if (w.view().size() > core::limits::kNodeMetaChangesBytesMax)
     return core::invalid("the node's dynamic metadata would take " + std::to_string(w.view().size()) +
-                         " bytes, over the limit of " + std::to_string(kChangesBytesMax));
+                         " bytes, over the limit of " +
+                         std::to_string(core::limits::kNodeMetaChangesBytesMax));
   TRY(db.put_value(kMetaKey, w.take()));
   return meta;
 }

@@ -138,7 +138,7 @@ void HostVolumeRole::forget_others(const std::vector<Work>& listed) {
 core::Status HostVolumeRole::check_unused(const MadeVolume& volume) const {
   for (const auto& [id, runner] : node_->runners())
     if (!runner.done() && runner.alloc()->ns == volume.ns &&
-        core::model::wish_for_host(*runner.alloc(), volume.name) != nullptr)
+        core::model::host_volume_request(*runner.alloc(), volume.name) != nullptr)
       return core::Error{core::Errc::in_use, "allocation " + id.text + " still uses it"};
   return core::ok_status();
 }

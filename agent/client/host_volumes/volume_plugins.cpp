@@ -26,7 +26,7 @@ using core::model::MadeVolume;
 
 constexpr const char* kMkdir = "mkdir";
 constexpr const char* kMkdirVersion = "0.0.1";  // as in Nomad
-constexpr core::Duration kVersionPatience = std::chrono::seconds(5);
+constexpr core::Duration kVersionTimeout = std::chrono::seconds(5);
 constexpr unsigned kPassableFolder = 0711;
 constexpr std::size_t kToldMax = 500;
 
@@ -142,9 +142,9 @@ bool is_program(const std::string& path) {
 
 }  // namespace
 
-VolumePlugins::VolumePlugins(VolumePlaces places, core::Duration patience)
+VolumePlugins::VolumePlugins(VolumePlaces places, core::Duration timeout)
     : places_(std::move(places)),
-      patience_(patience),
+      timeout_(timeout),
       leaving_(std::make_shared<net::uv::Descriptor>(::eventfd(0, EFD_CLOEXEC))) {}
 
 void VolumePlugins::leave() const { ::eventfd_write(leaving_->number(), 1); }
@@ -156,7 +156,7 @@ std::map<std::string, std::string> VolumePlugins::versions(core::Logger& log) co
     if (!core::model::is_volume_plugin(name) || name == kMkdir || !is_program(places_.plugins + "/" + name))
       continue;
     const auto answer = ask_program(places_.plugins, name, "fingerprint", {},
-                                    {.patience = kVersionPatience, .errors_apart = true});
+                                    {.patience = kVersionTimeout, .errors_apart = true});
     if (answer.ok() && !answer->version.empty())
       out[name] = answer->version;
     else
@@ -189,7 +189,7 @@ core::Result<VolumePlugins::Made> VolumePlugins::ask(const MadeVolume& volume,
   if (operation == "delete") environment.push_back("DHV_CREATED_PATH=" + volume.host_path);
   TRY(const auto answer,
       ask_program(places_.plugins, volume.plugin_id, operation, std::move(environment),
-                  {.patience = patience_, .errors_apart = true, .leaving = leaving_->number()}));
+                  {.patience = timeout_, .errors_apart = true, .leaving = leaving_->number()}));
   return Made{answer.path, answer.bytes};
 }
 

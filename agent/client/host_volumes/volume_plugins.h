@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What makes host volumes on this node: the built-in plugin "mkdir", and programs in a directory of the
-// node's configuration. A program is started with an operation as its argument, gets all else in its
+// The plugins that create host volumes on this node: the built-in plugin "mkdir", and programs in a directory
+// of the node's configuration. A program is started with an operation as its argument, gets all else in its
 // environment, and answers with JSON on its standard output (docs/volumes.md). Blocking.
 #pragma once
 
@@ -25,7 +25,7 @@ struct VolumePlaces {
 
 class VolumePlugins {
  public:
-  explicit VolumePlugins(VolumePlaces places, core::Duration patience = std::chrono::minutes(1));
+  explicit VolumePlugins(VolumePlaces places, core::Duration timeout = std::chrono::minutes(1));
 
   // The versions of all plugins by name. Programs that do not answer properly are logged and left out.
   std::map<std::string, std::string> versions(core::Logger& log) const;
@@ -46,7 +46,7 @@ class VolumePlugins {
   core::Status check_directory(const std::string& path) const;
 
   VolumePlaces places_;
-  core::Duration patience_;
+  core::Duration timeout_;
   std::shared_ptr<const net::uv::Descriptor> leaving_;  // readable after leave()
 };
 

@@ -21,8 +21,6 @@ namespace cs = core::server;
 
 // Longer than the longest blocking query.
 constexpr core::Duration kTimeout = std::chrono::minutes(6);
-// Leaves a quarter of the connection to the node's other requests, such as reports and identities.
-constexpr std::size_t kBlockingQueriesMax = core::limits::kRpcInFlightMax / 4 * 3;
 
 core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, bool selects) {
   TRY(auto reply, net::rpc::decoded<cs::QueryReply>(body));
@@ -63,9 +61,10 @@ void RemoteGateway::command_from(const core::model::Origin& origin, cs::Command 
 
 void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) {
   const std::size_t blocks = query.min_index > 0 ? 1 : 0;
-  if (blocking_ + blocks > kBlockingQueriesMax)
+  if (blocking_ + blocks > core::limits::kBlockingQueriesMax)
     return done(core::Error{core::Errc::busy, "this agent has reached its limit of " +
-                                                  std::to_string(kBlockingQueriesMax) + " blocking queries"});
+                                                  std::to_string(core::limits::kBlockingQueriesMax) +
+                                                  " blocking queries"});
   blocking_ += blocks;
   query.sender.node = node_;
   query.sender.secret_id = secret_;

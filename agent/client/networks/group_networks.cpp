@@ -30,9 +30,7 @@ const core::model::NetworkResource* network_of(const core::model::Allocation& al
   return alloc.shared->networks.empty() ? nullptr : &alloc.shared->networks.front();
 }
 
-bool is_own(const core::model::NetworkResource& network) {
-  return !network.mode.empty() && network.mode != "host";
-}
+bool is_own(const core::model::NetworkResource& network) { return !network.is_host(); }
 
 // If the job names a host network for a port, the port is mapped only on that network's address.
 std::vector<PortMapping> mappings(const core::model::Allocation& alloc, bool every_address) {
@@ -69,7 +67,7 @@ Result<ProgramEnd> iptables(std::vector<std::string> args) {
 }  // namespace
 
 struct GroupNetworks::Record {
-  std::string mode;
+  Mode mode;
   std::string list;  // stored, because the operator's file may change meanwhile
   Attachment who;
   core::json::Raw result;  // set once all plugins have run
@@ -106,10 +104,10 @@ std::map<std::string, std::string> GroupNetworks::attributes() const {
   return out;
 }
 
-Result<CniList> GroupNetworks::list_for(const std::string& mode) const {
-  if (mode == "none") return CniList{"none", "0.4.0", {}};
-  if (mode == "bridge") return bridge_list(options_.bridge);
-  if (mode.starts_with("cni/")) return find_cni_list(options_.lists, mode.substr(4));
+Result<CniList> GroupNetworks::list_for(const Mode& mode) const {
+  if (mode == core::model::NetworkMode::none) return CniList{"none", "0.4.0", {}};
+  if (mode == core::model::NetworkMode::bridge) return bridge_list(options_.bridge);
+  if (mode.text().starts_with("cni/")) return find_cni_list(options_.lists, mode.text().substr(4));
   return core::invalid("unknown network mode " + core::quoted(mode));
 }
 
@@ -149,7 +147,7 @@ Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, 
   if (is_own(*network_of(alloc))) {
     TRY(const auto record, connect(alloc, region));
     asked.name_space = record.who.name_space;
-    if (record.mode != "none") {
+    if (record.mode != core::model::NetworkMode::none) {
       TRY(auto address, address_of(record.result));
       asked.ip = std::move(address.ip);
       servers = std::move(address.dns);
@@ -185,8 +183,9 @@ Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& netwo
 // Returns the network that an earlier agent created, or creates it.
 Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocation& alloc,
                                                      const std::string& region) const {
-  if (auto before = read(alloc.id); before.ok() && is_name_space(before->who.name_space) &&
-                                    (before->mode == "none" || before->result.given()))
+  if (auto before = read(alloc.id);
+      before.ok() && is_name_space(before->who.name_space) &&
+      (before->mode == core::model::NetworkMode::none || before->result.given()))
     return before;
   TRY(take_down(alloc.id));  // after a reboot only the record is left
   TRY(posix::make_directories(directory(alloc.id), 0700));
@@ -199,8 +198,8 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
                 .result = {}};
   TRY(write(record));
   TRY(make_name_space(record.who.name_space));
-  if (network.mode == "none") return record;
-  if (network.mode == "bridge") TRY(open_bridge());
+  if (network.mode == core::model::NetworkMode::none) return record;
+  if (network.mode == core::model::NetworkMode::bridge) TRY(open_bridge());
   Error first;
   for (int tries = 0; tries < kTries; ++tries) {
     auto result = cni_.add(list, record.who);

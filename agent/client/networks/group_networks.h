@@ -46,8 +46,9 @@ class GroupNetworks {
   core::Status take_down_but(const std::set<core::AllocId>& allocs) const;
 
  private:
+  using Mode = core::Keyword<core::model::NetworkMode>;
   struct Record;
-  core::Result<CniList> list_for(const std::string& mode) const;
+  core::Result<CniList> list_for(const Mode& mode) const;
   core::Result<Record> read(const core::AllocId& alloc) const;
   core::Status write(const Record& record) const;
   core::Result<Record> connect(const core::model::Allocation& alloc, const std::string& region) const;

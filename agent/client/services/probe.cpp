@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "core/base/limits.h"
 #include "net/grpc/protobuf.h"
 
 namespace agent::client::services {
@@ -10,8 +11,6 @@ namespace {
 
 using core::model::CheckStatus;
 using net::http::Method;
-
-constexpr std::size_t kProbeOutputMax = 3 * 1024;
 
 Method method_of(const std::string& name) {
   for (const auto method :
@@ -25,7 +24,7 @@ CheckOutcome seen_of(int status, const core::Result<net::http::Response>& answer
   if (status / 100 == 2) return {CheckStatus::success, status, "nomad: http ok"};
   if (!answer.ok()) return {CheckStatus::failure, status, "nomad: " + answer.error().detail};
   return {answer->status < 400 ? CheckStatus::success : CheckStatus::failure, answer->status,
-          std::string(answer->body.text().substr(0, kProbeOutputMax))};
+          std::string(answer->body.text().substr(0, core::limits::kCheckOutputBytesMax))};
 }
 
 CheckOutcome seen_of(CommandEnd end, core::Duration timeout) {
@@ -66,7 +65,9 @@ CheckOutcome seen_of(const core::Result<core::Bytes>& answer) {
 }  // namespace
 
 net::tls::ContextPtr CheckTls::of(const core::model::ServiceCheck& check, core::Instant now) {
-  if (check.type == "grpc" ? !check.grpc_use_tls : check.type != "http" || check.protocol != "https")
+  if (check.type == core::model::CheckType::grpc
+          ? !check.grpc_use_tls
+          : check.type != core::model::CheckType::http || check.protocol != "https")
     return nullptr;
   if (now >= expires_) {
     made_.clear();
@@ -85,11 +86,11 @@ net::tls::ContextPtr CheckTls::of(const core::model::ServiceCheck& check, core::
 Probe::Probe(net::uv::Loop& loop, const Check& check, net::tls::ContextPtr tls, const RunInside& run_inside,
              Done done)
     : loop_(loop), done_(std::move(done)) {
-  if (check.as.type == "http")
+  if (check.as.type == core::model::CheckType::http)
     ask(check, std::move(tls));
-  else if (check.as.type == "grpc")
+  else if (check.as.type == core::model::CheckType::grpc)
     call(check, std::move(tls));
-  else if (check.as.type == "tcp")
+  else if (check.as.type == core::model::CheckType::tcp)
     connect(check);
   else
     run(check, run_inside);

@@ -77,7 +77,7 @@ class ProxySetup final : public SetupStep {
         bootstrap_(spec.dirs.place(spec.dirs.secrets + "/" + kBootstrap)),
         proxy_(spec.id),
         service_(spec.env.replace(service.name)),
-        until_(loop.now() + options.patience),
+        until_(loop.now() + options.timeout),
         again_(loop, [this] { ask(); }) {
     const auto known = know_defaults(spec.env);
     if (const auto own = spec.task->env.find(kTokenVariable); own != spec.task->env.end())

@@ -23,7 +23,7 @@ struct ProxySetupOptions {
   std::string address;                   // address of Consul's HTTP API
   std::vector<std::string> environment;  // "KEY=value" for the program; never a token
   ProxyTokens* tokens = nullptr;         // null if the agent has no token; must outlive the step
-  core::Duration patience = std::chrono::seconds(60), between = std::chrono::seconds(1);
+  core::Duration timeout = std::chrono::seconds(60), between = std::chrono::seconds(1);
 };
 ProxySetupOptions proxy_setup_options(const config::Consul& consul);
 

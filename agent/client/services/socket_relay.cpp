@@ -9,7 +9,7 @@ namespace agent::client::services {
 namespace {
 
 constexpr std::size_t kRelayQueuedMax = 1 << 20;
-constexpr core::Duration kRelayPatience = std::chrono::seconds(10);
+constexpr core::Duration kRelayTimeout = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -18,7 +18,7 @@ class SocketRelay::Link {
  public:
   Link(SocketRelay& relay, std::uint64_t id, net::uv::Stream near)
       : relay_(relay), id_(id), near_{std::move(near)} {
-    dial_.emplace(relay.loop_, relay.to_, kRelayPatience, [this](core::Result<net::uv::Stream> far) {
+    dial_.emplace(relay.loop_, relay.to_, kRelayTimeout, [this](core::Result<net::uv::Stream> far) {
       if (!far.ok()) return relay_.drop(id_);
       far_.stream.emplace(std::move(*far));
       pump(near_, far_);

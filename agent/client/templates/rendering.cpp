@@ -70,7 +70,8 @@ class Files {
 
   // Signals and scripts are not repeated: nothing shows whether they were sent.
   bool is_unread(const core::model::Template& wanted, const Place& place) const {
-    if (!job_.running_since || (wanted.change_mode != "restart" && wanted.change_mode != "rolling"))
+    if (!job_.running_since ||
+        !wanted.change_mode.is(core::model::ChangeMode::restart, core::model::ChangeMode::rolling))
       return false;
     const auto written = written_at(place);
     return written.ok() && *written > *job_.running_since;

@@ -51,7 +51,7 @@ core::Result<VariableBody> variable_body(const Call& call) {
   return body;
 }
 
-// What a request does with the variable's lock.
+// The lock operation that a request asks for.
 enum class LockAct { none, acquire, renew, release };
 
 core::Result<LockAct> lock_act(const Call& call) {
@@ -85,7 +85,7 @@ core::Result<model::VariableLock> wanted_lock(const model::ShownLock& asked) {
   return out;
 }
 
-core::Result<core::server::SetVariable> wish_of(const Call& call, LockAct act) {
+core::Result<core::server::SetVariable> command_of(const Call& call, LockAct act) {
   TRY(auto body, variable_body(call));
   const auto lock = body.lock.value_or(model::ShownLock{});
   core::server::SetVariable out;
@@ -143,7 +143,7 @@ void answer_conflict(const Call& call, const model::VariableKey& key, const std:
   });
 }
 
-// Who knows a lock's id can write in its holder's name. `known`: the id that the asker knows already; after
+// A lock's id lets its bearer write in its holder's name. `known`: the id that the asker knows already; after
 // his write somebody else may have locked the variable.
 std::string without_other_lock_id(const std::string& json, const std::string& known) {
   auto variable = core::from_json<model::OpenVariable>(json);
@@ -193,13 +193,13 @@ core::Status set_variable(const Call& call) {
     keep_or_end_lock(call, act);
     return core::ok_status();
   }
-  auto wish = wish_of(call, act);
+  auto request = command_of(call, act);
   // Without the right to write, that is the only error the asker gets.
-  if (!wish.ok() && refused(call, {call.ns(), call.id()})) return core::ok_status();
-  if (!wish.ok()) return wish.error();
-  const auto key = wish->variable;
+  if (!request.ok() && refused(call, {call.ns(), call.id()})) return core::ok_status();
+  if (!request.ok()) return request.error();
+  const auto key = request->variable;
   if (refused(call, key)) return core::ok_status();
-  const auto lock_id = wish->acquire ? wish->acquire->id : wish->lock_id;
+  const auto lock_id = request->acquire ? request->acquire->id : request->lock_id;
   const auto done = [call, key, act = act, lock_id](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok() && answer.error().code == core::Errc::conflict)
       return act == LockAct::acquire
@@ -210,11 +210,11 @@ core::Status set_variable(const Call& call) {
       call.ok(without_other_lock_id(stored, lock_id), index);
     });
   };
-  call.submit(std::move(*wish), done);
+  call.submit(std::move(*request), done);
   return core::ok_status();
 }
 
-// Who holds the variable's lock names it in the body.
+// The holder of the variable's lock names it in the body.
 core::Status delete_variable(const Call& call) {
   const auto body = call.request().body.empty() ? VariableBody{} : variable_body(call);
   const auto key = body.ok() ? variable_of(call, body->ns) : body.error();
@@ -273,10 +273,10 @@ void rotate_root_key(const Call& call) {
   if (!publish || *publish < 0) return call.fail(400, "publish_time must be a time in nanoseconds");
   if (rekey && *publish > 0)
     return call.fail(400, "keyring cannot be prepublished and full rotated at the same time");
-  core::server::AddRootKey wish;
-  wish.key.rekey = rekey;
-  wish.key.key.publish_time = {*publish};
-  call.submit(std::move(wish), [call](const core::Result<core::server::Answer>& answer) {
+  core::server::AddRootKey request;
+  request.key.rekey = rekey;
+  request.key.key.publish_time = {*publish};
+  call.submit(std::move(request), [call](const core::Result<core::server::Answer>& answer) {
     if (!answer.ok()) return call.fail(answer.error());
     core::server::Query query{cs::ListRootKeys{}};
     call.gateway().query(

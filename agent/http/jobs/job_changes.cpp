@@ -80,9 +80,6 @@ struct ScaleBody {
   }
 };
 
-// Every server keeps the last notes about each group, and reads them with each new one.
-constexpr std::size_t kScalingNoteBytesMax = 16 * core::limits::kKiB;
-
 // The body. If it names a job, that must be the one in the path.
 template <class Body>
 core::Result<Body> body_for(const Call& call) {
@@ -191,8 +188,8 @@ core::Status scale_job(const Call& call) {
     return core::invalid("job ID in payload did not match URL");
   if (!body.target.contains("Group") || body.target.at("Group").empty())
     return core::invalid("missing task group name for scaling action");
-  if (body.message.size() + body.meta.text.size() > kScalingNoteBytesMax)
-    return core::invalid("Message and Meta may have " + std::to_string(kScalingNoteBytesMax) +
+  if (body.message.size() + body.meta.text.size() > core::limits::kScalingNoteBytesMax)
+    return core::invalid("Message and Meta may have " + std::to_string(core::limits::kScalingNoteBytesMax) +
                          " bytes together, not more");
   // Clients decode it as an object.
   if (body.meta.given() && !body.meta.text.starts_with('{')) return core::invalid("Meta: expected an object");

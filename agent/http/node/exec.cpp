@@ -56,7 +56,7 @@ std::optional<Refusal> why_not(const client::LocalNode& node, const client::Remo
   return std::nullopt;
 }
 
-// What decides who may run a command in a task.
+// The facts that decide who may run a command in a task.
 struct ExecTarget {
   std::string ns;
   bool sees_node = true;  // tasks of raw_exec see the node's own files, and may run as its root
@@ -77,15 +77,15 @@ Entitled entitled_to(const Call& call, ExecTarget target) {
   };
 }
 
-void run_here(const Call& call, OwnNode& own, ExecTalk::Wish wish) {
-  if (auto why = why_not(own.node, wish.command)) return refuse(call, std::move(*why));
-  if (!wish.entitled(call.asker())) return refuse(call, {403, "Permission denied"});
+void run_here(const Call& call, OwnNode& own, ExecTalk::Options options) {
+  if (auto why = why_not(own.node, options.command)) return refuse(call, std::move(*why));
+  if (!options.entitled(call.asker())) return refuse(call, {403, "Permission denied"});
   auto accepted = net::http::accept_websocket(call.request());
   if (!accepted.ok()) return call.fail(accepted.error());
   call.responder().upgrade(std::move(*accepted),
-                           [&api = call.api(), &node = own.node, wish = std::move(wish)](
+                           [&api = call.api(), &node = own.node, options = std::move(options)](
                                net::uv::Stream stream, core::Bytes leftover) {
-                             ExecTalk::begin(api, node, wish, std::move(stream), std::move(leftover));
+                             ExecTalk::begin(api, node, options, std::move(stream), std::move(leftover));
                            });
 }
 

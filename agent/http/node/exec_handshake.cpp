@@ -8,13 +8,13 @@
 
 #include "agent/http/node/exec_talk.h"
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 #include "net/http/exchange.h"
 
 namespace agent::http {
 namespace {
 
 // Nobody has shown a token yet, so what a connection may take is small. A task's identity has about 1 KiB.
-constexpr std::size_t kHandshakeBytesMax = 16 * core::limits::kKiB;
 constexpr core::Duration kHandshakeTimeout = std::chrono::seconds(10);
 
 struct HandshakeMessage {
@@ -51,7 +51,7 @@ class OpenSocket final : public net::http::Exchange, private net::http::Carrier 
     text_ = head.body.text();
   }
   bool write(Exchange&, core::Bytes piece) override {
-    if (text_.size() < kHandshakeBytesMax) text_ += piece;
+    if (text_.size() < core::limits::kExecHandshakeBytesMax) text_ += piece;
     return true;
   }
   void finish(Exchange& exchange) override { send(exchange, Response::text(status_, text_)); }
@@ -88,7 +88,9 @@ class FirstMessage : public std::enable_shared_from_this<FirstMessage> {
 
  private:
   void take(core::ByteView bytes) {
-    const auto is_over = [&] { return message_ || frames_.ended() || taken_ == kHandshakeBytesMax; };
+    const auto is_over = [&] {
+      return message_ || frames_.ended() || taken_ == core::limits::kExecHandshakeBytesMax;
+    };
     for (; !bytes.empty() && !is_over(); bytes.remove_prefix(1), ++taken_)
       frames_.feed(bytes.substr(0, 1), [&](core::ByteView message) { message_ = core::Bytes(message); });
     rest_ += bytes;

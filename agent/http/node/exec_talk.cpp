@@ -17,21 +17,21 @@ net::http::WebSocketEnd end_of(int status, std::string text) {
           .reason = std::move(text)};
 }
 
-void ExecTalk::begin(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
+void ExecTalk::begin(const Api& api, client::LocalNode& node, Options options, net::uv::Stream stream,
                      core::Bytes leftover) {
   std::shared_ptr<ExecTalk> talk(
-      new ExecTalk(api, node, std::move(wish), std::move(stream), std::move(leftover)));
+      new ExecTalk(api, node, std::move(options), std::move(stream), std::move(leftover)));
   auto* const self = talk.get();
   api.streams.keep(std::move(talk));
   self->open();
 }
 
-ExecTalk::ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
+ExecTalk::ExecTalk(const Api& api, client::LocalNode& node, Options options, net::uv::Stream stream,
                    core::Bytes leftover)
     : api_(api),
       streams_(api.streams),
       node_(node),
-      wish_(std::move(wish)),
+      options_(std::move(options)),
       heartbeat_(streams_.loop, [this] { beat(); }),
       socket_(streams_.loop, std::move(stream), std::move(leftover), net::http::WebSocket::Side::server,
               {.on_message = [this](core::ByteView message) { on_message(message); },
@@ -65,7 +65,7 @@ void ExecTalk::deny() {
 
 void ExecTalk::open() {
   auto session = node_.open_inside(
-      wish_.command,
+      options_.command,
       {.output =
            [this](bool is_stderr, core::ByteView bytes) {
              say({.is_stderr = is_stderr, .data = core::Bytes(bytes), .end = false, .exit_code = {}});
@@ -74,7 +74,7 @@ void ExecTalk::open() {
        .input_taken = [this] { socket_.resume(); }});
   if (!session.ok()) return socket_.close(end_of(status_of(session.error().code), session.error().detail));
   session_ = std::move(*session);
-  token_ = TokenWatch::start(api_, wish_.asker, wish_.entitled, [this] { deny(); });
+  token_ = TokenWatch::start(api_, options_.asker, options_.entitled, [this] { deny(); });
 }
 
 void ExecTalk::say(const core::client::ExecOutput& output) {
@@ -86,7 +86,7 @@ void ExecTalk::on_end(const core::Result<std::int64_t>& code) {
   auto over = std::shared_ptr<client::CommandSession>(std::move(session_));
   streams_.loop.defer([over] {});  // deferred, since the session is calling us
   if (!code.ok()) return socket_.close(end_of(500, code.error().detail));
-  if (!wish_.command.terminal) say({.is_stderr = true, .data = {}, .end = true, .exit_code = {}});
+  if (!options_.command.terminal) say({.is_stderr = true, .data = {}, .end = true, .exit_code = {}});
   say({.is_stderr = false, .data = {}, .end = true, .exit_code = {}});
   say({.is_stderr = false, .data = {}, .end = false, .exit_code = *code});
   socket_.close({});

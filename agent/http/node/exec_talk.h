@@ -19,17 +19,18 @@ namespace agent::http {
 
 class ExecTalk {
  public:
-  struct Wish {
+  struct Options {
     client::RemoteCommand command;
     Asker asker;
     Entitled entitled;  // to run the command: asked of the token while the command runs
   };
   // The API's streams keep the object until the command is over. `node` outlives them.
-  static void begin(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream,
+  static void begin(const Api& api, client::LocalNode& node, Options options, net::uv::Stream stream,
                     core::Bytes leftover);
 
  private:
-  ExecTalk(const Api& api, client::LocalNode& node, Wish wish, net::uv::Stream stream, core::Bytes leftover);
+  ExecTalk(const Api& api, client::LocalNode& node, Options options, net::uv::Stream stream,
+           core::Bytes leftover);
   void on_message(core::ByteView message);
   void open();
   void deny();
@@ -40,7 +41,7 @@ class ExecTalk {
   const Api& api_;
   Streams& streams_;
   client::LocalNode& node_;
-  Wish wish_;
+  Options options_;
   net::uv::Timer heartbeat_;
   net::http::WebSocket socket_;
   std::unique_ptr<client::CommandSession> session_;

@@ -48,26 +48,26 @@ class WrittenLog final : public FileSource {
   std::optional<net::uv::Descriptor> file_;
 };
 
-struct JournalWish {
+struct JournalOptions {
   std::string unit;
   core::Duration since = 72h;
   bool follow = false, plain = false;
 };
 
-// What journalctl prints. Streams keeps it until the program or the client has ended.
+// Streams the output of journalctl. Streams keeps it until the program or the client has ended.
 class JournalTalk : public std::enable_shared_from_this<JournalTalk> {
  public:
   JournalTalk(const Call& call, bool plain) : call_(call), plain_(plain) {}
 
-  core::Status begin(const JournalWish& wish) {
+  core::Status begin(const JournalOptions& journal) {
     auto& streams = call_.api().streams;
     TRY(auto pipe, net::uv::pipe_from_child(streams.loop));
     net::uv::ProcessOptions options{
         .file = "journalctl",
-        .args = {"journalctl", "--no-pager", "--quiet", "--output=short-iso", "--unit=" + wish.unit,
-                 "--since=-" + std::to_string(wish.since / 1s) + "s"},
+        .args = {"journalctl", "--no-pager", "--quiet", "--output=short-iso", "--unit=" + journal.unit,
+                 "--since=-" + std::to_string(journal.since / 1s) + "s"},
         .stdio = {-1, pipe.theirs.number(), -1}};
-    if (wish.follow) options.args.insert(options.args.end(), {"--follow", "--no-tail"});
+    if (journal.follow) options.args.insert(options.args.end(), {"--follow", "--no-tail"});
     TRY(auto process, net::uv::Process::spawn(streams.loop, options, [](net::uv::ProcessExit) {}));
     process_.emplace(std::move(process));
     output_.emplace(std::move(pipe.ours));
@@ -113,48 +113,49 @@ bool is_own_unit(std::string_view name) {
          });
 }
 
-void export_journal(const Call& call, const JournalWish& wish) {
-  if (!is_own_unit(wish.unit))
+void export_journal(const Call& call, const JournalOptions& journal) {
+  if (!is_own_unit(journal.unit))
     return call.fail(400, "service_name must be a systemd unit with \"nomad\" in its name");
   auto& streams = call.api().streams;
   if (streams.crowded()) return call.fail(500, "too many connections of this kind are open here");
-  const auto talk = std::make_shared<JournalTalk>(call, wish.plain);
-  if (const auto begun = talk->begin(wish); !begun.ok()) return call.fail(begun.error());
+  const auto talk = std::make_shared<JournalTalk>(call, journal.plain);
+  if (const auto begun = talk->begin(journal); !begun.ok()) return call.fail(begun.error());
   streams.keep(talk);
 }
 
-core::Result<JournalWish> journal_wish(const Request& request) {
-  JournalWish wish;
-  wish.unit = request.query.get("service_name").value_or("");
-  TRY(wish.follow, bool_parameter(request, "follow", false));
-  TRY(wish.plain, bool_parameter(request, "plain", false));
+core::Result<JournalOptions> journal_options(const Request& request) {
+  JournalOptions journal;
+  journal.unit = request.query.get("service_name").value_or("");
+  TRY(journal.follow, bool_parameter(request, "follow", false));
+  TRY(journal.plain, bool_parameter(request, "plain", false));
   if (const auto since = request.query.get("logs_since"); since && !since->empty()) {
-    TRY(wish.since, core::parse_duration(*since));
+    TRY(journal.since, core::parse_duration(*since));
   }
-  if (wish.since < 0s) return core::invalid("logs_since must not be negative");
-  return wish;
+  if (journal.since < 0s) return core::invalid("logs_since must not be negative");
+  return journal;
 }
 
 }  // namespace
 
 void export_log(const Call& call) {
-  const auto wish = journal_wish(call.request());
-  if (!wish.ok()) return call.fail(400, wish.error().detail);
+  const auto journal = journal_options(call.request());
+  if (!journal.ok()) return call.fail(400, journal.error().detail);
   const auto on_disk = bool_parameter(call.request(), "on_disk", false);
   if (!on_disk.ok()) return call.fail(400, on_disk.error().detail);
-  if (*on_disk && !wish->unit.empty())
+  if (*on_disk && !journal->unit.empty())
     return call.fail(400, "Cannot target journald and nomad log file simultaneously");
-  if (!*on_disk && wish->unit.empty()) return call.fail(400, "Either -service-name or -on-disk must be set");
-  if (*on_disk && wish->follow) return call.fail(400, "Cannot follow log file");
+  if (!*on_disk && journal->unit.empty())
+    return call.fail(400, "Either -service-name or -on-disk must be set");
+  if (*on_disk && journal->follow) return call.fail(400, "Cannot follow log file");
   if (asks_another(call)) return;
-  if (!*on_disk) return export_journal(call, *wish);
+  if (!*on_disk) return export_journal(call, *journal);
   const auto& file = call.api().self.log_file;
   if (file.empty()) return call.fail(400, "this agent has no log file: log_file is not set");
   auto& streams = call.api().streams;
   auto head = Response::empty(200);
-  head.headers.set("Content-Type", wish->plain ? "text/plain" : "application/json");
+  head.headers.set("Content-Type", journal->plain ? "text/plain" : "application/json");
   stream_file(call, streams.loop, streams.worker, std::make_unique<WrittenLog>(file),
-              {.follow = false, .plain = wish->plain, .head = std::move(head)});
+              {.follow = false, .plain = journal->plain, .head = std::move(head)});
 }
 
 }  // namespace agent::http

@@ -100,10 +100,10 @@ void schedulers_config(const Call& call) {
 core::Status set_schedulers_config(const Call& call) {
   const auto& self = call.api().self;
   if (!self.set_schedulers) return core::invalid(std::string(kNoSchedulers));
-  TRY(const auto wish, body_as<SchedulersBody>(call));
-  if (const auto valid = wish.check(); !valid.ok())
+  TRY(const auto request, body_as<SchedulersBody>(call));
+  if (const auto valid = request.check(); !valid.ok())
     return core::invalid("Invalid request: " + valid.error().detail);
-  self.set_schedulers({wish.workers, wish.enabled});
+  self.set_schedulers({request.workers, request.enabled});
   schedulers_config(call);
   return core::ok_status();
 }

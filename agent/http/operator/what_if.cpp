@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the scheduler would do: /v1/operator/simulate, and /v1/system/rebalance, which can also do it.
+// Dry runs of the scheduler: /v1/operator/simulate, and /v1/system/rebalance, which can also do it.
 #include <algorithm>
 
 #include "agent/http/access/acl_answers.h"
@@ -14,26 +14,26 @@ namespace agent::http {
 namespace {
 
 core::Result<core::server::Query> rebalance_query(const Call& call) {
-  core::server::PlanRebalance wish;
+  core::server::PlanRebalance request;
   if (const auto max = call.request().query.get("max")) {
     const auto number = core::parse_integer<std::uint64_t>(*max);
     if (!number) return core::invalid("max is not a number");
-    wish.moves_max = *number;
+    request.moves_max = *number;
   }
-  return call.query(wish);
+  return call.query(request);
 }
 
 // Jobs and nodes that the request names need the rights of a plan, or of reading them: the answer tells at
 // least whether they exist.
-bool may_simulate(const Asker& asker, const core::server::Simulate& wish) {
+bool may_simulate(const Asker& asker, const core::server::Simulate& request) {
   const auto may_in = [&](Right right, const std::string& ns) {
     return may(asker, right, ns.empty() ? "default" : ns);
   };
-  const bool names_nodes = !wish.drain.empty() || !wish.remove.empty() || !wish.add.empty();
+  const bool names_nodes = !request.drain.empty() || !request.remove.empty() || !request.add.empty();
   return (!names_nodes || may(asker, Right::node_read, "")) &&
-         std::all_of(wish.stop.begin(), wish.stop.end(),
+         std::all_of(request.stop.begin(), request.stop.end(),
                      [&](const auto& job) { return may_in(Right::read_job, job.ns); }) &&
-         std::all_of(wish.jobs.begin(), wish.jobs.end(),
+         std::all_of(request.jobs.begin(), request.jobs.end(),
                      [&](const auto& job) { return may_in(Right::plan_job, job.ns); });
 }
 
@@ -70,11 +70,11 @@ void read_readable_part(const Call& call, core::server::Query query) {
 }  // namespace
 
 core::Status simulate(const Call& call) {
-  TRY(auto wish, body_as<core::server::Simulate>(call));
-  if (!may_simulate(call.asker(), wish)) return core::Error{core::Errc::denied, "Permission denied"};
-  wish.region = call.region();
-  wish.now = call.api().streams.loop.wall();
-  TRY(auto query, call.query(std::move(wish)));
+  TRY(auto request, body_as<core::server::Simulate>(call));
+  if (!may_simulate(call.asker(), request)) return core::Error{core::Errc::denied, "Permission denied"};
+  request.region = call.region();
+  request.now = call.api().streams.loop.wall();
+  TRY(auto query, call.query(std::move(request)));
   read_readable_part<core::server::Simulated>(call, std::move(query));
   return core::ok_status();
 }

@@ -14,7 +14,7 @@ namespace {
 
 using core::server::ChangeCsiVolume;
 using core::server::CsiListing;
-using core::server::CsiWish;
+using core::server::CsiOperation;
 using core::server::QueryAnswer;
 using Answered = std::function<void(CsiListing, core::Index)>;
 
@@ -22,7 +22,7 @@ constexpr core::Duration kControllerWait = std::chrono::minutes(5);
 
 void forget_listing(const Call& call, const std::string& name) {
   ChangeCsiVolume over;
-  over.wish = CsiWish::forget_list;
+  over.operation = CsiOperation::forget_list;
   over.volume.id = name;
   call.submit(std::move(over), [](const core::Result<core::server::Answer>&) {});
 }
@@ -46,7 +46,9 @@ void await_listing(const Call& call, const std::string& name, core::Instant unti
 
 }  // namespace
 
-core::Instant patience(const Call& call) { return call.api().streams.loop.now() + kControllerWait; }
+core::Instant controller_deadline(const Call& call) {
+  return call.api().streams.loop.now() + kControllerWait;
+}
 
 core::Result<Secrets> secrets_in_header(const Call& call) {
   Secrets out;
@@ -99,22 +101,22 @@ void forget_secrets(const Call& call, const VolumeName& volume, Next then) {
               [then = std::move(then)](const core::Result<core::server::Answer>&) { then(); });
 }
 
-core::Result<ChangeCsiVolume> listing_wish(const Call& call, core::server::CsiVerb verb) {
+core::Result<ChangeCsiVolume> listing_command(const Call& call, core::server::CsiVerb verb) {
   const auto& query = call.request().query;
-  ChangeCsiVolume wish;
-  wish.verb = verb;
-  wish.volume.plugin_id = query.get("plugin_id").value_or("");
-  if (wish.volume.plugin_id.empty()) return core::invalid("missing plugin ID");
+  ChangeCsiVolume request;
+  request.verb = verb;
+  request.volume.plugin_id = query.get("plugin_id").value_or("");
+  if (request.volume.plugin_id.empty()) return core::invalid("missing plugin ID");
   const auto most = core::parse_integer<std::int64_t>(query.get("per_page").value_or("0"));
   if (!most || *most < 0) return core::invalid("Expect a number for `per_page` query string parameter");
-  wish.max_entries = *most;
-  wish.next_token = query.get("next_token").value_or("");
-  return wish;
+  request.max_entries = *most;
+  request.next_token = query.get("next_token").value_or("");
+  return request;
 }
 
-void ask_controller(const Call& call, ChangeCsiVolume wish, Secrets secrets, Answered then) {
-  wish.wish = CsiWish::list;
-  const auto name = wish.volume.id = net::secure::random_uuid();
+void ask_controller(const Call& call, ChangeCsiVolume request, Secrets secrets, Answered then) {
+  request.operation = CsiOperation::list;
+  const auto name = request.volume.id = net::secure::random_uuid();
   const auto forget = [call, name, secret = !secrets.empty()] {
     if (secret) forget_secrets(call, {.id = name}, [] {});
   };
@@ -123,8 +125,8 @@ void ask_controller(const Call& call, ChangeCsiVolume wish, Secrets secrets, Ans
     forget();
   };
   keep_secrets(call, {.id = name}, std::move(secrets), [=] {
-    call.submit(wish, [=](const core::Result<core::server::Answer>& asked) {
-      if (asked.ok()) return await_listing(call, name, patience(call), {}, over, then);
+    call.submit(request, [=](const core::Result<core::server::Answer>& asked) {
+      if (asked.ok()) return await_listing(call, name, controller_deadline(call), {}, over, then);
       forget();
       call.fail(asked.error());
     });

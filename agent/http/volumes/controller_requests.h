@@ -21,7 +21,7 @@ using Next = std::function<void()>;
 // How often a request reads the state while it waits for a controller, even if nothing changed.
 inline constexpr core::Duration kLookAfter = std::chrono::seconds(30);
 // Until when a request waits for a controller.
-core::Instant patience(const Call& call);
+core::Instant controller_deadline(const Call& call);
 
 // Official clients send secrets in a header where there is no body: "k=v,k=v".
 core::Result<Secrets> secrets_in_header(const Call& call);
@@ -32,9 +32,9 @@ void restore_secrets(const Call& call, const VolumeName& volume, Secrets before,
 void forget_secrets(const Call& call, const VolumeName& volume, Next then);
 
 // A request about a plugin's storage, with the plugin and the page that the query names.
-core::Result<core::server::ChangeCsiVolume> listing_wish(const Call& call, core::server::CsiVerb verb);
+core::Result<core::server::ChangeCsiVolume> listing_command(const Call& call, core::server::CsiVerb verb);
 // Sends it to the plugin's controller, and calls `then` with the answer; a failure is answered to the client.
-void ask_controller(const Call& call, core::server::ChangeCsiVolume wish, Secrets secrets,
+void ask_controller(const Call& call, core::server::ChangeCsiVolume request, Secrets secrets,
                     std::function<void(core::server::CsiListing, core::Index)> then);
 
 }  // namespace agent::http

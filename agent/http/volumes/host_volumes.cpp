@@ -16,13 +16,13 @@ namespace {
 namespace model = core::model;
 using core::Errc;
 using core::Error;
-using core::server::HostVolumeWish;
+using core::server::HostVolumeOperation;
 using core::server::QueryAnswer;
 
 // A plugin has a minute.
 constexpr core::Duration kNodeWait = std::chrono::minutes(2), kLookAgain = std::chrono::seconds(30);
 
-// What a client may choose of a volume.
+// The members of a volume that an API client may set.
 struct WantedVolume : model::MadeVolume {
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -58,9 +58,10 @@ struct HostProgress {
   }
 };
 
-core::server::ChangeHostVolume host_wish(HostVolumeWish what, const std::string& ns, const std::string& id) {
+core::server::ChangeHostVolume host_volume_command(HostVolumeOperation what, const std::string& ns,
+                                                   const std::string& id) {
   core::server::ChangeHostVolume out;
-  out.wish = what;
+  out.operation = what;
   out.volume.ns = ns;
   out.volume.id = id;
   return out;
@@ -71,24 +72,24 @@ core::server::ChangeHostVolume host_wish(HostVolumeWish what, const std::string&
 using HostSettled = std::function<void(const core::Result<QueryAnswer>&)>;
 struct Waiting {
   Call call;
-  core::server::ChangeHostVolume wish;
+  core::server::ChangeHostVolume request;
   core::Instant until;
   HostSettled then;
 };
 
 void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen) {
-  core::server::Query query{.request = cs::GetHostVolume{waiting->wish.volume.id},
-                            .ns = waiting->wish.volume.ns,
+  core::server::Query query{.request = cs::GetHostVolume{waiting->request.volume.id},
+                            .ns = waiting->request.volume.ns,
                             .min_index = seen.value,
                             .wait = kLookAgain};
   waiting->call.gateway().query(std::move(query), [waiting](const core::Result<QueryAnswer>& answer) {
     if (!answer.ok() || !answer->json) return waiting->then(answer);
     const auto now = core::from_json<HostProgress>(*answer->json);
     if (!now.ok()) return waiting->then(now.error());
-    const auto& volume = waiting->wish.volume;
+    const auto& volume = waiting->request.volume;
     if (!now->failure.empty())
       return waiting->then(Error{Errc::rejected, "volume " + volume.id + ": " + now->failure});
-    const bool deletes = waiting->wish.wish == HostVolumeWish::remove;
+    const bool deletes = waiting->request.operation == HostVolumeOperation::remove;
     if (!deletes && now->state != "pending") return waiting->then(answer);
     if (waiting->call.api().streams.loop.now() < waiting->until) return await_node(waiting, answer->index);
     waiting->then(Error{Errc::timeout, "the node has not answered yet: `nomad volume status " + volume.id +
@@ -99,18 +100,18 @@ void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen)
 // Runs the command, and waits for the node. An error of the command itself is answered at once. But if
 // another new volume got the node, which had the same name, there may be more nodes: `tries` more times.
 using NodeDone = std::function<void(core::Index, const core::Result<QueryAnswer>&)>;
-void ask_node(const Call& call, core::server::ChangeHostVolume wish, NodeDone then, unsigned tries = 5) {
-  auto command = wish;
+void ask_node(const Call& call, core::server::ChangeHostVolume request, NodeDone then, unsigned tries = 5) {
+  auto command = request;
   call.submit(std::move(command), [=](const core::Result<core::server::Answer>& done) {
-    const bool free = wish.wish == HostVolumeWish::create && wish.volume.node.empty();
+    const bool free = request.operation == HostVolumeOperation::create && request.volume.node.empty();
     if (!done.ok() && done.error().code == Errc::conflict && free && tries > 0)
-      return ask_node(call, wish, then, tries - 1);
+      return ask_node(call, request, then, tries - 1);
     if (!done.ok()) return call.fail(done.error());
     const auto settled = [then, index = done->index](const core::Result<QueryAnswer>& answer) {
       then(index, answer);
     };
     await_node(std::make_shared<const Waiting>(
-                   Waiting{call, wish, call.api().streams.loop.now() + kNodeWait, settled}),
+                   Waiting{call, request, call.api().streams.loop.now() + kNodeWait, settled}),
                {});
   });
 }
@@ -126,16 +127,16 @@ core::Result<WantedVolume> volume_in(const Call& call) {
   return std::move(volume);
 }
 
-void make_host_volume(const Call& call, HostVolumeWish what) {
+void make_host_volume(const Call& call, HostVolumeOperation what) {
   auto wanted = volume_in(call);
   if (!wanted.ok()) return call.fail(wanted.error());
   if (!call.permits(wanted->ns)) return;
-  core::server::ChangeHostVolume wish;
-  wish.volume = std::move(*wanted);
-  const bool fresh = wish.volume.id.empty();
-  wish.wish = fresh ? what : HostVolumeWish::change;
-  if (fresh) wish.volume.id = net::secure::random_uuid();
-  ask_node(call, wish, [call, wish, fresh](core::Index index, const core::Result<QueryAnswer>& answer) {
+  core::server::ChangeHostVolume request;
+  request.volume = std::move(*wanted);
+  const bool fresh = request.volume.id.empty();
+  request.operation = fresh ? what : HostVolumeOperation::change;
+  if (fresh) request.volume.id = net::secure::random_uuid();
+  ask_node(call, request, [call, request, fresh](core::Index index, const core::Result<QueryAnswer>& answer) {
     if (answer.ok() && !answer->json) return call.fail(500, "the volume was deleted meanwhile");
     if (answer.ok())
       return call.ok(
@@ -144,8 +145,8 @@ void make_host_volume(const Call& call, HostVolumeWish what) {
     if (!fresh || answer.error().code != Errc::rejected) return call.fail(answer.error());
     // It was never there: nothing is to be left of it.
     call.submit(
-        host_wish(HostVolumeWish::remove, wish.volume.ns, wish.volume.id),
-        [call, name = wish.volume.name, why = answer.error()](const core::Result<core::server::Answer>&) {
+        host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
+        [call, name = request.volume.name, why = answer.error()](const core::Result<core::server::Answer>&) {
           call.fail(core::within("cannot make volume " + core::quoted(name), why));
         });
   });
@@ -162,15 +163,15 @@ void list_host_volumes(const Call& call) {
 
 void read_host_volume(const Call& call) { call.read(cs::GetHostVolume{call.id()}, "volume not found"); }
 
-void create_host_volume(const Call& call) { make_host_volume(call, HostVolumeWish::create); }
+void create_host_volume(const Call& call) { make_host_volume(call, HostVolumeOperation::create); }
 
-void register_host_volume(const Call& call) { make_host_volume(call, HostVolumeWish::enroll); }
+void register_host_volume(const Call& call) { make_host_volume(call, HostVolumeOperation::enroll); }
 
 core::Status delete_host_volume(const Call& call) {
   TRY(const auto force, bool_parameter(call.request(), "force", false));
-  auto wish = host_wish(HostVolumeWish::remove, call.ns(), call.id());
-  wish.force = force;
-  ask_node(call, std::move(wish), [call](core::Index index, const core::Result<QueryAnswer>& answer) {
+  auto request = host_volume_command(HostVolumeOperation::remove, call.ns(), call.id());
+  request.force = force;
+  ask_node(call, std::move(request), [call](core::Index index, const core::Result<QueryAnswer>& answer) {
     answer.ok() ? call.ok_empty(index) : call.fail(core::within("not deleted", answer.error()));
   });
   return core::ok_status();
@@ -187,7 +188,7 @@ void list_volume_claims(const Call& call) {
 }
 
 void delete_volume_claim(const Call& call) {
-  call.submit(host_wish(HostVolumeWish::give_back, call.ns(), call.id()),
+  call.submit(host_volume_command(HostVolumeOperation::give_back, call.ns(), call.id()),
               [call](const core::Result<core::server::Answer>& done) {
                 done.ok() ? call.ok_empty(done->index) : call.fail(done.error());
               });

@@ -70,16 +70,16 @@ class Taking : public std::enable_shared_from_this<Taking> {
   const SnapshotBody& now() const { return wanted_[taken_.size()]; }
 
   void take(const Source& source) {
-    core::server::ChangeCsiVolume wish;
-    wish.verb = CsiVerb::create_snapshot;
-    wish.volume.plugin_id = source.plugin_id;
-    wish.snapshot = now();
-    wish.snapshot.external_source_id = source.external_id;
+    core::server::ChangeCsiVolume request;
+    request.verb = CsiVerb::create_snapshot;
+    request.volume.plugin_id = source.plugin_id;
+    request.snapshot = now();
+    request.snapshot.external_source_id = source.external_id;
     const auto self = shared_from_this();
-    read_secrets(call_, {call_.ns(), now().source_id}, [self, wish](Secrets stored) {
+    read_secrets(call_, {call_.ns(), now().source_id}, [self, request](Secrets stored) {
       auto secrets = self->now().secrets;
       secrets.merge(stored);
-      ask_controller(self->call_, wish, std::move(secrets),
+      ask_controller(self->call_, request, std::move(secrets),
                      [self](CsiListing made, core::Index index) { self->took(std::move(made), index); });
     });
   }
@@ -116,19 +116,19 @@ core::Status create_volume_snapshots(const Call& call) {
 }
 
 core::Status delete_volume_snapshot(const Call& call) {
-  TRY(auto wish, listing_wish(call, CsiVerb::remove_snapshot));
-  wish.snapshot.id = call.request().query.get("snapshot_id").value_or("");
-  if (wish.snapshot.id.empty()) return core::invalid("missing snapshot ID");
+  TRY(auto request, listing_command(call, CsiVerb::remove_snapshot));
+  request.snapshot.id = call.request().query.get("snapshot_id").value_or("");
+  if (request.snapshot.id.empty()) return core::invalid("missing snapshot ID");
   TRY(auto secrets, secrets_in_header(call));
-  ask_controller(call, std::move(wish), std::move(secrets),
+  ask_controller(call, std::move(request), std::move(secrets),
                  [call](const CsiListing&, core::Index index) { call.ok_empty(index); });
   return core::ok_status();
 }
 
 core::Status list_volume_snapshots(const Call& call) {
-  TRY(auto wish, listing_wish(call, CsiVerb::list_snapshots));
+  TRY(auto request, listing_command(call, CsiVerb::list_snapshots));
   TRY(auto secrets, secrets_in_header(call));
-  ask_controller(call, std::move(wish), std::move(secrets), [call](CsiListing found, core::Index index) {
+  ask_controller(call, std::move(request), std::move(secrets), [call](CsiListing found, core::Index index) {
     for (auto& snapshot : found.snapshots) snapshot.plugin_id = found.plugin_id;
     call.ok(core::to_json(SnapshotList{std::move(found.snapshots), std::move(found.next_token)}), index);
   });

@@ -25,7 +25,7 @@ namespace {
 namespace model = core::model;
 using core::Errc;
 using core::Error;
-using core::server::CsiWish;
+using core::server::CsiOperation;
 using core::server::QueryAnswer;
 
 struct VolumeBody : model::CsiVolume {
@@ -144,7 +144,7 @@ void carry_out(const Call& call, const std::shared_ptr<CsiRegistration>& registr
           },
           [&](CsiRegistration::AwaitController&) {
             await_controller(
-                call, name().ns, name().id, patience(call), {},
+                call, name().ns, name().id, controller_deadline(call), {},
                 [next](const core::Result<QueryAnswer>& answer) { next(settled_volume(answer)); });
           },
           [&](CsiRegistration::Finished& end) {
@@ -185,9 +185,9 @@ void enrol(const Call& call, bool create) {
             CsiRegistration::ReadVolume{});
 }
 
-core::server::ChangeCsiVolume wish_for(const Call& call, CsiWish wish) {
+core::server::ChangeCsiVolume csi_command(const Call& call, CsiOperation operation) {
   core::server::ChangeCsiVolume command;
-  command.wish = wish;
+  command.operation = operation;
   command.volume.ns = call.ns();
   command.volume.id = call.id();
   return command;
@@ -195,11 +195,11 @@ core::server::ChangeCsiVolume wish_for(const Call& call, CsiWish wish) {
 
 // `refuse` answers the client if the volume is not deleted.
 void remove_from_storage(const Call& call, const std::function<void(const Error&)>& refuse) {
-  call.submit(wish_for(call, CsiWish::remove), [call,
-                                                refuse](const core::Result<core::server::Answer>& asked) {
+  call.submit(csi_command(call, CsiOperation::remove), [call, refuse](
+                                                           const core::Result<core::server::Answer>& asked) {
     if (!asked.ok()) return refuse(asked.error());
     await_controller(
-        call, call.ns(), call.id(), patience(call), {},
+        call, call.ns(), call.id(), controller_deadline(call), {},
         [call, refuse, index = asked->index](const core::Result<QueryAnswer>& settled) {
           if (!settled.ok()) return call.fail(settled.error());
           if (!settled->json)
@@ -253,7 +253,7 @@ void create_volume(const Call& call) { enrol(call, true); }
 
 core::Status deregister_volume(const Call& call) {
   TRY(const auto force, bool_parameter(call.request(), "force", false));
-  auto command = wish_for(call, CsiWish::deregister);
+  auto command = csi_command(call, CsiOperation::deregister);
   command.force = force;
   call.submit(std::move(command), [call](const core::Result<core::server::Answer>& done) {
     if (!done.ok()) return call.fail(done.error());
@@ -287,7 +287,7 @@ core::Status delete_volume(const Call& call) {
 void detach_volume(const Call& call) {
   const auto node = call.request().query.get("node").value_or("");
   if (node.empty()) return call.fail(400, "detach requires node ID");
-  auto command = wish_for(call, CsiWish::detach);
+  auto command = csi_command(call, CsiOperation::detach);
   command.node.text = node;
   call.submit(std::move(command), [call](const core::Result<core::server::Answer>& done) {
     done.ok() ? call.ok_empty(done->index) : call.fail(done.error());
@@ -311,8 +311,8 @@ struct ExternalVolumes {
 }  // namespace
 
 core::Status list_external_volumes(const Call& call) {
-  TRY(auto wish, listing_wish(call, core::server::CsiVerb::list));
-  ask_controller(call, std::move(wish), {}, [call](core::server::CsiListing listing, core::Index index) {
+  TRY(auto requested, listing_command(call, core::server::CsiVerb::list));
+  ask_controller(call, std::move(requested), {}, [call](core::server::CsiListing listing, core::Index index) {
     call.ok(core::to_json(ExternalVolumes{std::move(listing.volumes), std::move(listing.next_token)}), index);
   });
   return core::ok_status();

@@ -10,6 +10,7 @@
 #include "agent/server/queries/answer_from.h"
 #include "agent/server/queries/sql_on_snapshot.h"
 #include "core/base/json_members.h"
+#include "core/base/limits.h"
 #include "core/history/difference.h"
 #include "core/history/why.h"
 #include "core/model/settings/epochs.h"
@@ -26,7 +27,7 @@ namespace cs = core::server;
 using store::history::Late;
 using StatePtr = std::shared_ptr<const core::model::StateView>;
 
-// What the kernel expects to have without swapping; if it does not say, there is enough.
+// The kernel's estimate of the memory available without swapping; unlimited if it gives none.
 std::uint64_t available_memory(store::Env& env) {
   constexpr std::string_view kName = "MemAvailable:";
   std::string text(1024, '\0');
@@ -211,7 +212,7 @@ class Historian final : public History {
               .add("From", epochs.index_of(since))
               .add("To", epochs.index_of(at))
               .raw("Changes", history_entries_json(changes))
-              .add("Truncated", changes.size() > core::history::kDifferencesMax);
+              .add("Truncated", changes.size() > core::limits::kDifferencesMax);
           return w.take();
         });
   }
@@ -291,13 +292,14 @@ class Historian final : public History {
   }
 
   void await_sql(net::isolate::Started result, const Done& done) {
-    constexpr unsigned kStatementsMax = 8;
     if (!statements_)
-      statements_.emplace(loop_, net::uv::Worker::Options{
-                                     .name = "sql", .queue_max = kStatementsMax, .threads = kStatementsMax});
+      statements_.emplace(loop_, net::uv::Worker::Options{.name = "sql",
+                                                          .queue_max = core::limits::kPastStatementsMax,
+                                                          .threads = core::limits::kPastStatementsMax});
     if (!statements_->submit(std::move(result), done).ok())
       done(core::Error{core::Errc::busy, "too many SQL statements about the past are running: the limit is " +
-                                             std::to_string(kStatementsMax) + "; try again later"});
+                                             std::to_string(core::limits::kPastStatementsMax) +
+                                             "; try again later"});
   }
 
   net::uv::Loop& loop_;

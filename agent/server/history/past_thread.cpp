@@ -7,6 +7,8 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace agent::server {
 namespace {
 
@@ -14,7 +16,6 @@ using namespace std::chrono_literals;
 
 constexpr core::Duration kSliceTime = 200ms;
 constexpr core::Duration kQuestionTimeMax = 1min;
-constexpr std::size_t kQuestionsMax = 32;
 // Changes keep old objects alive until they are noted.
 constexpr core::Duration kGatherTime = 200ms;
 constexpr std::size_t kGatheredMax = 1024, kHandedMax = 128 * 1024;
@@ -44,7 +45,7 @@ struct PastThread::ThreadState {
   }
 };
 
-// What an earlier run has left is looked after even if nothing is to be kept now.
+// The history of an earlier run is pruned even if none is to be kept now.
 PastThread::PastThread(net::uv::Loop& loop, store::Env& env, store::history::Past::Options options,
                        std::shared_ptr<const core::model::StateView> view, core::Logger logger)
     : loop_(loop),
@@ -113,7 +114,7 @@ void PastThread::hand_over() {
 }
 
 void PastThread::ask(Question question, net::uv::Done<core::Unit> done) {
-  if (asked_.size() >= kQuestionsMax)
+  if (asked_.size() >= core::limits::kPastQueriesWaitingMax)
     return done(core::Error{core::Errc::busy, "too many questions about the past are waiting"});
   asked_.push_back(
       {std::make_shared<Question>(std::move(question)), std::move(done), loop_.now() + kQuestionTimeMax});

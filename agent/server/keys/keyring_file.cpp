@@ -21,7 +21,7 @@ constexpr std::uint64_t kKeyringBytesMax = 64 * core::limits::kKiB;
 }  // namespace
 
 core::Status check_size(const Keyring& keys) {
-  if (keys.keys().size() > kKeyringKeysMax)
+  if (keys.keys().size() > core::limits::kKeyringKeysMax)
     return Error{Errc::busy, "the keyring is full; remove a key first"};
   return core::ok_status();
 }
@@ -56,7 +56,7 @@ core::Result<Keyring> decode_keyring(core::ByteView text) {
       keys->add(*key);
   }
   if (!check_size(*keys).ok())
-    return Error{Errc::invalid, "more than " + std::to_string(kKeyringKeysMax) + " keys"};
+    return Error{Errc::invalid, "more than " + std::to_string(core::limits::kKeyringKeysMax) + " keys"};
   return std::move(*keys);
 }
 

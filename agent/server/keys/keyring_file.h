@@ -15,8 +15,6 @@
 
 namespace agent::server {
 
-// Limited because a received packet is tried with every key until one opens it.
-inline constexpr std::size_t kKeyringKeysMax = 32;
 // Errc::busy: the keyring has more keys than that.
 core::Status check_size(const net::secure::Keyring& keys);
 

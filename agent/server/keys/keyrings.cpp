@@ -34,7 +34,7 @@ std::string no_encryption(KeyringOp op) {
 // Why a server with these keys would refuse the operation; empty: it would not.
 std::string objection(KeyringOp op, const std::string& key, const std::vector<std::string>& keys) {
   const bool there = std::find(keys.begin(), keys.end(), key) != keys.end();
-  if (op == KeyringOp::install && !there && keys.size() >= kKeyringKeysMax)
+  if (op == KeyringOp::install && !there && keys.size() >= core::limits::kKeyringKeysMax)
     return "the keyring is full; remove a key first";
   if (op == KeyringOp::use && !there) return "requested key is not in the keyring";
   if (op == KeyringOp::remove && keys.front() == key) return "removing the primary key is not allowed";

@@ -6,6 +6,7 @@
 #include "agent/server/queries/answer_from.h"
 #include "core/base/fields.h"
 #include "core/base/json_text.h"
+#include "core/base/limits.h"
 #include "core/server/queries/view_answers.h"
 
 namespace agent::server {
@@ -32,10 +33,6 @@ core::Result<QueryAnswer> from_rows(store::Connection& db, const Query& query) {
 
 // So many instances of a service are encoded in less time than a round trip to a thread takes.
 constexpr std::size_t kInstancesOnLoopMax = 64;
-
-// Different reads that wait for a thread in one lane. Blocking queries that have woken are not refused: they
-// hold their memory already, and one change may wake more than these.
-constexpr std::size_t kReadsQueuedMax = 4096, kCostlyReadsQueuedMax = 1024;
 
 InTurns::Lane lane_of(const Query& query) {
   return query.min_index == 0 ? InTurns::plain : InTurns::blocking;
@@ -202,7 +199,7 @@ void Queries::read_stored(Ticket ticket) {
   end_read(ticket, from_rows(*own_, query));
 }
 
-// Of the many watchers of a large service, only the first ones count its instances: the others find a read
+// Only the first watchers of a large service count its instances: the others find a read
 // that waits for a thread.
 void Queries::read_service(Ticket ticket) {
   const auto& query = open_.at(ticket).query;
@@ -220,7 +217,9 @@ void Queries::read_list(Ticket ticket, const Query& query) {
     return same->second->askers.push_back(ticket);
   const bool costly = !query.filter.empty() || query.is<cs::FuzzySearch>();
   const auto lane = costly ? Readers::costly : Readers::plain;
-  const auto queued_max = costly ? kCostlyReadsQueuedMax : kReadsQueuedMax;
+  const auto queued_max = costly ? core::limits::kCostlyReadsQueuedMax : core::limits::kReadsQueuedMax;
+  // Blocking queries that have woken are not refused: they hold their memory already, and one change may wake
+  // more than the limit.
   const bool woken = open_.at(ticket).answer.index != core::Index{};
   if (!woken && readers_->waiting(lane) >= queued_max)
     return end_read(ticket,

@@ -4,6 +4,7 @@
 // a service into its checks; members of an update block that are null or absent get defaults; members that
 // only servers set (status, indexes) are not read. core/model/job/resources.cpp reads ports in the old form.
 #include "core/model/job/job.h"
+#include "core/model/job/service.h"
 #include "core/model/job/usual_update.h"
 
 namespace core::model {

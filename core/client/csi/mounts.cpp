@@ -25,7 +25,7 @@ std::vector<std::string> csi_volume_names(const model::Allocation& alloc) {
   std::vector<std::string> names;
   if (const auto* group = group_of(alloc))
     for (const auto& [name, volume] : group->volumes)
-      if (volume.type == "csi") names.push_back(name);
+      if (volume.type == model::VolumeType::csi) names.push_back(name);
   return names;
 }
 

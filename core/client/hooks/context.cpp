@@ -8,13 +8,13 @@ void log_failed_query(const Logger& log, const tmpl::Need& need, const Error& er
       {"error", need.has_secret ? "not shown, because it may quote a secret" : error.detail});
 }
 
-std::vector<client::Input> change_inputs(const TaskId& task, const std::string& change_mode,
+std::vector<client::Input> change_inputs(const TaskId& task, const Keyword<model::ChangeMode>& change_mode,
                                          const std::string& signal, const char* event_type,
                                          const std::string& reason) {
-  if (change_mode == "restart")
+  if (change_mode == model::ChangeMode::restart)
     return {RestartAsked{.alloc = task.alloc, .task = task.task, .reason = reason}};
   std::vector<client::Input> inputs{TaskRemark{.task = task, .type = event_type, .text = reason}};
-  if (change_mode == "signal")
+  if (change_mode == model::ChangeMode::signal)
     inputs.push_back(SignalAsked{.alloc = task.alloc, .task = task.task, .signal = signal});
   return inputs;
 }

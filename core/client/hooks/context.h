@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the state machines of TaskHooks share.
+// The state that the machines of TaskHooks share.
 #pragma once
 
 #include <set>
@@ -59,7 +59,7 @@ inline constexpr const char* kTemplateEvent = "Template";
 void log_failed_query(const Logger& log, const tmpl::Need& need, const Error& error);
 
 // The inputs for the client that carry out the change_mode of a token.
-std::vector<client::Input> change_inputs(const TaskId& task, const std::string& change_mode,
+std::vector<client::Input> change_inputs(const TaskId& task, const Keyword<model::ChangeMode>& change_mode,
                                          const std::string& signal, const char* event_type,
                                          const std::string& reason);
 

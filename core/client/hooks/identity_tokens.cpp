@@ -125,7 +125,8 @@ void IdentityTokens::on_signed(const Key& key, Signing state, const Result<Signe
 
 void IdentityTokens::on_written(const Key& key, const SignedToken& token) {
   const auto& mode = at(key).spec.change_mode;
-  const bool notifies = tasks_.at(key.first).released && (mode == "restart" || mode == "signal");
+  const bool notifies = tasks_.at(key.first).released &&
+                        (mode == model::ChangeMode::restart || mode == model::ChangeMode::signal);
   notifies ? enter(key, Notifying{token}) : on_delivered(key, token);
 }
 

@@ -7,21 +7,21 @@ namespace core::client::hooks {
 
 bool restarts_in_turn(const model::Task& task) {
   return std::any_of(task.templates.begin(), task.templates.end(),
-                     [](const auto& file) { return file.change_mode == "rolling"; });
+                     [](const auto& file) { return file.change_mode == model::ChangeMode::rolling; });
 }
 
 void Reactions::changed(const std::vector<const model::Template*>& files, Instant now) {
   Duration splay{};
   bool matters = false;
   for (const auto* file : files) {
-    if (file->change_mode == "noop") continue;
+    if (file->change_mode == model::ChangeMode::noop) continue;
     matters = true;
     splay = std::max(splay, file->splay);
-    if (file->change_mode == "restart")
+    if (file->change_mode == model::ChangeMode::restart)
       next_.restart = true;
-    else if (file->change_mode == "rolling")
+    else if (file->change_mode == model::ChangeMode::rolling)
       next_.restart_in_turn = true;
-    else if (file->change_mode == "signal")
+    else if (file->change_mode == model::ChangeMode::signal)
       next_.signals.insert(file->change_signal);
     else if (file->change_script &&
              std::count(next_.scripts.begin(), next_.scripts.end(), *file->change_script) == 0)

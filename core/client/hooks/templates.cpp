@@ -88,7 +88,8 @@ void Templates::started(const TaskTransition& in, const model::Task& spec) {
   task.phase = Phase::running;
   if (std::exchange(task.first_render, false))
     for (const auto& file : *task.files)
-      if (file.change_mode == "script" && file.change_script && file.change_script->run_on_first_render)
+      if (file.change_mode == model::ChangeMode::script && file.change_script &&
+          file.change_script->run_on_first_render)
         run_script(in.task, *file.change_script);
   schedule(in.task, task);
 }

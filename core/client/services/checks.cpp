@@ -41,9 +41,9 @@ void Checks::set(const AllocState& state, const std::vector<Instance>& native,
 
 Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instance, const Check& check,
                                  bool native, Now now) {
-  const auto runner = native                      ? Runner::agent
-                      : check.as.type == "script" ? Runner::agent_for_consul
-                                                  : Runner::consul;
+  const auto runner = native                                      ? Runner::agent
+                      : check.as.type == model::CheckType::script ? Runner::agent_for_consul
+                                                                  : Runner::consul;
   Entry entry{check, runner, {}, Verdict(check.as)};
   entry.result = {.id = check.id.substr(check.id.rfind('-') + 1),
                   .output = "nomad: waiting to run",
@@ -53,7 +53,7 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
                   .check = check.as.name};
   entry.result.status = entry.verdict.status();
   entry.result.timestamp = seconds_of(now.wall);
-  if (check.as.on_update == "ignore") entry.result.mode = "readiness";
+  if (check.as.on_update == model::OnUpdate::ignore) entry.result.mode = "readiness";
   if (check.restart) entry.restart.emplace(*check.restart, check.as.interval, now.at);
   const Key key{state.alloc->id, check.id};
   runs_.clear(key);
@@ -141,8 +141,8 @@ bool Checks::all_pass(const AllocId& id, std::size_t expected) const {
   return checks.size() >= expected && std::all_of(checks.begin(), checks.end(), [](const auto& check) {
            const auto& on_update = check.second.check.as.on_update;
            const auto status = check.second.result.status;
-           return status == CheckStatus::success || on_update == "ignore" ||
-                  (on_update == "ignore_warnings" && status == CheckStatus::warning);
+           return status == CheckStatus::success || on_update == model::OnUpdate::ignore ||
+                  (on_update == model::OnUpdate::ignore_warnings && status == CheckStatus::warning);
          });
 }
 

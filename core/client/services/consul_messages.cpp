@@ -50,7 +50,7 @@ void encode_check(Writer& w, const Check& check) {
   put(w, "Name", as.name);
   put(w, "Notes", as.notes);
   put(w, "Status", as.initial_status);
-  if (as.type == "script") {
+  if (as.type == model::CheckType::script) {
     put(w, "TTL", format_duration(as.interval + kReportSlack));
   } else {
     put(w, "Interval", format_duration(as.interval));
@@ -58,9 +58,9 @@ void encode_check(Writer& w, const Check& check) {
     put(w, "TLSSkipVerify", as.tls_skip_verify);
     put(w, "TLSServerName", as.tls_server_name);
   }
-  if (as.type == "http") encode_http(w, check, at);
-  if (as.type == "tcp") put(w, "TCP", at);
-  if (as.type == "grpc") {
+  if (as.type == model::CheckType::http) encode_http(w, check, at);
+  if (as.type == model::CheckType::tcp) put(w, "TCP", at);
+  if (as.type == model::CheckType::grpc) {
     put(w, "GRPC", at + (as.grpc_service.empty() ? "" : "/" + as.grpc_service));
     put(w, "GRPCUseTLS", as.grpc_use_tls);
   }

@@ -87,10 +87,10 @@ Result<Place> on_group(const std::string& label, const Source& from) {
   return Place{ip, number};
 }
 
-Result<Place> place(const std::string& mode, const std::string& label, const Source& from) {
-  if (mode == "driver") return on_task(label, from);
-  if (mode == "alloc") return on_group(label, from);
-  const bool own_first = mode != "host" && from.places.task && from.places.task->advertised;
+Result<Place> place(const Keyword<model::AddressMode>& mode, const std::string& label, const Source& from) {
+  if (mode == model::AddressMode::driver) return on_task(label, from);
+  if (mode == model::AddressMode::alloc) return on_group(label, from);
+  const bool own_first = mode != model::AddressMode::host && from.places.task && from.places.task->advertised;
   return own_first ? on_task(label, from) : on_host(label, from);
 }
 
@@ -129,7 +129,8 @@ Result<Place> target(const model::ServiceCheck& check, const model::Service& ser
                      const std::string& service_port, const Source& from) {
   const auto& label = check.port_label.empty() ? service_port : check.port_label;
   if (check.address_mode.empty() && !service.address.empty()) return place_of(service, label, from);
-  TRY(auto out, place(check.address_mode.empty() ? "host" : check.address_mode, label, from));
+  TRY(auto out,
+      place(check.address_mode.empty() ? model::AddressMode::host : check.address_mode, label, from));
   if (out.ip.empty()) out.ip = "127.0.0.1";
   return out;
 }
@@ -145,7 +146,7 @@ Result<Check> check_of(const model::ServiceCheck& asked, const model::Service& s
   Check out{.id = {}, .as = replaced(asked, from), .host = {}, .port = 0, .headers = {}, .restart = {}};
   if (out.as.on_update.empty()) out.as.on_update = service.on_update;
   if (out.as.task_name.empty()) out.as.task_name = of.task.empty() ? service.task_name : of.task;
-  if (out.as.type == "script") {
+  if (out.as.type == model::CheckType::script) {
     if (out.as.task_name.empty()) out.as.task_name = only_task(from.alloc);
   } else {
     TRY(const auto at, target(out.as, service, service_port, from));

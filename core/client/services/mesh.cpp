@@ -80,9 +80,9 @@ std::vector<model::ExposedPath> exposed(const model::Service& service, const mod
   auto out = proxy.expose.paths;
   for (const auto& check : service.checks) {
     if (!check.expose) continue;
-    const auto path = check.type == "grpc" ? "/grpc.health.v1.Health/Check" : check.path;
+    const auto path = check.type == model::CheckType::grpc ? "/grpc.health.v1.Health/Check" : check.path;
     out.push_back({.path = path,
-                   .protocol = check.type == "grpc" ? "http2" : "http",
+                   .protocol = check.type == model::CheckType::grpc ? "http2" : "http",
                    .local_port = 0,
                    .listener = check.port_label});
   }

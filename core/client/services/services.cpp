@@ -118,7 +118,7 @@ void Services::reconcile(const AllocId& id, Alloc& alloc) {
 Instance Services::for_catalog(const AllocId& id, Alloc& alloc, Instance instance) {
   if (instance.address.empty()) instance.address = alloc.state.node_address;
   alloc.checks_not_run += std::erase_if(instance.checks, [&](const Check& check) {
-    if (check.as.type != "http" || model::is_check_method(check.as.method)) return false;
+    if (check.as.type != model::CheckType::http || model::is_check_method(check.as.method)) return false;
     report_error(id,
                  {instance.task, fmt::format("Check {} of service {} is not run: only Consul sends method {}",
                                              quoted(check.as.name), quoted(instance.name), check.as.method)});

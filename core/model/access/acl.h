@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/limits.h"
 #include "core/model/access/workload.h"
 #include "core/model/record.h"
 
@@ -17,10 +18,10 @@ namespace core::model {
 
 // Whether a policy, a role or an auth method may have this name.
 inline bool is_acl_name(std::string_view name) {
-  constexpr std::size_t kMost = 128;
-  return !name.empty() && name.size() <= kMost && std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
-  });
+  return !name.empty() && name.size() <= limits::kAclNameMax &&
+         std::all_of(name.begin(), name.end(), [](char c) {
+           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
+         });
 }
 
 struct AclPolicy {

@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <array>
 
+#include "core/base/limits.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/variable.h"
 
 namespace core::model {
 namespace {
 
-constexpr std::size_t kRuleTextMax = 256;
 // Those of tokens.
 constexpr Duration kSignedInLeast = 1min, kSignedInMost = 24h;
 constexpr std::array<std::string_view, 10> kAlgorithms{"RS256", "RS384", "RS512", "ES256", "ES384",
@@ -85,8 +85,8 @@ Status validate(const AuthMethod& method) {
 
 Status validate(const BindingRule& rule) {
   if (rule.method.empty()) return invalid("auth method is missing");
-  if (rule.description.size() > kRuleTextMax)
-    return invalid("description longer than " + std::to_string(kRuleTextMax));
+  if (rule.description.size() > limits::kAclTextMax)
+    return invalid("description longer than " + std::to_string(limits::kAclTextMax));
   if (rule.bind_type.empty()) return invalid("bind type is missing");
   if (rule.bind_type == kBindManagement)
     return rule.bind_name.empty() ? ok_status() : Status(invalid("bind name should be empty"));

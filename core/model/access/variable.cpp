@@ -11,7 +11,6 @@ namespace core::model {
 namespace {
 
 constexpr Duration kLockTtlMin = std::chrono::seconds(10), kLockTimeMax = std::chrono::hours(24);
-constexpr std::size_t kLockIdBytesMax = 128;
 
 bool is_path_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
@@ -47,7 +46,7 @@ VariableMeta meta_of(const Variable& variable) {
 
 Status check_lock(const VariableLock& lock) {
   if (lock.id.empty()) return invalid("missing lock ID");
-  if (lock.id.size() > kLockIdBytesMax) return invalid("the lock ID is longer than 128 bytes");
+  if (lock.id.size() > limits::kLockIdBytesMax) return invalid("the lock ID is longer than 128 bytes");
   if (lock.ttl < kLockTtlMin || lock.ttl > kLockTimeMax)
     return invalid("TTL must be between 10 seconds and 24 hours");
   if (lock.delay < Duration::zero() || lock.delay > kLockTimeMax)

@@ -35,7 +35,7 @@ Status check_possible(const Awaited& awaited, const JobPtr& job, bool may_follow
     return refuse(
         "only starts other jobs; name one of them, or let a parameterized job follow each that is complete");
   if (awaited.state == AwaitedState::complete && !job->ends())
-    return refuse("is a " + job->type + " job, which is never complete; wait until it is healthy");
+    return refuse("is a " + job->type.text() + " job, which is never complete; wait until it is healthy");
   return Unit{};
 }
 

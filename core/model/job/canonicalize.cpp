@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "core/base/text/ascii.h"
 #include "core/model/job/connect.h"
 
 namespace core::model {
@@ -59,7 +60,7 @@ void canonicalize_rules(std::vector<Rule>& rules) {
 }
 
 template <class T>
-void default_to(std::optional<T>& member, T value) {
+void default_to(std::optional<T>& member, std::type_identity_t<T> value) {
   if (!member) member = std::move(value);
 }
 template <class T>
@@ -67,11 +68,16 @@ void default_to(T& member, T value) {
   if (member == T{}) member = std::move(value);
 }
 
+template <class E>
+void default_to(Keyword<E>& member, E value) {
+  if (member.empty()) member = value;
+}
+
 void canonicalize_restart(RestartPolicy& policy, bool batch) {
   default_to(policy.attempts, std::int64_t{batch ? 3 : 2});
   default_to(policy.interval, Duration(batch ? 24h : 30min));
   default_to(policy.delay, Duration(15s));
-  default_to(policy.mode, std::string("fail"));
+  default_to(policy.mode, RestartMode::fail);
   // Unset, as in jobs that earlier releases stored: submitting one of those again must change nothing.
   if (policy.render_templates == false) policy.render_templates.reset();
 }
@@ -94,7 +100,7 @@ void canonicalize_reschedule(ReschedulePolicy& policy, bool batch) {
   default_to(policy.attempts, std::int64_t{batch ? 1 : 0});
   default_to(policy.interval, Duration(batch ? 24h : 0h));
   default_to(policy.delay, Duration(batch ? 5s : 30s));
-  default_to(policy.delay_function, std::string(batch ? "constant" : "exponential"));
+  default_to(policy.delay_function, batch ? DelayFunction::constant : DelayFunction::exponential);
   default_to(policy.max_delay, Duration(batch ? 0h : 1h));
 }
 
@@ -105,7 +111,7 @@ bool is_whole(const UpdateStrategy& update) {
 
 void canonicalize_update(UpdateStrategy& update, bool whole) {
   default_to(update.stagger, Duration(30s));
-  default_to(update.health_check, std::string("checks"));
+  default_to(update.health_check, HealthSource::checks);
   default_to(update.healthy_deadline, Duration(5min));
   if (whole) return;
   default_to(update.min_healthy_time, Duration(10s));
@@ -150,7 +156,7 @@ void canonicalize_services(std::vector<Service>& services, const Job& job, const
     service.name = replaced(std::move(service.name), "${GROUP}", group);
     service.name = replaced(std::move(service.name), "${TASK}", task);
     service.name = replaced(std::move(service.name), "${BASE}", base);
-    default_to(service.address_mode, std::string("auto"));
+    default_to(service.address_mode, AddressMode::automatic);
     for (auto& check : service.checks) default_to(check.name, "service: \"" + service.name + "\" check");
   }
 }
@@ -170,17 +176,17 @@ void canonicalize_template(Template& wanted) {
   default_to(wanted.perms, usual.perms);
   default_to(wanted.left_delimiter, usual.left_delimiter);
   default_to(wanted.right_delimiter, usual.right_delimiter);
-  for (auto& c : wanted.change_mode) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
+  wanted.change_mode = ascii::lower(wanted.change_mode.text());
   for (auto& c : wanted.change_signal) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
-  if (wanted.change_mode == "signal") default_to(wanted.change_signal, std::string("SIGHUP"));
+  if (wanted.change_mode == ChangeMode::signal) default_to(wanted.change_signal, std::string("SIGHUP"));
 }
 
 void canonicalize_artifacts(std::vector<Artifact>& artifacts) {
   for (auto& artifact : artifacts) {
-    default_to(artifact.mode, std::string("any"));
+    default_to(artifact.mode, ArtifactMode::any);
     const auto source = artifact.source.substr(0, artifact.source.find('?'));
     default_to(artifact.destination,
-               "local/" + (artifact.mode == "file" ? source.substr(source.rfind('/') + 1) : ""));
+               "local/" + (artifact.mode == ArtifactMode::file ? source.substr(source.rfind('/') + 1) : ""));
   }
 }
 
@@ -194,7 +200,7 @@ void canonicalize_task(Task& task, TaskGroup& group, const Job& job) {
   for (auto& wanted : task.templates) canonicalize_template(wanted);
   canonicalize_services(task.services, job, group.name, task.name);
   canonicalize_artifacts(task.artifacts);
-  for (auto& mount : task.volume_mounts) default_to(mount.propagation_mode, std::string("private"));
+  for (auto& mount : task.volume_mounts) default_to(mount.propagation_mode, Propagation::isolated);
   if (task.identity) default_to(task.identity->name, std::string(kDefaultIdentity));
 }
 
@@ -209,7 +215,7 @@ std::int64_t default_count(const json::Raw& scaling) {
 }
 
 void canonicalize_group(TaskGroup& group, const Job& job) {
-  const bool service = job.type == "service";
+  const bool service = job.type == JobType::service;
   default_to(group.count, default_count(group.scaling));
   canonicalize_rules(group.constraints);
   canonicalize_rules(group.affinities);
@@ -232,7 +238,7 @@ void canonicalize_group(TaskGroup& group, const Job& job) {
 void canonicalize(Job& job, std::string_view region) {
   default_to(job.region, std::string(region));
   default_to(job.ns, std::string("default"));
-  default_to(job.type, std::string("service"));
+  default_to(job.type, JobType::service);
   default_to(job.name, job.id.text);
   default_to(job.datacenters, std::vector<std::string>{"*"});  // all datacenters
   job.consul_token.clear();

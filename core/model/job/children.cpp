@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <set>
 
+#include "core/base/limits.h"
 #include "core/base/text/base64.h"
 #include "core/cron/expression.h"
 #include "core/model/job/zero_bytes.h"
@@ -31,9 +32,9 @@ Status check_payload(const Job& parent, const Dispatch& dispatch) {
   const auto& wanted = parent.parameterized->payload;
   const auto bytes = from_base64(dispatch.payload.value_or(""));
   if (!bytes) return invalid("the payload is not base64");
-  if (bytes->size() > kDispatchPayloadBytesMax)
+  if (bytes->size() > limits::kDispatchPayloadBytesMax)
     return Error{Errc::rejected, "Payload exceeds maximum size; " + std::to_string(bytes->size()) + " > " +
-                                     std::to_string(kDispatchPayloadBytesMax)};
+                                     std::to_string(limits::kDispatchPayloadBytesMax)};
   if (wanted == "required" && bytes->empty())
     return Error{Errc::rejected, "Payload is not provided but required by parameterized job"};
   if (wanted == "forbidden" && !bytes->empty())

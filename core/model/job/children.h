@@ -12,10 +12,6 @@
 
 namespace core::model {
 
-// The largest payload of a dispatch. It is stored in the log and the state, so larger inputs belong in an
-// artifact or a volume.
-inline constexpr std::size_t kDispatchPayloadBytesMax = 16 * 1024;
-
 // The first time after `after` at which a child is due; nullopt if the job is not periodic, is stopped or
 // disabled, or has no further launch. REQUIRES: validate()d.
 std::optional<WallTime> next_launch(const Job& job, WallTime after);

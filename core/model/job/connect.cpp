@@ -41,7 +41,7 @@ Task usual_proxy(const Service& service) {
       R"("--concurrency","${meta.connect.proxy_concurrency}","--disable-hot-restart"])"};
   task.constraints.push_back(
       {.ltarget = "${attr.consul.version}", .rtarget = ">= 1.8.0", .operand = "semver"});
-  task.lifecycle = Lifecycle{.hook = "prestart", .sidecar = true};
+  task.lifecycle = Lifecycle{.hook = LifecycleHook::prestart, .sidecar = true};
   task.log_config = LogConfig{.max_files = 2, .max_file_size_mb = 2};
   task.shutdown_delay = 5s;
   auto& resources = task.resources.emplace();
@@ -91,7 +91,7 @@ void add_exposed(Service& service, NetworkResource& network) {
 
 Result<std::optional<Connect>> connect_of(const Service& service) {
   if (!service.connect.given()) return std::optional<Connect>();
-  TRY(auto read, from_json<Connect>(service.connect.text));
+  TRY(auto read, service.connect.decoded());
   if (read.sidecar) {
     auto& proxy = read.sidecar->proxy;
     auto& paths = proxy.expose.paths;

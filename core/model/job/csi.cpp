@@ -8,22 +8,22 @@ namespace core::model {
 
 Result<std::optional<CsiPluginConfig>> csi_plugin_of(const Task& task) {
   if (!task.csi_plugin_config.given()) return std::optional<CsiPluginConfig>();
-  TRY(auto config, from_json<CsiPluginConfig>(task.csi_plugin_config.text));
+  TRY(auto config, task.csi_plugin_config.decoded());
   if (config.mount_dir.empty()) config.mount_dir = CsiPluginConfig{}.mount_dir;
   if (config.health_timeout <= Duration::zero()) config.health_timeout = CsiPluginConfig{}.health_timeout;
   return std::optional(std::move(config));
 }
 
-Result<std::optional<CsiMountOptions>> mount_options_of(const Volume& wish) {
-  if (!wish.mount_options.given()) return std::optional<CsiMountOptions>();
-  TRY(auto options, from_json<CsiMountOptions>(wish.mount_options.text));
+Result<std::optional<CsiMountOptions>> mount_options_of(const Volume& request) {
+  if (!request.mount_options.given()) return std::optional<CsiMountOptions>();
+  TRY(auto options, from_json<CsiMountOptions>(request.mount_options.text));
   return std::optional(std::move(options));
 }
 
-std::string volume_source_of(const Volume& wish, std::string_view alloc_name) {
-  if (!wish.per_alloc) return wish.source;
+std::string volume_source_of(const Volume& request, std::string_view alloc_name) {
+  if (!request.per_alloc) return request.source;
   const auto index = alloc_name.rfind('[');
-  return wish.source + std::string(index == alloc_name.npos ? "" : alloc_name.substr(index));
+  return request.source + std::string(index == alloc_name.npos ? "" : alloc_name.substr(index));
 }
 
 // Ids of volumes may contain characters that paths of variables may not. These are written as hex codes.

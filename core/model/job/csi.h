@@ -17,6 +17,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
+#include "core/model/job/keywords.h"
 
 namespace core::model {
 
@@ -29,7 +30,7 @@ struct Volume;
 // Task::csi_plugin_config: this task is a plugin.
 struct CsiPluginConfig {
   std::string id;
-  std::string type;                // "node", "controller" or "monolith": both
+  Keyword<CsiPluginType> type;
   std::string mount_dir = "/csi";  // in the task's file system: the directory of its socket csi.sock
   std::string stage_publish_base_dir;
   Duration health_timeout = 30s;  // how long after its start the plugin must answer
@@ -42,8 +43,8 @@ struct CsiPluginConfig {
     visit("HealthTimeout", &CsiPluginConfig::health_timeout);
   }
   friend bool operator==(const CsiPluginConfig& a, const CsiPluginConfig& b) { return same_fields(a, b); }
-  bool has_node_half() const { return type != "controller"; }
-  bool has_controller_half() const { return type != "node"; }
+  bool has_node_half() const { return type != CsiPluginType::controller; }
+  bool has_controller_half() const { return type != CsiPluginType::node; }
 };
 // Nullopt: the task is not a plugin.
 Result<std::optional<CsiPluginConfig>> csi_plugin_of(const Task& task);
@@ -58,11 +59,11 @@ struct CsiMountOptions {
   }
   friend bool operator==(const CsiMountOptions& a, const CsiMountOptions& b) { return same_fields(a, b); }
 };
-// Of a group's volume request (model::Volume of type "csi").
-Result<std::optional<CsiMountOptions>> mount_options_of(const Volume& wish);
+// The options of a group's volume request (model::Volume of type "csi").
+Result<std::optional<CsiMountOptions>> mount_options_of(const Volume& request);
 // The volume that an allocation of the group gets: "source", or "source[2]" with per_alloc. For volumes of
 // all types.
-std::string volume_source_of(const Volume& wish, std::string_view alloc_name);
+std::string volume_source_of(const Volume& request, std::string_view alloc_name);
 
 // ---- what a node reports ---------------------------------------------------------------------------
 

@@ -16,8 +16,8 @@ std::string WorkloadIdentity::path() const {
 
 Result<std::optional<VaultAccess>> vault_access(const Task& task) {
   if (!task.vault.given()) return std::optional<VaultAccess>();
-  TRY(auto access, from_json<VaultAccess>(task.vault.text));
-  if (access.change_mode.empty()) access.change_mode = "restart";
+  TRY(auto access, task.vault.decoded());
+  if (access.change_mode.empty()) access.change_mode = ChangeMode::restart;
   if (access.cluster.empty()) access.cluster = "default";
   return std::optional(std::move(access));
 }

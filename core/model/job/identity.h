@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
+#include "core/model/job/keywords.h"
 
 namespace core::model {
 
@@ -18,7 +19,8 @@ inline constexpr std::string_view kOwnAudience = "nomadproject.io";  // the defa
 struct WorkloadIdentity {
   std::string name{kDefaultIdentity};
   std::vector<std::string> audience;
-  std::string change_mode, change_signal;  // "": the task is not notified of a new token
+  Keyword<ChangeMode> change_mode;  // empty: the task is not notified of a new token
+  std::string change_signal;
   bool env = false, file = false;
   std::string file_path;  // in the task's directory; "": secrets/nomad_token, secrets/nomad_NAME.jwt
   Duration ttl{};         // 0: it never expires
@@ -46,7 +48,8 @@ struct VaultAccess {
   std::vector<std::string> policies;
   std::string ns, role, cluster = "default";
   bool env = true, disable_file = false, allow_token_expiration = false;
-  std::string change_mode = "restart", change_signal = "SIGHUP";
+  Keyword<ChangeMode> change_mode = ChangeMode::restart;
+  std::string change_signal = "SIGHUP";
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Policies", &VaultAccess::policies);

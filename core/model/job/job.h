@@ -29,7 +29,7 @@ constexpr std::array<std::string_view, 3> words(JobStatus) { return {"pending", 
 struct UpdateStrategy {
   Duration stagger{};             // between batches of a rolling update
   std::int64_t max_parallel = 0;  // 0: everything at once
-  std::string health_check;
+  Keyword<HealthSource> health_check;
   Duration min_healthy_time{}, healthy_deadline{}, progress_deadline{};
   bool auto_revert = false, auto_promote = false;
   std::int64_t canary = 0;
@@ -50,7 +50,7 @@ struct UpdateStrategy {
 
 struct MigrateStrategy {
   std::int64_t max_parallel = 1;
-  std::string health_check = "checks";
+  Keyword<HealthSource> health_check = HealthSource::checks;
   Duration min_healthy_time = 10s, healthy_deadline = 5min;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -66,7 +66,7 @@ struct MigrateStrategy {
 struct ReschedulePolicy {
   std::optional<std::int64_t> attempts;
   std::optional<Duration> interval, delay, max_delay;
-  std::optional<std::string> delay_function;  // "constant", "exponential" or "fibonacci"
+  std::optional<Keyword<DelayFunction>> delay_function;
   std::optional<bool> unlimited;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -94,7 +94,9 @@ struct EphemeralDisk {
 
 // A volume that a group asks for; its tasks mount it.
 struct Volume {
-  std::string name, type, source;  // type: "host" or "csi"
+  std::string name;
+  Keyword<VolumeType> type;
+  std::string source;
   bool read_only = false;
   std::string access_mode, attachment_mode;
   json::Raw mount_options;  // of CSI volumes
@@ -244,7 +246,7 @@ struct Job {
   std::string region;
   std::string ns = "default";  // Namespace
   std::string parent_id;
-  std::string type = "service";  // "service", "batch", "system" or "sysbatch"
+  Keyword<JobType> type = JobType::service;
   std::int64_t priority = kPriorityDefault;
   bool all_at_once = false;
   std::vector<std::string> datacenters;
@@ -321,9 +323,9 @@ struct Job {
   }
   const TaskGroup* group(std::string_view group_name) const;
   // Runs on every suitable node, instead of `count` times.
-  bool everywhere() const { return type == "system" || type == "sysbatch"; }
+  bool everywhere() const { return type.is(JobType::system, JobType::sysbatch); }
   // Is complete when its tasks exit successfully.
-  bool ends() const { return type == "batch" || type == "sysbatch"; }
+  bool ends() const { return type.is(JobType::batch, JobType::sysbatch); }
   // Only starts child jobs, and runs no tasks itself.
   bool starts_others() const { return periodic.has_value() || (parameterized.has_value() && !dispatched); }
 };

@@ -3,6 +3,9 @@
 
 #include <utility>
 
+#include "core/base/limits.h"
+#include "core/model/stored_record.h"
+
 namespace core::model {
 
 std::size_t JobSubmission::size() const {
@@ -13,13 +16,14 @@ std::size_t JobSubmission::size() const {
 
 Status validate(const VersionTag& tag) {
   if (tag.name.empty()) return Error{Errc::invalid, "a tag needs a name"};
-  if (tag.name.size() > kTagNameMax)
-    return Error{Errc::invalid, "a tag's name has at most " + std::to_string(kTagNameMax) + " characters"};
+  if (tag.name.size() > limits::kTagNameMax)
+    return Error{Errc::invalid,
+                 "a tag's name has at most " + std::to_string(limits::kTagNameMax) + " characters"};
   if (tag.name.find('/') != std::string::npos)
     return Error{Errc::invalid, "a tag's name cannot include slashes"};
-  if (tag.description.size() > kTagDescriptionMax)
-    return Error{Errc::invalid,
-                 "a tag's description has at most " + std::to_string(kTagDescriptionMax) + " characters"};
+  if (tag.description.size() > limits::kTagDescriptionMax)
+    return Error{Errc::invalid, "a tag's description has at most " +
+                                    std::to_string(limits::kTagDescriptionMax) + " characters"};
   return Unit{};
 }
 
@@ -29,7 +33,7 @@ RecordKey scaling_record(std::string_view ns, std::string_view job) {
 
 ScalingHistory scaling_history(const RecordPtr& record) {
   if (!record) return {};
-  auto read = from_json<ScalingHistory>(record->doc.text, {.bytes = record->doc.text.size()});
+  auto read = decode_record<ScalingHistory>(*record);
   return read.ok() ? std::move(read).value() : ScalingHistory{};
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the servers keep about a job besides its specification: the text that a version was written in, the
-// tag of a version, and how its groups were scaled.
+// The records that the servers keep about a job besides its specification: the text that a version was
+// written in, the tag of a version, and how its groups were scaled.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +17,7 @@
 namespace core::model {
 
 // Limits of Nomad's.
-inline constexpr std::size_t kSubmissionBytesMax = 1'000'000;
-inline constexpr std::size_t kTagDescriptionMax = 1000;
 inline constexpr std::size_t kScalingEventsKept = 20;  // of each group
-// The same as for variables and other names that appear in paths.
-inline constexpr std::size_t kTagNameMax = 128;
 
 // A job file as its author wrote it, with the values of its variables.
 struct JobSubmission {

@@ -11,6 +11,7 @@
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
+#include "core/model/job/keywords.h"
 
 namespace core::model {
 
@@ -39,7 +40,7 @@ struct Port {
 Status decode(json::Value v, Port& out);
 
 struct NetworkResource {
-  std::string mode;      // "" and "host", "bridge", "none", "cni/<name>"
+  Keyword<NetworkMode> mode;
   std::string hostname;  // the host name in the group's network namespace
   std::string device;
   std::string cidr;
@@ -62,6 +63,8 @@ struct NetworkResource {
     visit("ReservedPorts", &NetworkResource::reserved_ports);
     visit("DynamicPorts", &NetworkResource::dynamic_ports);
   }
+  // Whether tasks share the node's network, instead of having a namespace of their own.
+  bool is_host() const { return mode.empty() || mode == NetworkMode::host; }
   friend bool operator==(const NetworkResource& a, const NetworkResource& b) { return same_fields(a, b); }
 };
 

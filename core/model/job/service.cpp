@@ -21,7 +21,7 @@ bool is_header_name(std::string_view name) {
 
 Result<std::optional<CheckRestart>> check_restart(const ServiceCheck& check) {
   if (!check.check_restart.given()) return std::optional<CheckRestart>{};
-  auto read = from_json<CheckRestart>(check.check_restart.text);
+  auto read = check.check_restart.decoded();
   if (!read.ok()) return within("check_restart", std::move(read).error());
   if (read->limit == 0) return std::optional<CheckRestart>{};
   return std::optional(*read);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // A task and its parts: constraints, services, logs, restart policy. JSON is the API's form. Members that are
-// only stored, or that other files decode, are json::Raw.
+// only stored are json::Raw.
 #pragma once
 
 #include <cstdint>
@@ -9,13 +9,19 @@
 #include <string>
 #include <vector>
 
+#include "core/base/containers/verbatim.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 #include "core/model/job/identity.h"
+#include "core/model/job/keywords.h"
 #include "core/model/job/resources.h"
 #include "core/model/job/template.h"
 
 namespace core::model {
+
+struct CheckRestart;
+struct Connect;
+struct CsiPluginConfig;
 
 struct Constraint {
   std::string ltarget;
@@ -73,7 +79,7 @@ struct RestartPolicy {
   std::optional<std::int64_t> attempts;
   std::optional<Duration> interval;
   std::optional<Duration> delay;
-  std::optional<std::string> mode;            // "fail" or "delay"
+  std::optional<Keyword<RestartMode>> mode;
   std::optional<bool> render_templates = {};  // again for each restart
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -87,14 +93,19 @@ struct RestartPolicy {
 };
 
 struct ServiceCheck {
-  std::string name, type, command, path, protocol, port_label, method, body, address_mode, initial_status;
-  std::string grpc_service, task_name, on_update, tls_server_name, notes;
+  std::string name;
+  Keyword<CheckType> type;
+  std::string command, path, protocol, port_label, method, body, initial_status;
+  std::string grpc_service, task_name, tls_server_name, notes;
+  Keyword<AddressMode> address_mode;
+  Keyword<OnUpdate> on_update;
   std::vector<std::string> args;
   Duration interval{};
   Duration timeout{};
   bool expose = false, tls_skip_verify = false, grpc_use_tls = false;
   std::int64_t success_before_passing = 0, failures_before_critical = 0, failures_before_warning = 0;
-  json::Raw header, check_restart;  // decoded by service.h
+  json::Raw header;  // check_headers() decodes it
+  Verbatim<CheckRestart> check_restart;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &ServiceCheck::name);
@@ -139,7 +150,9 @@ struct ServiceWeights {
 };
 
 struct Service {
-  std::string name, task_name, port_label, address_mode, address, on_update;
+  std::string name, task_name, port_label, address;
+  Keyword<AddressMode> address_mode;
+  Keyword<OnUpdate> on_update;
   std::string
       provider;  // "consul", "nomad"; empty: Consul where the node has it, else the cluster's own catalogue
   bool enable_tag_override = false;
@@ -147,7 +160,7 @@ struct Service {
   std::vector<ServiceCheck> checks;
   std::map<std::string, std::string> meta, canary_meta, tagged_addresses;
   std::optional<ServiceWeights> weights;
-  json::Raw connect;
+  Verbatim<Connect> connect;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Service::name);
@@ -194,7 +207,7 @@ struct DispatchPayload {
 };
 
 struct Lifecycle {
-  std::string hook;  // "prestart", "poststart" or "poststop"
+  Keyword<LifecycleHook> hook;
   bool sidecar = false;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -209,10 +222,10 @@ struct Artifact {
   std::string source;                          // in go-getter's form: core/model/job/artifact_source.h
   std::map<std::string, std::string> options;  // "checksum", "archive", "ref", ...
   std::map<std::string, std::string> headers;  // of HTTP requests
-  std::string mode;                            // "any", "file" or "dir"
-  std::string destination;                     // in the task's directory
-  std::optional<bool> insecure;                // do not verify TLS certificates
-  std::optional<bool> chown;                   // make the task's user the owner
+  Keyword<ArtifactMode> mode;
+  std::string destination;       // in the task's directory
+  std::optional<bool> insecure;  // do not verify TLS certificates
+  std::optional<bool> chown;     // make the task's user the owner
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("GetterSource", &Artifact::source);
@@ -231,7 +244,7 @@ struct VolumeMount {
   std::string volume;       // its name in the group
   std::string destination;  // in the task's root
   bool read_only = false;
-  std::string propagation_mode = "private";  // "private", "host-to-task" or "bidirectional"
+  Keyword<Propagation> propagation_mode = Propagation::isolated;
   std::string selinux_label;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -271,8 +284,10 @@ struct Task {
   std::vector<Template> templates;
   std::vector<Artifact> artifacts;
   std::vector<VolumeMount> volume_mounts;
-  json::Raw vault, scaling_policies, csi_plugin_config;  // vault_access() decodes `vault`
-  std::optional<WorkloadIdentity> identity;              // the default one
+  Verbatim<VaultAccess> vault;
+  json::Raw scaling_policies;
+  Verbatim<CsiPluginConfig> csi_plugin_config;
+  std::optional<WorkloadIdentity> identity;  // the default one
   std::vector<WorkloadIdentity> identities;
   std::optional<DispatchPayload> dispatch_payload;
   std::optional<RestartPolicy> restart_policy;  // unset: the group's

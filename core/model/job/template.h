@@ -9,6 +9,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
+#include "core/model/job/keywords.h"
 
 namespace core::model {
 
@@ -44,7 +45,7 @@ struct Template {
   std::string source;  // a file, or
   std::string data;    // the text itself
   std::string destination;
-  std::string change_mode = "restart";  // "rolling", "noop", "signal" or "script"
+  Keyword<ChangeMode> change_mode = ChangeMode::restart;
   std::string change_signal;
   std::optional<ChangeScript> change_script;
   Duration splay = 5s;

@@ -19,6 +19,15 @@ bool has_zero(const json::Raw& raw, std::string&) {
   return false;
 }
 
+template <class E>
+bool has_zero(const Keyword<E>& word, std::string& path) {
+  return has_zero(word.text(), path);
+}
+template <class T>
+bool has_zero(const Verbatim<T>& member, std::string& path) {
+  return has_zero(member.raw(), path);
+}
+
 bool found_in(std::string_view name, std::string& path) {
   if (!path.empty() && !path.starts_with('[')) path.insert(0, ".");
   path.insert(0, name);

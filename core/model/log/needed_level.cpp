@@ -12,6 +12,10 @@ bool is_used(const T& member, const T& usual) {
   return !core::detail::equal(member, usual);
 }
 bool is_used(const json::Raw& member, const json::Raw&) { return member.filled(); }
+template <class T>
+bool is_used(const Verbatim<T>& member, const Verbatim<T>&) {
+  return member.raw().filled();
+}
 bool is_used(const std::optional<bool>& member, const std::optional<bool>&) { return member.value_or(false); }
 bool is_used(const std::string& member, const std::string& usual) {
   return !member.empty() && member != usual;
@@ -81,8 +85,7 @@ class LevelWalk {
     if (job.everywhere()) need(kLevel2, "type " + quoted(job.type));
   }
   void values(const NetworkResource& network) {
-    if (!network.mode.empty() && network.mode != "host")
-      need(kLevel2, "network mode " + quoted(network.mode));
+    if (!network.is_host()) need(kLevel2, "network mode " + quoted(network.mode));
   }
   void values(const Record& record) {
     if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);

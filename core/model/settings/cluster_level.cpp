@@ -2,20 +2,10 @@
 #include "core/model/settings/cluster_level.h"
 
 #include "core/base/text/integer.h"
+#include "core/model/stored_record.h"
 #include "core/model/view.h"
 
 namespace core::model {
-namespace {
-
-struct StoredLevel {
-  FeatureLevel level = kLevel2;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("FeatureLevel", &StoredLevel::level);
-  }
-};
-
-}  // namespace
 
 Record level_record(FeatureLevel level) {
   return {.kind = kLevelRecord.kind,
@@ -28,7 +18,7 @@ Record level_record(FeatureLevel level) {
 FeatureLevel stored_level(const RecordPtr& record) {
   if (!record) return kLevel2;
   // The record exists only from kLevel3 on.
-  const auto stored = from_json<StoredLevel>(record->doc.text);
+  const auto stored = decode_record<StoredLevel>(*record);
   return stored.ok() ? stored->level : kLevel3;
 }
 

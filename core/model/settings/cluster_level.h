@@ -31,4 +31,13 @@ FeatureLevel announced_level(std::string_view level, std::string_view version);
 std::string announced_release(std::string_view release, std::string_view version);
 std::string node_release(const Node& node);
 
+// The contents of kLevelRecord.
+struct StoredLevel {
+  FeatureLevel level = kLevel2;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("FeatureLevel", &StoredLevel::level);
+  }
+};
+
 }  // namespace core::model

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/stored_record.h"
 #include "core/model/view.h"
 
 namespace core::model {
@@ -26,7 +27,7 @@ Epochs Epochs::of(const StateView& view) {
   const auto record = view.record(kEpochsRecord);
   if (!record) return {};
   // Only servers write the record, and its row has a digest.
-  auto stored = from_json<Epochs>(record->doc.text);
+  auto stored = decode_record<Epochs>(*record);
   return stored.ok() ? std::move(stored).value() : Epochs{};
 }
 

@@ -4,19 +4,18 @@
 #include <algorithm>
 
 #include "core/base/json.h"
+#include "core/base/limits.h"
 #include "core/model/settings/pool_settings.h"
 
 namespace core::model {
 namespace {
 
-constexpr std::size_t kNamespaceNameMax = 128;
-constexpr std::size_t kNamespaceDescriptionMax = 256;
-
 bool is_namespace_name(std::string_view name) {
   const auto fits = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
   };
-  return !name.empty() && name.size() <= kNamespaceNameMax && std::all_of(name.begin(), name.end(), fits);
+  return !name.empty() && name.size() <= limits::kNamespaceNameMax &&
+         std::all_of(name.begin(), name.end(), fits);
 }
 
 using Names = std::vector<std::string>;
@@ -65,8 +64,8 @@ Status validate(const Namespace& ns) {
   };
   if (!is_namespace_name(ns.name))
     return refuse("invalid name " + quoted(ns.name) + ". Must match regex ^[a-zA-Z0-9-]{1,128}$");
-  if (ns.description.size() > kNamespaceDescriptionMax)
-    return refuse("description longer than " + std::to_string(kNamespaceDescriptionMax));
+  if (ns.description.size() > limits::kNamespaceDescriptionMax)
+    return refuse("description longer than " + std::to_string(limits::kNamespaceDescriptionMax));
   if (!ns.quota.empty()) return refuse("quotas are not supported by this release");
   if (const auto pools = pools_of(ns); !pools.ok())
     return refuse("node pool configuration: " + pools.error().detail);
@@ -88,7 +87,7 @@ Status check_place(const Job& job, const std::optional<Namespace>& ns) {
       note_container_mode(task, *rules, container_modes);
     }
     for (const auto& network : group.networks)
-      note_barred(network.mode.empty() ? "host" : network.mode, rules->enabled_network_modes,
+      note_barred(network.mode.empty() ? "host" : network.mode.text(), rules->enabled_network_modes,
                   rules->disabled_network_modes, modes);
   }
   TRY(refuse_barred(drivers, "task driver", job.ns));

@@ -3,19 +3,17 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/model/settings/pool_settings.h"
 
 namespace core::model {
 namespace {
 
-constexpr std::size_t kPoolNameMax = 128;
-constexpr std::size_t kPoolDescriptionMax = 256;
-
 bool is_pool_name(std::string_view name) {
   const auto fits = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
   };
-  return !name.empty() && name.size() <= kPoolNameMax && std::all_of(name.begin(), name.end(), fits);
+  return !name.empty() && name.size() <= limits::kPoolNameMax && std::all_of(name.begin(), name.end(), fits);
 }
 
 NodePool pool_called(std::string_view name, const char* description) {
@@ -35,8 +33,8 @@ Status validate(const NodePool& pool) {
     return Error{Errc::rejected, "modifying node pool " + quoted(pool.name) + " is not allowed"};
   if (!is_pool_name(pool.name))
     return refuse("invalid name " + quoted(pool.name) + ", must match regex ^[a-zA-Z0-9-_]{1,128}$");
-  if (pool.description.size() > kPoolDescriptionMax)
-    return refuse("description longer than " + std::to_string(kPoolDescriptionMax));
+  if (pool.description.size() > limits::kPoolDescriptionMax)
+    return refuse("description longer than " + std::to_string(limits::kPoolDescriptionMax));
   if (const auto scheduling = scheduling_of(pool); !scheduling.ok())
     return refuse("scheduler configuration: " + scheduling.error().detail);
   return Unit{};

@@ -7,10 +7,10 @@
 
 namespace core::model {
 
-bool PreemptionConfig::allows(std::string_view job_type) const {
-  if (job_type == "system") return system;
-  if (job_type == "sysbatch") return sysbatch;
-  return job_type == "batch" ? batch : service;
+bool PreemptionConfig::allows(const Keyword<JobType>& job_type) const {
+  if (job_type == JobType::system) return system;
+  if (job_type == JobType::sysbatch) return sysbatch;
+  return job_type == JobType::batch ? batch : service;
 }
 
 SchedulerConfig default_scheduler_config() {

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/model/job/keywords.h"
 #include "core/model/record.h"
 #include "core/model/view.h"
 
@@ -22,7 +23,7 @@ struct PreemptionConfig {
     visit("BatchSchedulerEnabled", &PreemptionConfig::batch);
     visit("ServiceSchedulerEnabled", &PreemptionConfig::service);
   }
-  bool allows(std::string_view job_type) const;
+  bool allows(const Keyword<JobType>& job_type) const;
 };
 
 struct SchedulerConfig {

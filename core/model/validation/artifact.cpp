@@ -49,7 +49,7 @@ void check_artifact(const Artifact& artifact, Faults& faults) {
   else if (is_final(artifact.source))
     if (const auto source = parse_artifact_source(artifact.source, artifact.options); !source.ok())
       faults.add(source.error().detail);
-  if (artifact.mode != "any" && artifact.mode != "file" && artifact.mode != "dir")
+  if (!artifact.mode.known())
     faults.add("invalid artifact mode " + quoted(artifact.mode) + "; must be one of: any, file, dir");
   if (is_final(artifact.destination) && leads_out(artifact.destination))
     faults.add("destination escapes allocation directory");

@@ -13,7 +13,7 @@ void check_mesh_network(const Service& service, const TaskGroup& group, Faults& 
   const auto mode = group.networks.empty() || group.networks.front().mode.empty()
                         ? std::string("host")
                         : group.networks.front().mode;
-  if (mode != "bridge" && !mode.starts_with("cni/"))
+  if (mode != NetworkMode::bridge && !mode.text().starts_with("cni/"))
     faults.add("the proxy of service " + quoted(service.name) +
                " (connect) needs the group to have a network with mode = \"bridge\", not " + quoted(mode));
 }

@@ -15,12 +15,12 @@ bool is_identity_name(const std::string& name) {
   return !name.empty() && name.size() <= 128 && std::all_of(name.begin(), name.end(), fits);
 }
 
-void check_token_change(const std::string& mode, const std::string& signal, Faults& faults) {
-  if (mode != "" && mode != "noop" && mode != "restart" && mode != "signal")
-    faults.add("invalid change_mode: " + mode);
-  else if (mode == "signal" && signal.empty())
+void check_token_change(const Keyword<ChangeMode>& mode, const std::string& signal, Faults& faults) {
+  if (!mode.empty() && !mode.is(ChangeMode::noop, ChangeMode::restart, ChangeMode::signal))
+    faults.add("invalid change_mode: " + mode.text());
+  else if (mode == ChangeMode::signal && signal.empty())
     faults.add("change_signal must be specified when using change_mode=\"signal\"");
-  else if (mode != "signal" && !signal.empty())
+  else if (mode != ChangeMode::signal && !signal.empty())
     faults.add("can only use change_signal=" + quoted(signal) + " with change_mode=\"signal\"");
 }
 
@@ -53,9 +53,9 @@ void check_vault(const Task& task, Faults& faults) {
   if ((*access)->cluster != "default")
     faults.add("there is no Vault cluster " + quoted((*access)->cluster) + ": agents know one, \"default\"");
   const auto& mode = (*access)->change_mode;
-  if (mode != "restart" && mode != "signal" && mode != "noop")
+  if (!mode.is(ChangeMode::noop, ChangeMode::restart, ChangeMode::signal))
     faults.add("Unknown change mode " + quoted(mode));
-  if (mode == "signal" && (*access)->change_signal.empty())
+  if (mode == ChangeMode::signal && (*access)->change_signal.empty())
     faults.add("Signal must be specified when using change mode \"signal\"");
 }
 

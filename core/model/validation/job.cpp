@@ -44,10 +44,10 @@ void check_identity(const Job& job, Faults& faults) {
 void check_type(const Job& job, Faults& faults) {
   if (job.type.empty())
     faults.add("Missing job type");
-  else if (job.type == "_core")
+  else if (job.type.text() == "_core")
     faults.add("job type cannot be core");
-  else if (job.type != "service" && job.type != "batch" && !job.everywhere())
-    faults.add("Invalid job type: \"" + job.type + "\"");
+  else if (!job.type.known())
+    faults.add("Invalid job type: \"" + job.type.text() + "\"");
   if (job.priority < kPriorityMin || job.priority > kPriorityMax)
     faults.add("Job priority must be between [" + std::to_string(kPriorityMin) + ", " +
                std::to_string(kPriorityMax) + "]");
@@ -57,8 +57,7 @@ void check_type(const Job& job, Faults& faults) {
 }
 
 void check_ui(const std::optional<JobUi>& ui, Faults& faults) {
-  constexpr std::size_t kDescriptionMax = 1000;
-  if (ui && ui->description.size() > kDescriptionMax)
+  if (ui && ui->description.size() > limits::kJobDescriptionMax)
     faults.add("UI description must be under 1000 characters, currently " +
                std::to_string(ui->description.size()));
 }
@@ -93,8 +92,7 @@ void check_names(const std::vector<Item>& items, const std::string& what, const 
 }
 
 void check_update(const UpdateStrategy& u, Faults& faults) {
-  if (u.health_check != "checks" && u.health_check != "task_states" && u.health_check != "manual")
-    faults.add("Invalid health check given: \"" + u.health_check + "\"");
+  if (!u.health_check.known()) faults.add("Invalid health check given: \"" + u.health_check.text() + "\"");
   if (u.max_parallel < 0)
     faults.add("Max parallel can not be less than zero: " + std::to_string(u.max_parallel) + " < 0");
   if (u.canary < 0)
@@ -116,11 +114,12 @@ void check_update(const UpdateStrategy& u, Faults& faults) {
     faults.add("Stagger must be greater than zero: " + format_duration(u.stagger));
 }
 
-void check_migrate(const MigrateStrategy& m, const std::string& type, Faults& faults) {
-  if (type != "service") return faults.add("Job type \"" + type + "\" does not allow migrate block");
+void check_migrate(const MigrateStrategy& m, const Keyword<JobType>& type, Faults& faults) {
+  if (type != JobType::service)
+    return faults.add("Job type \"" + type.text() + "\" does not allow migrate block");
   if (m.max_parallel < 0) faults.add("MaxParallel must be >= 0 but found " + std::to_string(m.max_parallel));
-  if (m.health_check != "checks" && m.health_check != "task_states")
-    faults.add("Invalid HealthCheck: \"" + m.health_check + "\"");
+  if (m.health_check != HealthSource::checks && m.health_check != HealthSource::task_states)
+    faults.add("Invalid HealthCheck: \"" + m.health_check.text() + "\"");
   if (m.min_healthy_time < Duration::zero())
     faults.add("MinHealthyTime is " + format_duration(m.min_healthy_time) + " but must be >= 0");
   if (m.healthy_deadline < Duration::zero())
@@ -128,32 +127,32 @@ void check_migrate(const MigrateStrategy& m, const std::string& type, Faults& fa
   if (m.min_healthy_time > m.healthy_deadline) faults.add("MinHealthyTime must be less than HealthyDeadline");
 }
 
-void check_count(const TaskGroup& group, const std::string& type, Faults& faults) {
+void check_count(const TaskGroup& group, const Keyword<JobType>& type, Faults& faults) {
   const auto count = group.count.value_or(0);
   if (count < 0) faults.add("Task group count can't be negative");
   if (count > limits::kGroupCountMax)
     faults.add("Task group count can't be over " + std::to_string(limits::kGroupCountMax));
-  if (type == "system" && count > 1)
+  if (type == JobType::system && count > 1)
     faults.add("Job task group " + group.name + " has count " + std::to_string(count) +
                ". Count cannot exceed 1 with system scheduler");
 }
 
 // A scheduler holds an entry for each instance that is missing, of all groups at once.
 void check_total_count(const Job& job, Faults& faults) {
-  constexpr std::int64_t kJobCountMax = 10 * limits::kGroupCountMax;
   std::int64_t total = 0;
   for (const auto& group : job.groups)
     total += std::clamp<std::int64_t>(group.count.value_or(0), 0, limits::kGroupCountMax);
-  if (total > kJobCountMax)
-    faults.add("The counts of all task groups together can't be over " + std::to_string(kJobCountMax));
+  if (total > limits::kJobCountMax)
+    faults.add("The counts of all task groups together can't be over " +
+               std::to_string(limits::kJobCountMax));
 }
 
-void check_policies(const TaskGroup& group, const std::string& type, Faults& faults) {
+void check_policies(const TaskGroup& group, const Keyword<JobType>& type, Faults& faults) {
   if (group.restart_policy)
     check_restart(*group.restart_policy, faults);
   else
     faults.add("Task Group " + group.name + " should have a restart policy");
-  if (type == "system" || type == "sysbatch") {
+  if (type == JobType::system || type == JobType::sysbatch) {
     if (group.reschedule_policy) faults.add("System jobs should not have a reschedule policy");
   } else if (group.reschedule_policy) {
     check_reschedule(*group.reschedule_policy, faults);
@@ -230,8 +229,8 @@ std::vector<std::string> validate(const Job& job) {
 
 Status check_update(const Job& stored, const Job& wanted) {
   if (stored.type != wanted.type)
-    return Error{Errc::rejected,
-                 "cannot update job from type \"" + stored.type + "\" to \"" + wanted.type + "\""};
+    return Error{Errc::rejected, "cannot update job from type \"" + stored.type.text() + "\" to \"" +
+                                     wanted.type.text() + "\""};
   TRY(check_kind_kept("periodic", stored.periodic.has_value(), wanted.periodic.has_value()));
   return check_kind_kept("parameterized", stored.parameterized.has_value(), wanted.parameterized.has_value());
 }

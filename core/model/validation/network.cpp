@@ -5,8 +5,6 @@
 namespace core::model {
 namespace {
 
-bool is_host(const NetworkResource& network) { return network.mode.empty() || network.mode == "host"; }
-
 // The CNI plugins get the arguments as one string, "K=V;K=V", so none may contain a ';'.
 void check_cni_args(const NetworkResource& network, Faults& faults) {
   const auto args = cni_args_of(network);
@@ -20,10 +18,10 @@ void check_cni_args(const NetworkResource& network, Faults& faults) {
 
 void check_group_network(const NetworkResource& network, Faults& faults) {
   const auto& mode = network.mode;
-  const bool known =
-      is_host(network) || mode == "bridge" || mode == "none" || (mode.starts_with("cni/") && mode.size() > 4);
+  const bool known = network.is_host() || mode == NetworkMode::bridge || mode == NetworkMode::none ||
+                     (mode.text().starts_with("cni/") && mode.text().size() > 4);
   if (!known) faults.add("network mode " + quoted(mode) + " is none of host, bridge, none and cni/<name>");
-  if (mode == "none" && !(network.reserved_ports.empty() && network.dynamic_ports.empty()))
+  if (mode == NetworkMode::none && !(network.reserved_ports.empty() && network.dynamic_ports.empty()))
     faults.add("a network of mode \"none\" has no ports: it cannot be reached");
   check_cni_args(network, faults);
   if (const auto dns = dns_of(network); !dns.ok()) faults.add("network dns: " + dns.error().detail);
@@ -35,7 +33,7 @@ void check_networks(const TaskGroup& group, Faults& faults) {
   for (const auto& network : group.networks) check_group_network(network, faults);
   if (group.networks.size() > 1)
     for (const auto& network : group.networks)
-      if (!is_host(network)) return faults.add("a group with a network of its own has one network block");
+      if (!network.is_host()) return faults.add("a group with a network of its own has one network block");
 }
 
 }  // namespace core::model

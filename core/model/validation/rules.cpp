@@ -87,11 +87,11 @@ void check_spread(const Spread& s, Faults& faults) {
 std::int64_t possible_attempts(const ReschedulePolicy& p) {
   Duration left = *p.interval, delay = *p.delay, before{};
   std::int64_t attempts = 0;
-  const bool constant = *p.delay_function == "constant";
+  const bool constant = *p.delay_function == DelayFunction::constant;
   while (!constant && delay < *p.max_delay && delay <= left) {  // reaches max_delay within a few dozen steps
     left -= delay;
     ++attempts;
-    const auto next = *p.delay_function == "exponential" ? delay * 2 : delay + before;
+    const auto next = *p.delay_function == DelayFunction::exponential ? delay * 2 : delay + before;
     before = delay;
     delay = std::min(next, *p.max_delay);
   }
@@ -103,7 +103,7 @@ void check_attempts_fit(const ReschedulePolicy& p, Faults& faults) {
   if (possible >= *p.attempts) return;
   auto text = "Nomad can only make " + std::to_string(possible) + " attempts in " +
               format_duration(*p.interval) + " with initial delay " + format_duration(*p.delay);
-  if (*p.delay_function != "constant")
+  if (*p.delay_function != DelayFunction::constant)
     text += ", delay function " + quoted(*p.delay_function) + " and delay ceiling " +
             format_duration(*p.max_delay);
   faults.add(std::move(text));
@@ -139,9 +139,9 @@ void check_restart(const RestartPolicy& p, Faults& faults) {
   const auto attempts = p.attempts.value_or(0);
   const auto interval = p.interval.value_or(Duration{}), delay = p.delay.value_or(Duration{});
   const auto mode = p.mode.value_or("");
-  if (mode != "fail" && mode != "delay") faults.add("Unsupported restart mode: " + quoted(mode));
+  if (!mode.known()) faults.add("Unsupported restart mode: " + quoted(mode));
   if (attempts < 0) faults.add("Restart attempts can't be negative");
-  if (attempts == 0 && mode != "fail")
+  if (attempts == 0 && mode != RestartMode::fail)
     faults.add("Restart policy " + quoted(mode) + " with 0 attempts is ambiguous");
   if (interval < kRestartIntervalMin)
     faults.add("Interval can not be less than " + format_duration(kRestartIntervalMin) + " (got " +
@@ -157,12 +157,12 @@ void check_reschedule(const ReschedulePolicy& p, Faults& faults) {
   if (*p.attempts == 0 && !*p.unlimited) return;  // never rescheduled: the other members have no effect
   if (*p.attempts < 0) return faults.add("Reschedule attempts can't be negative");
   const auto& function = *p.delay_function;
-  const bool constant = function == "constant";
+  const bool constant = function == DelayFunction::constant;
   const auto before = faults.list.size();
   if (*p.delay < kRescheduleDelayMin)
     faults.add("Delay cannot be less than " + format_duration(kRescheduleDelayMin) + " (got " +
                format_duration(*p.delay) + ")");
-  if (!constant && function != "exponential" && function != "fibonacci")
+  if (!function.known())
     faults.add("Invalid delay function " + quoted(function) +
                ", must be one of [\"constant\" \"exponential\" \"fibonacci\"]");
   if (!constant && *p.max_delay < *p.delay)

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/connect.h"
 #include "core/model/job/service.h"
@@ -11,9 +12,6 @@
 
 namespace core::model {
 namespace {
-
-constexpr std::size_t kServiceNameMax = 63;  // the limit of a DNS label
-constexpr std::size_t kNotesMax = 255;
 
 template <std::size_t N>
 bool one_of(const std::string& word, const std::array<std::string_view, N>& words) {
@@ -27,7 +25,7 @@ bool is_domain_label(std::string_view name) {
   const auto letter_or_digit = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
   };
-  return !name.empty() && name.size() <= kServiceNameMax && letter_or_digit(name.front()) &&
+  return !name.empty() && name.size() <= limits::kServiceNameMax && letter_or_digit(name.front()) &&
          letter_or_digit(name.back()) &&
          std::all_of(name.begin(), name.end(), [&](char c) { return letter_or_digit(c) || c == '-'; });
 }
@@ -68,7 +66,7 @@ class ServiceRules {
           "Service name must be valid per RFC 1123 and can contain only alphanumeric characters or dashes "
           "and must be "
           "no longer than " +
-          std::to_string(kServiceNameMax) + " characters: " + quoted(s.name));
+          std::to_string(limits::kServiceNameMax) + " characters: " + quoted(s.name));
     if (!s.provider.empty() && s.provider != kConsul && s.provider != kNative)
       faults.add("Service provider must be \"consul\", or \"nomad\"; not " + quoted(s.provider));
     check_address(s, faults);
@@ -85,17 +83,17 @@ class ServiceRules {
   }
 
   void check_address(const Service& s, Faults& faults) const {
-    if (!one_of(s.address_mode, std::to_array<std::string_view>({"", "auto", "host", "driver", "alloc"})))
+    if (!s.address_mode.empty() && !s.address_mode.known())
       faults.add("Service address_mode must be \"auto\", \"host\", \"driver\" or \"alloc\"; not " +
                  quoted(s.address_mode));
-    if (!s.address.empty() && !s.address_mode.empty() && s.address_mode != "auto")
+    if (!s.address.empty() && !s.address_mode.empty() && s.address_mode != AddressMode::automatic)
       faults.add("Service address_mode must be \"auto\" if address is set");
     const auto limited = [&](std::string_view mode, const char* where) {
       faults.add("service " + quoted(s.name) + " cannot use address_mode=" + quoted(mode) +
                  ", only services defined in a " + quoted(where) + " block can use this mode");
     };
-    if (s.address_mode == "alloc" && !task_.empty()) limited("alloc", "group");
-    if (s.address_mode == "driver" && task_.empty()) limited("driver", "task");
+    if (s.address_mode == AddressMode::alloc && !task_.empty()) limited("alloc", "group");
+    if (s.address_mode == AddressMode::driver && task_.empty()) limited("driver", "task");
   }
 
   void check_port(const std::string& label, const std::string& whose, Faults& faults) const {
@@ -107,8 +105,8 @@ class ServiceRules {
       faults.add("port " + label + " of " + whose + " is not between 1 and " + std::to_string(kPortMax));
   }
 
-  static void check_on_update(const std::string& word, Faults& faults) {
-    if (!one_of(word, std::to_array<std::string_view>({"", "require_healthy", "ignore_warnings", "ignore"})))
+  static void check_on_update(const Keyword<OnUpdate>& word, Faults& faults) {
+    if (!word.empty() && !word.known())
       faults.add("on_update must be \"require_healthy\", \"ignore_warnings\" or \"ignore\"; not " +
                  quoted(word));
   }
@@ -120,22 +118,24 @@ class ServiceRules {
                  "), must be one of \"passing\", \"warning\", \"critical\" or empty");
     check_on_update(c.on_update, faults);
     check_counts(c, faults);
-    if (!one_of(c.address_mode, std::to_array<std::string_view>({"", "host", "driver", "alloc"})))
+    if (!c.address_mode.empty() &&
+        !c.address_mode.is(AddressMode::host, AddressMode::driver, AddressMode::alloc))
       faults.add("invalid address_mode " + quoted(c.address_mode));
-    if (c.notes.size() > kNotesMax)
-      faults.add("notes must not be longer than " + std::to_string(kNotesMax) + " characters");
+    if (c.notes.size() > limits::kCheckNotesMax)
+      faults.add("notes must not be longer than " + std::to_string(limits::kCheckNotesMax) + " characters");
     if (c.expose && !sidecar_of(s))
       faults.add("expose leads around the service's proxy, and it has none (connect)");
-    if (c.expose && c.type != "http" && c.type != "grpc") faults.add("expose is for http and grpc checks");
+    if (c.expose && c.type != CheckType::http && c.type != CheckType::grpc)
+      faults.add("expose is for http and grpc checks");
     if (const auto read = check_headers(c); !read.ok()) faults.add(read.error().detail);
-    if (c.type == "script") return check_script(c, s, faults);
-    if (!one_of(c.type, std::to_array<std::string_view>({"http", "tcp", "grpc"})))
+    if (c.type == CheckType::script) return check_script(c, s, faults);
+    if (!c.type.known())
       return faults.add("invalid type (" + quoted(c.type) +
                         "), must be one of \"http\", \"tcp\", \"grpc\" or \"script\" type");
     if (c.port_label.empty() && s.port_label.empty())
       faults.add("check requires a port but neither check nor service " + quoted(s.name) + " have a port");
     check_port(c.port_label, "check " + quoted(c.name), faults);
-    if (c.type == "http") check_http(c, faults);
+    if (c.type == CheckType::http) check_http(c, faults);
     if (s.provider == kNative) check_native(c, faults);
   }
 
@@ -180,7 +180,7 @@ class ServiceRules {
 
   // The agent runs the checks of provider "nomad", and knows fewer methods than Consul.
   static void check_native(const ServiceCheck& c, Faults& faults) {
-    if (c.type == "http" && !decided_later(c.method) && !is_check_method(c.method))
+    if (c.type == CheckType::http && !decided_later(c.method) && !is_check_method(c.method))
       faults.add("checks with method " + quoted(c.method) + " need provider \"consul\"");
   }
 

@@ -2,6 +2,7 @@
 // Rules for tasks, their resources and logs, and the ports of a group and its tasks.
 #include <set>
 
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/device.h"
 #include "core/model/job/held.h"
@@ -133,9 +134,9 @@ void check_lifecycle(const Task& task, Faults& faults) {
   Faults inner;
   if (hook.empty())
     inner.add("no lifecycle hook provided");
-  else if (hook != "prestart" && hook != "poststart" && hook != "poststop")
-    inner.add("invalid hook: " + hook);
-  else if (hook == "poststop" && task.lifecycle->sidecar)
+  else if (!hook.known())
+    inner.add("invalid hook: " + hook.text());
+  else if (hook == LifecycleHook::poststop && task.lifecycle->sidecar)
     inner.add("a poststop task cannot be a sidecar: nothing runs beside it");
   faults.add_nested("Lifecycle", inner);
   if (task.leader) faults.add("a task with a lifecycle hook cannot be the leader");
@@ -150,12 +151,11 @@ void check_artifacts(const Task& task, Faults& faults) {
 }
 
 void check_actions(const std::vector<Action>& actions, Faults& faults) {
-  constexpr std::size_t kNameMax = 128;
   std::set<std::string_view> names;
   for (const auto& action : actions) {
     Faults inner;
     if (action.command.empty()) inner.add("command cannot be empty");
-    if (action.name.empty() || action.name.size() > kNameMax ||
+    if (action.name.empty() || action.name.size() > limits::kActionNameMax ||
         action.name.find_first_of(" \t\r\n\v\f") != std::string::npos)
       inner.add("invalid name '" + action.name + "'");
     faults.add_nested("Action " + action.name, inner);

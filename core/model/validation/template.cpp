@@ -77,17 +77,16 @@ bool escapes(std::string_view path) {
 }
 
 void check_change(const Template& wanted, Faults& faults) {
-  if (wanted.change_mode == "signal") {
+  if (wanted.change_mode == ChangeMode::signal) {
     if (wanted.env) faults.add("cannot use signals with env var templates");
-  } else if (wanted.change_mode == "script") {
+  } else if (wanted.change_mode == ChangeMode::script) {
     if (!wanted.change_script)
       faults.add("must specify change script configuration value when change mode is script");
     else if (wanted.change_script->command.empty())
       faults.add("must specify script path value when change mode is script");
     else if (wanted.change_script->timeout <= Duration::zero())
       faults.add("change_script timeout must be positive");
-  } else if (wanted.change_mode != "noop" && wanted.change_mode != "restart" &&
-             wanted.change_mode != "rolling") {
+  } else if (!wanted.change_mode.known()) {
     faults.add("Invalid change mode. Must be one of the following: noop, signal, script, rolling, restart");
   }
 }

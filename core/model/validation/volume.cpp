@@ -66,8 +66,8 @@ void check_csi_sharing(const Volume& volume, const TaskGroup& group, const Job& 
 }
 
 void check_volume(const Volume& volume, const TaskGroup& group, const Job& job, Faults& faults) {
-  if (volume.type == "host") return check_host_volume(volume, group, job, faults);
-  if (volume.type != "csi") return faults.add("volume has unrecognized type " + volume.type);
+  if (volume.type == VolumeType::host) return check_host_volume(volume, group, job, faults);
+  if (volume.type != VolumeType::csi) return faults.add("volume has unrecognized type " + volume.type.text());
   if (volume.source.empty()) faults.add("volume has an empty source");
   if (volume.sticky.value_or(false)) faults.add("CSI volumes cannot be sticky");
   check_csi_modes(volume, faults);
@@ -82,7 +82,7 @@ void check_csi_plugin(const Task& task, Faults& faults) {
   if (!*plugin) return;
   if ((*plugin)->id.empty()) faults.add("CSIPluginConfig must have a non-empty PluginID");
   const auto& type = (*plugin)->type;
-  if (type != "node" && type != "controller" && type != "monolith")
+  if (!type.known())
     faults.add("CSIPluginConfig PluginType must be one of 'node', 'controller', or 'monolith', got: " +
                quoted(type));
   if (!(*plugin)->mount_dir.starts_with('/')) faults.add("csi_plugin: mount_dir must be an absolute path");
@@ -104,9 +104,9 @@ void check_volume_mounts(const Task& task, const TaskGroup& group, Faults& fault
       faults.add("Task " + task.name + " has a " + which + " referencing undefined volume " + mount.volume);
     if (mount.destination.empty()) faults.add(which + " has no destination");
     const auto& mode = mount.propagation_mode;
-    if (mode != "private" && mode != "host-to-task" && mode != "bidirectional")
+    if (!mode.known())
       faults.add(which + " has an invalid propagation mode: " + quoted(mode));
-    else if (mode != "private" && task.driver == "exec")
+    else if (mode != Propagation::isolated && task.driver == "exec")
       faults.add(which + ": the exec driver mounts volumes with propagation_mode \"private\" only");
   }
   if (!task.volume_mounts.empty() && task.driver == "raw_exec")

@@ -49,18 +49,17 @@ void check_services(const std::vector<Service>& services, const Notes& notes) {
   }
 }
 
-void check_update(const UpdateStrategy& update, const std::string& type, const Notes& notes) {
-  if (type == "service") return;
-  if (type != "system")
-    return notes.add(update.max_parallel > 0, "update has no effect on a " + type + " job");
+void check_update(const UpdateStrategy& update, const Keyword<JobType>& type, const Notes& notes) {
+  if (type == JobType::service) return;
+  if (type != JobType::system)
+    return notes.add(update.max_parallel > 0, "update has no effect on a " + type.text() + " job");
   notes.add(set(update.stagger, 30s),
             "update stagger has no effect: the next nodes follow when the last ones are healthy");
 }
 
 void check_task_networks(const std::vector<NetworkResource>& networks, const Notes& notes) {
   for (const auto& network : networks) {
-    notes.add(!network.mode.empty() && network.mode != "host",
-              "network mode has no effect: it is the group's network that says so");
+    notes.add(!network.is_host(), "network mode has no effect: it is the group's network that says so");
     notes.add(network.dns.filled(), "network dns has no effect: it is the group's network that says so");
     notes.add(network.cni.filled(), "network cni has no effect: it is the group's network that says so");
     notes.add(!network.hostname.empty(),
@@ -72,8 +71,8 @@ void check_group_network(const TaskGroup& group, const Notes& notes) {
   const bool raw = std::any_of(group.tasks.begin(), group.tasks.end(),
                                [](const Task& task) { return task.driver == "raw_exec"; });
   for (const auto& network : group.networks) {
-    const bool own = !network.mode.empty() && network.mode != "host";
-    notes.add((!own || network.mode == "none") && network.cni.filled(),
+    const bool own = !network.is_host();
+    notes.add((!own || network.mode == NetworkMode::none) && network.cni.filled(),
               "network cni has no effect: no plugin makes the group's network");
     notes.add(!own && !network.hostname.empty(),
               "network hostname has no effect: the group has the node's network");
@@ -113,7 +112,7 @@ void check_task(const Task& task, const Job& job, const Notes& notes) {
     notes.add((std::strtoul(wanted.perms.c_str(), nullptr, 8) & 06000) != 0,
               "template perms: the set-user-id and set-group-id bits have no effect");
     notes.add(wanted.vault_grace != Duration{}, "template vault_grace has no effect");
-    notes.add(wanted.change_script && wanted.change_mode != "script",
+    notes.add(wanted.change_script && wanted.change_mode != ChangeMode::script,
               "template change_script has no effect without change_mode = \"script\"");
   }
   for (const auto& mount : task.volume_mounts)

@@ -7,7 +7,8 @@ namespace core::model {
 namespace {
 
 void add_unfit(const ServiceCheck& check, const std::string& where, std::vector<std::string>& out) {
-  const bool http = check.type == "http", grpc = check.type == "grpc", script = check.type == "script";
+  const bool http = check.type == CheckType::http, grpc = check.type == CheckType::grpc,
+             script = check.type == CheckType::script;
   const auto only = [&](bool fits, bool given, const char* key) {
     if (given && !fits)
       out.push_back(where + key + " has no effect on a check of type " + quoted(check.type));
@@ -39,7 +40,8 @@ void add_unfit(const std::vector<Service>& services, const std::string& where,
 }
 
 void add_unfit(const WorkloadIdentity& identity, const std::string& where, std::vector<std::string>& out) {
-  const bool notifies = identity.change_mode == "restart" || identity.change_mode == "signal";
+  const bool notifies =
+      identity.change_mode == ChangeMode::restart || identity.change_mode == ChangeMode::signal;
   if (notifies && (identity.ttl == Duration{} || !identity.is_delivered()))
     out.push_back(where + "change_mode of identity " + quoted(identity.name) +
                   " has no effect: only a token with a ttl, and with env or file, is renewed");

@@ -84,25 +84,25 @@ bool has_many_writers(std::string_view access_mode) { return access_mode == "mul
 
 bool only_reads(std::string_view access_mode) { return access_mode.ends_with("reader-only"); }
 
-std::string csi_refusal(const CsiVolume& volume, const CsiClaim& wish,
+std::string csi_refusal(const CsiVolume& volume, const CsiClaim& request,
                         const std::function<bool(const AllocId&)>& ignored) {
-  const auto& mode = wish.mode.access_mode;
+  const auto& mode = request.mode.access_mode;
   if (volume.state != CsiVolumeState::ready ||
-      std::find(volume.capabilities.begin(), volume.capabilities.end(), wish.mode) ==
+      std::find(volume.capabilities.begin(), volume.capabilities.end(), request.mode) ==
           volume.capabilities.end() ||
-      (wish.write && only_reads(mode)))
+      (request.write && only_reads(mode)))
     return "CSI volume " + volume.id +
-           (wish.write ? " is unschedulable or is read-only"
-                       : " is unschedulable or has exhausted its available reader claims");
+           (request.write ? " is unschedulable or is read-only"
+                          : " is unschedulable or has exhausted its available reader claims");
   for (const auto& [alloc, claim] : volume.claims) {
     if (!holds(claim) || ignored(alloc)) continue;
-    const bool elsewhere = !wish.node.empty() && claim.node != wish.node;
-    const bool fits = claim.mode == wish.mode && !(elsewhere && on_one_node(mode)) &&
-                      !(wish.write && claim.write && !has_many_writers(mode));
+    const bool elsewhere = !request.node.empty() && claim.node != request.node;
+    const bool fits = claim.mode == request.mode && !(elsewhere && on_one_node(mode)) &&
+                      !(request.write && claim.write && !has_many_writers(mode));
     if (!fits)
       return "CSI volume " + volume.id +
-             (wish.write ? " has exhausted its available writer claims"
-                         : " is unschedulable or has exhausted its available reader claims");
+             (request.write ? " has exhausted its available writer claims"
+                            : " is unschedulable or has exhausted its available reader claims");
   }
   return {};
 }

@@ -29,7 +29,7 @@ bool only_reads(std::string_view access_mode);
 bool has_many_writers(std::string_view access_mode);
 // Why the volume cannot be claimed; empty if it can. Claims of allocations for which `ignored` is true do not
 // count, because these allocations are about to stop.
-std::string csi_refusal(const CsiVolume& volume, const CsiClaim& wish,
+std::string csi_refusal(const CsiVolume& volume, const CsiClaim& request,
                         const std::function<bool(const AllocId&)>& ignored);
 // REQUIRES: csi_refusal() is empty. A claim that the allocation already has is kept, unless it failed.
 void take_csi_claim(CsiVolume& volume, const AllocId& alloc, CsiClaim claim);

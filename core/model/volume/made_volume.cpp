@@ -10,8 +10,6 @@
 namespace core::model {
 namespace {
 
-constexpr std::size_t kNameBytesMax = 128;
-
 Record volume_record(RecordKey key, std::string doc) {
   return {.kind = key.kind,
           .name = std::move(key.name),
@@ -36,7 +34,7 @@ Status check_volume_name(const std::string& name) {
     if (!number.empty() && number.find_first_not_of("0123456789") == number.npos)
       plain = plain.substr(0, bracket);
   }
-  if (name.size() > kNameBytesMax || plain.empty() || !has_plain_letters(plain))
+  if (name.size() > limits::kHostVolumeNameBytesMax || plain.empty() || !has_plain_letters(plain))
     return invalid("invalid name " + quoted(name) +
                    ": it has up to 128 letters, digits, '-', '_' and '.', and may end with an index like "
                    "\"[0]\"");
@@ -54,9 +52,9 @@ Status check_host_capability(const CsiCapability& capability) {
 }
 
 // Without an access mode, a reader may have any volume, and a writer any that several may write to.
-bool serves(const CsiCapability& capability, const Volume& wish) {
-  if (!wish.access_mode.empty()) return capability.access_mode == wish.access_mode;
-  return wish.read_only ||
+bool serves(const CsiCapability& capability, const Volume& request) {
+  if (!request.access_mode.empty()) return capability.access_mode == request.access_mode;
+  return request.read_only ||
          (capability.access_mode != kHostAccessModes[0] && capability.access_mode != kOneWriter);
 }
 
@@ -98,7 +96,8 @@ std::string volume_claim_id(std::string_view ns, std::string_view alloc_name, st
 }
 
 bool is_volume_plugin(std::string_view name) {
-  return !name.empty() && name.size() <= kNameBytesMax && name[0] != '.' && has_plain_letters(name);
+  return !name.empty() && name.size() <= limits::kHostVolumeNameBytesMax && name[0] != '.' &&
+         has_plain_letters(name);
 }
 
 Status validate(const MadeVolume& volume, bool registers) {
@@ -128,12 +127,12 @@ Status validate(const MadeVolume& volume, bool registers) {
   return ok_status();
 }
 
-std::string refusal(const MadeVolume& volume, const Volume& wish) {
+std::string refusal(const MadeVolume& volume, const Volume& request) {
   if (volume.state != MadeVolumeState::ready) return "host volume " + volume.name + " is not ready";
-  const auto serves_it = [&](const auto& capability) { return serves(capability, wish); };
+  const auto serves_it = [&](const auto& capability) { return serves(capability, request); };
   if (std::any_of(volume.capabilities.begin(), volume.capabilities.end(), serves_it)) return {};
   return "host volume " + volume.name + " is not available with access mode " +
-         (wish.access_mode.empty() ? "single-node-writer" : wish.access_mode);
+         (request.access_mode.empty() ? "single-node-writer" : request.access_mode);
 }
 
 bool exclude_each_other(const Volume& one, const Volume& other) {
@@ -141,11 +140,11 @@ bool exclude_each_other(const Volume& one, const Volume& other) {
          (one.access_mode == kOneWriter || other.access_mode == kOneWriter);
 }
 
-const Volume* wish_for_host(const Allocation& alloc, std::string_view volume_name) {
+const Volume* host_volume_request(const Allocation& alloc, std::string_view volume_name) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   if (group == nullptr) return nullptr;
-  for (const auto& [name, wish] : group->volumes)
-    if (asks_for_host(wish) && volume_source_of(wish, alloc.name) == volume_name) return &wish;
+  for (const auto& [name, request] : group->volumes)
+    if (asks_for_host(request) && volume_source_of(request, alloc.name) == volume_name) return &request;
   return nullptr;
 }
 

@@ -112,13 +112,13 @@ Status validate(const MadeVolume& volume, bool registers);
 bool is_volume_plugin(std::string_view name);
 
 // Whether the group asks for a host volume in this request.
-inline bool asks_for_host(const Volume& wish) { return wish.type != "csi"; }
+inline bool asks_for_host(const Volume& request) { return request.type != VolumeType::csi; }
 // Why the volume cannot be had in the way that the group asks for, whoever else has it; empty if it can.
-std::string refusal(const MadeVolume& volume, const Volume& wish);
+std::string refusal(const MadeVolume& volume, const Volume& request);
 // Whether two allocations cannot have one volume at the same time, because one wants to be its only writer.
 bool exclude_each_other(const Volume& one, const Volume& other);
 // The allocation's request for the host volume of this name; null if there is none.
-const Volume* wish_for_host(const Allocation& alloc, std::string_view volume_name);
+const Volume* host_volume_request(const Allocation& alloc, std::string_view volume_name);
 
 }  // namespace core::model
 

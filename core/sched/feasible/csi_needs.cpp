@@ -26,13 +26,13 @@ CsiNeeds::CsiNeeds(const model::StateView& view, const model::Job& job, const mo
                    std::string_view instance)
     : view_(view), job_(model::key(job)) {
   const auto first = model::alloc_name(job.id, group.name, 0);
-  for (const auto& [name, wish] : group.volumes) {
-    if (wish.type != "csi") continue;
+  for (const auto& [name, request] : group.volumes) {
+    if (request.type != model::VolumeType::csi) continue;
     auto& need = needs_.emplace_back();
-    need.id = model::volume_source_of(wish, instance.empty() ? first : instance);
+    need.id = model::volume_source_of(request, instance.empty() ? first : instance);
     need.volume = model::find_csi_volume(view, job.ns, need.id);
-    need.claim.write = !wish.read_only;
-    need.claim.mode = {wish.access_mode, wish.attachment_mode};
+    need.claim.write = !request.read_only;
+    need.claim.mode = {request.access_mode, request.attachment_mode};
   }
 }
 

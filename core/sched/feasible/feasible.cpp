@@ -70,7 +70,7 @@ Feasibility::Feasibility(const Fleet& fleet, const model::Job& job, const model:
   job_rules_ = shared_.size();
   compile(group.constraints);
   host_networks_ = named_networks(group.networks);
-  if (!group.networks.empty() && group.networks.front().mode != "host")
+  if (!group.networks.empty() && group.networks.front().mode != model::NetworkMode::host)
     network_mode_ = group.networks.front().mode;
   for (const auto& task : group.tasks) {
     const auto devices = model::device_requests(task.resources.value_or(model::Resources{}));

@@ -63,7 +63,7 @@ class Feasibility {
   HostVolumeNeeds host_volumes_;
   CsiNeeds csi_;
   LevelNeeds level_;
-  std::vector<DeviceWish> devices_;
+  std::vector<DeviceMatcher> devices_;
   std::vector<Predicate> shared_, unique_;
   std::size_t job_rules_ = 0;  // how many of shared_, from the first, are the job's: they come before drivers
   std::map<std::string, std::string> host_networks_;  // name -> the refusal of nodes without it

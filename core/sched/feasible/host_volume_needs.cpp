@@ -23,13 +23,13 @@ HostVolumeNeeds::HostVolumeNeeds(const model::StateView& view, const model::Job&
                                  const model::TaskGroup& group, std::string_view instance)
     : view_(view), ns_(job.ns) {
   const auto name = instance.empty() ? model::alloc_name(job.id, group.name, 0) : std::string(instance);
-  for (const auto& [label, wish] : group.volumes) {
-    if (!model::asks_for_host(wish)) continue;
+  for (const auto& [label, request] : group.volumes) {
+    if (!model::asks_for_host(request)) continue;
     auto& need = needs_.emplace_back();
-    need.wish = wish;
-    need.wish.source = model::volume_source_of(wish, name);
-    if (!wish.sticky.value_or(false)) continue;
-    const auto id = model::volume_claim_id(ns_, name, need.wish.source);
+    need.request = request;
+    need.request.source = model::volume_source_of(request, name);
+    if (!request.sticky.value_or(false)) continue;
+    const auto id = model::volume_claim_id(ns_, name, need.request.source);
     const auto record = view.record(model::volume_claim_key(ns_, id));
     if (!record) continue;
     // No volume has the claim's own name as its id, so a claim that cannot be read places nothing.
@@ -45,43 +45,43 @@ const std::string* HostVolumeNeeds::refusal(const model::Node& node) {
 }
 
 std::string HostVolumeNeeds::refusal(const Need& need, const model::Node& node) const {
-  const auto& wish = need.wish;
-  const auto offered = node.host_volumes.find(wish.source);
+  const auto& request = need.request;
+  const auto offered = node.host_volumes.find(request.source);
   if (offered == node.host_volumes.end()) return kNoSuchVolume;
   const auto& id = offered->second.id;
   if (id.empty()) {
-    if (offered->second.read_only && !wish.read_only) return kNoSuchVolume;
-    return wish.sticky.value_or(false)
-               ? "host volume " + wish.source + " is in the node's configuration, and cannot be sticky"
+    if (offered->second.read_only && !request.read_only) return kNoSuchVolume;
+    return request.sticky.value_or(false)
+               ? "host volume " + request.source + " is in the node's configuration, and cannot be sticky"
                : std::string();
   }
   const auto volume = model::find_made_volume(view_, ns_, id);
   if (!volume) return kNoSuchVolume;  // it is in another namespace
   if (need.claimed && *need.claimed != id)
-    return "host volume " + wish.source + " is not the one that the allocation had before";
-  return model::refusal(*volume, wish);
+    return "host volume " + request.source + " is not the one that the allocation had before";
+  return model::refusal(*volume, request);
 }
 
 VolumeWriters::VolumeWriters(const Fleet& fleet, const Peers& peers, const model::Job& job,
                              Peers::GroupIndex group)
     : peers_(peers) {
-  for (const auto& [label, wish] : job.groups[group].volumes) {
+  for (const auto& [label, request] : job.groups[group].volumes) {
     // With per_alloc, allocations have volumes of their own.
-    if (!model::asks_for_host(wish) || wish.read_only || wish.per_alloc) continue;
+    if (!model::asks_for_host(request) || request.read_only || request.per_alloc) continue;
     std::vector<Peers::GroupIndex> rivals;
     for (Peers::GroupIndex other = 0; other < job.groups.size(); ++other)
       for (const auto& [name, theirs] : job.groups[other].volumes)
-        if (model::asks_for_host(theirs) && theirs.source == wish.source &&
-            model::exclude_each_other(wish, theirs))
+        if (model::asks_for_host(theirs) && theirs.source == request.source &&
+            model::exclude_each_other(request, theirs))
           rivals.push_back(other);
     for (HostIndex host = 0; host < fleet.hosts().size(); ++host) {
       const auto& node = *fleet.hosts()[host].node;
-      if (!node.host_volumes.contains(wish.source)) continue;
+      if (!node.host_volumes.contains(request.source)) continue;
       for (const auto other : rivals) rivals_.emplace_back(host, other);
       for (const auto& alloc : fleet.view().allocs_on(node.id)) {
         if (alloc->client_terminal() || alloc->job_key() == model::key(job)) continue;
-        const auto* theirs = model::wish_for_host(*alloc, wish.source);
-        if (theirs != nullptr && model::exclude_each_other(wish, *theirs)) taken_.insert(host);
+        const auto* theirs = model::host_volume_request(*alloc, request.source);
+        if (theirs != nullptr && model::exclude_each_other(request, *theirs)) taken_.insert(host);
       }
     }
   }

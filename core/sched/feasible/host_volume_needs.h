@@ -33,7 +33,7 @@ class HostVolumeNeeds {
 
  private:
   struct Need {
-    model::Volume wish;                  // with the source of this allocation
+    model::Volume request;               // with the source of this allocation
     std::optional<std::string> claimed;  // the id of the volume that it had before
   };
   std::string refusal(const Need& need, const model::Node& node) const;

@@ -50,17 +50,17 @@ bool HoldIndex::collides(const model::Holdings& held) const {
 }
 
 Result<model::HeldDevices> HoldIndex::offer(const model::DeviceRequest& asked) const {
-  const DeviceWish wish(asked);
+  const DeviceMatcher wanted(asked);
   std::optional<std::pair<double, model::HeldDevices>> best;
   for (const auto& group : devices_) {
-    if (!wish.accepts(group)) continue;
+    if (!wanted.accepts(group)) continue;
     model::HeldDevices found{.vendor = group.vendor, .type = group.type, .name = group.name, .ids = {}};
     for (const auto& device : group.devices)
-      if (device.healthy && static_cast<std::int64_t>(found.ids.size()) < wish.count() &&
+      if (device.healthy && static_cast<std::int64_t>(found.ids.size()) < wanted.count() &&
           !taken_devices_.contains({group.vendor, group.type, group.name, device.id}))
         found.ids.push_back(device.id);
-    if (static_cast<std::int64_t>(found.ids.size()) < wish.count()) continue;
-    const auto score = wish.score(group);
+    if (static_cast<std::int64_t>(found.ids.size()) < wanted.count()) continue;
+    const auto score = wanted.score(group);
     if (!best || score > best->first) best.emplace(score, std::move(found));
   }
   if (!best) return Error{Errc::rejected, "devices: no devices match request"};

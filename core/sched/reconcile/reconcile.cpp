@@ -345,7 +345,7 @@ class GroupPass {
     work_.place.push_back(std::move(place));
   }
 
-  bool batch() const { return job_.type == "batch"; }
+  bool batch() const { return job_.type == model::JobType::batch; }
 
   const Job& job_;
   const model::TaskGroup& group_;
@@ -364,7 +364,7 @@ void stop_all(const std::vector<AllocPtr>& allocs, const Setting& setting, Recon
   for (const auto& alloc : allocs) {
     // A service's failed allocation gives up its place, or it would keep it when the job is run again.
     if (alloc->client_status == ClientStatus::failed && !alloc->server_terminal() && alloc->job &&
-        alloc->job->type == "service")
+        alloc->job->type == model::JobType::service)
       out.stops.push_back({alloc, model::desired::kNotNeeded});
     if (alloc->terminal()) continue;
     const bool lost = node_gone(setting.fleet, alloc->node_id);

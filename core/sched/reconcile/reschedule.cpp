@@ -24,10 +24,9 @@ bool limited(const model::ReschedulePolicy& policy) {
 Duration grown(const std::vector<RescheduleEvent>& past, const model::ReschedulePolicy& policy) {
   const auto base = policy.delay.value_or(Duration{});
   const auto last = past.back().delay;
-  const std::string_view function =
-      policy.delay_function ? std::string_view(*policy.delay_function) : "constant";
-  if (function == "exponential") return last * 2;
-  if (function != "fibonacci" || past.size() < 2) return base;
+  const auto function = policy.delay_function.value_or(model::DelayFunction::constant);
+  if (function == model::DelayFunction::exponential) return last * 2;
+  if (function != model::DelayFunction::fibonacci || past.size() < 2) return base;
   const auto before = past[past.size() - 2].delay;
   // After max_delay the series starts again with the base delay. Then the last two delays do not add up to
   // the next one.

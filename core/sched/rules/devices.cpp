@@ -61,19 +61,20 @@ std::string in_base_unit(std::string_view quantity) {
   return std::string(quantity);
 }
 
-DeviceWish::DeviceWish(const model::DeviceRequest& request) : name_(request.name), count_(request.count) {
+DeviceMatcher::DeviceMatcher(const model::DeviceRequest& request)
+    : name_(request.name), count_(request.count) {
   for (const auto& rule : request.constraints) rules_.push_back(predicate_of(rule));
   for (const auto& rule : request.affinities) preferences_.push_back({predicate_of(rule), rule.weight});
 }
 
-bool DeviceWish::accepts(const model::DeviceGroup& group) const {
+bool DeviceMatcher::accepts(const model::DeviceGroup& group) const {
   if (!model::is_named(group, name_)) return false;
   if (rules_.empty()) return true;
   const auto node = as_node(group);
   return std::all_of(rules_.begin(), rules_.end(), [&](const auto& rule) { return rule.holds(node); });
 }
 
-double DeviceWish::score(const model::DeviceGroup& group) const {
+double DeviceMatcher::score(const model::DeviceGroup& group) const {
   if (preferences_.empty()) return 0;
   const auto node = as_node(group);
   double sum = 0, weights = 0;

@@ -12,9 +12,9 @@
 
 namespace core::sched {
 
-class DeviceWish {
+class DeviceMatcher {
  public:
-  explicit DeviceWish(const model::DeviceRequest& request);
+  explicit DeviceMatcher(const model::DeviceRequest& request);
 
   std::int64_t count() const { return count_; }
   // Whether the group's devices have the name that is asked for and meet the constraints.

@@ -16,7 +16,6 @@ using model::AclToken;
 using model::is_acl_name;
 using model::RecordKind;
 
-constexpr std::size_t kAclTextMax = 256;
 // How long a token is kept after it expired. It is removed when the next token is written.
 constexpr Duration kExpiredKept = 1h;
 constexpr std::size_t kForgottenAtOnce = 4096;
@@ -41,7 +40,7 @@ Status complete(AclLink& link, const Setting& s) {
 Status check_kind(const AclToken& token) {
   const bool given = !token.policies.empty() || !token.roles.empty();
   if (!is_uuid(token.accessor_id)) return bad("token", "the accessor is not a UUID");
-  if (token.name.size() > kAclTextMax) return bad("token", "token name too long");
+  if (token.name.size() > limits::kAclTextMax) return bad("token", "token name too long");
   if (token.type == model::kManagementToken)
     return given ? Status(bad("token", "management token cannot be associated with policies or roles"))
                  : Unit{};
@@ -109,8 +108,8 @@ Result<model::Record> checked_token(const model::Record& given, const Setting& s
 Result<model::Record> checked_policy(const model::Record& given) {
   TRY(auto policy, from_json<AclPolicy>(given.doc.text));
   if (!is_acl_name(policy.name)) return bad("policy", "invalid name '" + policy.name + "'");
-  if (policy.description.size() > kAclTextMax)
-    return bad("policy", "description longer than " + std::to_string(kAclTextMax));
+  if (policy.description.size() > limits::kAclTextMax)
+    return bad("policy", "description longer than " + std::to_string(limits::kAclTextMax));
   if (policy.tasks == model::Workload{}) policy.tasks.reset();
   if (policy.tasks) TRY(check_tasks(*policy.tasks));
   return model::to_record(std::move(policy));
@@ -119,8 +118,8 @@ Result<model::Record> checked_policy(const model::Record& given) {
 Result<model::Record> checked_role(const model::Record& given, const Setting& s) {
   TRY(auto role, from_json<AclRole>(given.doc.text));
   if (!is_acl_name(role.name)) return bad("role", "invalid name '" + role.name + "'");
-  if (role.description.size() > kAclTextMax)
-    return bad("role", "description longer than " + std::to_string(kAclTextMax));
+  if (role.description.size() > limits::kAclTextMax)
+    return bad("role", "description longer than " + std::to_string(limits::kAclTextMax));
   if (role.policies.empty()) return bad("role", "at least one policy should be specified");
   for (const auto& policy : role.policies)
     if (!s.view.record({RecordKind::acl_policy, policy.name}))

@@ -188,13 +188,13 @@ struct SetAllocHealth {
 };
 // Operators' requests about CSI volumes. Where a controller has to do the work, the answer does not wait for
 // it: the volume's state tells how it went.
-enum class CsiWish { enroll, create, deregister, remove, detach, list, forget_list };
-constexpr std::array<std::string_view, 7> words(CsiWish) {
+enum class CsiOperation { enroll, create, deregister, remove, detach, list, forget_list };
+constexpr std::array<std::string_view, 7> words(CsiOperation) {
   return {"register", "create", "deregister", "delete", "detach", "list", "forget-list"};
 }
 struct ChangeCsiVolume {
   static constexpr const char* kName = "CSIVolume.Change";
-  CsiWish wish = CsiWish::enroll;
+  CsiOperation operation = CsiOperation::enroll;
   model::CsiVolume volume;       // register, create: all of it; others: namespace and id; `list`: plugin too
   bool force = false;            // deregister
   NodeId node;                   // detach: from there
@@ -204,7 +204,7 @@ struct ChangeCsiVolume {
   CsiSnapshot snapshot;
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Wish", &ChangeCsiVolume::wish);
+    visit("Wish", &ChangeCsiVolume::operation);
     visit("Volume", &ChangeCsiVolume::volume);
     visit("Force", &ChangeCsiVolume::force);
     visit("NodeID", &ChangeCsiVolume::node);

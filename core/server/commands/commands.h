@@ -6,6 +6,7 @@
 
 #include <variant>
 
+#include "core/base/limits.h"
 #include "core/base/rng.h"
 #include "core/base/uuid_order.h"
 #include "core/model/access/acl.h"
@@ -25,7 +26,7 @@ struct Setting {
   bool rejects_jobs = false;      // SchedulerConfig::reject_job_registration
   bool memory_max = true;         // SchedulerConfig::memory_oversubscription
   std::size_t versions_kept = 0;  // Config::versions_kept
-  std::size_t submission_bytes_max = model::kSubmissionBytesMax;
+  std::size_t submission_bytes_max = limits::kSubmissionBytesMax;
   model::TokenLifetimes token_lifetimes = {};
   const Proposals* proposals = nullptr;  // what `view` does not have yet
 };

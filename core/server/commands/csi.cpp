@@ -125,16 +125,16 @@ Result<Prepared> list_storage(const ChangeCsiVolume& command, const Setting& s) 
     const auto listing = model::decode_record<CsiListing>(*record);
     if (!listing.ok() || s.now - listing->asked > kListingKept) event.listings_done.push_back(key(*record));
   });
-  CsiListing wish;
-  wish.verb = command.verb;
-  wish.plugin_id = plugin.id;
-  wish.snapshot = command.snapshot;
-  wish.max_entries = command.max_entries;
-  wish.starting_token = command.next_token;
-  wish.asked = s.now;
+  CsiListing request;
+  request.verb = command.verb;
+  request.plugin_id = plugin.id;
+  request.snapshot = command.snapshot;
+  request.max_entries = command.max_entries;
+  request.starting_token = command.next_token;
+  request.asked = s.now;
   event.listings.push_back({.kind = model::RecordKind::csi_listing,
                             .name = command.volume.id,
-                            .doc = {to_json(wish)},
+                            .doc = {to_json(request)},
                             .create_index = {},
                             .modify_index = {}});
   return Prepared(Write{std::move(event), Answer{}});
@@ -144,10 +144,11 @@ const model::Volume* wish_of(const model::Allocation& alloc, const std::string& 
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   if (group == nullptr) return nullptr;
   const auto found = group->volumes.find(name);
-  return found == group->volumes.end() || found->second.type != "csi" ? nullptr : &found->second;
+  return found == group->volumes.end() || found->second.type != model::VolumeType::csi ? nullptr
+                                                                                       : &found->second;
 }
 
-Result<model::CsiClaim> claim_for(const model::Volume& wish, const CsiVolume& volume,
+Result<model::CsiClaim> claim_for(const model::Volume& request, const CsiVolume& volume,
                                   const model::Node& node) {
   model::CsiClaim claim;
   claim.node = node.id;
@@ -156,9 +157,9 @@ Result<model::CsiClaim> claim_for(const model::Volume& wish, const CsiVolume& vo
     return Error{Errc::unavailable,
                  "CSI plugin " + volume.plugin_id + " is missing from client " + node.id.text};
   claim.external_node_id = plugin->second.node->id;
-  claim.write = !wish.read_only;
-  claim.mode = {wish.access_mode, wish.attachment_mode};
-  TRY(claim.mount_options, model::mount_options_of(wish));
+  claim.write = !request.read_only;
+  claim.mode = {request.access_mode, request.attachment_mode};
+  TRY(claim.mount_options, model::mount_options_of(request));
   if (!claim.mount_options) claim.mount_options = volume.mount_options;
   return claim;
 }
@@ -211,22 +212,22 @@ Result<Prepared> report_listing(ReportCsiWork& report, const model::Record& reco
 }  // namespace
 
 Result<Prepared> prepare(ChangeCsiVolume&& command, Setting& s) {
-  switch (command.wish) {
-    case CsiWish::enroll:
-    case CsiWish::create:
-      return enroll(std::move(command.volume), command.wish == CsiWish::create, s);
-    case CsiWish::deregister: {
+  switch (command.operation) {
+    case CsiOperation::enroll:
+    case CsiOperation::create:
+      return enroll(std::move(command.volume), command.operation == CsiOperation::create, s);
+    case CsiOperation::deregister: {
       CsiVolumesChanged event;
       event.removed.push_back({{command.volume.ns, command.volume.id, {}}, command.force});
       return Prepared(Write{std::move(event), Answer{}});
     }
-    case CsiWish::remove:
+    case CsiOperation::remove:
       return remove_stored(command, s);
-    case CsiWish::detach:
+    case CsiOperation::detach:
       return detach(command, s);
-    case CsiWish::list:
+    case CsiOperation::list:
       return list_storage(command, s);
-    case CsiWish::forget_list: {
+    case CsiOperation::forget_list: {
       CsiVolumesChanged event;
       event.listings_done.push_back({model::RecordKind::csi_listing, command.volume.id});
       return Prepared(Write{std::move(event), Answer{}});
@@ -241,12 +242,13 @@ Result<Prepared> prepare(const ClaimCsiVolume& command, Setting& s) {
   const auto alloc = s.view.alloc(command.alloc);
   if (!alloc || alloc->node_id != command.node || alloc->client_terminal())
     return Error{Errc::not_found, "allocation not found"};
-  const auto* const wish = wish_of(*alloc, command.volume);
-  if (wish == nullptr) return Error{Errc::not_found, "the group has no CSI volume " + quoted(command.volume)};
-  const auto id = model::volume_source_of(*wish, alloc->name);
+  const auto* const request = wish_of(*alloc, command.volume);
+  if (request == nullptr)
+    return Error{Errc::not_found, "the group has no CSI volume " + quoted(command.volume)};
+  const auto id = model::volume_source_of(*request, alloc->name);
   const auto volume = model::find_csi_volume(s.view, alloc->ns, id);
   if (!volume) return Error{Errc::not_found, "missing CSI Volume " + id};
-  TRY(auto claim, claim_for(*wish, *volume, *node));
+  TRY(auto claim, claim_for(*request, *volume, *node));
   const auto known = volume->claims.find(alloc->id);
   if (known != volume->claims.end() && known->second.state != CsiClaimState::failed &&
       (known->second.write || !claim.write)) {

@@ -59,7 +59,7 @@ CsiRegistration::Output CsiRegistration::after_secrets(bool accepted) {
   }
   state_ = Submitting{};
   ChangeCsiVolume command;
-  command.wish = create_ ? CsiWish::create : CsiWish::enroll;
+  command.operation = create_ ? CsiOperation::create : CsiOperation::enroll;
   command.volume = current();
   return command;
 }
@@ -86,7 +86,7 @@ CsiRegistration::Output CsiRegistration::restore_volume(Error cause, bool accept
     return Finished{std::move(cause), index_};
   state_ = RestoringVolume{std::move(cause)};
   ChangeCsiVolume command;
-  command.wish = stored ? CsiWish::enroll : CsiWish::deregister;
+  command.operation = stored ? CsiOperation::enroll : CsiOperation::deregister;
   command.volume = stored.value_or(current());
   return command;
 }

@@ -28,12 +28,15 @@ std::optional<CsiVerb> verb_for(CsiVolumeState state) {
   UNREACHABLE();
 }
 
-// Searches the text, because most volumes have no work and need not be decoded.
+// Most volumes have no work, and need not be copied.
 bool may_have_work(const model::Record& record) {
-  constexpr std::string_view kWords[] = {"\"attaching\"", "\"node-detached\"", "\"creating\"",
-                                         "\"validating\"", "\"deleting\""};
-  return std::any_of(std::begin(kWords), std::end(kWords),
-                     [&](std::string_view word) { return record.doc.text.find(word) != std::string::npos; });
+  const auto* volume = model::contents_of<model::CsiVolume>(record);
+  if (volume == nullptr) return true;
+  const bool settled = volume->state == CsiVolumeState::ready || volume->state == CsiVolumeState::failed;
+  return !settled || std::any_of(volume->claims.begin(), volume->claims.end(), [](const auto& claim) {
+    return claim.second.state == model::CsiClaimState::attaching ||
+           claim.second.state == model::CsiClaimState::node_detached;
+  });
 }
 
 class WorkList {

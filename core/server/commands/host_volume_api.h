@@ -22,25 +22,25 @@ namespace core::server {
 
 // ---- operators ---------------------------------------------------------------------------------------
 
-enum class HostVolumeWish {
+enum class HostVolumeOperation {
   create,
   enroll,  // an existing directory
   change,  // a volume that exists
   remove,
   give_back  // a claim of a sticky request
 };
-constexpr std::array<std::string_view, 5> words(HostVolumeWish) {
+constexpr std::array<std::string_view, 5> words(HostVolumeOperation) {
   return {"create", "register", "change", "delete", "delete-claim"};
 }
 // The answer does not wait for the node: the volume's state tells how it went.
 struct ChangeHostVolume {
   static constexpr const char* kName = "HostVolume.Change";
-  HostVolumeWish wish = HostVolumeWish::create;
+  HostVolumeOperation operation = HostVolumeOperation::create;
   model::MadeVolume volume;  // remove, give_back: namespace and id
   bool force = false;        // remove: also if its node is away, which then keeps the data
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Wish", &ChangeHostVolume::wish);
+    visit("Wish", &ChangeHostVolume::operation);
     visit("Volume", &ChangeHostVolume::volume);
     visit("Force", &ChangeHostVolume::force);
   }
@@ -78,8 +78,8 @@ struct FetchedHostVolumes {
 };
 FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& node);
 
-// What came of making or deleting a volume. A report about a change that is no longer the last one succeeds,
-// too, and has no effect.
+// The result of creating or deleting a volume. A report about a change that is no longer the last one
+// succeeds, too, and has no effect.
 struct ReportHostVolume {
   static constexpr const char* kName = "HostVolume.Report";
   NodeId node;

@@ -72,7 +72,7 @@ std::map<NodeId, NodeLoad> volumes_by_node(const std::string& name, const Settin
   return out;
 }
 
-// Of the nodes that fit, one with the fewest volumes. Chosen at random, so that volumes of one name that are
+// A node that fits and has the fewest volumes. Chosen at random, so that volumes of one name that are
 // made at the same time rarely meet on a node.
 Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
   std::vector<sched::Predicate> rules;
@@ -194,7 +194,7 @@ Result<Prepared> give_back(const MadeVolume& wanted, const Setting& s) {
   return Prepared(Write{std::move(event), Answer{}});
 }
 
-// What becomes of a volume that its node could not make, change or delete.
+// The new state of a volume that its node could not make, change or delete.
 MadeVolume failed(MadeVolume volume, const std::string& why) {
   if (volume.before.given()) {
     if (auto before = from_json<MadeVolume>(volume.before.text); before.ok()) volume = std::move(*before);
@@ -211,10 +211,11 @@ MadeVolume failed(MadeVolume volume, const std::string& why) {
 
 FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& node) {
   FetchedHostVolumes out;
-  const auto named = to_json(node);
   view.each_record(model::RecordKind::host_volume, [&](const model::RecordPtr& record) {
-    // Every node asks after every change of a record: the volumes of others are not even parsed.
-    if (record->doc.text.find(named) == std::string::npos) return;
+    // Every node asks after every change of a record: the volumes of others are not even copied.
+    if (const auto* stored = model::contents_of<MadeVolume>(*record);
+        stored != nullptr && stored->node != node)
+      return;
     auto volume = model::volume_or_failed<MadeVolume>(*record);
     if (volume.node != node) return;
     out.stamp += volume.id + "@" + to_string(record->modify_index) + " ";
@@ -224,16 +225,16 @@ FetchedHostVolumes host_volumes_on(const model::StateView& view, const NodeId& n
 }
 
 Result<Prepared> prepare(ChangeHostVolume&& command, Setting& s) {
-  switch (command.wish) {
-    case HostVolumeWish::create:
+  switch (command.operation) {
+    case HostVolumeOperation::create:
       return create(std::move(command.volume), s);
-    case HostVolumeWish::enroll:
+    case HostVolumeOperation::enroll:
       return enroll_folder(std::move(command.volume), s);
-    case HostVolumeWish::change:
+    case HostVolumeOperation::change:
       return change(std::move(command.volume), s);
-    case HostVolumeWish::remove:
+    case HostVolumeOperation::remove:
       return remove_made(command, s);
-    case HostVolumeWish::give_back:
+    case HostVolumeOperation::give_back:
       return give_back(command.volume, s);
   }
   UNREACHABLE();

@@ -71,7 +71,7 @@ void write_allocs(json::Writer& w, const std::vector<AllocId>& ids, const model:
   w.begin_array();
   for (const auto& id : ids)
     if (const auto alloc = view.alloc(id))
-      w.raw(model::alloc_stub_to_api(*alloc, alloc->job ? alloc->job->type : ""));
+      w.raw(model::alloc_stub_to_api(*alloc, alloc->job ? alloc->job->type.text() : ""));
   w.end_array();
 }
 

@@ -44,7 +44,8 @@ void add_stub(JsonMembers& out, const MadeVolume& volume, const model::Record& r
 void write_users(json::Writer& w, const MadeVolume& volume, const model::StateView& view) {
   w.begin_array();
   for (const auto& alloc : view.allocs_on(volume.node))
-    if (alloc->ns == volume.ns && !alloc->client_terminal() && model::wish_for_host(*alloc, volume.name))
+    if (alloc->ns == volume.ns && !alloc->client_terminal() &&
+        model::host_volume_request(*alloc, volume.name))
       w.raw(model::alloc_stub_to_api(*alloc, alloc->job->type));
   w.end_array();
 }

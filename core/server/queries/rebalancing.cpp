@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/queries/rebalancing.h"
 
+#include "core/base/limits.h"
 #include "core/sched/rebalance.h"
 #include "core/sched/scheduler.h"
 #include "core/server/queries/view_answers.h"
@@ -8,8 +9,8 @@
 namespace core::server {
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const PlanRebalance& request, const Query&) {
-  if (request.moves_max == 0 || request.moves_max > kMovesMax)
-    return invalid("MaxMoves must be between 1 and " + std::to_string(kMovesMax));
+  if (request.moves_max == 0 || request.moves_max > limits::kRebalanceMovesMax)
+    return invalid("MaxMoves must be between 1 and " + std::to_string(limits::kRebalanceMovesMax));
   Rng rng(1);  // the same question gets the same answer
   const auto config = model::scheduler_config(view, model::default_scheduler_config());
   ProposedMoves out;

@@ -10,8 +10,6 @@
 
 namespace core::server {
 
-inline constexpr std::uint64_t kMovesMax = 1000;
-
 struct ProposedMove {
   AllocId alloc;
   std::string ns;

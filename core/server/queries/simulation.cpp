@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "core/base/limits.h"
 #include "core/model/cluster/cluster.h"
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
@@ -19,11 +20,10 @@ using model::ClientStatus;
 using model::JobKey;
 using model::StateView;
 
-constexpr std::uint64_t kNodesAddedMax = 10'000;
 // Each round tries again what found no place in the last one; more than a few only happen if jobs preempt
 // each other.
 constexpr int kRoundsMax = 20;
-// Of so many groups without a place it is found out what would help them.
+// Remedies are searched for this many unplaced groups.
 constexpr std::size_t kRemediedMax = 50;
 
 // The state in which everything is tried.
@@ -82,7 +82,8 @@ class Copy {
 
 // The job, but with all allocations replaced at once by an update.
 model::JobPtr without_pauses(const model::Job& job) {
-  const model::UpdateStrategy at_once{.stagger = 30s, .max_parallel = 0, .health_check = "checks"};
+  const model::UpdateStrategy at_once{
+      .stagger = 30s, .max_parallel = 0, .health_check = model::HealthSource::checks};
   auto out = job;
   out.update = at_once;
   for (auto& group : out.groups) group.update = at_once;
@@ -155,8 +156,8 @@ class Simulation {
 
   Status add(const SimulatedNodes& wanted) {
     TRY(const auto like, wanted.like.empty() ? most_frequent(before_) : find_node(before_, wanted.like));
-    if (wanted.count > kNodesAddedMax - std::min(added_, kNodesAddedMax))
-      return invalid("at most " + std::to_string(kNodesAddedMax) + " nodes can be added");
+    if (wanted.count > limits::kSimulatedNodesMax - std::min(added_, limits::kSimulatedNodesMax))
+      return invalid("at most " + std::to_string(limits::kSimulatedNodesMax) + " nodes can be added");
     std::vector<model::Fact> facts;
     for (std::uint64_t i = 0; i < wanted.count; ++i) {
       auto node = *like;

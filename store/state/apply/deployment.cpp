@@ -18,11 +18,11 @@ const char* verb_of(DeploymentStatus wanted) {
                                                  : "fail";
 }
 
-core::Result<model::DeploymentPtr> active_one(const core::DeploymentId& id, const std::string& wish,
+core::Result<model::DeploymentPtr> active_one(const core::DeploymentId& id, const std::string& action,
                                               const Draft& draft) {
   const auto stored = draft.deployment(id);
   if (!stored) return Error{Errc::rejected, "deployment not found"};
-  if (!stored->active()) return Error{Errc::rejected, "can't " + wish + " terminal deployment"};
+  if (!stored->active()) return Error{Errc::rejected, "can't " + action + " terminal deployment"};
   return stored;
 }
 

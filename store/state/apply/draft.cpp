@@ -6,6 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/deployed.h"
+#include "core/server/stored_records.h"
 #include "store/state/apply/marks.h"
 #include "store/state/apply/summary.h"
 
@@ -302,7 +303,7 @@ void Draft::put(model::Record next) {
   if (before && before->doc == next.doc) return;
   next.create_index = before ? before->create_index : index_;
   next.modify_index = index_;
-  auto now = std::make_shared<const model::Record>(std::move(next));
+  auto now = core::server::stored_record(std::move(next));
   note(dirty_.records, key, before, now, Extent::whole);
   touch_table(Table::records);
   emit(model::RecordChanged{std::move(now)});

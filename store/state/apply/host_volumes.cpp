@@ -17,7 +17,8 @@ using model::RecordKind;
 Status check_no_users(const MadeVolume& volume, const Draft& draft) {
   std::string users;
   draft.each_alloc_on(volume.node, [&](const model::Allocation& alloc) {
-    if (alloc.ns != volume.ns || alloc.client_terminal() || !model::wish_for_host(alloc, volume.name)) return;
+    if (alloc.ns != volume.ns || alloc.client_terminal() || !model::host_volume_request(alloc, volume.name))
+      return;
     users += (users.empty() ? "" : " ") + alloc.id.text;
   });
   if (users.empty()) return core::ok_status();
@@ -109,19 +110,20 @@ Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied) {
 void claim_sticky_volumes(const model::Allocation& alloc, Draft& draft) {
   const auto* group = alloc.job->group(alloc.task_group);
   if (group == nullptr) return;
-  for (const auto& [name, wish] : group->volumes) {
-    if (!model::asks_for_host(wish) || !wish.sticky.value_or(false)) continue;
+  for (const auto& [name, request] : group->volumes) {
+    if (!model::asks_for_host(request) || !request.sticky.value_or(false)) continue;
     const auto node = draft.node(alloc.node_id);
-    const auto offered = node ? node->host_volumes.find(wish.source) : decltype(node->host_volumes.end()){};
+    const auto offered =
+        node ? node->host_volumes.find(request.source) : decltype(node->host_volumes.end()){};
     if (!node || offered == node->host_volumes.end() || offered->second.id.empty()) continue;
-    draft.put(
-        model::to_record(model::VolumeClaim{.id = model::volume_claim_id(alloc.ns, alloc.name, wish.source),
-                                            .ns = alloc.ns,
-                                            .job = alloc.job_id,
-                                            .task_group = alloc.task_group,
-                                            .alloc = alloc.id,
-                                            .volume_id = offered->second.id,
-                                            .volume_name = wish.source}));
+    draft.put(model::to_record(
+        model::VolumeClaim{.id = model::volume_claim_id(alloc.ns, alloc.name, request.source),
+                           .ns = alloc.ns,
+                           .job = alloc.job_id,
+                           .task_group = alloc.task_group,
+                           .alloc = alloc.id,
+                           .volume_id = offered->second.id,
+                           .volume_name = request.source}));
   }
 }
 

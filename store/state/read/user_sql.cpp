@@ -8,9 +8,6 @@
 namespace store::state {
 namespace {
 
-// The answer is built in memory, and read by a person.
-constexpr std::size_t kSqlRowsMax = 10'000, kSqlBytesMax = 16 * core::limits::kMiB;
-
 constexpr std::string_view kOfNode[] = {"secret_id"}, kOfVariable[] = {"items", "lock"},
                            kOfRootKey[] = {"sealed"}, kOfPiece[] = {"bytes"};
 constexpr SecretTable kSecretTables[] = {
@@ -33,8 +30,8 @@ core::Result<std::string> answer_sql(const std::string& path, std::string_view s
   return select_as_json(path, sql,
                         {.application_id = kApplicationId,
                          .secrets = kSecretTables,
-                         .rows_max = kSqlRowsMax,
-                         .bytes_max = kSqlBytesMax,
+                         .rows_max = core::limits::kSqlRowsMax,
+                         .bytes_max = core::limits::kSqlBytesMax,
                          .on_open = std::move(on_open)});
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // record: objects that operators set by name.
+#include "core/server/stored_records.h"
 #include "store/state/tables/rows.h"
 
 namespace store::state {
@@ -32,7 +33,7 @@ Status load_records(Connection& db, model::Cluster& cluster) {
   return load_table(db, kRecordTable, [&](const RecordRow& row) -> Status {
     TRY(auto record, read_record(row));
     const auto index = record.modify_index;
-    loaded.add(index, model::RecordChanged{std::make_shared<const model::Record>(std::move(record))});
+    loaded.add(index, model::RecordChanged{core::server::stored_record(std::move(record))});
     return core::ok_status();
   });
 }

@@ -251,8 +251,8 @@ std::string check_count(const core::model::Job& job, const core::model::StateVie
   const auto has =
       job.id.text + " has " + std::to_string(live) + " of " + std::to_string(wanted) + " allocations";
   if (live > wanted) return has;
-  if (live + left_failed(job, state) < wanted && job.type == "service" && !waits_for_capacity(job, state) &&
-      !is_given_up(job, state))
+  if (live + left_failed(job, state) < wanted && job.type == core::model::JobType::service &&
+      !waits_for_capacity(job, state) && !is_given_up(job, state))
     return has + " and nothing waits";
   return "";
 }

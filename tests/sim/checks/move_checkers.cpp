@@ -45,7 +45,8 @@ std::string check_moves(const StateView& state) {
   if (moving.size() > kMovesMax) return std::to_string(moving.size()) + " allocations move at a time";
   std::map<core::JobId, std::int64_t> leaving;
   for (const auto& alloc : moving) {
-    if (alloc->job->type != "service") return alloc->name + " moves, and is of no service";
+    if (alloc->job->type != core::model::JobType::service)
+      return alloc->name + " moves, and is of no service";
     if (!alloc->terminal() && ++leaving[alloc->job_id] > core::model::migrate_of(*alloc).max_parallel)
       return "more allocations of " + alloc->job_id.text + " move than migrate.max_parallel allows";
   }

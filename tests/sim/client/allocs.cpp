@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/client/allocs.h"
 
+#include "core/model/job/service.h"
 #include "tests/sim/client/consul.h"
 #include "tests/sim/client/storage.h"
 #include "tests/sim/client/vault.h"

@@ -78,8 +78,8 @@ std::string check_credentials_in_use(const core::model::Allocation& alloc, Machi
 std::string check_identity_change(const core::model::Allocation& alloc, const Host* host, Machine& machine) {
   const TaskId id{alloc.id, kMain};
   const auto& identity = main_of(alloc).identity;
-  if (host == nullptr || !identity || identity->change_mode != "restart" || is_container(alloc, kMain) ||
-      !machine.processes.runs(id))
+  if (host == nullptr || !identity || identity->change_mode != core::model::ChangeMode::restart ||
+      is_container(alloc, kMain) || !machine.processes.runs(id))
     return "";
   auto& directory = machine.directory(id);
   const auto& file = directory.files[kIdentityFile];

@@ -7,6 +7,7 @@
 
 #include "agent/client/paths/node_file.h"
 #include "core/base/json.h"
+#include "core/base/limits.h"
 
 namespace agent::client::docker {
 namespace {
@@ -68,8 +69,6 @@ Status check_podman_options(const Options& options, const config::DockerSettings
                    "volumes are not enabled; cannot use the overlay directories of " + core::quoted(volume)};
   return core::ok_status();
 }
-
-constexpr std::size_t kProfileBytesMax = 1 << 20;
 
 bool is_in(int file, const paths::Place& place) {
   const auto directory = paths::find_directory(place);
@@ -169,7 +168,7 @@ core::Result<std::string> seccomp_profile(const std::string& path, const TaskDir
   const auto profile = [&]() -> core::Result<std::string> {
     TRY(const auto found, paths::find_on_node(path_on_node(path, dirs)));
     TRY(const auto file, paths::open_found(found.number(), O_RDONLY, path));
-    TRY(const auto text, paths::read_all(file.number(), kProfileBytesMax, path));
+    TRY(const auto text, paths::read_all(file.number(), core::limits::kSeccompProfileBytesMax, path));
     TRY(const auto document, core::json::parse(text));
     if (document.root().kind() != core::json::Kind::object || !document.root().find("defaultAction").present)
       return core::invalid("no profile");

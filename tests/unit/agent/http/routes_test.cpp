@@ -112,7 +112,7 @@ TEST_CASE("every parameter of a list changes what the state is asked", "[http][r
       const auto plain = core::to_json(cs::to_wire(rig.gateway.queries.back()));
       rig.get(path_of(route) + "?" + name + "=" + sample->second);
       CAPTURE(route.path, name);
-      CHECK(core::to_json(rig.gateway.queries.back()) != plain);
+      CHECK(core::to_json(cs::to_wire(rig.gateway.queries.back())) != plain);
     }
   }
 }

@@ -6,7 +6,7 @@ using namespace test::jobspec;
 TEST_CASE("comments of all three kinds are blanks", "[jobspec][lexer]") {
   const auto job = parsed(
       "# one\n// two\n/* three\n * lines */ job /* here */ \"j\" { # end\n type = \"batch\" // tail\n}");
-  CHECK(job.type == "batch");
+  CHECK(job.type == core::model::JobType::batch);
 }
 
 TEST_CASE("items may share a line, keys and types may be quoted, commas may trail", "[jobspec][parser]") {
@@ -117,7 +117,7 @@ TEST_CASE("HCL1 has no expressions, and its interpolations are text", "[jobspec]
 }
 
 TEST_CASE("a byte order mark and CRLF line ends are taken", "[jobspec][lexer]") {
-  CHECK(parsed("\xEF\xBB\xBFjob \"j\" {\r\n  type = \"batch\"\r\n}\r\n").type == "batch");
+  CHECK(parsed("\xEF\xBB\xBFjob \"j\" {\r\n  type = \"batch\"\r\n}\r\n").type == core::model::JobType::batch);
 }
 
 TEST_CASE("text that is not UTF-8 is refused with its place", "[jobspec][lexer]") {

@@ -108,7 +108,7 @@ job "j" {
   REQUIRE(group.volumes.contains("data"));
   const auto& volume = group.volumes.at("data");
   CHECK(volume.name == "data");
-  CHECK(volume.type == "host");
+  CHECK(volume.type == core::model::VolumeType::host);
   CHECK(volume.source == "src");
   CHECK(volume.read_only);
   CHECK(volume.mount_options.text == R"({"FSType":"ext4","MountFlags":["noatime"]})");
@@ -120,8 +120,8 @@ job "j" {
   CHECK(network.dynamic_ports.at(0).label == "rpc");
   CHECK(network.dns.text == R"({"Servers":["1.1.1.1"]})");
   CHECK(group.consul.text == R"({"Namespace":"cn"})");
-  CHECK(group.tasks.at(0).vault.text == R"({"Policies":["p"]})");
-  CHECK(group.tasks.at(1).vault.text == R"({"Env":false,"Policies":["own"]})");
+  CHECK(group.tasks.at(0).vault.raw().text == R"({"Policies":["p"]})");
+  CHECK(group.tasks.at(1).vault.raw().text == R"({"Env":false,"Policies":["own"]})");
 }
 
 TEST_CASE("every stanza of a task is read", "[jobspec][decode]") {
@@ -193,7 +193,7 @@ TEST_CASE("every stanza of a task is read", "[jobspec][decode]") {
   CHECK(task.volume_mounts[0].volume == "v");
   CHECK(task.volume_mounts[0].destination == "/v");
   CHECK(task.dispatch_payload == core::model::DispatchPayload{"in"});
-  CHECK(task.csi_plugin_config.text == R"({"ID":"p","Type":"node"})");
+  CHECK(task.csi_plugin_config.raw().text == R"({"ID":"p","Type":"node"})");
   CHECK(task.scaling_policies.text == R"([{"Max":500,"Type":"vertical_cpu"}])");
 }
 
@@ -231,15 +231,15 @@ TEST_CASE("services, checks and connect are read", "[jobspec][decode]") {
   const auto& check = service.checks.at(0);
   CHECK(check.interval == 10s);
   CHECK(check.header.text == R"({"Accept":["a","b"],"Host":["x"]})");
-  CHECK(check.check_restart.text == R"({"Grace":5000000000,"Limit":3})");
+  CHECK(check.check_restart.raw().text == R"({"Grace":5000000000,"Limit":3})");
   CHECK(check.success_before_passing == 2);
-  CHECK(service.connect.text.find(
+  CHECK(service.connect.raw().text.find(
             R"("Upstreams":[{"DestinationName":"db","LocalBindPort":5432},{"DestinationName":"mq")") !=
         std::string::npos);
-  CHECK(service.connect.text.find(
+  CHECK(service.connect.raw().text.find(
             R"("Expose":{"Paths":[{"ListenerPort":"e","LocalPathPort":9,"Path":"/m"}]})") !=
         std::string::npos);
-  CHECK(service.connect.text.find(R"("SidecarTask":{"Resources":{"CPU":50)") != std::string::npos);
+  CHECK(service.connect.raw().text.find(R"("SidecarTask":{"Resources":{"CPU":50)") != std::string::npos);
 }
 
 TEST_CASE("constraint shorthands become operator and value", "[jobspec][decode]") {
@@ -267,7 +267,7 @@ TEST_CASE("a task in a job is a group of one, in front of the groups", "[jobspec
   REQUIRE(job.groups.size() == 2);
   CHECK(job.groups[0].name == "t");
   CHECK(job.groups[0].count == 1);
-  CHECK(job.groups[0].tasks.at(0).vault.text == R"({"Policies":["p"]})");
+  CHECK(job.groups[0].tasks.at(0).vault.raw().text == R"({"Policies":["p"]})");
 }
 
 TEST_CASE("a bare stagger is seconds when small, nanoseconds when large", "[jobspec][decode]") {

@@ -410,7 +410,7 @@ TEST_CASE("a host volume that is gone, or has its only writer, is seen by the le
   const auto made = test::on(NodeId{test::uuid(1)}, test::made_volume(1, "data", mode));
   const auto node = NodeBuilder(1).with(test::having(made)).share();
   const auto writer = [&](const char* id) {
-    return JobBuilder(id).task("t").with(test::asking_for(test::host_wish("data", mode))).share();
+    return JobBuilder(id).task("t").with(test::asking_for(test::host_volume_command("data", mode))).share();
   };
   const auto first = writer("first"), second = writer("second");
   MemoryState state;

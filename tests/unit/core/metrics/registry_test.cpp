@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/base/limits.h"
 #include "core/metrics/registry.h"
 
 using namespace core;
@@ -84,8 +85,8 @@ TEST_CASE("names that the filter refuses are not recorded", "[metrics]") {
 
 TEST_CASE("there is room for so many series and no more", "[metrics]") {
   Registry registry({}, kStart);
-  for (std::size_t i = 0; i <= Registry::kSeriesMax; ++i) registry.gauge("g" + std::to_string(i)).set(1);
-  CHECK(registry.gauges().size() == Registry::kSeriesMax);
+  for (std::size_t i = 0; i <= core::limits::kSeriesMax; ++i) registry.gauge("g" + std::to_string(i)).set(1);
+  CHECK(registry.gauges().size() == core::limits::kSeriesMax);
 }
 
 TEST_CASE("a gauge that is forgotten makes room, and leaves nothing to the next", "[metrics]") {

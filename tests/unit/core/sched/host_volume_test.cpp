@@ -47,7 +47,7 @@ TEST_CASE("a group goes to the node with its volume", "[sched][volumes]") {
   SmallCluster world;
   world.add_nodes(3);
   add_with(world, 7, test::made_volume(1));
-  const auto job = world.add(using_volume(test::host_wish()));
+  const auto job = world.add(using_volume(test::host_volume_command()));
   world.run(*job);
   REQUIRE(world.live(*job).size() == 1);
   CHECK(world.live(*job)[0]->node_id.text == test::uuid(7));
@@ -59,24 +59,25 @@ TEST_CASE("a volume is had by jobs of its namespace, as it can be", "[sched][vol
     auto volume = test::made_volume(1);
     volume.ns = "apps";
     add_with(world, 1, volume);
-    CHECK(reasons(world, world.add(using_volume(test::host_wish()))) ==
+    CHECK(reasons(world, world.add(using_volume(test::host_volume_command()))) ==
           Reasons{{"missing compatible host volumes", 1}});
   }
   SECTION("not in another way") {
     add_with(world, 1, test::made_volume(1));
-    CHECK(reasons(world, world.add(using_volume(test::host_wish("data", "single-node-multi-writer")))) ==
+    CHECK(reasons(world,
+                  world.add(using_volume(test::host_volume_command("data", "single-node-multi-writer")))) ==
           Reasons{{"host volume data is not available with access mode single-node-multi-writer", 1}});
   }
   SECTION("not to write, if it has one writer and the job does not ask to be that") {
     add_with(world, 1, test::made_volume(1, "data", std::string(kOneWriter)));
-    CHECK(reasons(world, world.add(using_volume(test::host_wish()))) ==
+    CHECK(reasons(world, world.add(using_volume(test::host_volume_command()))) ==
           Reasons{{"host volume data is not available with access mode single-node-writer", 1}});
   }
   SECTION("not while it is deleted") {
     auto volume = add_with(world, 1, test::made_volume(1));
     volume.state = MadeVolumeState::deleting;
     put(world, to_record(volume));
-    CHECK(reasons(world, world.add(using_volume(test::host_wish()))) ==
+    CHECK(reasons(world, world.add(using_volume(test::host_volume_command()))) ==
           Reasons{{"host volume data is not ready", 1}});
   }
 }
@@ -85,12 +86,12 @@ TEST_CASE("a volume with one writer has one, of any job", "[sched][volumes]") {
   SmallCluster world;
   const auto mode = std::string(kOneWriter);
   add_with(world, 1, test::made_volume(1, "data", mode));
-  const auto first = world.add(using_volume(test::host_wish("data", mode), "db", 2));
+  const auto first = world.add(using_volume(test::host_volume_command("data", mode), "db", 2));
   const auto decision = world.run(*first);
   CHECK(world.live(*first).size() == 1);
   CHECK(decision.eval.failed_groups.at("db").constraint_filtered ==
         Reasons{{"host volume has a writer already", 1}});
-  const auto second = world.add(using_volume(test::host_wish("data", mode), "other"));
+  const auto second = world.add(using_volume(test::host_volume_command("data", mode), "other"));
   CHECK(reasons(world, second) == Reasons{{"host volume has a writer already", 1}});
   // With a volume of that name on another node, there is room.
   add_with(world, 2, test::made_volume(2, "data", mode));
@@ -102,7 +103,7 @@ TEST_CASE("a sticky allocation waits for the volume that it had", "[sched][volum
   SmallCluster world;
   const auto had = add_with(world, 1, test::made_volume(1));
   add_with(world, 2, test::made_volume(2));
-  auto wish = test::host_wish();
+  auto wish = test::host_volume_command();
   wish.sticky = true;
   const auto job = world.add(using_volume(wish));
   VolumeClaim claim;
@@ -126,7 +127,7 @@ TEST_CASE("instances may have a host volume each", "[sched][volumes]") {
   SmallCluster world;
   add_with(world, 1, test::made_volume(1, "data[0]"));
   add_with(world, 2, test::made_volume(2, "data[1]"));
-  auto wish = test::host_wish();
+  auto wish = test::host_volume_command();
   wish.per_alloc = true;
   const auto job = world.add(using_volume(wish, "db", 2));
   world.run(*job);

@@ -196,7 +196,7 @@ class Story {
     std::int64_t count = 0;
     for (const auto& alloc : world_.allocs(job)) {
       if (alloc->task_group != group.name || !alloc->next_allocation->empty()) continue;
-      const bool done = job.type == "batch" && alloc->client_status == ClientStatus::complete;
+      const bool done = job.type == JobType::batch && alloc->client_status == ClientStatus::complete;
       const bool dead = alloc->client_status == ClientStatus::failed && !alloc->server_terminal();
       if (!alloc->terminal() || done || dead) ++count;
     }

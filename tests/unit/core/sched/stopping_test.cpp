@@ -19,7 +19,8 @@ namespace {
 JobBuilder needing(const std::string& kind, const std::string& id) {
   auto job = JobBuilder(id).task("t", 100, kind == "memory" ? 5000 : 64);
   if (kind == "port") job.static_port("db", 5432);
-  if (kind == "volume") job.with(test::asking_for(test::host_wish("data", "single-node-single-writer")));
+  if (kind == "volume")
+    job.with(test::asking_for(test::host_volume_command("data", "single-node-single-writer")));
   if (kind == "cores")
     job.with(
         [](Job& j) { j.groups[0].tasks[0].resources->cpu = 0, j.groups[0].tasks[0].resources->cores = 3; });

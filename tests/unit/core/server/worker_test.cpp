@@ -60,7 +60,7 @@ TEST_CASE("a result says how long its evaluation took, and of which kind that is
   const auto done = server::run(batch_for(job, 2), {}, ticking());
   REQUIRE(done.results.size() == 1);
   CHECK(done.results[0].took == 6ms);
-  CHECK(done.results[0].type == job->type);
+  CHECK(done.results[0].type == job->type.text());
 }
 
 TEST_CASE("the algorithm says whether nodes are filled or shared out", "[server][worker]") {

@@ -126,7 +126,7 @@ TEST_CASE("a stopped job keeps its text, wherever that is at the moment", "[stat
   REQUIRE(s.state.end_commit().ok());
   REQUIRE(s.state.commit().ok());
   auto reader = store::state::open_reader(directory / "state.db");
-  CHECK_THAT(store::state::get_job_submission(reader.value(), s.key, "2").value().json,
+  CHECK_THAT(store::state::get_job_submission(reader.value(), s.key, 2).value().json,
              Catch::Contains("the text"));
   CHECK(s.digest() == replayed(s));
 }

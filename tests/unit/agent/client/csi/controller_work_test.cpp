@@ -51,7 +51,7 @@ struct Rig {
 
 TEST_CASE("A controller makes a volume and says which") {
   Rig rig;
-  rig.reply("CreateVolume", CreateVolume::Answer{{10, "disk-8", {{"k", "v"}}, {{{{"zone", "a"}}}}}});
+  rig.reply("CreateVolume", CreateVolume::Response{{10, "disk-8", {{"k", "v"}}, {{{{"zone", "a"}}}}}});
   const auto report = rig.outcome(Rig::wish(CsiVerb::create));
   CHECK(report.error.empty());
   CHECK(report.external_id == "disk-8");
@@ -71,7 +71,7 @@ TEST_CASE("A controller makes a volume and says which") {
 TEST_CASE("A controller attaches a volume to a node, and detaches it") {
   Rig rig;
   SECTION("attach") {
-    rig.reply("ControllerPublishVolume", ControllerPublishVolume::Answer{{{"lun", "3"}}});
+    rig.reply("ControllerPublishVolume", ControllerPublishVolume::Response{{{"lun", "3"}}});
     CHECK(rig.outcome(Rig::wish(CsiVerb::attach)).publish_context == Texts{{"lun", "3"}});
     const auto asked = rig.plugin.asked<ControllerPublishVolume>();
     CHECK(asked.node_id == "n-1");
@@ -92,7 +92,7 @@ TEST_CASE("What went wrong is reported without secrets") {
 
 TEST_CASE("A volume is only as good as the plugin confirms") {
   Rig rig;
-  ValidateVolumeCapabilities::Answer answer;
+  ValidateVolumeCapabilities::Response answer;
   std::string expected;
   SECTION("no") {
     answer.message = "too small";
@@ -114,7 +114,7 @@ TEST_CASE("A volume is only as good as the plugin confirms") {
 
 TEST_CASE("A controller lists the volumes of its storage") {
   Rig rig;
-  ListVolumes::Answer answer;
+  ListVolumes::Response answer;
   answer.entries = {{{10, "disk-7", {}, {}}, ListVolumes::VolumeStatus{{"n-1"}, {{true, "on fire"}}}}};
   answer.next_token = "8";
   rig.reply("ListVolumes", answer);

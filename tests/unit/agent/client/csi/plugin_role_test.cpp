@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "core/model/job/csi.h"
 #include "tests/unit/agent/client/rig.h"
 
 using agent::client::SetupFailure;
@@ -19,7 +20,7 @@ struct Started {
 
 Started start(test::Rig& rig, const std::string& driver, const std::string& config) {
   rig.task.driver = driver;
-  rig.task.csi_plugin_config.text = config;
+  rig.task.csi_plugin_config = {config};
   rig.own_root = driver != "raw_exec";
   Started out{rig.spec(), std::nullopt};
   out.spec.own_root = rig.own_root;

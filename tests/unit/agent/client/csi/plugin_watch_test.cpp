@@ -50,7 +50,7 @@ struct Rig {
     plugin.replies["GetPluginCapabilities"] = reply(can({PluginCan::controller_service}));
     plugin.replies["ControllerGetCapabilities"] =
         reply(can({ControllerCan::publish_unpublish_volume, ControllerCan::list_volumes}));
-    plugin.replies["NodeGetInfo"] = reply(NodeGetInfo::Answer{"n-1", 16, Topology{{{"zone", "a"}}}});
+    plugin.replies["NodeGetInfo"] = reply(NodeGetInfo::Response{"n-1", 16, Topology{{{"zone", "a"}}}});
     plugin.replies["NodeGetCapabilities"] = reply(can({NodeCan::stage_unstage_volume}));
   }
 };
@@ -96,7 +96,7 @@ TEST_CASE("Each half is asked for what is its own") {
 TEST_CASE("A plugin that is not ready in time is told of once, with the reason") {
   Rig rig;
   test::FakePlugin plugin(rig.t.loop, rig.dir / "csi.sock", rig.story);
-  plugin.replies["Probe"] = reply(ProbeAnswer{{{false}}});
+  plugin.replies["Probe"] = reply(ProbeResponse{{{false}}});
   const auto watch = rig.watch("node", std::chrono::milliseconds(0));
   rig.t.run();
   CHECK(rig.late == "Probe: the plugin is not ready yet");

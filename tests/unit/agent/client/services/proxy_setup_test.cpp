@@ -117,7 +117,7 @@ TEST_CASE("consul is asked until it knows the service", "[services][mesh]") {
 TEST_CASE("a proxy without a configuration does not start, and says why", "[services][mesh]") {
   Proxy proxy;
   SECTION("consul never has one") {
-    proxy.options.patience = 50ms;
+    proxy.options.timeout = 50ms;
     proxy.consul("echo first >&2\necho No proxy registered >&2\nexit 1\n");
     proxy.set_up();
     REQUIRE(proxy.failure);

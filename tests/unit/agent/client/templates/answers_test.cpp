@@ -68,7 +68,7 @@ TEST_CASE("the cluster's own variables are read", "[client][template]") {
   const Need shop{.source = Need::Source::variable, .path = "nomad/jobs/shop", .space = "other"};
   const auto query = cluster_query(shop, 7, {});
   REQUIRE(query.has_value());
-  CHECK(query->id == "nomad/jobs/shop");
+  CHECK(query->id() == "nomad/jobs/shop");
   CHECK(query->ns == "other");
   const std::string stored = R"({"Namespace":"other","Path":"nomad/jobs/shop","Items":{"user":"a"}})";
   const auto variable = cluster_answer(shop, &stored);

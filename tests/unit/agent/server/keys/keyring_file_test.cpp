@@ -5,6 +5,7 @@
 
 #include <sys/stat.h>
 
+#include "core/base/limits.h"
 #include "store/env_posix.h"
 #include "store/replace_file.h"
 #include "tests/support/temp_dir.h"
@@ -94,7 +95,8 @@ TEST_CASE("a keyring is a JSON array with the primary key first, each key as it 
 
 TEST_CASE("more keys than a keyring takes are not read", "[agent][keyring]") {
   Keyring keys(*parse_key(kOther));
-  for (std::size_t i = 1; i < kKeyringKeysMax; ++i) keys.add(*parse_key(net::secure::generate_key()));
+  for (std::size_t i = 1; i < core::limits::kKeyringKeysMax; ++i)
+    keys.add(*parse_key(net::secure::generate_key()));
   CHECK(decode_keyring(encode(keys)).ok());
   keys.add(*parse_key(kKey));
   CHECK_FALSE(decode_keyring(encode(keys)).ok());

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "agent/server/keys/keyring_file.h"
+#include "core/base/limits.h"
 #include "store/env_posix.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
@@ -146,7 +147,8 @@ TEST_CASE("what one server would refuse is done on none", "[agent][keyring]") {
   }
   SECTION("a key is not installed where one keyring is full") {
     auto& full = *world.servers[1].keys;
-    while (full.keys().size() < kKeyringKeysMax) full.add(*parse_key(net::secure::generate_key()));
+    while (full.keys().size() < core::limits::kKeyringKeysMax)
+      full.add(*parse_key(net::secure::generate_key()));
     CHECK(world.refusal(KeyringOp::install, kSecond) == "1/3 nodes reported failure");
     CHECK(world.servers[0].keys->keys().size() == 1);
     CHECK(world.servers[2].keys->keys().size() == 1);

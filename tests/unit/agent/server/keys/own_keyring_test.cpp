@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "agent/server/keys/keyring_file.h"
+#include "core/base/limits.h"
 #include "store/env_posix.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
@@ -67,7 +68,7 @@ TEST_CASE("what was told as done is on disk, primary key first", "[agent][keyrin
 
 TEST_CASE("a keyring that is full takes no further key, and those it has can be used", "[agent][keyring]") {
   Rig rig;
-  while (rig.in_use.keys().size() < kKeyringKeysMax) rig.in_use.add(fresh_key());
+  while (rig.in_use.keys().size() < core::limits::kKeyringKeysMax) rig.in_use.add(fresh_key());
   CHECK(rig.change(KeyringOp::install, rig.second).error() ==
         core::Error{Errc::busy, "the keyring is full; remove a key first"});
   CHECK(rig.change(KeyringOp::install, rig.first).ok());

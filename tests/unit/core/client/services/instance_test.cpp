@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/client/services/instance.h"
+#include "core/model/job/service.h"
 #include "tests/support/builders.h"
 
 using namespace core::client;
@@ -139,7 +140,7 @@ TEST_CASE("a check keeps its id until something of what is checked changes", "[s
   CHECK(before.host == "10.0.0.5");
   CHECK(before.port == 21000);
   wanted.tags = {"new"};
-  wanted.checks[0].check_restart.text = R"({"Limit":3,"Grace":5000000000})";
+  wanted.checks[0].check_restart = {R"({"Limit":3,"Grace":5000000000})"};
   const auto same = Asked{}(wanted)->checks[0];
   CHECK(same.id == before.id);
   CHECK(same.restart == core::model::CheckRestart{.limit = 3, .grace = std::chrono::seconds(5)});

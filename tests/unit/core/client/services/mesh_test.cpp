@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/client/services/consul_messages.h"
+#include "core/model/job/connect.h"
 #include "tests/support/builders.h"
 
 using namespace core::client::services;

@@ -45,7 +45,7 @@ TEST_CASE("a service with a sidecar gets a proxy beside the tasks and a port for
   CHECK(proxy->name == "connect-proxy-count-api");
   CHECK(proxy->driver == "docker");
   CHECK(proxy->config.at("image").text == R"("${meta.connect.sidecar_image}")");
-  CHECK(proxy->lifecycle->hook == "prestart");
+  CHECK(proxy->lifecycle->hook == LifecycleHook::prestart);
   CHECK(proxy->lifecycle->sidecar);
   CHECK(proxy->resources->cpu == 250);
   CHECK(proxy->resources->memory_mb == 128);
@@ -113,7 +113,7 @@ TEST_CASE("a proxy beside a task does not make it unclear which speaks Connect",
   auto job = mesh_job(R"({"SidecarService":{}})");
   auto native = job.groups[0].services[0];
   native.name = "own";
-  native.connect.text = R"({"Native":true})";
+  native.connect = {R"({"Native":true})"};
   job.groups[0].services.push_back(native);
   canonicalize(job, "europe");
   CHECK(validate(job).empty());

@@ -30,7 +30,7 @@ TEST_CASE("a job that says little gets a service job's defaults", "[model][job]"
   CHECK(job.name == "a");
   CHECK(job.region == "europe");
   CHECK(job.ns == "default");
-  CHECK(job.type == "service");
+  CHECK(job.type == JobType::service);
   CHECK(job.priority == 50);
   CHECK(job.update == UpdateStrategy{});
   const auto& group = job.groups.at(0);
@@ -41,7 +41,7 @@ TEST_CASE("a job that says little gets a service job's defaults", "[model][job]"
   CHECK(group.restart_policy->attempts == 2);
   CHECK(group.restart_policy->interval == 30min);
   CHECK(group.reschedule_policy->unlimited == true);
-  CHECK(group.reschedule_policy->delay_function == "exponential");
+  CHECK(group.reschedule_policy->delay_function == DelayFunction::exponential);
   CHECK(group.consul.text == R"({"Namespace":""})");
   const auto& task = group.tasks.at(0);
   CHECK(task.resources->cpu == 100);
@@ -77,7 +77,7 @@ TEST_CASE("a rolling update is applied only where one was asked for", "[model][j
     REQUIRE(job.groups[0].update);
     CHECK(job.groups[0].update->max_parallel == 2);
     CHECK(job.groups[0].update->stagger == 30s);
-    CHECK(job.groups[0].update->health_check == "checks");
+    CHECK(job.groups[0].update->health_check == HealthSource::checks);
     CHECK(job.update.stagger == 30s);
     CHECK(job.update.max_parallel == 2);
     CHECK(job.update.health_check.empty());
@@ -175,7 +175,7 @@ TEST_CASE("services are named after their place", "[model][job]") {
   CHECK(job.groups[0].tasks[0].services[1].name == "server-of-shop-api");
   CHECK(job.groups[0].tasks[0].services[1].checks[0].name == "service: \"server-of-shop-api\" check");
   CHECK(job.groups[0].services[0].name == "shop-api");
-  CHECK(job.groups[0].services[0].address_mode == "auto");
+  CHECK(job.groups[0].services[0].address_mode == AddressMode::automatic);
 }
 
 TEST_CASE("a template that signals its task and names no signal sends SIGHUP", "[model][job]") {

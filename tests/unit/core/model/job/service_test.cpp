@@ -105,7 +105,7 @@ TEST_CASE("a check that could not be made is refused with the reason", "[model][
     CHECK(shop.faulty("invalid initial check state (fine)"));
   }
   SECTION("restart") {
-    shop.check.check_restart.text = R"({"Limit":-1})";
+    shop.check.check_restart = {R"({"Limit":-1})"};
     CHECK(shop.faulty("limit of check_restart must not be negative"));
   }
 }

@@ -73,7 +73,7 @@ TEST_CASE("a job needs the level of the newest thing that it uses", "[model][lev
   auto& task = job.groups[0].tasks[0];
   std::string feature;
   SECTION("a member") { task.templates.emplace_back(), feature = "Templates"; }
-  SECTION("a member that is kept as text") { task.vault.text = R"({"Role":"a"})", feature = "Vault"; }
+  SECTION("a member that is kept as text") { task.vault = {R"({"Role":"a"})"}, feature = "Vault"; }
   SECTION("a type") { job.type = "sysbatch", feature = "type \"sysbatch\""; }
   SECTION("a network mode") {
     job.groups[0].networks.emplace_back().mode = "bridge", feature = "network mode \"bridge\"";
@@ -87,7 +87,7 @@ TEST_CASE("a job needs the level of the newest thing that it uses", "[model][lev
 TEST_CASE("defaults that are spelled out need no level", "[model][level]") {
   auto job = plain();
   auto& task = job.groups[0].tasks[0];
-  task.vault.text = "null";
+  task.vault = {"null"};
   task.resources->devices.text = "[]";
   task.log_config.emplace().disabled = false;
   job.node_pool = "";

@@ -4,7 +4,10 @@
 
 #include <set>
 
+#include "core/model/job/connect.h"
+#include "core/model/job/csi.h"
 #include "core/model/job/later.h"
+#include "core/model/job/service.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/validation/warnings.h"
@@ -55,6 +58,14 @@ void change(Duration& v) { v += 1min; }
 void change(WallTime& v) { v.ns += 7; }
 void change(JobStatus& v) { v = JobStatus::dead; }
 void change(json::Raw& v) { v.text = R"({"Namespace":"x"})"; }
+template <class E>
+void change(Keyword<E>& v) {
+  v = v.text() + "x";
+}
+template <class T>
+void change(Verbatim<T>& v) {
+  v = {R"({"Namespace":"x"})"};
+}
 void change(std::vector<std::string>& v) { v.emplace_back("x"); }
 void change(std::map<std::string, std::string>& v) { v["x"] = "x"; }
 void change(std::map<std::string, json::Raw>& v) { v["x"] = {"1"}; }

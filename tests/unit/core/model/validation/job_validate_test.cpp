@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/model/job/csi.h"
 #include "core/model/job/job.h"
 #include "core/model/validation/warnings.h"
 #include "tests/support/builders.h"
@@ -381,7 +382,7 @@ TEST_CASE("a volume of a storage plugin is asked for as it can be had", "[model]
 
 TEST_CASE("a task that is a storage plugin says which, and what half", "[model][job][csi]") {
   const auto plugin = [](const char* text) {
-    return changed([&](Job& j) { task(j).csi_plugin_config.text = text; });
+    return changed([&](Job& j) { task(j).csi_plugin_config = {text}; });
   };
   CHECK(validate(plugin(R"({"ID":"disks","Type":"monolith"})")).empty());
   CHECK(complains(plugin(R"({"Type":"node"})"), "CSIPluginConfig must have a non-empty PluginID"));

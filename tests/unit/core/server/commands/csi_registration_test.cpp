@@ -35,9 +35,9 @@ Story register_volume(const CsiVolumeBefore& before, Refuser refuser) {
               return note("restore " + secret(asked.secrets), Response{});
             },
             [&](const ChangeCsiVolume& asked) {
-              return note(std::string(to_word(asked.wish)), refuser == Refuser::leader
-                                                                ? R::Input(invalid("refused"))
-                                                                : R::Input(Response{Index{7}}));
+              return note(std::string(to_word(asked.operation)), refuser == Refuser::leader
+                                                                     ? R::Input(invalid("refused"))
+                                                                     : R::Input(Response{Index{7}}));
             },
             [&](const R::AwaitController&) {
               return R::Input(Response{R::Settled{

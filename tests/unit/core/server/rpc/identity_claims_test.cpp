@@ -66,7 +66,7 @@ TEST_CASE("only tasks with a vault block log in to Vault", "[server][identity]")
   IdentitySettings settings{.region = "global", .issuer = {}, .for_vault = WorkloadIdentity{}};
   settings.for_vault->audience = {"vault.io"};
   CHECK(claims(placed([](auto&) {}), "vault_default", settings) == "identity not found");
-  const auto with = claims(placed([](core::model::Task& task) { task.vault.text = R"({"Role":"shop"})"; }),
+  const auto with = claims(placed([](core::model::Task& task) { task.vault = {R"({"Role":"shop"})"}; }),
                            "vault_default", settings);
   CHECK(with.find(R"("aud":"vault.io")") != std::string::npos);
   CHECK(with.find(R"("vault_role":"shop")") != std::string::npos);

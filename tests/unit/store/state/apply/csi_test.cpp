@@ -13,8 +13,8 @@
 
 using namespace core;
 using namespace core::model;
+using core::server::CsiOperation;
 using core::server::CsiVerb;
-using core::server::CsiWish;
 
 namespace {
 
@@ -69,9 +69,9 @@ struct Storage {
     return fed.refused(std::get<server::Write>(*prepared).event);
   }
 
-  server::ChangeCsiVolume wish(CsiWish what, CsiVolume volume = test::csi_volume("data")) const {
+  server::ChangeCsiVolume wish(CsiOperation what, CsiVolume volume = test::csi_volume("data")) const {
     server::ChangeCsiVolume out;
-    out.wish = what;
+    out.operation = what;
     out.volume = std::move(volume);
     return out;
   }
@@ -96,7 +96,7 @@ struct Storage {
   }
   CsiVolumePtr volume() const { return find_csi_volume(fed.view(), "default", "data"); }
   void enroll() {
-    done(wish(CsiWish::enroll));
+    done(wish(CsiOperation::enroll));
     if (!work().empty()) done(report());
   }
 };
@@ -105,7 +105,7 @@ struct Storage {
 
 TEST_CASE("a controller has the last word on a volume that is registered", "[server][csi]") {
   Storage s;
-  s.done(s.wish(CsiWish::enroll));
+  s.done(s.wish(CsiOperation::enroll));
   CHECK(s.volume()->state == CsiVolumeState::validating);
   REQUIRE(s.work().size() == 1);
   CHECK(s.work()[0].verb == CsiVerb::validate);
@@ -127,10 +127,11 @@ TEST_CASE("a volume needs a plugin that is there", "[server][csi]") {
   Storage s(false);
   auto volume = test::csi_volume("data");
   volume.plugin_id = "tapes";
-  CHECK(s.refused(s.wish(CsiWish::enroll, volume)).detail == "no CSI plugin named: tapes could be found");
-  CHECK(s.refused(s.wish(CsiWish::create)).detail ==
+  CHECK(s.refused(s.wish(CsiOperation::enroll, volume)).detail ==
+        "no CSI plugin named: tapes could be found");
+  CHECK(s.refused(s.wish(CsiOperation::create)).detail ==
         "CSI plugin disks has no controller, which alone can do that");
-  s.done(s.wish(CsiWish::enroll));
+  s.done(s.wish(CsiOperation::enroll));
   CHECK(s.volume()->state == CsiVolumeState::ready);
 }
 
@@ -138,7 +139,7 @@ TEST_CASE("a volume that a controller makes has what that says of it", "[server]
   Storage s;
   auto volume = test::csi_volume("data");
   volume.external_id.clear();
-  s.done(s.wish(CsiWish::create, volume));
+  s.done(s.wish(CsiOperation::create, volume));
   REQUIRE(s.work().size() == 1);
   CHECK(s.work()[0].verb == CsiVerb::create);
   auto made = s.report();
@@ -148,14 +149,14 @@ TEST_CASE("a volume that a controller makes has what that says of it", "[server]
   CHECK(s.volume()->external_id == "vol-9");
   CHECK(s.volume()->capacity == 4096);
   CHECK(s.volume()->state == CsiVolumeState::ready);
-  CHECK(s.refused(s.wish(CsiWish::create, volume)).detail == "volume exists: data");
+  CHECK(s.refused(s.wish(CsiOperation::create, volume)).detail == "volume exists: data");
 
-  s.done(s.wish(CsiWish::remove));
+  s.done(s.wish(CsiOperation::remove));
   CHECK(s.work().at(0).verb == CsiVerb::remove);
   s.done(s.report("still in use"));
   CHECK(s.volume()->state == CsiVolumeState::ready);
   CHECK(s.volume()->failure == "still in use");
-  s.done(s.wish(CsiWish::remove));
+  s.done(s.wish(CsiOperation::remove));
   s.done(s.report());
   CHECK(s.volume() == nullptr);
 }
@@ -164,25 +165,25 @@ TEST_CASE("only what is in the storage is deleted there", "[server][csi]") {
   Storage s;
   auto volume = test::csi_volume("data");
   volume.external_id.clear();
-  s.done(s.wish(CsiWish::create, volume));
-  CHECK(s.refused(s.wish(CsiWish::remove)).detail == "volume data is still being created");
+  s.done(s.wish(CsiOperation::create, volume));
+  CHECK(s.refused(s.wish(CsiOperation::remove)).detail == "volume data is still being created");
   s.done(s.report("no space"));
   REQUIRE(s.volume()->state == CsiVolumeState::failed);
-  s.done(s.wish(CsiWish::remove));
+  s.done(s.wish(CsiOperation::remove));
   CHECK(s.volume() == nullptr);
   CHECK(s.work().empty());
 }
 
 TEST_CASE("a page of volumes begins where the last one ended, whatever is gone", "[server][csi]") {
   Storage s(false);
-  for (const char* const id : {"a", "b", "c"}) s.done(s.wish(CsiWish::enroll, test::csi_volume(id)));
+  for (const char* const id : {"a", "b", "c"}) s.done(s.wish(CsiOperation::enroll, test::csi_volume(id)));
   server::Query query{server::ListCsiVolumes{}};
   query.per_page = 1;
   query.reverse = GENERATE(false, true);
   const auto first = server::view_answer(s.fed.view(), query);
   REQUIRE(first.ok());
   CHECK(first->next_token == "default/b");
-  s.done(s.wish(CsiWish::deregister, test::csi_volume("b")));
+  s.done(s.wish(CsiOperation::deregister, test::csi_volume("b")));
   query.next_token = first->next_token;
   const auto second = server::view_answer(s.fed.view(), query);
   REQUIRE(second.ok());
@@ -207,14 +208,14 @@ TEST_CASE("an allocation claims its volume, which is attached and detached", "[s
   CHECK(claim.publish_context.at("device") == "/dev/sdb");
   s.done(s.claim(s.alloc));  // asked for again
 
-  CHECK(s.refused(s.wish(CsiWish::deregister)).detail == "volume in use: data");
+  CHECK(s.refused(s.wish(CsiOperation::deregister)).detail == "volume in use: data");
   s.done(s.unpublish(s.alloc));
   REQUIRE(s.work().size() == 1);
   CHECK(s.work()[0].verb == CsiVerb::detach);
   s.done(s.report());
   CHECK(s.volume()->claims.empty());
   s.done(s.unpublish(s.alloc));  // again
-  s.done(s.wish(CsiWish::deregister));
+  s.done(s.wish(CsiOperation::deregister));
   CHECK(s.volume() == nullptr);
 }
 
@@ -251,7 +252,7 @@ TEST_CASE("nodes speak for themselves alone", "[server][csi]") {
 
 TEST_CASE("a controller lists what its storage has", "[server][csi]") {
   Storage s;
-  auto list = s.wish(CsiWish::list);
+  auto list = s.wish(CsiOperation::list);
   list.volume.id = "question-1";
   s.done(list);
   REQUIRE(s.work().size() == 1);
@@ -263,7 +264,7 @@ TEST_CASE("a controller lists what its storage has", "[server][csi]") {
   const auto record = s.fed.view().record({RecordKind::csi_listing, "question-1"});
   REQUIRE(record);
   CHECK(decode_record<server::CsiListing>(*record).value().volumes.at(0).external_id == "vol-1");
-  list.wish = CsiWish::forget_list;
+  list.operation = CsiOperation::forget_list;
   s.done(list);
   CHECK(s.fed.view().record({RecordKind::csi_listing, "question-1"}) == nullptr);
 }

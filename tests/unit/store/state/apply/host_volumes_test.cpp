@@ -13,7 +13,7 @@
 
 using namespace core;
 using namespace core::model;
-using core::server::HostVolumeWish;
+using core::server::HostVolumeOperation;
 
 namespace {
 
@@ -52,9 +52,9 @@ struct Volumes {
     return fed.refused(std::get<server::Write>(*prepared).event).detail;
   }
 
-  static server::ChangeHostVolume wish(HostVolumeWish what, MadeVolume volume = test::made_volume(1)) {
+  static server::ChangeHostVolume wish(HostVolumeOperation what, MadeVolume volume = test::made_volume(1)) {
     server::ChangeHostVolume out;
-    out.wish = what;
+    out.operation = what;
     out.volume = std::move(volume);
     return out;
   }
@@ -75,7 +75,7 @@ struct Volumes {
     return out;
   }
   void make(MadeVolume volume = test::made_volume(1)) {
-    done(wish(HostVolumeWish::create, std::move(volume)));
+    done(wish(HostVolumeOperation::create, std::move(volume)));
     done(report());
   }
   // An allocation of a job that asks for the volume, on the first node.
@@ -110,7 +110,7 @@ struct Volumes {
 
 TEST_CASE("a volume is made on a node with its plugin, and offered when it is there", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeWish::create));
+  s.done(s.wish(HostVolumeOperation::create));
   REQUIRE(s.volume());
   CHECK(s.volume()->node == s.node(1)->id);
   CHECK(s.shown_state() == "pending");
@@ -132,7 +132,7 @@ TEST_CASE("a volume is made on a node with its plugin, and offered when it is th
 
 TEST_CASE("a volume of the configuration keeps its name", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeWish::create));
+  s.done(s.wish(HostVolumeOperation::create));
   s.add(test::NodeBuilder(1).attribute(kPlugin, "1").with([](Node& node) {
     node.host_volumes["data"] = {"data", "/srv", false, ""};
   }));
@@ -145,8 +145,8 @@ TEST_CASE("only its node sets the path of a volume that a plugin makes", "[serve
   Volumes s;
   auto volume = test::made_volume(1);
   volume.host_path = "/srv/of/others";
-  s.done(s.wish(HostVolumeWish::create, volume));
-  s.done(s.wish(HostVolumeWish::remove));
+  s.done(s.wish(HostVolumeOperation::create, volume));
+  s.done(s.wish(HostVolumeOperation::remove));
   CHECK(s.volume()->state == MadeVolumeState::deleting);
   CHECK(s.volume()->host_path.empty());
 }
@@ -156,36 +156,36 @@ TEST_CASE("a volume for which there is no node is refused with all reasons", "[s
   auto volume = test::made_volume(1);
   SECTION("no plugin") {
     volume.plugin_id = "lvm";
-    CHECK(s.refused(s.wish(HostVolumeWish::create, volume)) ==
+    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
           "no node can have the volume \"data\": 2 without the plugin \"lvm\"");
   }
   SECTION("another pool") {
     volume.node_pool = "big";
-    CHECK(s.refused(s.wish(HostVolumeWish::create, volume)) ==
+    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
           "no node can have the volume \"data\": 2 not in node pool \"big\"");
   }
   SECTION("constraints") {
     volume.constraints = {{.ltarget = "${node.datacenter}", .rtarget = "dc9", .operand = "="}};
-    CHECK(s.refused(s.wish(HostVolumeWish::create, volume)) ==
+    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
           "no node can have the volume \"data\": 1 not meeting ${node.datacenter} = dc9, 1 without the "
           "plugin \"mkdir\"");
   }
   SECTION("its size") {
     s.add(test::NodeBuilder(1).attribute(kPlugin, "1").attribute("unique.storage.bytesfree", "1000"));
     volume.capacity_min = 1001;
-    CHECK(s.refused(s.wish(HostVolumeWish::create, volume)) ==
+    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
           "no node can have the volume \"data\": 1 with too little free disk, 1 without the plugin "
           "\"mkdir\"");
   }
   SECTION("its name") {
     s.make(test::made_volume(2));
-    CHECK(s.refused(s.wish(HostVolumeWish::create, volume)) ==
+    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
           "no node can have the volume \"data\": 1 with a host volume of that name, 1 without the plugin "
           "\"mkdir\"");
   }
   SECTION("a path for a plugin") {
     volume.plugin_id = "../lvm";
-    CHECK_THAT(s.refused(s.wish(HostVolumeWish::create, volume)),
+    CHECK_THAT(s.refused(s.wish(HostVolumeOperation::create, volume)),
                Catch::StartsWith("invalid plugin ID \"../lvm\""));
   }
   CHECK_FALSE(s.volume());
@@ -193,8 +193,8 @@ TEST_CASE("a volume for which there is no node is refused with all reasons", "[s
 
 TEST_CASE("of two volumes with one name the first in the log gets the node", "[server][volumes]") {
   Volumes s;
-  const auto one = s.prepare(s.wish(HostVolumeWish::create, test::made_volume(1)));
-  const auto two = s.prepare(s.wish(HostVolumeWish::create, test::made_volume(2)));
+  const auto one = s.prepare(s.wish(HostVolumeOperation::create, test::made_volume(1)));
+  const auto two = s.prepare(s.wish(HostVolumeOperation::create, test::made_volume(2)));
   REQUIRE((one.ok() && two.ok()));
   s.fed.done(std::get<server::Write>(*one).event);
   CHECK(s.fed.refused(std::get<server::Write>(*two).event).detail ==
@@ -203,12 +203,12 @@ TEST_CASE("of two volumes with one name the first in the log gets the node", "[s
 
 TEST_CASE("what a node could not make says why, and leaves nothing when deleted", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeWish::create));
+  s.done(s.wish(HostVolumeOperation::create));
   s.done(s.report("disk full"));
   CHECK(s.volume()->state == MadeVolumeState::failed);
   CHECK(s.volume()->failure == "disk full");
   CHECK(s.node(1)->host_volumes.empty());
-  s.done(s.wish(HostVolumeWish::remove));
+  s.done(s.wish(HostVolumeOperation::remove));
   CHECK_FALSE(s.volume());
 }
 
@@ -218,7 +218,7 @@ TEST_CASE("a change that its node refuses changes nothing", "[server][volumes]")
   auto change = test::made_volume(1);
   change.plugin_id.clear();
   change.parameters = {{"mode", "0777"}};
-  s.done(s.wish(HostVolumeWish::change, change));
+  s.done(s.wish(HostVolumeOperation::change, change));
   CHECK(s.volume()->state == MadeVolumeState::pending);
   SECTION("refused") {
     s.done(s.report("not allowed"));
@@ -232,18 +232,19 @@ TEST_CASE("a change that its node refuses changes nothing", "[server][volumes]")
   }
   CHECK(s.volume()->state == MadeVolumeState::ready);
   change.name = "other";
-  CHECK_THAT(s.refused(s.wish(HostVolumeWish::change, change)), Catch::StartsWith("cannot change the name"));
+  CHECK_THAT(s.refused(s.wish(HostVolumeOperation::change, change)),
+             Catch::StartsWith("cannot change the name"));
 }
 
 TEST_CASE("a volume in use is not deleted", "[server][volumes]") {
   Volumes s;
   s.make();
-  const auto alloc = s.use(test::host_wish());
-  CHECK(s.refused(s.wish(HostVolumeWish::remove)) ==
+  const auto alloc = s.use(test::host_volume_command());
+  CHECK(s.refused(s.wish(HostVolumeOperation::remove)) ==
         "volume " + s.volume()->id + " in use by allocations: [" + alloc->id.text + "]");
   CHECK(s.volume()->state == MadeVolumeState::ready);
   s.end(alloc);
-  s.done(s.wish(HostVolumeWish::remove));
+  s.done(s.wish(HostVolumeOperation::remove));
   CHECK(s.volume()->state == MadeVolumeState::deleting);
   s.done(s.report());
   CHECK_FALSE(s.volume());
@@ -256,7 +257,7 @@ TEST_CASE("the volume of a lost node is only deleted by force", "[server][volume
   s.fed.done(NodeStatusChanged{
       .nodes = {{.node = s.node(1)->id, .status = NodeStatus::down, .description = "", .event = ""}},
       .evals = {}});
-  auto wish = s.wish(HostVolumeWish::remove);
+  auto wish = s.wish(HostVolumeOperation::remove);
   CHECK_THAT(s.refused(wish), Catch::Contains("is down: with -force"));
   wish.force = true;
   s.done(wish);
@@ -266,13 +267,15 @@ TEST_CASE("the volume of a lost node is only deleted by force", "[server][volume
 TEST_CASE("a directory is registered on the node that has it", "[server][volumes]") {
   Volumes s;
   auto volume = test::made_volume(1);
-  CHECK(s.refused(s.wish(HostVolumeWish::enroll, volume)) == "cannot register volume: node ID is required");
+  CHECK(s.refused(s.wish(HostVolumeOperation::enroll, volume)) ==
+        "cannot register volume: node ID is required");
   volume.node = s.node(1)->id;
-  CHECK(s.refused(s.wish(HostVolumeWish::enroll, volume)) == "cannot register volume: host path is required");
+  CHECK(s.refused(s.wish(HostVolumeOperation::enroll, volume)) ==
+        "cannot register volume: host path is required");
   volume.host_path = "/srv/../etc";
-  CHECK_THAT(s.refused(s.wish(HostVolumeWish::enroll, volume)), Catch::Contains("without \"..\""));
+  CHECK_THAT(s.refused(s.wish(HostVolumeOperation::enroll, volume)), Catch::Contains("without \"..\""));
   volume.host_path = "/srv/data";
-  s.done(s.wish(HostVolumeWish::enroll, volume));
+  s.done(s.wish(HostVolumeOperation::enroll, volume));
   CHECK(s.volume()->plugin_id.empty());
   CHECK(s.volume()->state == MadeVolumeState::pending);
 }
@@ -280,7 +283,7 @@ TEST_CASE("a directory is registered on the node that has it", "[server][volumes
 TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volumes]") {
   Volumes s;
   s.make();
-  auto wish = test::host_wish();
+  auto wish = test::host_volume_command();
   wish.sticky = true;
   const auto alloc = s.use(wish);
   const auto claim_key = volume_claim_key("default", volume_claim_id("default", alloc->name, "data"));
@@ -295,10 +298,10 @@ TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volume
   SECTION("given back") {
     MadeVolume named;
     named.id = claim.id;
-    s.done(s.wish(HostVolumeWish::give_back, named));
+    s.done(s.wish(HostVolumeOperation::give_back, named));
   }
   SECTION("with the volume") {
-    s.done(s.wish(HostVolumeWish::remove));
+    s.done(s.wish(HostVolumeOperation::remove));
     s.done(s.report());
   }
   CHECK_FALSE(s.fed.view().record(claim_key));
@@ -306,7 +309,7 @@ TEST_CASE("a sticky volume is claimed until its job is purged", "[server][volume
 
 TEST_CASE("only the node of a volume reports about it, and only about its last change", "[server][volumes]") {
   Volumes s;
-  s.done(s.wish(HostVolumeWish::create));
+  s.done(s.wish(HostVolumeOperation::create));
   auto stranger = s.report();
   stranger.node = s.node(2)->id;
   stranger.secret_id = s.node(2)->secret_id;

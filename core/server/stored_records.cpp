@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/stored_records.h"
+
+#include "core/model/access/acl.h"
+#include "core/model/access/auth_method.h"
+#include "core/model/job/job_records.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/settings/epochs.h"
+#include "core/model/settings/name_space.h"
+#include "core/model/settings/node_pool.h"
+#include "core/model/settings/scheduler_config.h"
+#include "core/model/stored_record.h"
+#include "core/model/volume/made_volume.h"
+#include "core/server/autopilot_settings.h"
+#include "core/server/commands/csi_work.h"
+
+namespace core::server {
+namespace {
+
+// Empty if the record does not decode: decode_record() then finds the error again.
+template <class T>
+std::any contents_as(const model::Record& record) {
+  auto decoded = model::decode_record<T>(record);
+  return decoded.ok() ? std::any(std::move(*decoded)) : std::any();
+}
+
+std::any contents_by_kind(const model::Record& record) {
+  using enum model::RecordKind;
+  switch (record.kind) {
+    case name_space:
+      return contents_as<model::Namespace>(record);
+    case node_pool:
+      return contents_as<model::NodePool>(record);
+    case acl_policy:
+      return contents_as<model::AclPolicy>(record);
+    case acl_role:
+      return contents_as<model::AclRole>(record);
+    case acl_token:
+      return contents_as<model::AclToken>(record);
+    case csi_volume:
+      return contents_as<model::CsiVolume>(record);
+    case csi_listing:
+      return contents_as<CsiListing>(record);
+    case autopilot:
+      return contents_as<AutopilotSettings>(record);
+    case scheduler_config:
+      return contents_as<model::SchedulerConfig>(record);
+    case acl_auth_method:
+      return contents_as<model::AuthMethod>(record);
+    case acl_binding_rule:
+      return contents_as<model::BindingRule>(record);
+    case scaling_events:
+      return contents_as<model::ScalingHistory>(record);
+    case host_volume:
+      return contents_as<model::MadeVolume>(record);
+    case host_volume_claim:
+      return contents_as<model::VolumeClaim>(record);
+    case acl_secret:
+      return record.name.starts_with(model::kOneTimePrefix) ? contents_as<model::AclOneTime>(record)
+                                                            : contents_as<model::AclSecret>(record);
+    case cluster:
+      if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
+      if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
+      return {};
+    case acl_bootstrap:  // only its existence and index count
+      return {};
+  }
+  UNREACHABLE();
+}
+
+}  // namespace
+
+model::RecordPtr stored_record(model::Record record) {
+  record.contents.value.reset();
+  record.contents.value = contents_by_kind(record);
+  return std::make_shared<const model::Record>(std::move(record));
+}
+
+}  // namespace core::server
