@@ -1,0 +1,28 @@
+#!/bin/sh
+# SPDX-License-Identifier: MPL-2.0
+# tests/lint/compile_alone.sh FOLDER SOURCE: checks that SOURCE compiles by itself. The largest of a few common
+# headers that it includes anyway is precompiled, once, into FOLDER: that halves the time and hides no missing include.
+set -eu
+folder=$1
+source=$2
+included=$(g++ -xc++ -std=c++20 -w -I. -nostdinc -M -MG "$source" | tr -s ' \\\n' '\n')
+includes() { echo "$included" | grep -qxF "$1"; }
+
+headers=
+for header in agent/http/api.h core/server/commands/command.h core/model/view.h core/model/job/job.h \
+  core/base/fields.h core/base/result.h; do
+  if includes $header; then headers=$header && break; fi
+done
+# Other users of Catch2 configure it with macros first.
+case $source in *_test.cpp) ! includes catch2/catch.hpp || headers="$headers catch2/catch.hpp" ;; esac
+[ -n "$headers" ] || exec clang++ @compile_flags.txt -w -fsyntax-only "$source"
+
+common=$folder/$(echo "$headers" | tr '/ ' '-')
+(
+  flock 9
+  [ ! -e "$common.pch" ] || exit 0
+  # shellcheck disable=SC2086  # a list
+  printf '#include "%s"\n' $headers >"$common"
+  clang++ @compile_flags.txt -w -fpch-instantiate-templates -x c++-header "$common" -o "$common.pch"
+) 9>"$common.lock"
+exec clang++ @compile_flags.txt -w -include-pch "$common.pch" -fsyntax-only "$source"
