@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The resource usage of an allocation's tasks in the last hour: the figures that its node kept, and between them
-// those that were read while the page was open.
+// The resource usage of an allocation's tasks in the last hour: the figures that its node kept, and between
+// them those that were read while the page was open.
 import m from 'mithril';
 
 import {address} from './api.js';

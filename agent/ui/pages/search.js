@@ -30,8 +30,8 @@ const kKinds = {
   policies: ['Policies', (one) => link(policyPath(one.Name), one.Name)],
 };
 
-// Objects that the agent's search leaves out, or finds without their scope. Those that a token may not list are
-// not found.
+// Objects that the agent's search leaves out, or finds without their scope. Those that a token may not list
+// are not found.
 async function inLists(text) {
   const list = (path) => change('GET', path).catch(() => []);
   const having = (name) => (one) => one[name].toLowerCase().includes(text.toLowerCase());
