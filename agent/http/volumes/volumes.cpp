@@ -239,11 +239,12 @@ core::Status list_volumes(const Call& call) {
     list_host_volumes(call);
     return core::ok_status();
   }
-  if (!is_csi(call, "volumes")) return core::ok_status();
   const auto parameter = [&](const char* name) {
     return std::string(call.request().query.get(name).value_or(""));
   };
-  call.read(core::server::ListCsiVolumes{.plugin = parameter("plugin_id"), .node = parameter("node_id")}, "");
+  TRY(auto query,
+      call.query(cs::ListCsiVolumes{.plugin = parameter("plugin_id"), .node = parameter("node_id")}));
+  if (is_csi(call, "volumes")) call.read(std::move(query), "");
   return core::ok_status();
 }
 

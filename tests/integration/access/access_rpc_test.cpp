@@ -77,7 +77,7 @@ std::string client_of(const Agent& server) {
 TEST_CASE("with ACLs each RPC request is refused to all but its callers", "[integration][access][rpc]") {
   GuardedServer server;
   RpcCaller caller(server.agent);
-  const auto guessed = R"({"NodeID":")" + server.node + R"(","SecretID":"guess"})";
+  const auto guessed = R"({"Ask":"node","NodeID":")" + server.node + R"(","SecretID":"guess"})";
   std::set<std::string_view> open;
   for (const auto& request : cs::rpc_requests()) {
     CAPTURE(request.name);

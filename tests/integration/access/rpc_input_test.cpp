@@ -28,7 +28,7 @@ struct Target {
   // At the end the agent still works, and nothing was changed.
   ~Target() {
     CHECK(agent.running());
-    CHECK(agent.get("/v1/job/kept").status == 200);
+    CHECK(agent.get("/v1/job/kept/versions").status == 200);  // waits for the database
     CHECK(agent.sql("select count(*) from jobs") == "1\n");
   }
   Socket connect() const { return Socket(agent.ports().rpc); }

@@ -56,7 +56,7 @@ std::vector<std::string> write_jobs(Servers& servers, int count, const std::stri
 bool has(Servers& servers, int i, const std::vector<std::string>& ids) {
   return await([&] {
     return std::all_of(ids.begin(), ids.end(), [&](const auto& id) {
-      return servers[i].get("/v1/job/" + id + "?stale").status == 200;
+      return servers[i].get("/v1/job/" + id + "/versions?stale").status == 200;  // read from the database
     });
   });
 }

@@ -34,7 +34,7 @@ struct Server {
     REQUIRE(elected(agent));
     for (int i = 0; i < jobs; ++i)
       REQUIRE(agent.put("/v1/jobs", api_job(prefix + std::to_string(i), "exit 0")).status == 200);
-    REQUIRE(jobs_there(jobs, prefix) == jobs);  // after a read they are in the database, too
+    REQUIRE(jobs_there(jobs, prefix) == jobs);  // versions are read from the database
   }
   void kill() {
     agent.signal(SIGKILL);
@@ -48,7 +48,8 @@ struct Server {
   }
   int jobs_there(int count, const std::string& prefix = "job-") {
     int there = 0;
-    for (int i = 0; i < count; ++i) there += agent.get("/v1/job/" + prefix + std::to_string(i)).status == 200;
+    for (int i = 0; i < count; ++i)
+      there += agent.get("/v1/job/" + prefix + std::to_string(i) + "/versions").status == 200;
     return there;
   }
   std::string path(const std::string& name) const { return data.path() + "/server/" + name; }

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "net/uv/worker.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -17,6 +18,9 @@ struct JavaRig : Rig {
     task.resources->memory_mb = 512;
   }
   bool works() {
+    net::uv::Worker worker(t.loop, {});
+    REQUIRE(driver.probe(worker, [this] { t.stop(); }));
+    t.run();
     const auto info = driver.fingerprint();
     if (!info.detected)
       std::cout << "skipped: the java driver is not available here: " << info.health_description << "\n";
