@@ -8,6 +8,7 @@
 #include "cli/help.h"
 #include "cli/moment.h"
 #include "cli/text/nearest.h"
+#include "core/base/text/integer.h"
 #include "core/template/template.h"
 
 namespace cli {

@@ -2,6 +2,7 @@
 #include "core/history/telling.h"
 
 #include <map>
+#include <span>
 
 #include "core/history/difference.h"
 #include "core/model/log/payload.h"
