@@ -141,7 +141,7 @@ inline constexpr std::size_t kIdBytesMax = 512;
 // Instances of one task group: more than any cluster we know runs, few enough to plan in memory.
 inline constexpr std::int64_t kGroupCountMax = 100'000;
 
-// Jobs and their records. Where Nomad has a limit, this is the same.
+// Jobs and their records, which every server holds in memory and in its log.
 inline constexpr std::int64_t kJobCountMax = 10 * kGroupCountMax;  // all groups together
 inline constexpr std::size_t kJobDescriptionMax = 1000;            // in the `ui` block
 inline constexpr std::size_t kServiceNameMax = 63;                 // a DNS label
@@ -154,7 +154,7 @@ inline constexpr std::size_t kTagDescriptionMax = 1000;
 inline constexpr std::size_t kScalingNoteBytesMax = 16 * kKiB;  // twenty are stored for each group
 inline constexpr std::size_t kJobFolderFilesMax = 100'000;      // that `fileset` looks at
 
-// Names and descriptions of other objects, as in Nomad.
+// Names and descriptions of other objects: they appear in paths, lists and indexes.
 inline constexpr std::size_t kNamespaceNameMax = 128;
 inline constexpr std::size_t kNamespaceDescriptionMax = 256;
 inline constexpr std::size_t kPoolNameMax = 128;

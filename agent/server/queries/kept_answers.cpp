@@ -15,8 +15,8 @@ namespace {
 using core::server::Query;
 using core::server::QueryAnswer;
 
-// How long answers are kept after their last use, and how large a kept list, or all kept objects together,
-// may be.
+// The cache is emptied this long after its first entry, or after the last use of a list. The size limit is
+// for one list, and for all objects together.
 constexpr core::Duration kKeep = std::chrono::seconds(10);
 constexpr std::size_t kKeptBytesMax = 16 * core::limits::kMiB;
 

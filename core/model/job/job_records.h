@@ -16,7 +16,7 @@
 
 namespace core::model {
 
-// Limits of Nomad's.
+// As many as Nomad keeps.
 inline constexpr std::size_t kScalingEventsKept = 20;  // of each group
 
 // A job file as its author wrote it, with the values of its variables.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// A kind with a field list travels as JSON in `arguments`. The members of any other kind travel in the
-// members of WireQuery with the same names.
+// A kind with a field list travels as JSON in `arguments`. The members of any other kind travel in those of
+// WireQuery (each_shared_member), or as text in `arguments` (the overloads of write_arguments).
 #include "core/server/queries/query_wire.h"
 
 #include "core/base/text/integer.h"
