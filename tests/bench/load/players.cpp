@@ -6,6 +6,8 @@
 #include <memory>
 
 #include "core/base/fields.h"
+#include "core/base/version.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/methods.h"
 #include "net/http/client.h"
 #include "net/rpc/client_pool.h"
@@ -193,7 +195,8 @@ core::model::Node node(std::uint64_t number) {
                                                 {"memory.totalbytes", "67385221120"},
                                                 {"os.name", "debian"},
                                                 {"os.version", "12"},
-                                                {"nomad.version", "0.1.2"},
+                                                {"nomad.version", std::string(core::kVersion)},
+                                                {core::model::kLevelAttribute, to_string(core::kOwnLevel)},
                                                 {"driver.exec", "1"},
                                                 {"driver.raw_exec", "1"},
                                                 {"driver.java", "1"},
