@@ -39,6 +39,8 @@ void check_leader(const State& s) {
   ASSERT(s.hard.voted_for == s.config.self);
   ASSERT(s.log.last().index >= s.lead->noop);
   ASSERT(s.log.term_at(s.lead->noop) == s.hard.term || s.lead->noop < s.log.first());
+  // Raft thesis §4.1: a leader changes the servers only when all earlier changes are committed.
+  if (s.configurations.back().index > s.lead->noop) ASSERT(s.configurations.size() <= 2);
   ASSERT(s.lead->confirmed_round + s.lead->round_starts.size() == s.lead->round);
   for (const auto& [id, peer] : s.lead->peers) {
     ASSERT(peer.match() < peer.next());
