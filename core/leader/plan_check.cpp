@@ -271,6 +271,14 @@ std::string PlanCheck::fits(const model::Node& node, const Part& part, const mod
 
   // The plan fits once all that is told to stop has ended. It must also fit until then.
   if (gone.empty() && view.stopping_on(node.id).empty()) return {};
+  // Updates in place take nothing new, and StoppingUse would read every allocation of the node.
+  const auto keeps_its_room = [&](const model::Placement* placement) {
+    const auto stored = view.alloc(placement->id);
+    return stored && !stored->terminal() && model::over(amount(plan, *placement), amount(*stored)).empty() &&
+           std::ranges::none_of(others,
+                                [&](const Share& other) { return other.part->gone.contains(stored->id); });
+  };
+  if (std::ranges::all_of(part.placements, keeps_its_room)) return {};
   StoppingUse stopping(view, node);
   for (const auto& other : others) stopping.add({*other.plan, other.part->placements, other.part->gone});
   return stopping.refusal({plan, part.placements, part.gone});
