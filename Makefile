@@ -22,6 +22,7 @@ Test
   make sim-client            the same for one client
   make lint                  layering, format, clang-tidy, script linters
   make check-all             all of the above, and:
+  make test-real ONLY=vault    beside HashiCorp Nomad and other real programs
   make guest-test              the package in a virtual machine
   make mutants MUTANT=vote     deliberate bugs that the simulators must find
   make fuzz FUZZ=job-file      input that a parser fails on

@@ -28,7 +28,7 @@ below = $(filter $(addsuffix /%,$(1)),$(2))
 
 # These use libraries that throw. The rest of the product is compiled without
 # exceptions, in a fifth less time.
-CATCHING := store/sqlite.cpp core/cron/zone.cpp agent/log/sink.cpp
+CATCHING := store/sqlite.cpp agent/log/sink.cpp
 catches = $(filter tests/% $(CATCHING:.cpp=.o),$(1))
 
 # An object's profile selects its flags (FLAGS_<profile>) and the headers that

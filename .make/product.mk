@@ -14,7 +14,7 @@ build/nomad: FORCE
 endif
 
 # -lresolv: tests read DNS answers with it.
-CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -ldate-tz -lfmt
+CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lcctz -lfmt
 LIBS := -luv -lssl -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 -lspdlog \
   $(CORE_LIBS) -lpthread
 

@@ -5,35 +5,42 @@
 #include <exception>
 #include <limits>
 
-#include <date/tz.h>
+#include <cctz/time_zone.h>
+#include <cctype>
 
 namespace core::cron {
 namespace {
 
+constexpr std::size_t kZoneNameMax = 64;
 // The last second that a WallTime can hold.
 constexpr std::int64_t kLastSecond = std::numeric_limits<std::int64_t>::max() / std::nano::den;
 
 }  // namespace
 
-// The library throws if it does not know the name, or cannot read the zone's data.
+// The library takes paths and names of its own too.
 Result<Zone> Zone::find(std::string_view name) {
   Zone zone;
   if (name.empty() || name == "UTC") return zone;
-  try {
-    zone.entry_ = date::locate_zone(name);
-    static_cast<const date::time_zone*>(zone.entry_)->get_info(date::sys_seconds{});  // loads the data
-  } catch (const std::exception&) {
+  const bool is_name =
+      name.size() <= kZoneNameMax && !name.starts_with('/') && std::ranges::all_of(name, [](char c) {
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '/' || c == '_' || c == '-' ||
+               c == '+';
+      });
+  auto rules = std::make_shared<cctz::time_zone>();
+  if (!is_name || name == "localtime" || !cctz::load_time_zone(std::string(name), rules.get()))
     return invalid("unknown time zone " + quoted(name));
-  }
+  zone.entry_ = std::move(rules);
   return zone;
 }
 
 Zone::Stretch Zone::at(WallTime time) const {
   if (entry_ == nullptr) return {.end = {std::numeric_limits<std::int64_t>::max()}};
-  const auto second = std::chrono::floor<std::chrono::seconds>(Duration(time.ns));
-  const auto info = static_cast<const date::time_zone*>(entry_)->get_info(date::sys_seconds{second});
-  const auto end = std::min(info.end.time_since_epoch().count(), kLastSecond);
-  return {.end = {end * std::nano::den}, .offset = info.offset};
+  const auto& rules = *static_cast<const cctz::time_zone*>(entry_.get());
+  const cctz::time_point<cctz::seconds> second(std::chrono::floor<cctz::seconds>(Duration(time.ns)));
+  std::int64_t end = kLastSecond;
+  if (cctz::time_zone::civil_transition next; rules.next_transition(second, &next))
+    end = std::min<std::int64_t>(rules.lookup(next.to).trans.time_since_epoch().count(), end);
+  return {.end = {end * std::nano::den}, .offset = std::chrono::seconds(rules.lookup(second).offset)};
 }
 
 }  // namespace core::cron

@@ -2,6 +2,7 @@
 // The local time in a time zone, given by its name in tzdata.
 #pragma once
 
+#include <memory>
 #include <string_view>
 
 #include "core/base/time.h"
@@ -22,7 +23,7 @@ class Zone {
   Stretch at(WallTime time) const;
 
  private:
-  const void* entry_ = nullptr;  // an entry of the library's table of zones; null: UTC
+  std::shared_ptr<const void> entry_;  // the library's rules of the zone; null: UTC
 };
 
 }  // namespace core::cron
