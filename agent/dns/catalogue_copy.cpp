@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "core/base/fields.h"
+#include "net/http/headers.h"
 
 namespace agent::dns {
 namespace {
@@ -73,6 +74,15 @@ CatalogueCopy::CatalogueCopy(net::uv::Loop& loop, Gateway& gateway)
 Instances CatalogueCopy::find(const ServiceName& name) const {
   const auto found = services_.find(name);
   return found == services_.end() || found->second->empty() ? nullptr : found->second;
+}
+
+ServiceName CatalogueCopy::spelling_of(const ServiceName& name) const {
+  if (services_.contains(name)) return name;
+  const auto found = std::ranges::find_if(services_, [&](const auto& one) {
+    return net::http::same_name(one.first.second, name.second) &&
+           net::http::same_name(one.first.first, name.first);
+  });
+  return found == services_.end() ? name : found->first;
 }
 
 void CatalogueCopy::go_on() {

@@ -32,6 +32,8 @@ class CatalogueCopy {
 
   // Null if the service had no instances when the servers were last heard.
   Instances find(const ServiceName& name) const;
+  // The name of a service that differs only in case; `name` itself if there is none.
+  ServiceName spelling_of(const ServiceName& name) const;
 
  private:
   void go_on();

@@ -48,7 +48,7 @@ Directory::Directory(net::uv::Loop& loop, Gateway& gateway)
 Directory::~Directory() = default;
 
 void Directory::find(const std::string& ns, const std::string& service, net::uv::Done<Instances> done) {
-  const Name name{ns, service};
+  const Name name = copy_.spelling_of({ns, service});
   const auto found = services_.find(name);
   if (found != services_.end()) {
     auto& one = *found->second;

@@ -28,13 +28,13 @@ core::Result<std::unique_ptr<DnsRole>> DnsRole::start(net::uv::Loop& loop, const
   std::unique_ptr<DnsRole> role(new DnsRole(loop, config, gateway, rng));
   auto* self = role.get();
   net::uv::Address address{config.address, static_cast<std::uint16_t>(config.port)};
-  TRY(auto udp,
-      net::uv::UdpSocket::bind(loop, address, [self](ByteView message, const net::uv::Address& from) {
-        self->answer(message, 0, self->lifetime_.guard([self, from](const Bytes& reply) {
-          static_cast<void>(self->udp_->send(from, reply));  // a lost reply is asked for again
-        }));
-      }));
-  role->udp_ = std::make_unique<net::uv::UdpSocket>(std::move(udp));
+  TRY(auto udp, net::uv::UdpServer::bind(
+                    loop, address, [self](ByteView message, const net::uv::UdpServer::Route& from) {
+                      self->answer(message, 0, self->lifetime_.guard([self, from](const Bytes& reply) {
+                        self->udp_->reply(from, reply);  // a lost reply is asked for again
+                      }));
+                    }));
+  role->udp_ = std::make_unique<net::uv::UdpServer>(std::move(udp));
   address.port = role->udp_->local().port;
   TRY(role->streams_, DnsStreams::listen(loop, address, [self](ByteView message, DnsStreams::Reply reply) {
         self->answer(message, kStreamRoom, std::move(reply));
@@ -63,7 +63,8 @@ void DnsRole::answer(ByteView message, std::size_t room, Reply reply) {
           });
 }
 
-// DNS ignores case, services do not. Most have names in lower case; others are found as they are written.
+// DNS ignores case, services do not. The directory knows the spelling of all but the newest services; these
+// are found as they are written.
 void DnsRole::look_up(const core::dns::Service& service, const std::string& name,
                       net::uv::Done<Directory::Instances> done) {
   directory_.find(service.ns, name,

@@ -11,7 +11,7 @@
 #include "agent/dns/dns_streams.h"
 #include "core/base/rng.h"
 #include "core/dns/zone.h"
-#include "net/uv/udp.h"
+#include "net/uv/udp_server.h"
 
 namespace agent::dns {
 
@@ -33,7 +33,7 @@ class DnsRole {
   core::dns::Zone zone_;
   core::Rng rng_;
   Directory directory_;
-  std::unique_ptr<net::uv::UdpSocket> udp_;
+  std::unique_ptr<net::uv::UdpServer> udp_;
   std::unique_ptr<DnsStreams> streams_;
   net::uv::Lifetime lifetime_;
 };

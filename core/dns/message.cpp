@@ -58,11 +58,13 @@ Status read_extension(MessageReader& in, std::size_t count, Question& out) {
     TRY(in.name());
     TRY(const auto type, in.u16());
     TRY(const auto space, in.u16());
-    TRY(in.skip(4));
+    TRY(const auto version, in.u16());  // in the lower byte
+    TRY(in.skip(2));
     TRY(const auto size, in.u16());
     TRY(in.skip(size));
     if (type != kOptType) continue;
     out.extended = true;
+    if ((version & 0xff) != 0) out.fault = Code::bad_version;
     out.room = std::clamp<std::size_t>(space, kRoomMin, kRoomMax);
   }
   return ok_status();
@@ -90,6 +92,12 @@ class MessageWriter {
     if (asked_ != nullptr && text == *asked_) return u16(kNameAt | kHeaderBytes);  // dn_comp() is slow
     const int size = ::dn_comp(text.c_str(), begin() + at_, static_cast<int>(limit_ - at_), names_.data(),
                                names_.data() + names_.size());
+    if (size > 0) at_ += static_cast<std::size_t>(size);
+    return size > 0;
+  }
+  // RFC 2782 forbids compression in the target of an SRV record.
+  bool whole_name(const std::string& text) {
+    const int size = ::dn_comp(text.c_str(), begin() + at_, static_cast<int>(limit_ - at_), nullptr, nullptr);
     if (size > 0) at_ += static_cast<std::size_t>(size);
     return size > 0;
   }
@@ -139,7 +147,7 @@ class MessageWriter {
       case Type::aaaa:
         return address(AF_INET6, record.value);
       case Type::srv:  // priority, weight
-        return u16(1) && u16(1) && u16(record.port) && name(record.value);
+        return u16(1) && u16(1) && u16(record.port) && whole_name(record.value);
       case Type::soa: {  // who to write to, serial, refresh, retry, expire, and how long "none" is true
         bool fits = name(record.value) && name("hostmaster." + record.name);
         for (const std::size_t half : {0, 1, 0, 3600, 0, 600, 1, 20864, 0, 0}) fits = fits && u16(half);
@@ -185,11 +193,12 @@ Result<Question> read_question(ByteView message) {
 Bytes write_reply(const Question& question, const Reply& reply, std::size_t room) {
   MessageWriter out(std::max(room, kRoomMin));
   out.reserve(question.extended ? kOptBytes : 0);
-  std::size_t flags = kReply | kAuthoritative | static_cast<std::size_t>(reply.code);
+  const auto code = static_cast<std::size_t>(reply.code);
+  std::size_t flags = kReply | kAuthoritative | (code & 0xf);
   if (question.recursion_desired) flags |= kRecursionDesired;
   out.u16(question.id);
   for (std::size_t at = 2; at < kHeaderBytes; at += 2) out.u16(0);
-  const bool asked = question.fault == Code::ok;
+  const bool asked = question.fault == Code::ok || question.fault == Code::bad_version;
   if (asked) {
     out.asked_name(question.name);
     out.u16(static_cast<std::uint16_t>(question.type));
@@ -204,7 +213,9 @@ Bytes write_reply(const Question& question, const Reply& reply, std::size_t room
     out.name("");
     out.u16(kOptType);
     out.u16(kRoomMax);
-    for (int unused = 0; unused < 3; ++unused) out.u16(0);
+    out.u16(code >> 4 << 8);  // and version 0
+    out.u16(0);               // flags
+    out.u16(0);               // no options
     ++additional;
   }
   out.patch(2, flags);

@@ -20,7 +20,8 @@ enum class Code : std::uint8_t {
   server_failure = 2,
   no_such_name = 3,
   not_implemented = 4,
-  refused = 5
+  refused = 5,
+  bad_version = 16  // of EDNS; its upper bits are in the OPT record
 };
 
 struct Question {

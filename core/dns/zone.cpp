@@ -144,7 +144,12 @@ Meaning Zone::meaning(std::string_view name) const {
   Service out;
   if (strip(name, "dc")) out.datacenter = in_lower_case(take_label(name));
   if (strip(name, "ns")) out.ns = in_lower_case(take_label(name));
+  if (name.empty()) return Parent{};
   const auto kind = in_lower_case(take_label(name));
+  const auto rest = in_lower_case(name);
+  if (kind == "addr" && name.empty()) return Parent{};
+  if (kind == "service" && (name.empty() || (rest.starts_with('_') && rest.find('.') == rest.npos)))
+    return Parent{};
   if (kind == "addr" && !name.empty()) return address_of(name);
   if (kind != "service" || name.empty()) return Missing{};
   out.written = take_label(name);

@@ -19,6 +19,7 @@ namespace core::dns {
 
 struct Outside {};  // the name is not in the zone
 struct Top {};      // the zone itself
+struct Parent {};   // has no records, but names below it may; resolvers stop at NXDOMAIN (RFC 8020)
 struct Missing {};  // the zone can have no such name
 struct Address {
   std::string ip;
@@ -26,7 +27,7 @@ struct Address {
 struct Service {  // the texts are in lower case, except `written`
   std::string name, written, tag, ns = "default", datacenter;
 };
-using Meaning = std::variant<Outside, Top, Missing, Address, Service>;
+using Meaning = std::variant<Outside, Top, Parent, Missing, Address, Service>;
 
 class Zone {
  public:

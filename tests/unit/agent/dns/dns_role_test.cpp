@@ -5,6 +5,7 @@
 
 #include "agent/gateway_log.h"
 #include "core/base/fields.h"
+#include "net/uv/udp.h"
 #include "tests/support/dns_text.h"
 #include "tests/support/test_loop.h"
 

@@ -68,10 +68,21 @@ TEST_CASE("a service is found by its name, tag, namespace and datacenter", "[dns
 TEST_CASE("names of others are refused, and names that cannot be do not exist", "[dns]") {
   CHECK(asked("example.com", ns_t_a).code == static_cast<int>(Code::refused));
   CHECK(asked("xnomad", ns_t_a).code == static_cast<int>(Code::refused));
-  for (const char* name : {"web.nomad", "service.nomad", "a.b.web.service.nomad", "zz.addr.nomad"}) {
+  for (const char* name : {"web.nomad", "a.b.web.service.nomad", "zz.addr.nomad"}) {
     CAPTURE(name);
     const auto answer = asked(name, ns_t_a);
     CHECK(answer.code == static_cast<int>(Code::no_such_name));
+    CHECK(answer.authority == "nomad SOA ns.nomad\n");
+  }
+}
+
+// A resolver that asks label by label (RFC 9156) takes NXDOMAIN for a parent to deny all names below it.
+TEST_CASE("a name that only has names below it exists, without records", "[dns]") {
+  for (const char* name : {"service.nomad", "addr.nomad"}) {
+    CAPTURE(name);
+    const auto answer = asked(name, ns_t_a);
+    CHECK(answer.code == 0);
+    CHECK(answer.answers.empty());
     CHECK(answer.authority == "nomad SOA ns.nomad\n");
   }
 }
