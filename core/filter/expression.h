@@ -5,7 +5,7 @@
 //   and:      not { "and" not }
 //   not:      "not" not | "(" or ")" | match
 //   match:    selector ("==" | "!=" | ["not"] "contains" | ["not"] "matches") value
-//           | selector "is" ["not"] "empty"
+//           | selector "is" ["not"] ("empty" | "nil")
 //           | value ["not"] "in" selector
 //   selector: Name { .Name | .number | ["text"] } | "/Name/entry"
 //   value:    word | number | "text" | `text`
@@ -20,7 +20,7 @@
 
 namespace core::filter {
 
-enum class Operator { equal, in, empty, matches };
+enum class Operator { equal, in, empty, nil, matches };
 
 struct Match {
   Operator op = Operator::equal;

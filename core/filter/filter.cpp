@@ -36,17 +36,19 @@ Error not_found(const Match& match, std::size_t part, const Datum& at) {
   return invalid(out + ":" + where + ", invalid value kind: " + go_kind(at.kind()));
 }
 
-// The member that the match selects.
-Result<Datum> find(const Match& match, Datum at) {
+// The member that the match selects. Empty if only the last key is missing, in a map.
+Result<std::optional<Datum>> find(const Match& match, Datum at) {
   for (std::size_t i = 0; i < match.path.size(); ++i) {
     if (at.kind() != Kind::list && at.kind() != Kind::map && at.kind() != Kind::object)
       return not_found(match, i, at);
     const auto& whole = at.as<Composite>();
     auto found = whole.find(whole.at, match.path[i]);
+    if (!found && at.kind() == Kind::map && i > 0 && i + 1 == match.path.size())
+      return std::optional<Datum>();
     if (!found) return not_found(match, i, at);
     at = std::move(*found).part_of(whole.unpacked);
   }
-  return at;
+  return std::optional(std::move(at));
 }
 
 Error not_of_type(const Match& match, const char* parser) {
@@ -114,6 +116,12 @@ Result<bool> is_empty(const Match& match, const Datum& datum) {
   return datum.as<Composite>().size == 0;
 }
 
+Result<bool> is_nil(const Match& match, const Datum& datum) {
+  if (datum.kind() == Kind::nothing || datum.kind() == Kind::object) return datum.kind() == Kind::nothing;
+  if (datum.kind() != Kind::map && datum.kind() != Kind::list) return not_for_type("is nil", match, datum);
+  return datum.as<Composite>().size == 0;
+}
+
 Result<bool> search(const Match& match, const std::string& text, Budget& budget) {
   TRY(budget.compile(match));
   TRY(budget.charge(match.pattern->size() * text.size()));
@@ -122,7 +130,9 @@ Result<bool> search(const Match& match, const std::string& text, Budget& budget)
 
 Result<bool> evaluate_match(const Match& match, const Datum& object, Budget& budget) {
   TRY(budget.charge(kStepWork * match.path.size() + match.value.size()));
-  TRY(const auto datum, find(match, object));
+  TRY(const auto found, find(match, object));
+  if (!found) return (match.op == Operator::empty || match.op == Operator::nil) != match.negated;
+  const auto& datum = *found;
   if (datum.kind() == Kind::text) TRY(budget.charge(datum.as<std::string>().size() / 8));  // it was copied
   const auto holds = [&]() -> Result<bool> {
     switch (match.op) {
@@ -132,6 +142,8 @@ Result<bool> evaluate_match(const Match& match, const Datum& object, Budget& bud
         return contains(match, datum, budget);
       case Operator::empty:
         return is_empty(match, datum);
+      case Operator::nil:
+        return is_nil(match, datum);
       case Operator::matches:
         if (datum.kind() != Kind::text)
           return invalid("Value of type " + go_kind(datum.kind()) + " is not convertible to []byte");

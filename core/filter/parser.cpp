@@ -190,6 +190,8 @@ class Parser {
         out.op = Operator::matches;
       else if (negated ? take_words({"is", "not", "empty"}, false) : take_words({"is", "empty"}, false))
         return out;
+      else if (negated ? take_words({"is", "not", "nil"}, false) : take_words({"is", "nil"}, false))
+        return out.op = Operator::nil, out;
       else
         continue;
       auto right = term();

@@ -101,6 +101,12 @@ TEST_CASE("a filter chooses what Nomad's would") {
       {R"F(Weight != 0 and Index != 0)F", "a1"},
       {R"F(Status == running or not Status == running)F", "a1 b2 c3"},
       {"Status\n== running", "a1"},
+      {R"F(Meta.team == core)F", "a1"},
+      {R"F(Meta.none == x)F", ""},
+      {R"F(Meta.none != x)F", "a1 b2 c3"},
+      {R"F(Meta.none is empty)F", "a1 b2 c3"},
+      {R"F(Meta.none matches "^c")F", ""},
+      {R"F(Count is not nil)F", "a1 b2 c3"},
       {R"F(Tags.tier == gold)F", "a1"},
       {R"F(Tags["tier"] == "iron")F", "b2"},
       {R"F(Tags["env.name"] == live)F", "a1 c3"},
@@ -124,7 +130,7 @@ TEST_CASE("a filter chooses what Nomad's would") {
   }
 }
 
-// refusals.json: filters with the errors that go-bexpr 0.1.11 gives for them.
+// refusals.json: filters with the errors that go-bexpr gives for them.
 TEST_CASE("a filter is refused where Nomad refuses it, in the same words") {
   std::ifstream file("tests/unit/core/filter/refusals.json");
   const auto cases = core::from_json<std::vector<std::vector<std::string>>>(
