@@ -133,6 +133,9 @@ Token Lexer::next() {
   if (at_ >= end_) return token(TokenKind::end, end_);
   const char c = text_[at_];
   if (c == '\n') return token(TokenKind::newline, at_ + 1);
+  for (const std::string_view quote : {"\u2018", "\u2019", "\u201C", "\u201D", "\u201E"})
+    if (c == quote[0] && text_.substr(at_, end_ - at_).starts_with(quote))
+      return bad(at_ + 3, "Curly quotes are not valid here; replace them with straight quotes (\").");
   if (is_letter(c)) return identifier();
   if (is_digit(c)) return number();
   if (c == '"') return string();

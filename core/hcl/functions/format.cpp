@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // format() and formatlist(), with the verbs of Go's fmt that HCL supports.
+#include <fmt/format.h>
 #include <algorithm>
 #include <cstdio>
 
@@ -39,6 +40,22 @@ Result<std::string> real(const Verb& verb, Number n) {
   return std::string(buffer, static_cast<std::size_t>(std::max(size, 0)));
 }
 
+// %g without a precision: all digits, with an exponent from a million up and below 0.0001, as Go's big.Float.
+std::string shortest(Number n) {
+  auto plain = format_number(n);
+  const std::size_t sign = plain.starts_with('-') ? 1 : 0;
+  const auto point = std::min(plain.find('.'), plain.size());
+  auto digits = plain.substr(sign);
+  std::erase(digits, '.');
+  const auto first = digits.find_first_not_of('0');
+  if (first == digits.npos) return plain;
+  const auto exponent = static_cast<std::int64_t>(point - sign) - static_cast<std::int64_t>(first) - 1;
+  if (exponent >= -4 && exponent < 6) return plain;
+  digits = digits.substr(first, digits.find_last_not_of('0') + 1 - first);
+  if (digits.size() > 1) digits.insert(1, ".");
+  return fmt::format("{}{}e{:+03}", plain.substr(0, sign), digits, exponent);
+}
+
 Result<std::string> number(const Verb& verb, const Value& value) {
   const auto n = to_number(value);
   if (!n) return bad_argument("a number is required for %" + std::string(1, verb.letter));
@@ -46,7 +63,7 @@ Result<std::string> number(const Verb& verb, const Value& value) {
   if (verb.letter == 'e' || verb.letter == 'f' || verb.letter == 'g' || verb.letter == 'E' ||
       verb.letter == 'G') {
     if (verb.letter == 'g' && verb.precision < 0)
-      text = format_number(*n);
+      text = shortest(*n);
     else {
       TRY(text, real(verb, *n));
     }

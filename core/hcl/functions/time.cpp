@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Functions for times, which are RFC 3339 strings. `Outside` provides the current time. Results are in UTC.
+// Functions for times, which are RFC 3339 strings. `Outside` provides the current time. A result keeps the
+// offset from UTC that its argument has.
 #include <chrono>
 #include <cstdio>
 
@@ -8,6 +9,22 @@
 
 namespace core::hcl {
 namespace {
+
+constexpr std::int64_t kSecond = 1'000'000'000;
+
+struct LocalTime {
+  WallTime local;      // what the clock shows there
+  std::string offset;  // "+01:00", or "Z"
+};
+
+Result<LocalTime> local_time(const std::string& text) {
+  TRY(const auto utc, parse_rfc3339(text));
+  constexpr std::size_t kOffsetSize = 6;
+  const auto offset = text.substr(text.size() - kOffsetSize);
+  if ((offset[0] != '+' && offset[0] != '-') || offset.ends_with("00:00")) return LocalTime{utc, "Z"};
+  TRY(const auto local, parse_rfc3339(text.substr(0, text.size() - kOffsetSize) + "Z"));
+  return LocalTime{local, offset};
+}
 
 struct Moment {
   std::chrono::year_month_day date;
@@ -35,7 +52,7 @@ std::string padded(long long n, std::size_t width) {
 }
 
 // The text for a word of formatdate()'s format, such as "YYYY"; nullopt if the word is unknown.
-std::optional<std::string> piece(std::string_view word, const Moment& m) {
+std::optional<std::string> piece(std::string_view word, const Moment& m, const std::string& offset) {
   const auto month = static_cast<unsigned>(m.date.month());
   const auto day = static_cast<unsigned>(m.date.day());
   const auto hours = m.time.hours().count();
@@ -54,18 +71,19 @@ std::optional<std::string> piece(std::string_view word, const Moment& m) {
   if (word == "aa") return std::string(hours < 12 ? "am" : "pm");
   if (word == "mm" || word == "m") return padded(m.time.minutes().count(), word.size());
   if (word == "ss" || word == "s") return padded(m.time.seconds().count(), word.size());
-  if (word == "ZZZZZ") return std::string("+00:00");
-  if (word == "ZZZZ") return std::string("+0000");
-  if (word == "ZZZ") return std::string("UTC");
-  if (word == "Z") return std::string("Z");
+  if (word == "Z") return offset;
+  auto digits = offset == "Z" ? std::string("+00:00") : offset;
+  if (word == "ZZZZZ") return digits;
+  if (word == "ZZZ" && offset == "Z") return std::string("UTC");
+  if (word == "ZZZZ" || word == "ZZZ") return digits.erase(3, 1);
   return std::nullopt;
 }
 
 Result<Value> format_date(Args args, const Outside&) {
   TRY(const auto pattern, text_at(args, 0));
   TRY(const auto text, text_at(args, 1));
-  TRY(const auto time, parse_rfc3339(text));
-  const auto m = moment(time);
+  TRY(const auto time, local_time(text));
+  const auto m = moment(time.local);
   std::string out;
   for (std::size_t i = 0; i < pattern.size();) {
     const char c = pattern[i];
@@ -80,7 +98,7 @@ Result<Value> format_date(Args args, const Outside&) {
       ++i;
     } else if (letter) {
       const auto end = std::min(pattern.find_first_not_of(c, i), pattern.size());
-      const auto found = piece(std::string_view(pattern).substr(i, end - i), m);
+      const auto found = piece(std::string_view(pattern).substr(i, end - i), m, time.offset);
       if (!found) return bad_argument("invalid format word \"" + pattern.substr(i, end - i) + "\"");
       out += *found;
       i = end;
@@ -95,17 +113,17 @@ Result<Value> format_date(Args args, const Outside&) {
 Result<Value> time_add(Args args, const Outside&) {
   TRY(const auto text, text_at(args, 0));
   TRY(const auto amount, text_at(args, 1));
-  TRY(const auto time, parse_rfc3339(text));
+  TRY(const auto time, local_time(text));
   TRY(const auto duration, parse_duration(amount));
   std::int64_t sum = 0;
-  if (__builtin_add_overflow(time.ns, duration.count(), &sum))
+  if (__builtin_add_overflow(time.local.ns, duration.count(), &sum))
     return bad_argument("the time is out of range");
-  return Value(format_rfc3339(WallTime{sum}));
+  const auto whole = format_rfc3339(WallTime{sum});
+  return Value(whole.substr(0, whole.find_first_of(".Z")) + time.offset);  // without fractions of a second
 }
 
 Result<Value> timestamp(Args, const Outside& outside) {
   if (!outside.now) return bad_argument("the time is not available here");
-  constexpr std::int64_t kSecond = 1'000'000'000;
   return Value(format_rfc3339(WallTime{outside.now->ns / kSecond * kSecond}));
 }
 

@@ -69,6 +69,9 @@ TEST_CASE("functions give what HCL's give", "[jobspec][functions]") {
       Example{R"(formatdate("EEE, DD MMM YYYY hh:mm:ss Z 'o''clock'", "2018-01-02T23:12:01Z"))",
               "Tue, 02 Jan 2018 23:12:01 Z o'clock"},
       Example{R"(timeadd("2017-11-22T00:00:00Z", "10m"))", "2017-11-22T00:10:00Z"},
+      Example{R"(timeadd("2017-11-22T00:00:00+02:00", "1.5s"))", "2017-11-22T00:00:01+02:00"},
+      Example{R"(formatdate("DD hh:mm ZZZ Z", "2018-01-02T23:12:01-01:30"))", "02 23:12 -0130 -01:30"},
+      Example{R"(format("%g %g %g", 1e7, 123456, 0.00001))", "1e+07 123456 1e-05"},
       Example{R"(basename("/a/b.txt"))", "b.txt"}, Example{R"(dirname("/a/b.txt"))", "/a"},
       Example{R"(jsonencode(convert(["1"], list(number))))", "[1]"});
   CAPTURE(example.expression);
