@@ -87,7 +87,7 @@ core::Status Api::start(const Exchange& exchange) {
   out.headers.set("X-Vault-Request", "true");
   out.headers.set("Content-Type", "application/json");
   if (!request.token.empty()) out.headers.set("X-Vault-Token", request.token);
-  if (!ns.empty()) out.headers.set("X-Vault-Namespace", ns);
+  if (!ns.empty() && !request.in_root_namespace) out.headers.set("X-Vault-Namespace", ns);
   TRY(const auto server, net::http::route_by_proxy(loop_, url, out, ::getenv));
   ++in_flight_;
   http_.send(server, std::move(out), [this, exchange](const core::Result<net::http::Response>& response) {

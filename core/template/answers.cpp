@@ -36,11 +36,19 @@ Value node_record(const CatalogNode& node) {
 
 }  // namespace
 
-Value key_pair(const std::string& path, const std::string& value, std::string_view prefix) {
+Value key_pair(const std::string& path, const std::string& value, std::string_view prefix,
+               const KeyFacts& facts) {
   auto key = std::string_view(path);
   if (key.starts_with(prefix)) key.remove_prefix(prefix.size());
   key.remove_prefix(std::min(key.find_first_not_of('/'), key.size()));
-  return {Value::Record{{{"Path", Value(path)}, {"Key", Value(std::string(key))}, {"Value", Value(value)}}},
+  return {Value::Record{{{"Path", Value(path)},
+                         {"Key", Value(std::string(key))},
+                         {"Value", Value(value)},
+                         {"CreateIndex", Value(facts.create_index)},
+                         {"ModifyIndex", Value(facts.modify_index)},
+                         {"LockIndex", Value(facts.lock_index)},
+                         {"Flags", Value(facts.flags)},
+                         {"Session", Value(facts.session)}}},
           type::kPair};
 }
 
@@ -56,26 +64,32 @@ Value instance(Instance facts) {
   std::sort(facts.tags.begin(), facts.tags.end());
   facts.tags.erase(std::unique(facts.tags.begin(), facts.tags.end()), facts.tags.end());
   if (facts.address.empty()) facts.address = facts.node_address;
+  Value::Map tagged;
+  for (const auto& [tag, at] : facts.tagged_addresses)
+    tagged.emplace(
+        tag, Value(Value::Record{{{"Address", Value(at.first)}, {"Port", Value(at.second)}}}, type::kAny));
   Value::Record weights{{{"Passing", Value(facts.weight_passing)}, {"Warning", Value(facts.weight_warning)}}};
-  return {Value::Record{{{"Node", Value(std::move(facts.node))},
-                         {"NodeID", Value(std::move(facts.node_id))},
-                         {"NodeAddress", Value(std::move(facts.node_address))},
-                         {"NodeTaggedAddresses", text_map(facts.node_addresses)},
-                         {"NodeDatacenter", Value(facts.datacenter)},
-                         {"NodeMeta", text_map(facts.node_meta)},
-                         {"ServiceMeta", text_map(facts.meta)},
-                         {"Address", Value(std::move(facts.address))},
-                         {"ID", Value(std::move(facts.id))},
-                         {"Name", Value(std::move(facts.name))},
-                         {"Tags", texts(std::move(facts.tags), type::kTags)},
-                         {"Status", Value(std::move(facts.status))},
-                         {"Port", Value(facts.port)},
-                         {"Checks", checks_of(std::move(facts.checks))},
-                         {"Weights", Value(std::move(weights), type::kAny)},
-                         {"Datacenter", Value(std::move(facts.datacenter))},
-                         {"JobID", Value(std::move(facts.job))},
-                         {"AllocID", Value(std::move(facts.alloc))}}},
-          type::kService};
+  return {
+      Value::Record{{{"Node", Value(std::move(facts.node))},
+                     {"NodeID", Value(std::move(facts.node_id))},
+                     {"NodeAddress", Value(std::move(facts.node_address))},
+                     {"NodeTaggedAddresses", text_map(facts.node_addresses)},
+                     {"NodeDatacenter", Value(facts.datacenter)},
+                     {"NodeMeta", text_map(facts.node_meta)},
+                     {"ServiceMeta", text_map(facts.meta)},
+                     {"Address", Value(std::move(facts.address))},
+                     {"ServiceTaggedAddresses", Value(std::move(tagged), "map[string]api.ServiceAddress")},
+                     {"ID", Value(std::move(facts.id))},
+                     {"Name", Value(std::move(facts.name))},
+                     {"Tags", texts(std::move(facts.tags), type::kTags)},
+                     {"Status", Value(std::move(facts.status))},
+                     {"Port", Value(facts.port)},
+                     {"Checks", checks_of(std::move(facts.checks))},
+                     {"Weights", Value(std::move(weights), type::kAny)},
+                     {"Datacenter", Value(std::move(facts.datacenter))},
+                     {"JobID", Value(std::move(facts.job))},
+                     {"AllocID", Value(std::move(facts.alloc))}}},
+      type::kService};
 }
 
 bool has_tag(const Value& instance, std::string_view tag) {
@@ -117,11 +131,19 @@ Value node_with(const CatalogNode& node, std::vector<Instance> instances) {
 }
 
 Value secret(json::Value data, const Lease& lease) {
+  return secret(from_json(data, {.keep_digits = true}), lease, Value::nil("*dependency.SecretAuth"),
+                Value::nil("*dependency.SecretWrapInfo"), {});
+}
+
+Value secret(Value data, const Lease& lease, Value auth, Value wrapping, std::vector<std::string> warnings) {
   return {Value::Record{{{"RequestID", Value(lease.request)},
                          {"LeaseID", Value(lease.id)},
                          {"LeaseDuration", Value(lease.seconds)},
                          {"Renewable", Value(lease.renewable)},
-                         {"Data", from_json(data, {.keep_digits = true})}}},
+                         {"Data", std::move(data)},
+                         {"Warnings", texts(std::move(warnings))},
+                         {"Auth", std::move(auth)},
+                         {"WrapInfo", std::move(wrapping)}}},
           type::kSecret};
 }
 

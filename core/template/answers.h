@@ -10,8 +10,13 @@
 
 namespace core::tmpl {
 
+struct KeyFacts {
+  std::uint64_t create_index = 0, modify_index = 0, lock_index = 0, flags = 0;
+  std::string session = {};
+};
 // *dependency.KeyPair; `prefix` is the one that the template asked for.
-Value key_pair(const std::string& path, const std::string& value, std::string_view prefix);
+Value key_pair(const std::string& path, const std::string& value, std::string_view prefix,
+               const KeyFacts& facts = {});
 Value key_pairs(const std::map<std::string, std::string>& keys, std::string_view prefix);
 
 using TextMap = std::map<std::string, std::string>;
@@ -31,6 +36,7 @@ struct Instance {
   TextMap node_addresses = {};
   std::vector<HealthCheck> checks = {};
   std::int64_t weight_passing = 1, weight_warning = 1;
+  std::map<std::string, std::pair<std::string, std::int64_t>> tagged_addresses = {};  // address and port
 };
 Value instance(Instance facts);
 bool has_tag(const Value& instance, std::string_view tag);
@@ -52,6 +58,8 @@ struct Lease {
   std::int64_t seconds = 0;
   bool renewable = false;
 };
+// `auth` and `wrapping`: for the answer to a login, and for a wrapped one.
+Value secret(Value data, const Lease& lease, Value auth, Value wrapping, std::vector<std::string> warnings);
 Value secret(json::Value data, const Lease& lease = {});
 
 struct VariableFacts {

@@ -20,8 +20,9 @@ void collect_texts(const Value& secret, std::set<std::string>& out) {
     for (const auto& item : *list) collect_texts(item, out);
   } else if (const auto* map = secret.map()) {
     for (const auto& item : *map) collect_texts(item.second, out);
-  } else if (const auto* data = secret.record() == nullptr ? nullptr : secret.record()->find("Data")) {
-    collect_texts(*data, out);
+  } else if (const auto* record = secret.record()) {
+    for (const auto* name : {"Data", "Auth", "ClientToken", "WrapInfo", "Token", "PrivateKeyPEM"})
+      if (const auto* part = record->find(name)) collect_texts(*part, out);
   }
 }
 
@@ -37,7 +38,8 @@ const Value* Context::ask(const Need& need, bool exists) {
     auto asked = need;
     asked.has_secret = contains_secret(need);
     needs.insert(std::move(asked));
-    const bool secret = need.source == Need::Source::secret || need.source == Need::Source::variable;
+    const bool secret = need.source == Need::Source::secret || need.source == Need::Source::variable ||
+                        need.source == Need::Source::ca_leaf;
     if (secret && found != known.end() && found->second.valid()) note_secret(found->second);
   }
   if (found != known.end() && (!exists || found->second.valid())) return &found->second;

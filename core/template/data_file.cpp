@@ -147,7 +147,11 @@ Value DataFile::answer(const Need& need) const {
       for (const auto& one : instances_) out[one.name].insert(one.tags.begin(), one.tags.end());
       return catalog(out);
     }
+    case Need::Source::ca_leaf:
+    case Need::Source::ca_roots:
+      return Value();
     case Need::Source::service:
+    case Need::Source::connect:
     case Need::Source::nomad_service: {
       Value::List out;
       for (const auto& one : instances_)

@@ -27,15 +27,20 @@ struct Need {
     variable,
     variables,
     nomad_services,
-    nomad_service
+    nomad_service,
+    connect,  // the instances of a service in the mesh
+    ca_leaf,
+    ca_roots
   };
   Source source = Source::key;
-  std::string path = {};                   // key, prefix, name of a service or node, path of a secret
-  std::string datacenter = {};             // of Consul; for data of this cluster, a region
-  std::string space = {};                  // a namespace of this cluster
-  std::string near = {};                   // sort by the distance from this node; "_agent" is the agent asked
-  std::vector<std::string> data = {};      // what is written to get the secret, "k=v"
-  std::array<std::string, 4> reader = {};  // of variables: the namespace, job, group and name of the task
+  std::string path = {};               // key, prefix, name of a service or node, path of a secret
+  std::string datacenter = {};         // of Consul; for data of this cluster, a region
+  std::string space = {};              // a namespace of this cluster; for Consul, a query such as "ns=team"
+  std::string near = {};               // sort by the distance from this node; "_agent" is the agent asked
+  std::vector<std::string> data = {};  // what is written to get the secret, "k=v"
+  // Of variables: the namespace, job, group and name of the task. Of Consul: first its allocation, last its
+  // name.
+  std::array<std::string, 4> reader = {};
   // The path or the data contains a secret that the template has read, so messages must not show them. Not
   // compared: the data that is needed is the same.
   bool has_secret = false;

@@ -147,7 +147,8 @@ class Parser {
     }
     if (take_keyword("else")) {
       closing_ = "else";
-      if (const auto& word = peek_word(); word.kind == Kind::keyword && word.text == "if")
+      if (const auto& word = peek_word();
+          word.kind == Kind::keyword && (word.text == "if" || word.text == "with"))
         return std::optional<Part>();
       TRY(expect(Kind::close, "else"));
       return std::optional<Part>();
@@ -194,7 +195,8 @@ class Parser {
     TRY(out.body, list());
     ranges_ -= in_range;
     if (closing_ == "else") {
-      if (kind == Part::Kind::when && take_keyword("if")) {  // {{else if}}: one {{end}} closes both
+      // {{else if}} and {{else with}}: one {{end}} closes both.
+      if (kind != Part::Kind::range && take_keyword(context)) {
         if (++depth_ > limits::kTemplateDepthMax) return wrong("nested too deeply");
         TRY(auto inner, control(kind, context, tokens_[at_ - 1].at));
         --depth_;

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstdio>
+#include <utility>
 
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
@@ -159,8 +160,9 @@ std::string several(const Value& value, const Verb& verb, int depth) {
   constexpr int kDepthMax = 200;
   if (depth > kDepthMax) return "...";
   std::string out;
+  bool first = true;
   const auto add = [&](std::string_view name, const Value& item) {
-    if (!out.empty()) out += ' ';
+    if (!std::exchange(first, false)) out += ' ';
     out += name;
     const bool nothing = !item.valid() || (item.is_nil() && item.type().empty());
     out += nothing ? "<nil>" : formatted(item, verb, depth + 1);

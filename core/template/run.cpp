@@ -165,6 +165,11 @@ class Run final : public Context {
     } else if (const auto* count = over.counter()) {
       for (auto i = count->first; i < count->end && flow_ == Flow::on; ++i)
         TRY(each(Value(i - count->first), Value(i, type::kInt64)));
+    } else if (const auto* times = over.whole()) {
+      if (part.pipeline->declared.size() > 1)
+        return wrong("can't use " + to_text(over) + " to iterate over more than one variable");
+      for (std::int64_t i = 0; i < *times && flow_ == Flow::on; ++i)
+        TRY(each(Value(i), Value(i, over.type())));
     } else if (!over.is_nil()) {
       return wrong("range can't iterate over " +
                    (has_secrets() ? "a value of type " + std::string(over.type()) : to_text(over)));

@@ -12,10 +12,11 @@ namespace core::vault {
 struct Request {
   enum class Method { get, put, post };
   Method method = Method::get;
-  std::string path;        // below /v1/, encoded; may have a query
-  std::string token = {};  // empty: none is needed
-  std::string body = {};   // JSON
-  std::string ns = {};     // Vault's namespace; empty: the configured one
+  std::string path;                // below /v1/, encoded; may have a query
+  std::string token = {};          // empty: none is needed
+  std::string body = {};           // JSON
+  std::string ns = {};             // Vault's namespace; empty: the configured one
+  bool in_root_namespace = false;  // sys/health exists only there
 };
 
 // The JSON of a successful response, or "null" if it has none. Errors have Vault's words: denied (401, 403),

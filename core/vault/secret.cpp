@@ -13,12 +13,73 @@ constexpr Duration kRefreshMin = std::chrono::seconds(1);
 // was set by the user.
 constexpr Duration kKeyLeaseMost = std::chrono::minutes(10);
 
-struct SecretHead {
-  std::string request_id, lease_id;
+struct SecretAuth {
+  std::string token, accessor;
+  std::vector<std::string> policies;
+  std::map<std::string, std::string> metadata;
   std::int64_t lease_seconds = 0;
   bool renewable = false;
   template <class Visit>
   static void fields(Visit&& visit) {
+    visit("client_token", &SecretAuth::token);
+    visit("accessor", &SecretAuth::accessor);
+    visit("policies", &SecretAuth::policies);
+    visit("metadata", &SecretAuth::metadata);
+    visit("lease_duration", &SecretAuth::lease_seconds);
+    visit("renewable", &SecretAuth::renewable);
+  }
+};
+
+struct SecretWrapping {
+  std::string token, created, accessor;
+  std::int64_t ttl = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("token", &SecretWrapping::token);
+    visit("ttl", &SecretWrapping::ttl);
+    visit("creation_time", &SecretWrapping::created);
+    visit("wrapped_accessor", &SecretWrapping::accessor);
+  }
+};
+
+tmpl::Value value_of(const std::optional<SecretAuth>& auth) {
+  using tmpl::Value;
+  constexpr std::string_view kType = "*dependency.SecretAuth";
+  if (!auth) return Value::nil(kType);
+  Value::Map metadata;
+  for (const auto& [key, text] : auth->metadata) metadata.emplace(key, Value(text));
+  return {Value::Record{{{"ClientToken", Value(auth->token)},
+                         {"Accessor", Value(auth->accessor)},
+                         {"Policies", tmpl::texts(auth->policies)},
+                         {"Metadata", Value(std::move(metadata), tmpl::type::kTextMap)},
+                         {"LeaseDuration", Value(auth->lease_seconds)},
+                         {"Renewable", Value(auth->renewable)}}},
+          kType};
+}
+
+tmpl::Value value_of(const std::optional<SecretWrapping>& wrapping) {
+  using tmpl::Value;
+  constexpr std::string_view kType = "*dependency.SecretWrapInfo";
+  if (!wrapping) return Value::nil(kType);
+  return {Value::Record{{{"Token", Value(wrapping->token)},
+                         {"TTL", Value(wrapping->ttl)},
+                         {"CreationTime", Value(wrapping->created)},
+                         {"WrappedAccessor", Value(wrapping->accessor)}}},
+          kType};
+}
+
+struct SecretHead {
+  std::string request_id, lease_id;
+  std::int64_t lease_seconds = 0;
+  bool renewable = false;
+  std::vector<std::string> warnings;
+  std::optional<SecretAuth> auth;
+  std::optional<SecretWrapping> wrapping;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("warnings", &SecretHead::warnings);
+    visit("auth", &SecretHead::auth);
+    visit("wrap_info", &SecretHead::wrapping);
     visit("request_id", &SecretHead::request_id);
     visit("lease_id", &SecretHead::lease_id);
     visit("lease_duration", &SecretHead::lease_seconds);
@@ -62,10 +123,16 @@ Result<Mount> parse_mount(const std::string& body) {
 }
 
 std::string path_in(const Mount& mount, const std::string& path, bool list) {
-  if (!mount.versioned || !path.starts_with(mount.name)) return path;
-  const std::string part = list ? "metadata/" : "data/";
-  const auto rest = path.substr(mount.name.size());
-  return rest.starts_with(part) ? path : mount.name + part + rest;
+  // The path may begin with a namespace that the mount's name lacks.
+  const auto at = ("/" + path + "/").find("/" + mount.name);
+  if (!mount.versioned || at == std::string::npos) return path;
+  const auto rest = (path + "/").substr(at + mount.name.size());
+  if (rest.starts_with("metadata/") ||
+      (!list && (rest.starts_with("data/") || rest.starts_with("subkeys/")) && rest != "data/"))
+    return path;
+  auto out = path.substr(0, at) + mount.name + (list ? "metadata/" : "data/") + rest;
+  out.pop_back();
+  return out;
 }
 
 // How long data without a lease stays as it is: certificates and credentials say that themselves. Reading
@@ -98,9 +165,12 @@ Result<LeasedSecret> parse_secret(const std::string& body, WallTime now) {
                .id = head.lease_id,
                .seconds = head.lease_seconds,
                .renewable = head.renewable};
-  out.value = tmpl::secret(data.value, out.lease);
-  const Duration lease = std::chrono::seconds(head.lease_seconds);
-  const bool leased = !head.lease_id.empty() || lease < kKeyLeaseMost;
+  out.value = tmpl::secret(data.value.is_null() ? tmpl::Value(tmpl::Value::Map(), tmpl::type::kAnyMap)
+                                                : tmpl::from_json(data.value, {.keep_digits = true}),
+                           out.lease, value_of(head.auth), value_of(head.wrapping), head.warnings);
+  // A token is replaced by a new one before it expires.
+  const Duration lease = std::chrono::seconds(head.auth ? head.auth->lease_seconds : head.lease_seconds);
+  const bool leased = !head.lease_id.empty() || head.auth || lease < kKeyLeaseMost;
   const auto lasts = leased && lease.count() > 0 ? lease / 2 : stays_for(data.value, now);
   if (lasts.count() != 0) out.refresh = std::max(lasts, kRefreshMin);
   return out;

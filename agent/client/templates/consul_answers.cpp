@@ -19,10 +19,17 @@ using core::tmpl::Value;
 
 struct Pair {
   std::string key, value;  // `value` is in base64
+  std::uint64_t create_index = 0, modify_index = 0, lock_index = 0, flags = 0;
+  std::string session;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Key", &Pair::key);
     visit("Value", &Pair::value);
+    visit("CreateIndex", &Pair::create_index);
+    visit("ModifyIndex", &Pair::modify_index);
+    visit("LockIndex", &Pair::lock_index);
+    visit("Flags", &Pair::flags);
+    visit("Session", &Pair::session);
   }
 };
 struct CatalogNode {
@@ -46,11 +53,22 @@ struct CatalogWeights {
     visit("Warning", &CatalogWeights::warning);
   }
 };
+struct TaggedAddress {
+  std::string address;
+  std::int64_t port = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Address", &TaggedAddress::address);
+    visit("Port", &TaggedAddress::port);
+  }
+};
+
 struct CatalogService {
   std::string id, name, address;
   std::int64_t port = 0;
   std::vector<std::string> tags;
   CatalogWeights weights;
+  std::map<std::string, TaggedAddress> addresses;
   std::map<std::string, std::string> meta;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -61,6 +79,7 @@ struct CatalogService {
     visit("Tags", &CatalogService::tags);
     visit("Meta", &CatalogService::meta);
     visit("Weights", &CatalogService::weights);
+    visit("TaggedAddresses", &CatalogService::addresses);
   }
 };
 struct CatalogCheck {
@@ -123,11 +142,14 @@ core::Result<std::string> decoded(const Pair& pair) {
 
 core::Result<Value> read_keys(const Need& need, const std::string& body) {
   TRY(const auto pairs, read_as<std::vector<Pair>>(body));
-  std::map<std::string, std::string> out;
+  Value::List out;
   for (const auto& pair : pairs) {
-    TRY(out[pair.key], decoded(pair));
+    TRY(const auto text, decoded(pair));
+    out.push_back(core::tmpl::key_pair(
+        pair.key, text, need.path,
+        {pair.create_index, pair.modify_index, pair.lock_index, pair.flags, pair.session}));
   }
-  return core::tmpl::key_pairs(out, need.path);
+  return Value(std::move(out), core::tmpl::type::kPairs);
 }
 
 core::tmpl::Instance facts_of(HealthEntry entry) {
@@ -146,6 +168,7 @@ core::tmpl::Instance facts_of(HealthEntry entry) {
                            .node_addresses = std::move(entry.node.addresses),
                            .weight_passing = entry.service.weights.passing,
                            .weight_warning = entry.service.weights.warning};
+  for (const auto& [tag, at] : entry.service.addresses) out.tagged_addresses[tag] = {at.address, at.port};
   for (const auto& check : entry.checks)
     out.checks.push_back({check.id, check.name, check.status, check.notes, check.output});
   return out;
@@ -199,6 +222,40 @@ core::Result<Value> read_catalog(const std::string& body) {
   return core::tmpl::catalog(out);
 }
 
+// An object with the names that Consul's Go client gives its members, for those that differ from the JSON.
+Value certificate_of(core::json::Value object) {
+  constexpr std::pair<std::string_view, std::string_view> kNames[] = {{"ID", "ID"},
+                                                                      {"Name", "Name"},
+                                                                      {"RootCertPEM", "RootCert"},
+                                                                      {"Active", "Active"},
+                                                                      {"SerialNumber", "SerialNumber"},
+                                                                      {"CertPEM", "CertPEM"},
+                                                                      {"PrivateKeyPEM", "PrivateKeyPEM"},
+                                                                      {"Service", "Service"},
+                                                                      {"ServiceURI", "ServiceURI"},
+                                                                      {"ValidAfter", "ValidAfter"},
+                                                                      {"ValidBefore", "ValidBefore"}};
+  Value::Record out;
+  for (const auto& [name, member] : kNames)
+    if (const auto found = object.find(member); found.present)
+      out.fields.emplace_back(name, core::tmpl::from_json(found.value).bare());
+  return {std::move(out), core::tmpl::type::kAny};
+}
+
+core::Result<Value> read_certificates(const Need& need, const std::string& body) {
+  using core::json::Kind;
+  TRY(const auto document, core::json::parse(body));
+  const Error unreadable{Errc::corrupt, "Consul's answer has no certificate"};
+  if (document.root().kind() != Kind::object) return unreadable;
+  if (need.source == Need::Source::ca_leaf) return certificate_of(document.root());
+  const auto roots = document.root().find("Roots");
+  if (!roots.present || roots.value.kind() != Kind::array) return unreadable;
+  Value::List out;
+  for (std::size_t i = 0; i < roots.value.size(); ++i)
+    if (roots.value.element(i).kind() == Kind::object) out.push_back(certificate_of(roots.value.element(i)));
+  return Value(std::move(out), core::tmpl::type::kAnys);
+}
+
 core::Result<Value> read(const Need& need, const std::string& body) {
   switch (need.source) {
     case Need::Source::key: {
@@ -209,7 +266,11 @@ core::Result<Value> read(const Need& need, const std::string& body) {
     }
     case Need::Source::keys:
       return read_keys(need, body);
+    case Need::Source::ca_leaf:
+    case Need::Source::ca_roots:
+      return read_certificates(need, body);
     case Need::Source::service:
+    case Need::Source::connect:
       return read_instances(body);
     case Need::Source::datacenters: {
       TRY(auto names, read_as<std::vector<std::string>>(body));
@@ -240,6 +301,12 @@ std::optional<std::string> consul_target(const Need& need, std::uint64_t index, 
     out = "/v1/catalog/services?";
   else if (need.source == Need::Source::service)
     out = "/v1/health/service/" + path + "?";
+  else if (need.source == Need::Source::connect)
+    out = "/v1/health/connect/" + path + "?";
+  else if (need.source == Need::Source::ca_leaf)
+    out = "/v1/agent/connect/ca/leaf/" + net::http::percent_encode(need.path) + "?";
+  else if (need.source == Need::Source::ca_roots)
+    out = "/v1/agent/connect/ca/roots?";
   else if (need.source == Need::Source::nodes)
     out = "/v1/catalog/nodes?";
   else if (need.source == Need::Source::node)
@@ -251,8 +318,10 @@ std::optional<std::string> consul_target(const Need& need, std::uint64_t index, 
   else
     return std::nullopt;
   if (!need.datacenter.empty()) out += "dc=" + net::http::percent_encode(need.datacenter) + "&";
+  if (!need.space.empty()) out += need.space + "&";
   if (!need.near.empty()) out += "near=" + net::http::percent_encode(need.near) + "&";
-  return out + "stale=true&index=" + std::to_string(index) +
+  const bool of_agent = need.source == Need::Source::ca_leaf || need.source == Need::Source::ca_roots;
+  return out + (of_agent ? "index=" : "stale=true&index=") + std::to_string(index) +
          "&wait=" + std::to_string(std::chrono::duration_cast<std::chrono::seconds>(wait).count()) + "s";
 }
 

@@ -7,6 +7,7 @@
 #include "agent/client/templates/isolated_template.h"
 #include "agent/client/templates/place.h"
 #include "core/base/text/integer.h"
+#include "core/client/hooks/secret_blocks.h"
 
 namespace agent::client {
 namespace {
@@ -37,7 +38,7 @@ class Files {
       out_.changed.push_back(false);
       const bool done = i < job_.done.size() && job_.done[i];
       if (const auto status = done ? read_again(wanted) : render(wanted); !status.ok())
-        return core::within(wanted.destination, status.error());
+        return core::within(wanted.destination.empty() ? "secret" : wanted.destination, status.error());
     }
     if (!out_.missing.empty()) out_.env.clear();
     return std::move(out_);
@@ -58,6 +59,11 @@ class Files {
     out_.needs.insert(rendered.needs.begin(), rendered.needs.end());
     out_.missing.insert(rendered.missing.begin(), rendered.missing.end());
     if (!rendered.missing.empty()) return core::ok_status();
+    if (wanted.destination.empty()) {  // stands for a `secret` block
+      TRY(auto values, core::client::hooks::secret_values(rendered.text));
+      out_.env.merge(values);
+      return core::ok_status();
+    }
     TRY(const auto place, place_of(wanted.destination, job_.dirs));
     TRY(const auto owner, owner_of(wanted));
     // Checked before the file is written, so that a wrong value does not replace the file of a running task.

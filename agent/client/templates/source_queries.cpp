@@ -30,7 +30,8 @@ SourceQueries::Cancel SourceQueries::refuse(core::Error error, Done done) {
 }
 
 SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource& asked,
-                                          const core::model::Node& node, Done done) {
+                                          const core::model::Node& node, const std::string& consul_token,
+                                          Done done) {
   const auto& need = asked.need;
   if (auto query = cluster_query(need, asked.index, wait_)) {
     if (!need.datacenter.empty() && need.datacenter != region_)
@@ -51,10 +52,12 @@ SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource
   const auto target = consul_target(need, asked.index, wait_);
   if (!target) return refuse({core::Errc::unsupported, "this release has no source for it"}, std::move(done));
   if (!consul_.ok()) return refuse(consul_.error(), std::move(done));
+  auto headers = consul_->headers;
+  if (!consul_token.empty()) headers.set(discovery::kConsulTokenHeader, consul_token);
   const auto call =
       http_.send(consul_->where.server,
                  {.target = consul_->where.base_path + *target,
-                  .headers = consul_->headers,
+                  .headers = std::move(headers),
                   .tls = consul_->tls,
                   .timeout = wait_ + kQueryWaitSlack},
                  [need, done](const core::Result<net::http::Response>& response) {

@@ -21,8 +21,9 @@ class SourceQueries {
   // `servers` must outlive the object.
   SourceQueries(net::uv::Loop& loop, const config::Config& config, Gateway& servers);
 
-  // `done` is never called before this call has returned.
-  Cancel send(const core::client::hooks::QuerySource& query, const core::model::Node& node, Done done);
+  // `done` is never called before this call has returned. `consul_token` empty: the agent's.
+  Cancel send(const core::client::hooks::QuerySource& query, const core::model::Node& node,
+              const std::string& consul_token, Done done);
 
  private:
   Cancel refuse(core::Error error, Done done);

@@ -74,6 +74,15 @@ std::span<const Function> scratch_methods();
 std::span<const Function> tag_methods();
 std::span<const Function> variable_methods();
 std::span<const Function> sprig_functions();
+std::span<const Function> sprig_text_functions();
+std::span<const Function> sprig_value_functions();
+std::span<const Function> vault_functions();
+
+// Removes "?ns=team" from the end of a Consul key or service and returns it without the "?". Errc::invalid
+// for other parameters than ns, partition, peer and sameness-group.
+Result<std::string> take_consul_query(std::string& text);
+// As Sprig converts: a value that is no number counts as 0.
+std::int64_t whole_of(const Value& value);
 
 // The text of an argument. REQUIRES: `wants` has text there.
 const std::string& text_at(Args args, std::size_t i);

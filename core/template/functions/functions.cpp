@@ -16,7 +16,8 @@ std::map<std::string_view, const Function*> functions_by_name() {
   std::map<std::string_view, const Function*> out;
   for (const auto table : {basic_functions(), comparing_functions(), text_functions(), number_functions(),
                            parsing_functions(), encoding_functions(), collection_functions(),
-                           source_functions(), nomad_functions(), service_functions(), sprig_functions()})
+                           source_functions(), nomad_functions(), service_functions(), sprig_functions(),
+                           sprig_text_functions(), sprig_value_functions(), vault_functions()})
     for (const auto& function : table) out.emplace(function.name, &function);
   return out;
 }

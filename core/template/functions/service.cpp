@@ -43,6 +43,7 @@ Result<Query> parse_query(const std::string& text) {
   const auto filter = taken_behind(rest, '|');
   out.need.near = taken_behind(rest, '~');
   out.need.datacenter = taken_behind(rest, '@');
+  TRY(out.need.space, take_consul_query(rest));
   if (const auto dot = rest.rfind('.'); dot != rest.npos) {
     out.tag = rest.substr(0, dot);
     rest.erase(0, dot + 1);
@@ -68,11 +69,13 @@ Result<Query> parse_query(const std::string& text) {
   return out;
 }
 
+template <Need::Source source>
 Result<Value> service(Args args, Context& context) {
   std::string text;
   for (const auto& arg : args) text += (text.empty() ? "" : "|") + *plain_text(arg);
   if (text.empty()) return Value(Value::List(), type::kServices);
-  TRY(const auto query, parse_query(text));
+  TRY(auto query, parse_query(text));
+  query.need.source = source;
   const auto* all = context.ask(query.need, false);
   Value::List out;
   if (all == nullptr || all->list() == nullptr) return Value(std::move(out), type::kServices);
@@ -103,6 +106,16 @@ Result<Value> services(Args args, Context& context) {
   return listed(context.ask({.source = Need::Source::services, .datacenter = where}, false), type::kSnippets);
 }
 
+Result<Value> ca_leaf(Args args, Context& context) {
+  if (args.empty() || text_at(args, 0).empty()) return Value();
+  const auto* known = context.ask({.source = Need::Source::ca_leaf, .path = text_at(args, 0)}, true);
+  return known == nullptr ? Value() : *known;
+}
+
+Result<Value> ca_roots(Args, Context& context) {
+  return listed(context.ask({.source = Need::Source::ca_roots}, true), type::kAnys);
+}
+
 // ---- nodes ---------------------------------------------------------------------------------------
 
 Result<Value> datacenters(Args, Context& context) {
@@ -123,7 +136,7 @@ Result<Value> all_nodes(Args args, Context& context) {
 Result<Value> one_node(Args args, Context& context) {
   Need need{.source = Need::Source::node, .path = args.empty() ? std::string() : text_at(args, 0)};
   need.datacenter = taken_behind(need.path, '@');
-  const auto none = Value::nil("*dependency.CatalogNode");
+  const Value none;
   if (need.path.empty()) {
     const auto* own = context.ask({.source = Need::Source::own_node}, true);
     if (own == nullptr) return none;
@@ -153,6 +166,15 @@ Result<Value> by_tag(Args args, Context&) {
   for (const auto& one : *all.list())
     for (const auto& tag : *one.record()->find("Tags")->list()) groups[*tag.text()].push_back(one);
   return grouped(all, std::move(groups));
+}
+
+Result<Value> by_port(Args args, Context&) {
+  if (args[0].type() != type::kServices)
+    return invalid("byPort: wrong argument type " + std::string(args[0].type()));
+  Groups groups;
+  for (const auto& one : *args[0].list())
+    groups[std::to_string(*one.record()->find("Port")->whole())].push_back(one);
+  return grouped(args[0], std::move(groups));
 }
 
 // "zone" or "rank|int": numbers are padded to five digits, so that they sort.
@@ -214,13 +236,35 @@ Result<Value> has_tag(Args args, Context&) {
                            [&](const Value& tag) { return *tag.text() == text_at(args, 1); }));
 }
 
-constexpr Function kServiceFunctions[] = {{"service", "s*", service},         {"services", "s*", services},
-                                          {"datacenters", "a*", datacenters}, {"nodes", "s*", all_nodes},
-                                          {"node", "s*", one_node},           {"byTag", "a", by_tag},
-                                          {"byMeta", "sa", by_meta},          {"byKey", "P", by_key}};
+constexpr Function kServiceFunctions[] = {{"service", "s*", service<Need::Source::service>},
+                                          {"connect", "s*", service<Need::Source::connect>},
+                                          {"caLeaf", "s*", ca_leaf},
+                                          {"caRoots", "s*", ca_roots},
+                                          {"byPort", "a", by_port},
+                                          {"services", "s*", services},
+                                          {"datacenters", "a*", datacenters},
+                                          {"nodes", "s*", all_nodes},
+                                          {"node", "s*", one_node},
+                                          {"byTag", "a", by_tag},
+                                          {"byMeta", "sa", by_meta},
+                                          {"byKey", "P", by_key}};
 constexpr Function kTagMethods[] = {{"Contains", "s", has_tag}};
 
 }  // namespace
+
+Result<std::string> take_consul_query(std::string& text) {
+  auto query = taken_behind(text, '?');
+  for (auto rest = query; !rest.empty();) {
+    auto pair = std::exchange(rest, {});
+    rest = taken_behind(pair, '&');
+    const auto value = taken_behind(pair, '=');
+    if (!is_word(value, "-") ||
+        (pair != "ns" && pair != "partition" && pair != "peer" && pair != "sameness-group"))
+      return invalid("invalid query parameter " + quoted_as_go(pair) +
+                     ": ns, partition, peer and sameness-group are known");
+  }
+  return query;
+}
 
 std::span<const Function> service_functions() { return kServiceFunctions; }
 std::span<const Function> tag_methods() { return kTagMethods; }

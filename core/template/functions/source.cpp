@@ -32,31 +32,39 @@ Result<Value> must_env(Args args, Context& context) {
 
 // ---- keys ----------------------------------------------------------------------------------------
 
-// "shop/name@dc1"
-Need key_need(Need::Source source, std::string path) {
-  if (path.starts_with('/')) path.erase(0, 1);
-  const auto at = path.rfind('@');
-  return {
-      .source = source, .path = path.substr(0, at), .datacenter = at == path.npos ? "" : path.substr(at + 1)};
+// "shop/name?ns=team@dc1"
+Result<Need> key_need(Need::Source source, const std::string& text) {
+  const auto at = text.rfind('@');
+  Need need{
+      .source = source, .path = text.substr(0, at), .datacenter = at == text.npos ? "" : text.substr(at + 1)};
+  if (need.path.starts_with('/')) need.path.erase(0, 1);
+  TRY(need.space, take_consul_query(need.path));
+  return need;
 }
+
 Result<Value> key(Args args, Context& context) {
   if (text_at(args, 0).empty()) return Value(std::string());
-  const auto* value = context.ask(key_need(Need::Source::key, text_at(args, 0)), true);
+  TRY(const auto need, key_need(Need::Source::key, text_at(args, 0)));
+  const auto* value = context.ask(need, true);
   return value == nullptr ? Value(std::string()) : *value;
 }
 Result<Value> key_or_default(Args args, Context& context) {
-  const auto* value = context.ask(key_need(Need::Source::key, text_at(args, 0)), false);
+  if (text_at(args, 0).empty()) return Value(text_at(args, 1));
+  TRY(const auto need, key_need(Need::Source::key, text_at(args, 0)));
+  const auto* value = context.ask(need, false);
   return value == nullptr || !value->truth() ? Value(text_at(args, 1)) : *value;
 }
 Result<Value> key_exists(Args args, Context& context) {
-  const auto* value = context.ask(key_need(Need::Source::key, text_at(args, 0)), false);
+  if (text_at(args, 0).empty()) return Value(false);
+  TRY(const auto need, key_need(Need::Source::key, text_at(args, 0)));
+  const auto* value = context.ask(need, false);
   return Value(value != nullptr && value->valid());
 }
 
 Result<Value> pairs(Args args, Context& context, bool deep, bool must_exist) {
   Value::List out;
   if (text_at(args, 0).empty()) return Value(std::move(out), type::kPairs);
-  const auto need = key_need(Need::Source::keys, text_at(args, 0));
+  TRY(const auto need, key_need(Need::Source::keys, text_at(args, 0)));
   const auto* known = context.ask(need, false);
   if (known != nullptr && known->list() != nullptr)
     for (const auto& pair : *known->list()) {
@@ -70,29 +78,6 @@ Result<Value> ls(Args args, Context& context) { return pairs(args, context, fals
 Result<Value> tree(Args args, Context& context) { return pairs(args, context, true, false); }
 Result<Value> safe_ls(Args args, Context& context) { return pairs(args, context, false, true); }
 Result<Value> safe_tree(Args args, Context& context) { return pairs(args, context, true, true); }
-
-// ---- secrets -------------------------------------------------------------------------------------
-
-std::string without_slashes(const std::string& path) {
-  const auto begin = std::min(path.find_first_not_of('/'), path.size());
-  return path.substr(begin, path.find_last_not_of('/') + 1 - begin);
-}
-
-Result<Value> secret(Args args, Context& context) {
-  Need need{.source = Need::Source::secret, .path = without_slashes(text_at(args, 0))};
-  for (const auto& pair : args.subspan(1)) {
-    need.data.push_back(*plain_text(pair));
-    if (need.data.back().find('=') == std::string::npos)
-      return invalid("not k=v pair " + quoted_as_go(need.data.back()));
-  }
-  const auto* value = context.ask(need, true);
-  return value == nullptr ? Value::nil(type::kSecret) : *value;
-}
-Result<Value> secrets(Args args, Context& context) {
-  const auto* value =
-      context.ask({.source = Need::Source::secrets, .path = without_slashes(text_at(args, 0))}, true);
-  return value == nullptr ? texts({}) : *value;
-}
 
 // ---- others --------------------------------------------------------------------------------------
 
@@ -148,8 +133,6 @@ constexpr Function kSourceFunctions[] = {{"env", "s", env},
                                          {"tree", "s", tree},
                                          {"safeLs", "s", safe_ls},
                                          {"safeTree", "s", safe_tree},
-                                         {"secret", "ss*", secret},
-                                         {"secrets", "s", secrets},
                                          {"file", "s", file},
                                          {"timestamp", "s*", timestamp},
                                          {"sockaddr", "s*", sockaddr},

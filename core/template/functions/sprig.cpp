@@ -125,15 +125,6 @@ Result<Value> is_empty(Args args, Context&) { return Value(!args[0].truth()); }
 Result<Value> ternary(Args args, Context&) { return args[2].truth() ? args[0] : args[1]; }
 Result<Value> fail(Args args, Context&) { return invalid(text_at(args, 0)); }
 
-// A value that is no number counts as 0.
-std::int64_t whole_of(const Value& value) {
-  if (const auto* n = value.whole()) return *n;
-  if (const auto* n = value.natural()) return static_cast<std::int64_t>(*n);
-  if (const auto* n = value.real()) return *n > -9e18 && *n < 9e18 ? static_cast<std::int64_t>(*n) : 0;
-  if (const auto* flag = value.boolean()) return *flag ? 1 : 0;
-  const auto* text = plain_text(value);
-  return text == nullptr ? 0 : parse_integer<std::int64_t>(*text).value_or(0);
-}
 Result<Value> to_whole(Args args, Context&) { return Value(whole_of(args[0])); }
 Result<Value> to_whole64(Args args, Context&) { return Value(whole_of(args[0]), type::kInt64); }
 
@@ -342,12 +333,25 @@ constexpr Function kSprigFunctions[] = {
     {"sprig_keys", "a*", keys_of},
     {"sprig_values", "a", values_of},
     {"sprig_toJson", "a", like<"toJSON">},
+    {"sprig_mustToJson", "a", like<"toJSON">},
+    {"sprig_mustFromJson", "s", like<"parseJSON">},
+    {"sprig_mustRegexMatch", "ss", like<"regexMatch">},
+    {"sprig_push", "aa", appended},
+    {"sprig_biggest", "aa*", calculated_whole<'>'>},
     {"sprig_toPrettyJson", "a", pretty},
     {"sprig_fromJson", "s", like<"parseJSON">},
 };
 
 }  // namespace
 
+std::int64_t whole_of(const Value& value) {
+  if (const auto* n = value.whole()) return *n;
+  if (const auto* n = value.natural()) return static_cast<std::int64_t>(*n);
+  if (const auto* n = value.real()) return *n > -9e18 && *n < 9e18 ? static_cast<std::int64_t>(*n) : 0;
+  if (const auto* flag = value.boolean()) return *flag ? 1 : 0;
+  const auto* text = plain_text(value);
+  return text == nullptr ? 0 : parse_integer<std::int64_t>(*text).value_or(0);
+}
 std::span<const Function> sprig_functions() { return kSprigFunctions; }
 
 }  // namespace core::tmpl

@@ -297,3 +297,15 @@ TEST_CASE("answers are the same only if all of their content is", "[template]") 
                                 tmpl::variable({.path = "v"}, {{"b", "1"}})));
   CHECK_FALSE(tmpl::same_answer(tmpl::Value(std::int64_t{80}), tmpl::Value(std::int64_t{81})));
 }
+
+TEST_CASE("a range may count, and an else may begin a with", "[template]") {
+  CHECK(rendered("{{ range 3 }}{{ . }}{{ end }}") == "012");
+  CHECK(rendered(R"({{ with "" }}a{{ else with "b" }}{{ . }}{{ else }}c{{ end }})") == "b");
+}
+
+TEST_CASE("sprig's functions work on texts, lists and numbers", "[template]") {
+  CHECK(rendered(R"({{ sprig_regexReplaceAll "a(x*)b" "-ab-axxb-" "${1}W" }})") == "-W-xxW-");
+  CHECK(rendered(R"({{ sprig_regexSplit "z+" "zpizza" -1 }})") == "[ pi a]");
+  CHECK(rendered(R"({{ sprig_snakecase "FirstName" }} {{ sprig_base "a/b.txt" }})") == "first_name b.txt");
+  CHECK(rendered("{{ sprig_untilStep 3 8 2 }} {{ sprig_round 1.256 2 }}") == "[3 5 7] 1.26");
+}
