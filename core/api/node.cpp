@@ -91,7 +91,6 @@ void write_devices(json::Writer& w, const std::vector<DeviceGroup>& groups) {
 }
 
 // The ports that are given to tasks; the same on all nodes.
-constexpr std::int64_t kDynamicPortMin = 20000, kDynamicPortMax = 32000;
 
 // The machine as one socket with equal cores.
 void write_processors(json::Writer& w, const Node& node) {
@@ -129,7 +128,8 @@ void write_host_networks(json::Writer& w, const Node& node) {
 
 void write_node_resources(json::Writer& w, const Node& node, bool with_processors) {
   JsonMembers members(w);
-  members.add("MinDynamicPort", kDynamicPortMin).add("MaxDynamicPort", kDynamicPortMax);
+  const auto ports = dynamic_ports(node);
+  members.add("MinDynamicPort", ports.first).add("MaxDynamicPort", ports.last);
   if (with_processors) write_processors(members.under("Processors"), node);
   {
     const auto cores = number_of(node.attributes.find("cpu.numcores"));

@@ -211,6 +211,7 @@ ConfigPlaces read_job(BodyReader& in, std::string_view name, model::Job& out) {
     places.push_back(read_group(block, label.text, inherited, group));
     add(block, label, std::move(group));
   });
+  read_secrets(in, out.secrets);
   read_later(in, "Job");
   return places;
 }

@@ -103,6 +103,7 @@ GroupPlaces read_group(BodyReader& in, std::string_view name, const Inherited& i
   auto vault = inherited.vault;
   in.block("vault", [&](BodyReader& block) { vault = raw(read_vault(block)); });
   auto places = read_tasks(in, vault, out);
+  read_secrets(in, out.secrets);
   read_later(in, "TaskGroup");
   return places;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The `service` block, with its checks and its `connect` block.
+#include "core/base/text/integer.h"
 #include "core/jobspec/decode_parts.h"
 #include "core/model/job/connect.h"
 #include "core/model/job/service.h"
@@ -73,12 +74,26 @@ void read_expose_path(ApiObject& out) {
       .text("listener_port", "ListenerPort");
 }
 
-void read_proxy(ApiObject& out) {
-  if (out.in().has("transparent_proxy")) {
-    out.in().error("transparent_proxy", "Not in this release",
-                   "transparent_proxy is not supported by this release: name the services as upstreams.");
-    out.in().ignore("transparent_proxy");
+void read_transparent_proxy(ApiObject& out) {
+  out.text("uid", "UID").whole("outbound_port", "OutboundPort").boolean("no_dns", "NoDNS");
+  out.list("exclude_inbound_ports", "ExcludeInboundPorts")
+      .list("exclude_outbound_cidrs", "ExcludeOutboundCIDRs")
+      .list("exclude_uids", "ExcludeUIDs");
+  std::vector<std::string> ports;
+  if (!out.in().attribute("exclude_outbound_ports", ports)) return;
+  Value::List numbers;
+  for (const auto& port : ports) {
+    const auto number = parse_integer<std::uint16_t>(port);
+    if (!number)
+      return out.in().error("exclude_outbound_ports", "Invalid port",
+                            quoted(port) + " is not a port number.");
+    numbers.emplace_back(static_cast<Number>(*number));
   }
+  out.set("ExcludeOutboundPorts", Value(std::move(numbers)));
+}
+
+void read_proxy(ApiObject& out) {
+  out.block("transparent_proxy", "TransparentProxy", read_transparent_proxy);
   out.text("local_service_address", "LocalServiceAddress").whole("local_service_port", "LocalServicePort");
   out.blocks("upstreams", "Upstreams", read_upstream);
   out.block("expose", "Expose", [](ApiObject& expose) { expose.blocks("path", "Paths", read_expose_path); });
@@ -127,12 +142,34 @@ void read_gateway_proxy(ApiObject& out) {
   if (!addresses.empty()) out.set("EnvoyGatewayBindAddresses", Value(std::move(addresses)));
 }
 
+void read_gateway_tls(ApiObject& out) {
+  out.boolean("enabled", "Enabled")
+      .text("tls_min_version", "TLSMinVersion")
+      .text("tls_max_version", "TLSMaxVersion")
+      .list("cipher_suites", "CipherSuites");
+  out.block("sds", "SDS", [](ApiObject& sds) {
+    sds.text("cluster_name", "ClusterName").text("cert_resource", "CertResource");
+  });
+}
+
+void read_ingress_service(ApiObject& out) {
+  const auto headers = [](ApiObject& changes) {
+    changes.map("add", "Add").map("set", "Set").list("remove", "Remove");
+  };
+  out.text("name", "Name").list("hosts", "Hosts").block("tls", "TLS", read_gateway_tls);
+  out.block("request_headers", "RequestHeaders", headers)
+      .block("response_headers", "ResponseHeaders", headers);
+  out.whole("max_connections", "MaxConnections")
+      .whole("max_pending_requests", "MaxPendingRequests")
+      .whole("max_concurrent_requests", "MaxConcurrentRequests");
+}
+
 void read_ingress(ApiObject& out) {
-  out.block("tls", "TLS", [](ApiObject& tls) { tls.boolean("enabled", "Enabled"); });
+  out.block("tls", "TLS", read_gateway_tls);
   out.blocks("listener", "Listeners", [](ApiObject& listener) {
-    listener.whole("port", "Port").text("protocol", "Protocol");
-    listener.blocks("service", "Services",
-                    [](ApiObject& service) { service.text("name", "Name").list("hosts", "Hosts"); });
+    listener.whole("port", "Port")
+        .text("protocol", "Protocol")
+        .blocks("service", "Services", read_ingress_service);
   });
 }
 

@@ -102,6 +102,17 @@ void read_stanzas(BodyReader& in, model::Task& out) {
 
 }  // namespace
 
+void read_secrets(BodyReader& in, std::vector<model::SecretSource>& out) {
+  in.labelled("secret", [&](const Label& label, BodyReader& block) {
+    auto& secret = out.emplace_back();
+    secret.name = label.text;
+    block.attribute("provider", secret.provider);
+    block.attribute("path", secret.path);
+    block.map("config", secret.config);
+    block.map("env", secret.env);
+  });
+}
+
 ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
   out.name = name;
   in.attribute("name", out.name);
@@ -139,6 +150,7 @@ ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
     block.attribute("args", action.args);
   });
   read_stanzas(in, out);
+  read_secrets(in, out.secrets);
   read_later(in, "Task");
   return {.block = in.range_of("config"), .options = in.names_in("config")};
 }

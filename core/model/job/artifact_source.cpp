@@ -41,7 +41,8 @@ int hex_digit(char c) {
   return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
 }
 
-std::string unescaped(std::string_view text) {
+// A plus sign is a blank only in a query.
+std::string unescaped(std::string_view text, bool in_query = true) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const bool escape =
@@ -49,7 +50,7 @@ std::string unescaped(std::string_view text) {
     if (escape)
       out += static_cast<char>(hex_digit(text[i + 1]) * 16 + hex_digit(text[i + 2])), i += 2;
     else
-      out += text[i] == '+' ? ' ' : text[i];
+      out += in_query && text[i] == '+' ? ' ' : text[i];
   }
   return out;
 }
@@ -84,8 +85,9 @@ std::string of_git_host(std::string_view text) {
 // bucket.s3-region.amazonaws.com/key is s3-region.amazonaws.com/bucket/key.
 std::string of_s3_host(std::string_view text) {
   const auto host = cut(text, '/');
-  const auto at = host.find(".s3");
-  if (at == std::string_view::npos) return "https://" + std::string(host) + "/" + std::string(text);
+  const auto at = host.rfind(".s3");
+  if (at == std::string_view::npos || !host.ends_with(".amazonaws.com"))
+    return "https://" + std::string(host) + "/" + std::string(text);
   return "https://" + std::string(host.substr(at + 1)) + "/" + std::string(host.substr(0, at)) + "/" +
          std::string(text);
 }
@@ -123,6 +125,21 @@ void split_subdir(ArtifactSource& source) {
   while (source.subdir.ends_with('/')) source.subdir.pop_back();
 }
 
+// Job files have paths as people write them. S3 signs a key with all but letters, digits and -._~/ escaped;
+// other servers only need blanks and bytes beyond ASCII escaped.
+void escape_path(ArtifactSource& source) {
+  const auto scheme = source.url.find("://");
+  const auto begin = scheme == std::string::npos ? scheme : source.url.find('/', scheme + 3);
+  if (begin == std::string::npos) return;
+  const bool s3 = source.getter == Getter::s3;
+  const auto path = s3 ? unescaped(source.url.substr(begin), false) : source.url.substr(begin);
+  source.url.resize(begin);
+  for (const char c : path) {
+    const bool keep = c == '/' || (!s3 && c > ' ' && c < '\x7f');
+    source.url += keep ? std::string(1, c) : escaped({&c, 1});
+  }
+}
+
 bool is_outside(std::string_view path) {
   return ("/" + std::string(path) + "/").find("/../") != std::string::npos;
 }
@@ -155,7 +172,7 @@ std::string ArtifactSource::file_name() const {
     path.remove_prefix(std::min(path.find('/'), path.size()));
   }
   while (path.ends_with('/')) path.remove_suffix(1);
-  return unescaped(path.substr(path.rfind('/') + 1));
+  return unescaped(path.substr(path.rfind('/') + 1), false);
 }
 
 Result<ArtifactSource> parse_artifact_source(std::string_view text,
@@ -190,8 +207,10 @@ Result<ArtifactSource> parse_artifact_source(std::string_view text,
   auto query = question == std::string::npos ? std::string() : out.url.substr(question + 1);
   out.url.resize(std::min(question, out.url.size()));
   split_subdir(out);
+  if (out.url.starts_with("s3://")) out.url = of_s3_host(std::string_view(out.url).substr(5));
+  if (out.getter == Getter::http || out.getter == Getter::s3) escape_path(out);
   if (out.getter == Getter::file && out.url.starts_with("file://"))
-    out.url = unescaped(std::string_view(out.url).substr(7));
+    out.url = unescaped(std::string_view(out.url).substr(7), false);
   const auto own = own_options(out.getter);
   const auto is_own = [&](const std::string& name) {
     return own.find(" " + name + " ") != std::string_view::npos;

@@ -7,6 +7,7 @@
 
 #include "core/base/text/ascii.h"
 #include "core/model/job/connect.h"
+#include "core/model/job/consul_identity.h"
 
 namespace core::model {
 namespace {
@@ -226,9 +227,13 @@ void canonicalize_group(TaskGroup& group, const Job& job) {
   if (!group.reschedule_policy && !job.everywhere()) group.reschedule_policy.emplace();
   if (group.reschedule_policy) canonicalize_reschedule(*group.reschedule_policy, job.ends());
   default_to(group.ephemeral_disk, EphemeralDisk{});
-  default_to(group.consul.text, std::string(R"({"Namespace":""})"));
+  default_to(group.consul.text, std::string(kNoConsulBlock));
   canonicalize_services(group.services, job, group.name, "");
   for (auto& [name, volume] : group.volumes) default_to(volume.name, name);
+  for (auto& task : group.tasks)
+    for (const auto* inherited : {&std::as_const(group).secrets, &job.secrets})
+      task.secrets.insert(task.secrets.end(), inherited->begin(), inherited->end());
+  group.secrets.clear();
   add_proxies(group);
   for (auto& task : group.tasks) canonicalize_task(task, group, job);
 }
@@ -251,6 +256,7 @@ void canonicalize(Job& job, std::string_view region) {
   canonicalize_rules(job.constraints);
   canonicalize_rules(job.affinities);
   for (auto& group : job.groups) canonicalize_group(group, job);
+  job.secrets.clear();
   // The groups have the whole update block now; the job only keeps the members that v0.1.x clients read.
   UpdateStrategy kept;
   kept.stagger = job.update.stagger;

@@ -50,6 +50,31 @@ Task usual_proxy(const Service& service) {
   return task;
 }
 
+Task usual_gateway(const Service& service, const Gateway& gateway, const NetworkResource& network) {
+  auto task = usual_proxy(service);
+  task.name = "connect-" + gateway.kind() + "-" + service.name;
+  task.lifecycle.reset();
+  task.config["image"] = {R"("${meta.connect.gateway_image}")"};
+  if (network.is_host()) task.config["network_mode"] = {R"("host")"};
+  return task;
+}
+
+void add_gateway_ports(Service& service, const Gateway& gateway, NetworkResource& network) {
+  if (gateway.terminating && service.port_label.empty()) {
+    service.port_label = "connect-terminating-" + service.name;
+    ensure_port(network, service.port_label);
+  }
+  if (gateway.mesh.given()) ensure_port(network, lan_port(service));
+}
+
+// A group that runs in Podman alone may be on nodes without Docker.
+bool runs_in_podman(const TaskGroup& group) {
+  const auto has = [&](std::string_view driver) {
+    return std::ranges::any_of(group.tasks, [&](const Task& task) { return task.driver == driver; });
+  };
+  return has("podman") && !has("docker");
+}
+
 template <class T>
 void override_with(T& member, const T& wanted) {
   if (!(wanted == T{})) member = wanted;
@@ -59,8 +84,8 @@ void change_proxy(Task& task, const SidecarTask& wanted) {
   override_with(task.name, wanted.name);
   override_with(task.user, wanted.user);
   override_with(task.kill_signal, wanted.kill_signal);
-  // The default config is for the docker driver.
-  if (!wanted.driver.empty() && wanted.driver != task.driver) task.config.clear();
+  // The default config is for containers.
+  if (!wanted.driver.empty() && wanted.driver != "docker" && wanted.driver != "podman") task.config.clear();
   override_with(task.driver, wanted.driver);
   for (const auto& [key, value] : wanted.config) task.config.insert_or_assign(key, value);
   task.env.insert(wanted.env.begin(), wanted.env.end());
@@ -107,23 +132,37 @@ std::optional<SidecarService> sidecar_of(const Service& service) {
   return std::move((*connect)->sidecar);
 }
 
-std::string proxy_kind(const Service& service) { return std::string(kProxyKind) + service.name; }
+std::optional<Gateway> gateway_of(const Service& service) {
+  auto connect = connect_of(service);
+  if (!connect.ok() || !*connect) return std::nullopt;
+  return std::move((*connect)->gateway);
+}
+
+std::string proxy_kind(const Service& service) {
+  const auto gateway = gateway_of(service);
+  return (gateway ? "connect-" + gateway->kind() + ":" : std::string(kProxyKind)) + service.name;
+}
+
+bool is_proxy(const Task& task) {
+  return task.kind.starts_with("connect-") && !task.kind.starts_with("connect-native:");
+}
+
+std::string lan_port(const Service& service) { return "connect-mesh-" + service.name + "-lan"; }
 
 const Service* proxied_by(const Task& task, const TaskGroup& group) {
-  if (!task.kind.starts_with(kProxyKind)) return nullptr;
+  if (!is_proxy(task)) return nullptr;
   const auto found = std::find_if(group.services.begin(), group.services.end(),
                                   [&](const Service& service) { return proxy_kind(service) == task.kind; });
   return found == group.services.end() ? nullptr : &*found;
 }
 
 std::size_t own_tasks(const TaskGroup& group) {
-  return static_cast<std::size_t>(std::count_if(group.tasks.begin(), group.tasks.end(), [](const Task& task) {
-    return !task.kind.starts_with(kProxyKind);
-  }));
+  return static_cast<std::size_t>(std::count_if(group.tasks.begin(), group.tasks.end(),
+                                                [](const Task& task) { return !is_proxy(task); }));
 }
 
 bool is_native(const Task& task, const TaskGroup& group) {
-  if (task.kind.starts_with(kProxyKind)) return false;
+  if (is_proxy(task)) return false;
   return std::any_of(group.services.begin(), group.services.end(), [&](const Service& service) {
     const auto connect = connect_of(service);
     if (!connect.ok() || !*connect || !(*connect)->native) return false;
@@ -139,14 +178,27 @@ void add_proxies(TaskGroup& group) {
   if (group.networks.empty()) return;  // validate() refuses the group
   for (auto& service : group.services) {
     const auto connect = connect_of(service);
-    if (!connect.ok() || !*connect || !(*connect)->sidecar) continue;
-    ensure_port(group.networks.front(), proxy_port(service, *(*connect)->sidecar));
-    add_exposed(service, group.networks.front());
+    if (!connect.ok() || !*connect) continue;
+    const auto& sidecar = (*connect)->sidecar;
+    const auto& gateway = (*connect)->gateway;
+    auto& network = group.networks.front();
+    if (sidecar) {
+      ensure_port(network, proxy_port(service, *sidecar));
+      add_exposed(service, network);
+    } else if (gateway) {
+      add_gateway_ports(service, *gateway, network);
+    } else {
+      continue;
+    }
     const auto kind = proxy_kind(service);
     if (std::any_of(group.tasks.begin(), group.tasks.end(),
                     [&](const Task& task) { return task.kind == kind; }))
       continue;
-    auto task = usual_proxy(service);
+    auto task = sidecar ? usual_proxy(service) : usual_gateway(service, *gateway, network);
+    if (runs_in_podman(group)) task.driver = "podman";
+    if (sidecar && sidecar->proxy.transparent)
+      task.constraints.push_back(
+          {.ltarget = "${attr.plugins.cni.version.consul-cni}", .rtarget = ">= 1.4.2", .operand = "semver"});
     if ((*connect)->task) change_proxy(task, *(*connect)->task);
     group.tasks.push_back(std::move(task));
   }

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/model/job/gateway.h"
 #include "core/model/job/job.h"
 
 namespace core::model {
@@ -64,6 +65,26 @@ struct OldExposedPaths {
   }
 };
 
+// All of the group's traffic goes through its proxy, so it needs no upstreams.
+struct TransparentProxy {
+  std::string uid;  // of the proxy's process; empty: the node's default
+  std::int64_t outbound_port = 0;
+  std::vector<std::string> exclude_inbound_ports;  // labels or numbers
+  std::vector<std::uint16_t> exclude_outbound_ports;
+  std::vector<std::string> exclude_outbound_cidrs, exclude_uids;
+  bool no_dns = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("UID", &TransparentProxy::uid);
+    visit("OutboundPort", &TransparentProxy::outbound_port);
+    visit("ExcludeInboundPorts", &TransparentProxy::exclude_inbound_ports);
+    visit("ExcludeOutboundPorts", &TransparentProxy::exclude_outbound_ports);
+    visit("ExcludeOutboundCIDRs", &TransparentProxy::exclude_outbound_cidrs);
+    visit("ExcludeUIDs", &TransparentProxy::exclude_uids);
+    visit("NoDNS", &TransparentProxy::no_dns);
+  }
+};
+
 struct MeshProxy {
   std::string local_address;    // where the service listens; empty: the loopback
   std::int64_t local_port = 0;  // 0: the service's port
@@ -71,6 +92,7 @@ struct MeshProxy {
   ExposedPaths expose;  // connect_of() adds to them those of `old_expose`
   OldExposedPaths old_expose;
   std::map<std::string, json::Raw> config;  // passed to Envoy through Consul
+  std::optional<TransparentProxy> transparent;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("LocalServiceAddress", &MeshProxy::local_address);
@@ -79,6 +101,7 @@ struct MeshProxy {
     visit("Expose", &MeshProxy::expose);
     visit("ExposeConfig", &MeshProxy::old_expose);
     visit("Config", &MeshProxy::config);
+    visit("TransparentProxy", &MeshProxy::transparent);
   }
 };
 
@@ -126,7 +149,7 @@ struct Connect {
   bool native = false;
   std::optional<SidecarService> sidecar;
   std::optional<SidecarTask> task;
-  json::Raw gateway;
+  std::optional<Gateway> gateway;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Native", &Connect::native);
@@ -141,9 +164,11 @@ Result<std::optional<Connect>> connect_of(const Service& service);
 // Nullopt: the service has no proxy, or the block cannot be decoded.
 std::optional<SidecarService> sidecar_of(const Service& service);
 
-// Task::kind of the service's proxy.
+std::optional<Gateway> gateway_of(const Service& service);
+// Task::kind of the service's proxy or gateway.
 std::string proxy_kind(const Service& service);
-// The service whose proxy the task is; null if it is no proxy.
+bool is_proxy(const Task& task);  // a sidecar or a gateway
+// The service whose proxy or gateway the task is; null if it is no proxy.
 const Service* proxied_by(const Task& task, const TaskGroup& group);
 // The number of tasks that are no proxies.
 std::size_t own_tasks(const TaskGroup& group);
@@ -151,6 +176,9 @@ std::size_t own_tasks(const TaskGroup& group);
 bool is_native(const Task& task, const TaskGroup& group);
 // The label of the port at which other services reach this service's proxy.
 std::string proxy_port(const Service& service, const SidecarService& sidecar);
+
+// The label of the port at which a mesh gateway is reached from its own datacenter.
+std::string lan_port(const Service& service);
 
 // Adds to the group the proxy tasks that its services ask for, their ports, and the ports of checks with
 // `expose`. Tasks and ports that exist already are left as they are. Part of canonicalize().

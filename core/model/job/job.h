@@ -139,6 +139,7 @@ struct TaskGroup {
   std::vector<Constraint> constraints;
   std::vector<Affinity> affinities;
   std::vector<Spread> spreads;
+  std::vector<SecretSource> secrets;  // canonicalize() moves them into the tasks
   std::vector<Task> tasks;
   std::map<std::string, std::string> meta;
   std::optional<UpdateStrategy> update;
@@ -161,8 +162,9 @@ struct TaskGroup {
     visit("Name", &TaskGroup::name);
     visit("Count", &TaskGroup::count);
     visit("Constraints", &TaskGroup::constraints);
-    visit("Affinities", &TaskGroup::affinities, kReplacesTask);
-    visit("Spreads", &TaskGroup::spreads, kReplacesTask);
+    visit("Affinities", &TaskGroup::affinities);
+    visit("Spreads", &TaskGroup::spreads);
+    visit("Secrets", &TaskGroup::secrets, kLevel3);
     visit("Tasks", &TaskGroup::tasks);
     visit("Meta", &TaskGroup::meta);
     visit("Update", &TaskGroup::update);
@@ -254,6 +256,7 @@ struct Job {
   std::vector<Constraint> constraints;
   std::vector<Affinity> affinities;
   std::vector<Spread> spreads;
+  std::vector<SecretSource> secrets;  // canonicalize() moves them into the tasks
   std::vector<TaskGroup> groups;
   UpdateStrategy update;
   std::vector<std::string> after;  // what all groups wait for, besides their own
@@ -304,8 +307,9 @@ struct Job {
     visit("Datacenters", &Job::datacenters);
     visit("NodePool", &Job::node_pool, kLevel2);
     visit("Constraints", &Job::constraints);
-    visit("Affinities", &Job::affinities, kReplacesTask);
-    visit("Spreads", &Job::spreads, kReplacesTask);
+    visit("Affinities", &Job::affinities);
+    visit("Spreads", &Job::spreads);
+    visit("Secrets", &Job::secrets, kLevel3);
     visit("TaskGroups", &Job::groups);
     visit("Update", &Job::update);
     visit("After", &Job::after, kLevel2);

@@ -45,8 +45,10 @@ constexpr std::array<std::string_view, 3> words(OnUpdate) {
   return {"require_healthy", "ignore_warnings", "ignore"};
 }
 
-enum class AddressMode : std::uint8_t { automatic, host, driver, alloc };
-constexpr std::array<std::string_view, 4> words(AddressMode) { return {"auto", "host", "driver", "alloc"}; }
+enum class AddressMode : std::uint8_t { automatic, host, driver, alloc, alloc_ipv6 };
+constexpr std::array<std::string_view, 5> words(AddressMode) {
+  return {"auto", "host", "driver", "alloc", "alloc_ipv6"};
+}
 
 // Any other mode is "cni/NAME".
 enum class NetworkMode : std::uint8_t { host, bridge, none };

@@ -84,6 +84,8 @@ Result<Dns> dns_of(const NetworkResource& network);
 // The arguments that the job passes to the CNI plugins.
 Result<std::map<std::string, std::string>> cni_args_of(const NetworkResource& network);
 
+inline constexpr std::int64_t kNoMemoryLimit = -1;  // as memory_max_mb
+
 struct Resources {
   std::int64_t cpu = 0;
   std::int64_t cores = 0;

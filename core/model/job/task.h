@@ -15,6 +15,7 @@
 #include "core/model/job/identity.h"
 #include "core/model/job/keywords.h"
 #include "core/model/job/resources.h"
+#include "core/model/job/secret.h"
 #include "core/model/job/template.h"
 
 namespace core::model {
@@ -299,6 +300,7 @@ struct Task {
   Duration shutdown_delay{};
   std::string kind;
   std::vector<Action> actions;
+  std::vector<SecretSource> secrets;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Task::name);
@@ -307,7 +309,7 @@ struct Task {
     visit("Config", &Task::config, kReplacesTask);
     visit("Env", &Task::env, kReplacesTask);
     visit("Constraints", &Task::constraints);
-    visit("Affinities", &Task::affinities, kReplacesTask);
+    visit("Affinities", &Task::affinities);
     visit("Resources", &Task::resources);
     visit("Meta", &Task::meta);
     visit("Services", &Task::services, kLevel2);
@@ -329,6 +331,7 @@ struct Task {
     visit("Identity", &Task::identity, kReplacesTask, kLevel2);
     visit("Identities", &Task::identities, kReplacesTask, kLevel2);
     visit("Actions", &Task::actions, kLevel2);
+    visit("Secrets", &Task::secrets, kReplacesTask, kLevel3);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }
 };

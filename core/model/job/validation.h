@@ -25,7 +25,8 @@ struct Faults {
 void check_constraints(const std::vector<Constraint>& constraints, Faults& faults);
 void check_affinities(const std::vector<Affinity>& affinities, Faults& faults);
 void check_spreads(const std::vector<Spread>& spreads, Faults& faults);
-void check_restart(const RestartPolicy& policy, Faults& faults);
+// As in Nomad, the attempts of a task's own policy need not fit into its interval.
+void check_restart(const RestartPolicy& policy, Faults& faults, bool of_task = false);
 void check_reschedule(const ReschedulePolicy& policy, Faults& faults);
 // core/model/validation/task.cpp
 void check_task(const Task& task, const TaskGroup& group, Faults& faults);
@@ -38,6 +39,7 @@ void check_providers(const TaskGroup& group, Faults& faults);
 void check_identities(const Task& task, Faults& faults);
 // core/model/validation/connect.cpp; `task` as above
 void check_connect(const Service& service, const TaskGroup& group, const std::string& task, Faults& faults);
+void check_secrets(const Task& task, Faults& faults);
 // core/model/validation/template.cpp
 // `vault`: whether the task has a vault block; without one it cannot read secrets.
 void check_templates(const std::vector<Template>& templates, bool vault, Faults& faults);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/log/needed_level.h"
 
+#include "core/model/job/connect.h"
 #include "core/model/log/event.h"
 
 namespace core::model {
@@ -86,6 +87,16 @@ class LevelWalk {
   }
   void values(const NetworkResource& network) {
     if (!network.is_host()) need(kLevel2, "network mode " + quoted(network.mode));
+  }
+  void values(const Service& service) {
+    if (service.address_mode == AddressMode::alloc_ipv6) need(kLevel3, "address_mode \"alloc_ipv6\"");
+    if (!service.connect.given()) return;
+    if (gateway_of(service)) need(kLevel3, "a gateway");
+    if (const auto sidecar = sidecar_of(service); sidecar && sidecar->proxy.transparent)
+      need(kLevel3, "transparent_proxy");
+  }
+  void values(const ServiceCheck& check) {
+    if (check.address_mode == AddressMode::alloc_ipv6) need(kLevel3, "address_mode \"alloc_ipv6\"");
   }
   void values(const Record& record) {
     if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/base/text/integer.h"
+
 namespace core::model {
 namespace {
 
@@ -48,6 +50,15 @@ bool set_host_networks(const HostNetworks& networks, Node& node) {
   }
   node.attributes = StringMap(attributes);
   return true;
+}
+
+PortRange dynamic_ports(const Node& node, PortRange fallback) {
+  const auto text = node.attributes.find(kDynamicPortsAttribute).value_or("");
+  const auto dash = text.find('-');
+  if (dash == text.npos) return fallback;
+  const auto first = parse_integer<std::uint16_t>(text.substr(0, dash));
+  const auto last = parse_integer<std::uint16_t>(text.substr(dash + 1));
+  return first && last && *first > 0 && *first <= *last ? PortRange{*first, *last} : fallback;
 }
 
 }  // namespace core::model

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// Rules for the `connect` block of a service, and the parts of it that are not supported.
+// Rules for the `connect` block of a service.
+#include <algorithm>
 #include <set>
 
+#include "core/base/text/integer.h"
 #include "core/model/job/connect.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
@@ -16,6 +18,63 @@ void check_mesh_network(const Service& service, const TaskGroup& group, Faults& 
   if (mode != NetworkMode::bridge && !mode.text().starts_with("cni/"))
     faults.add("the proxy of service " + quoted(service.name) +
                " (connect) needs the group to have a network with mode = \"bridge\", not " + quoted(mode));
+}
+
+void check_ingress(const IngressGateway& ingress, Faults& faults) {
+  if (ingress.listeners.empty()) faults.add("Consul Ingress Gateway requires at least one listener");
+  for (const auto& listener : ingress.listeners) {
+    if (listener.port < 1 || listener.port > kPortMax)
+      faults.add("Consul Ingress Listener requires valid Port");
+    if (listener.services.empty()) faults.add("Consul Ingress Listener requires one or more services");
+    for (const auto& service : listener.services)
+      if (text_member(service, "Name").empty()) faults.add("Consul Ingress Service requires a name");
+  }
+}
+
+void check_gateway(const Service& service, const Gateway& gateway, const TaskGroup& group, Faults& faults) {
+  if (gateway.ingress.has_value() + gateway.terminating.has_value() + gateway.mesh.given() != 1)
+    return faults.add("the gateway of service " + quoted(service.name) +
+                      " must have one of ingress, terminating and mesh");
+  if (group.networks.size() != 1 || group.networks.front().mode == NetworkMode::none)
+    faults.add("the gateway of service " + quoted(service.name) +
+               " needs the group to have one network, of mode bridge, host or cni/<name>");
+  if (gateway.ingress) check_ingress(*gateway.ingress, faults);
+  if (gateway.mesh.given() && service.port_label.empty())
+    faults.add("service.port must be set for mesh gateway service");
+  if (!gateway.terminating) return;
+  if (gateway.terminating->services.empty())
+    faults.add("Consul Terminating Gateway requires at least one service");
+  for (const auto& linked : gateway.terminating->services)
+    if (text_member(linked, "Name").empty()) faults.add("Consul Linked Service requires Name");
+}
+
+// Consul's CNI plugin gives these values to iptables, as root.
+void check_transparent(const TransparentProxy& proxy, const TaskGroup& group, Faults& faults) {
+  auto uids = proxy.exclude_uids;
+  if (!proxy.uid.empty()) uids.push_back(proxy.uid);
+  for (const auto& uid : uids)
+    if (!parse_integer<std::uint32_t>(uid))
+      faults.add("transparent_proxy: the user id " + quoted(uid) + " is not a number");
+  for (const auto& cidr : proxy.exclude_outbound_cidrs)
+    if (cidr.find('/') == cidr.npos || cidr.find_first_not_of("0123456789abcdefABCDEF.:/") != cidr.npos)
+      faults.add("transparent_proxy: " + quoted(cidr) + " is not a CIDR block");
+  if (proxy.outbound_port < 0 || proxy.outbound_port > kPortMax)
+    faults.add("transparent_proxy: outbound_port is not a port");
+  for (const auto& label : proxy.exclude_inbound_ports) {
+    const auto has = [&](const std::vector<Port>& ports) {
+      return std::ranges::find(ports, label, &Port::label) != ports.end();
+    };
+    const bool known = !group.networks.empty() && (has(group.networks.front().reserved_ports) ||
+                                                   has(group.networks.front().dynamic_ports));
+    if (!known && !parse_integer<std::uint16_t>(label))
+      faults.add("transparent_proxy: the group has no port " + quoted(label));
+  }
+  const auto is_transparent = [](const Service& service) {
+    const auto sidecar = sidecar_of(service);
+    return sidecar && sidecar->proxy.transparent;
+  };
+  if (std::ranges::count_if(group.services, is_transparent) > 1)
+    faults.add("only one service of a group can have a transparent_proxy");
 }
 
 void check_upstreams(const std::vector<Upstream>& upstreams, Faults& faults) {
@@ -45,9 +104,12 @@ void check_connect(const Service& service, const TaskGroup& group, const std::st
   if (service.provider == kNative)
     return faults.add("service " + quoted(service.name) +
                       " has a connect block, which needs provider \"consul\"");
-  if (asked.gateway.given())
-    return faults.add("Consul Connect gateways, one of which service " + quoted(service.name) +
-                      " asks for, are not supported by this release");
+  if (asked.gateway) {
+    if (asked.native || asked.sidecar)
+      faults.add("service " + quoted(service.name) +
+                 " is a gateway, so it is not native and has no sidecar_service");
+    return check_gateway(service, *asked.gateway, group, faults);
+  }
   if (asked.native) {
     if (asked.sidecar)
       faults.add("service " + quoted(service.name) +
@@ -59,9 +121,8 @@ void check_connect(const Service& service, const TaskGroup& group, const std::st
   }
   if (!asked.sidecar)
     return faults.add("connect of service " + quoted(service.name) + " must have a sidecar_service");
-  if (service.port_label.empty() && asked.sidecar->proxy.local_port == 0 &&
-      asked.sidecar->proxy.upstreams.empty())
-    faults.add("service " + quoted(service.name) + " has a proxy, but neither a port nor upstreams");
+  if (const auto& transparent = asked.sidecar->proxy.transparent)
+    check_transparent(*transparent, group, faults);
   check_mesh_network(service, group, faults);
   check_upstreams(asked.sidecar->proxy.upstreams, faults);
 }

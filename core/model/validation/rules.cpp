@@ -135,7 +135,7 @@ void check_spreads(const std::vector<Spread>& spreads, Faults& faults) {
   }
 }
 
-void check_restart(const RestartPolicy& p, Faults& faults) {
+void check_restart(const RestartPolicy& p, Faults& faults, bool of_task) {
   const auto attempts = p.attempts.value_or(0);
   const auto interval = p.interval.value_or(Duration{}), delay = p.delay.value_or(Duration{});
   const auto mode = p.mode.value_or("");
@@ -148,7 +148,7 @@ void check_restart(const RestartPolicy& p, Faults& faults) {
                format_duration(interval) + ")");
   if (delay < Duration::zero())
     faults.add("Restart delay can't be negative");
-  else if (attempts > 0 && delay > interval / attempts)
+  else if (!of_task && attempts > 0 && delay > interval / attempts)
     faults.add("Nomad can't restart the TaskGroup " + std::to_string(attempts) + " times in an interval of " +
                format_duration(interval) + " with a delay of " + format_duration(delay));
 }

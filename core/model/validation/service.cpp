@@ -92,7 +92,8 @@ class ServiceRules {
       faults.add("service " + quoted(s.name) + " cannot use address_mode=" + quoted(mode) +
                  ", only services defined in a " + quoted(where) + " block can use this mode");
     };
-    if (s.address_mode == AddressMode::alloc && !task_.empty()) limited("alloc", "group");
+    if (s.address_mode.is(AddressMode::alloc, AddressMode::alloc_ipv6) && !task_.empty())
+      limited(s.address_mode.text(), "group");
     if (s.address_mode == AddressMode::driver && task_.empty()) limited("driver", "task");
   }
 
@@ -118,8 +119,8 @@ class ServiceRules {
                  "), must be one of \"passing\", \"warning\", \"critical\" or empty");
     check_on_update(c.on_update, faults);
     check_counts(c, faults);
-    if (!c.address_mode.empty() &&
-        !c.address_mode.is(AddressMode::host, AddressMode::driver, AddressMode::alloc))
+    if (!c.address_mode.empty() && !c.address_mode.is(AddressMode::host, AddressMode::driver,
+                                                      AddressMode::alloc, AddressMode::alloc_ipv6))
       faults.add("invalid address_mode " + quoted(c.address_mode));
     if (c.notes.size() > limits::kCheckNotesMax)
       faults.add("notes must not be longer than " + std::to_string(limits::kCheckNotesMax) + " characters");

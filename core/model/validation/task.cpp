@@ -43,7 +43,7 @@ void check_resources(const Resources& r, Faults& faults) {
                std::to_string(r.memory_mb));
   if (r.cpu > kResourceMax || r.memory_mb > kResourceMax)
     faults.add("maximum CPU or MemoryMB value is " + std::to_string(kResourceMax));
-  if (r.memory_max_mb != 0 && r.memory_max_mb < r.memory_mb)
+  if (r.memory_max_mb != 0 && r.memory_max_mb != kNoMemoryLimit && r.memory_max_mb < r.memory_mb)
     faults.add("MemoryMaxMB value (" + std::to_string(r.memory_max_mb) +
                ") should be larger than MemoryMB value (" + std::to_string(r.memory_mb) + ")");
   check_devices(r, faults);
@@ -185,8 +185,9 @@ void check_task(const Task& task, const TaskGroup& group, Faults& faults) {
   if (task.dispatch_payload) check_dispatch_payload(*task.dispatch_payload, faults);
   check_task_constraints(task, faults);
   check_affinities(task.affinities, faults);
-  if (task.restart_policy) check_restart(*task.restart_policy, faults);
+  if (task.restart_policy) check_restart(*task.restart_policy, faults, true);
   check_identities(task, faults);
+  check_secrets(task, faults);
   check_templates(task.templates, task.vault.given(), faults);
   check_services(task.services, group, task.name, faults);
   if (!task.kill_signal.empty() && !is_signal(task.kill_signal))

@@ -7,60 +7,24 @@
 #include <map>
 
 #include "core/model/job/validation.h"
+#include "core/template/template.h"
 
 namespace core::model {
 namespace {
 
-struct Unanswered {
-  std::string_view function, why;
-};
-constexpr std::string_view kNoVault = "asks Vault, and the task has no vault block",
-                           kNotThere = "is not supported by this release";
-constexpr std::array<Unanswered, 4> kUnanswered{
-    {{"secret", kNoVault}, {"secrets", kNoVault}, {"pkiCert", kNotThere}, {"secretOrDefault", kNotThere}}};
-
-bool is_in_word(char c) {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-}
-
-// The first unsupported function that an action calls: a word that is no field, variable or part of a string.
-const Unanswered* unanswered_in(std::string_view action, bool vault) {
-  char quote = '\0';
-  for (std::size_t at = 0; at < action.size(); ++at) {
-    const char c = action[at];
-    if (quote != '\0') {
-      if (c == '\\' && quote == '"')
-        ++at;
-      else if (c == quote)
-        quote = '\0';
-    } else if (c == '"' || c == '`') {
-      quote = c;
-    } else if (is_in_word(c)) {
-      const bool named = at > 0 && (action[at - 1] == '.' || action[at - 1] == '$');
-      const auto end =
-          std::find_if_not(action.begin() + static_cast<std::ptrdiff_t>(at), action.end(), is_in_word);
-      const auto word = action.substr(at, static_cast<std::size_t>(end - action.begin()) - at);
-      const auto found = std::find_if(kUnanswered.begin(), kUnanswered.end(),
-                                      [&](const auto& one) { return one.function == word; });
-      const bool answered = found == kUnanswered.end() || (vault && found->why == kNoVault);
-      if (!named && !answered) return &*found;
-      at += word.size() - 1;
-    }
-  }
-  return nullptr;
-}
-
+// Other syntax errors are left to the node, as in Nomad.
 void check_functions(const Template& wanted, bool vault, Faults& faults) {
-  if (wanted.left_delimiter.empty() || wanted.right_delimiter.empty()) return;
-  const std::string_view text = wanted.data;
-  for (auto begin = text.find(wanted.left_delimiter); begin != text.npos;
-       begin = text.find(wanted.left_delimiter, begin)) {
-    begin += wanted.left_delimiter.size();
-    const auto action = text.substr(begin, text.find(wanted.right_delimiter, begin) - begin);
-    if (action.starts_with("/*") || action.starts_with("- /*")) continue;
-    if (const auto* found = unanswered_in(action, vault))
-      return faults.add("the function " + std::string(found->function) + " " + std::string(found->why));
+  const auto parsed =
+      tmpl::Template::parse(wanted.data, {.delimiters = {wanted.left_delimiter, wanted.right_delimiter}});
+  if (!parsed.ok()) {
+    const auto& why = parsed.error().detail;
+    if (why.ends_with("\" not defined")) faults.add(why + ": docs/templates.md lists the functions");
+    return;
   }
+  const auto called = parsed->functions();
+  for (const std::string name : {"secret", "secrets", "pkiCert"})
+    if (!vault && called.contains(name))
+      return faults.add("the function " + name + " asks Vault, and the task has no vault block");
 }
 
 // Whether the path leads out of the allocation's directory. Paths with ${...} are checked by the client,

@@ -32,7 +32,7 @@ bool set(Duration value, Duration usual) { return value != Duration{} && value !
 void check_services(const std::vector<Service>& services, const Notes& notes) {
   for (const auto& service : services) {
     const auto name = quoted(service.name);
-    notes.add(service.provider.empty() && !sidecar_of(service),  // a sidecar needs Consul
+    notes.add(service.provider.empty() && !service.connect.given(),  // the mesh needs Consul
               "service " + name +
                   " names no provider: it is registered in Consul where its node has that, "
                   "else natively (nomad service list)");
@@ -101,13 +101,25 @@ void check_time_zone(const Periodic& periodic, const Notes& notes) {
             "periodic time_zone has no effect: @every counts from 1970 in UTC");
 }
 
+// Nomad refuses such a constraint. Here no node has the property.
+void check_properties(const std::vector<Constraint>& constraints, const Notes& notes) {
+  for (const auto& constraint : constraints)
+    for (const auto* side : {&constraint.ltarget, &constraint.rtarget}) {
+      const bool known =
+          side->starts_with("${attr.") || side->starts_with("${meta.") || side->starts_with("${node.");
+      notes.add(side->starts_with("${") && !known,
+                "constraint: no node has " + *side + "; properties begin with attr., meta. or node.");
+    }
+}
+
 void check_task(const Task& task, const Job& job, const Notes& notes) {
+  check_properties(task.constraints, notes);
   check_services(task.services, notes);
   notes.add(task.dispatch_payload && !job.parameterized,
             "dispatch_payload has no effect: the job is not parameterized");
   notes.add(task.scaling_policies.filled(),
             "scaling has no effect by itself: it is for a program that reads /v1/scaling/policies");
-  notes.add(!task.kind.empty() && !task.kind.starts_with("connect-proxy:"), "kind has no effect");
+  notes.add(!task.kind.empty() && !task.kind.starts_with("connect-"), "kind has no effect");
   for (const auto& wanted : task.templates) {
     notes.add((std::strtoul(wanted.perms.c_str(), nullptr, 8) & 06000) != 0,
               "template perms: the set-user-id and set-group-id bits have no effect");
@@ -115,6 +127,11 @@ void check_task(const Task& task, const Job& job, const Notes& notes) {
     notes.add(wanted.change_script && wanted.change_mode != ChangeMode::script,
               "template change_script has no effect without change_mode = \"script\"");
   }
+  for (const auto& artifact : task.artifacts)
+    notes.add(artifact.source.find("ssh://") != std::string::npos || artifact.source.starts_with("git@") ||
+                  artifact.source.starts_with("git::git@"),
+              "artifact over ssh: any host key is accepted unless the node's /etc/ssh/ssh_known_hosts has "
+              "the host");
   for (const auto& mount : task.volume_mounts)
     notes.add(!mount.selinux_label.empty(),
               "volume_mount selinux_label has no effect: volumes keep the labels that they have");
@@ -126,6 +143,14 @@ void check_task(const Task& task, const Job& job, const Notes& notes) {
 void check_group(const TaskGroup& group, const Job& job, const Notes& notes) {
   if (group.update) check_update(*group.update, job.type, notes);
   check_services(group.services, notes);
+  check_properties(group.constraints, notes);
+  if (const auto deadline = group.update ? group.update->progress_deadline : Duration{};
+      deadline != Duration{})
+    for (const auto& task : group.tasks)
+      notes.add(
+          job.type == JobType::service && task.kill_timeout > deadline,
+          "kill_timeout of task " + quoted(task.name) +
+              " is longer than progress_deadline: a deployment can fail while it waits for the task to stop");
   check_group_network(group, notes);
   check_consul(group.consul, notes);
   for (const auto& words : unfit_settings(group)) notes.add(true, words);
@@ -143,6 +168,7 @@ std::vector<std::string> warnings(const Job& job) {
   Notes notes(out, "");
   notes.add(!job.consul_token.empty(), "consul_token has no effect");
   notes.add(!job.vault_token.empty(), "vault_token has no effect");
+  check_properties(job.constraints, notes);
   if (job.periodic) check_time_zone(*job.periodic, notes);
   for (const auto& group : job.groups) check_group(group, job, notes.inside("Task group " + group.name));
   return out;
