@@ -21,7 +21,7 @@ std::map<std::string, std::string> named_networks(const std::vector<model::Netwo
   for (const auto& network : networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports)
-        if (const auto name = model::wanted_host_network(port); !name.empty())
+        if (const auto name = model::wanted_host_network(port); !name.empty() && !name.starts_with("${"))
           out.emplace(name,
                       "missing host network \"" + port.host_network + "\" for port \"" + port.label + "\"");
   return out;

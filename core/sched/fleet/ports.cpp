@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/base/assert.h"
+#include "core/sched/rules/target.h"
 
 namespace core::sched {
 namespace {
@@ -264,6 +265,16 @@ Result<Networks> PortIndex::offer(const Networks& ask, PortRange dynamic, Rng& r
         out[task].push_back(std::move(offered));
       }
   return out;
+}
+
+Networks with_host_networks_of(const model::Node& node, Networks ask) {
+  for (auto& [task, list] : ask)
+    for (auto& network : list)
+      for (auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+        for (auto& port : *ports)
+          if (port.host_network.starts_with("${"))
+            port.host_network = std::string(Target(port.host_network).on(node).value_or(port.host_network));
+  return ask;
 }
 
 Networks network_ask(const model::PlanGroup& group) {

@@ -19,11 +19,7 @@
 
 namespace core::sched {
 
-// Dynamic ports, both ends included. It lies below the range that kernels give to outgoing connections.
-struct PortRange {
-  std::int64_t first = 20000;
-  std::int64_t last = 32000;
-};
+using model::PortRange;
 
 // Networks by task name, "" for the group's: the form of Placement::networks.
 using Networks = std::map<std::string, std::vector<model::NetworkResource>>;
@@ -82,6 +78,9 @@ class PortIndex {
   model::HostNetworks named_;
   std::vector<Device> devices_;
 };
+
+// The ask with "${meta.NAME}" and other properties of the node replaced in the names of host networks.
+Networks with_host_networks_of(const model::Node& node, Networks ask);
 
 // What a group asks of the network, by task; empty when it asks for nothing.
 Networks network_ask(const model::PlanGroup& group);

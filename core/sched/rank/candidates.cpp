@@ -7,6 +7,26 @@
 #include "core/sched/rules/text.h"
 
 namespace core::sched {
+namespace {
+
+// How much less than the sum of its tasks a group needs, because prestart, main and poststop tasks never run
+// together. Sidecars of the prestart phase run beside all of them.
+std::int64_t shared_between_phases(const model::TaskGroup& group, std::int64_t model::Resources::*resource) {
+  std::int64_t prestart = 0, main = 0, poststop = 0;
+  for (const auto& task : group.tasks) {
+    const auto amount = task.resources ? (*task.resources).*resource : 0;
+    if (!task.lifecycle || task.lifecycle->hook == model::LifecycleHook::poststart)
+      main += amount;
+    else if (task.lifecycle->hook == model::LifecycleHook::poststop)
+      poststop += amount;
+    else if (!task.lifecycle->sidecar)
+      prestart += amount;
+  }
+  return prestart + main + poststop - std::max({prestart, main, poststop});
+}
+
+}  // namespace
+
 model::PlanGroup plan_group(const model::TaskGroup& group, bool memory_max) {
   model::PlanGroup out;
   out.name = group.name;
@@ -16,6 +36,9 @@ model::PlanGroup plan_group(const model::TaskGroup& group, bool memory_max) {
   }
   out.shared.disk_mb = group.ephemeral_disk.value_or(model::EphemeralDisk{}).size_mb;
   out.shared.networks = group.networks;
+  // Negative, so that every sum over an allocation is right, on servers of earlier releases too.
+  out.shared.cpu = -shared_between_phases(group, &model::Resources::cpu);
+  out.shared.memory_mb = -shared_between_phases(group, &model::Resources::memory_mb);
   return out;
 }
 

@@ -70,7 +70,9 @@ std::optional<Selector::Found> Selector::try_parts(Candidates& candidates, std::
   Found found;
   const auto host = candidates.list()[candidate].host;
   if (!candidates.networks().empty()) {
-    auto offer = occupancy_.ports(host).offer(candidates.networks(), options_.dynamic_ports, rng_);
+    const auto& node = *fleet_.hosts()[host].node;
+    auto offer = occupancy_.ports(host).offer(with_host_networks_of(node, candidates.networks()),
+                                              model::dynamic_ports(node, options_.dynamic_ports), rng_);
     if (!offer.ok()) {
       scan.reject(candidate, "network: " + offer.error().detail);
       return std::nullopt;

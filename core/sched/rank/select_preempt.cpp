@@ -32,7 +32,9 @@ std::optional<Selector::Found> Selector::parts_without(const Candidates& candida
   if (!candidates.networks().empty()) {
     auto ports = occupancy_.ports(host);
     for (const auto& alloc : gone) ports.remove(*alloc);
-    auto offer = ports.offer(candidates.networks(), options_.dynamic_ports, rng_);
+    const auto& node = *fleet_.hosts()[host].node;
+    auto offer = ports.offer(with_host_networks_of(node, candidates.networks()),
+                             model::dynamic_ports(node, options_.dynamic_ports), rng_);
     if (!offer.ok()) return std::nullopt;
     found.networks = std::move(offer).value();
   }

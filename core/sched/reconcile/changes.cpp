@@ -7,6 +7,8 @@
 #include <tuple>
 #include <vector>
 
+#include "core/model/job/connect.h"
+
 namespace core::sched {
 namespace {
 
@@ -45,14 +47,27 @@ bool same_resources(const model::Resources& a, const model::Resources& b) {
   return same_marked(a, b, kReplacesTask) && same_networks(a.networks, b.networks);
 }
 
+bool discards_logs(const Task& task) { return task.log_config && task.log_config->disabled.value_or(false); }
+
+// A gateway reads its settings when it starts, and a transparent proxy's rules come with the group's network.
+std::vector<std::string> fixed_mesh_settings(const TaskGroup& group) {
+  std::vector<std::string> out;
+  for (const auto& service : group.services) {
+    if (const auto gateway = model::gateway_of(service)) out.push_back(to_json(*gateway));
+    if (const auto sidecar = model::sidecar_of(service); sidecar && sidecar->proxy.transparent)
+      out.push_back(to_json(*sidecar->proxy.transparent));
+  }
+  return out;
+}
+
 bool same_task(const Task& a, const Task& b) {
-  return same_marked(a, b, kReplacesTask) &&
+  return same_marked(a, b, kReplacesTask) && discards_logs(a) == discards_logs(b) &&
          same_resources(a.resources.value_or(model::Resources{}), b.resources.value_or(model::Resources{}));
 }
 
 bool same_group(const TaskGroup& a, const TaskGroup& b) {
   return a.tasks.size() == b.tasks.size() && same_marked(a, b, kReplacesTask) &&
-         same_networks(a.networks, b.networks);
+         same_networks(a.networks, b.networks) && fixed_mesh_settings(a) == fixed_mesh_settings(b);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "core/model/access/auth_method.h"
 #include "store/state/read/list.h"
 #include "store/state/tables/rows.h"
 
@@ -23,6 +24,9 @@ Result<Answer> list_variables(Connection& db, const ListOptions& options) {
     if (!more) return std::move(page).finish(index);
     TRY(const auto row, read_row(kVariableTable, rows));
     TRY(const auto variable, read_variable(row));
+    if (variable.key.path.starts_with(model::kTokenSecrets) &&
+        !options.prefix.starts_with(model::kTokenSecrets))
+      continue;
     auto meta = model::meta_of(variable);
     if (meta.lock) meta.lock->id.clear();  // only its holder knows it, and filters must not find it out
     const auto token = all ? meta.ns + "/" + meta.path : meta.path;

@@ -123,3 +123,14 @@ TEST_CASE("a node whose port is taken is passed over also when a spread prefers 
   CHECK(metrics.dimension_exhausted ==
         std::map<std::string, std::int64_t>{{"network: reserved port collision http=80", 2}});
 }
+
+TEST_CASE("dynamic ports come from the node's own range", "[sched][network]") {
+  SmallCluster world;
+  world.add(NodeBuilder(1).attribute("network.dynamic_ports", "40000-40001"));
+  const auto job = world.add(JobBuilder("web").group("api", 3).task("server").port("http"));
+  world.run(*job);
+  std::set<std::int64_t> ports;
+  for (const auto& alloc : world.live(*job))
+    ports.insert(alloc->shared->networks.at(0).dynamic_ports.at(0).value);
+  CHECK(ports == std::set<std::int64_t>{40000, 40001});
+}

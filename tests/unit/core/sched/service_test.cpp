@@ -223,3 +223,20 @@ TEST_CASE("an evaluation that ran out of attempts fails and leaves a blocked one
   eval.type = "batch";
   CHECK(sched::give_up(eval, Index{7}, rng, {5})[0].status_description == "maximum attempts reached (2)");
 }
+
+TEST_CASE("a group needs the largest of its phases, and its sidecars beside each", "[sched]") {
+  const bool sidecar = GENERATE(false, true);
+  test::SmallCluster world;
+  world.add(test::NodeBuilder(1).resources(4000, 8192));
+  const auto job = world.add(test::JobBuilder("web")
+                                 .group("api", 5)
+                                 .task("prepare", 1000)
+                                 .task("server", 900)
+                                 .with([&](Job& written) {
+                                   auto& lifecycle = written.groups[0].tasks[0].lifecycle.emplace();
+                                   lifecycle.hook = LifecycleHook::prestart;
+                                   lifecycle.sidecar = sidecar;
+                                 }));
+  world.run(*job);
+  CHECK(world.live(*job).size() == (sidecar ? 2U : 4U));
+}
