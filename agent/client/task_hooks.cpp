@@ -19,9 +19,10 @@ namespace cc = core::client;
 constexpr unsigned kRenderThreads = 8;
 constexpr std::size_t kHookJobsMax = 65536, kHookStateBytesMax = 64 * 1024;
 
-hooks::Settings hook_settings(const config::Config& config, bool has_vault) {
+hooks::Settings hook_settings(const config::Config& config, bool has_vault, bool consul_logins) {
   const auto& templates = config.client.templates;
-  hooks::Settings settings{.wait = templates.wait, .wait_bounds = templates.wait_bounds};
+  hooks::Settings settings{
+      .consul_logins = consul_logins, .wait = templates.wait, .wait_bounds = templates.wait_bounds};
   if (templates.vault_default_lease_duration.count() > 0)
     settings.secret_refresh = templates.vault_default_lease_duration;
   if (has_vault)
@@ -50,7 +51,9 @@ class TaskHookDriver::Step final : public SetupStep {
                                      .recoverable = failure->recoverable,
                                      .event = cc::events::remark(failure->event_type, failure->error.detail,
                                                                  driver_.loop_.wall())});
-          for (auto& [name, value] : std::get<hooks::Env>(result)) spec.env.set(name, std::move(value));
+          const auto& env = std::get<hooks::Env>(result);
+          for (const auto& [name, value] : env) spec.env.set(name, value);
+          driver_.keep_env(spec, env);
           done(std::nullopt);
         });
     driver_.starting_[task_] = finish;
@@ -71,10 +74,11 @@ class TaskHookDriver::Step final : public SetupStep {
 };
 
 TaskHookDriver::TaskHookDriver(net::uv::Loop& loop, const config::Config& config,
-                               std::unique_ptr<vault::Api> vault, ServerLink& link, Gateway& servers,
-                               core::Rng rng, const core::Logger& logger)
+                               std::unique_ptr<vault::Api> vault, services::ConsulTokens* consul,
+                               ServerLink& link, Gateway& servers, core::Rng rng, const core::Logger& logger)
     : loop_(loop),
       vault_(std::move(vault)),
+      consul_(consul),
       link_(link),
       servers_(servers),
       denied_functions_(config.client.templates.function_denylist.begin(),
@@ -84,7 +88,8 @@ TaskHookDriver::TaskHookDriver(net::uv::Loop& loop, const config::Config& config
       token_files_(loop, {.name = "task-tokens", .queue_max = kHookJobsMax}),
       renderings_(loop, {.name = "templates", .queue_max = kHookJobsMax, .threads = kRenderThreads}),
       machine_(
-          loop, [this](hooks::Output& out) { carry_out(out); }, hook_settings(config, vault_ != nullptr),
+          loop, [this](hooks::Output& out) { carry_out(out); },
+          hook_settings(config, vault_ != nullptr, consul != nullptr),
           [this](const core::AllocId& alloc, core::WallTime restarted) {
             return hooks::condition_of(node_->runner(alloc), node_->checks(alloc), restarted, loop_.wall());
           },
@@ -94,9 +99,23 @@ TaskHookDriver::~TaskHookDriver() = default;
 
 MakeStep TaskHookDriver::step(hooks::Stage stage) {
   return [this, stage](TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
-    if (!hooks::has_hooks(*spec.task, stage)) return nullptr;
+    const bool logs_in = stage == hooks::Stage::tokens && consul_ != nullptr &&
+                         hooks::wants_consul_token(*spec.alloc, *spec.task);
+    if (!logs_in && !hooks::has_hooks(*spec.task, stage)) return nullptr;
     return std::make_unique<Step>(*this, stage, spec, std::move(outlets));
   };
+}
+
+void TaskHookDriver::keep_env(const TaskSpec& spec, const HookEnv& env) {
+  node_->set_hook_env(spec.id, env);
+  if (spec.task->templates.empty() || env.empty()) return;
+  token_files_.submit([alloc = spec.alloc, task = spec.task, dirs = spec.dirs,
+                       env] { return save_token_env(*task, dirs, env); },
+                      net::uv::Done<core::Unit>([log = log_, id = spec.id](const core::Status& saved) {
+                        if (!saved.ok())
+                          LOG(log, warn, "cannot store a task's tokens for its templates",
+                              {"alloc_id", id.alloc}, {"task", id.task}, {"error", saved.error()});
+                      }));
 }
 
 void TaskHookDriver::serve(NodeDriver& node) {
@@ -147,6 +166,10 @@ void TaskHookDriver::start(CallId call, const hooks::CallVault& request) {
   vault_->send(request.request, reply<std::string>(call));
 }
 
+void TaskHookDriver::start(CallId call, const hooks::LogInToConsul& request) {
+  consul_->of_task(request.task, reply<std::string>(call));
+}
+
 void TaskHookDriver::start(CallId call, const hooks::WriteToken& request) {
   token_files_.submit(
       [request, dirs = dirs_of(request.task), alloc = node_->alloc(request.task.alloc)]() -> core::Status {
@@ -182,11 +205,27 @@ void TaskHookDriver::start(CallId call, const hooks::NotifyClient& request) {
 // ---- templates -----------------------------------------------------------------------------------
 
 void TaskHookDriver::start(CallId call, const hooks::QuerySource& request) {
-  cancels_[call] = sources_.send(request, node_->node(), reply<hooks::SourceData>(call));
+  if (!request.login) {
+    cancels_[call] = sources_.send(request, node_->node(), "", reply<hooks::SourceData>(call));
+    return;
+  }
+  cancels_[call] = [] {};
+  consul_->of_task(
+      *request.login, lifetime_.guard([this, call, request](const core::Result<std::string>& token) {
+        if (!cancels_.contains(call)) return;
+        const auto done = reply<hooks::SourceData>(call);
+        if (!token.ok()) return done(token.error());
+        cancels_[call] =
+            sources_.send(request, node_->node(), *token,
+                          [this, done, token = *token](const core::Result<hooks::SourceData>& data) {
+                            if (!data.ok() && discovery::is_unknown_token(data.error())) consul_->lost(token);
+                            done(data);
+                          });
+      }));
 }
 
 void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
-  const auto env = node_->env(request.alloc, request.task.task);
+  const auto env = node_->env_for_templates(request.alloc, request.task.task);
   const auto wanted = std::make_shared<char>();
   cancels_[call] = [wanted] {};
   TemplateJob job{.templates = cc::task_of(*request.alloc, request.task.task)->templates,
@@ -198,7 +237,9 @@ void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
                   .abandoned = [weak = std::weak_ptr(wanted)] { return weak.expired(); }};
   for (auto& file : job.templates) {
     file.source = env.replace(file.source);
-    file.destination = env.replace(file.destination);
+    // Only `secret` blocks have none.
+    if (auto replaced = env.replace(file.destination); !replaced.empty())
+      file.destination = std::move(replaced);
   }
   job.outside.environment.insert(env.variables().begin(), env.variables().end());
   job.outside.environment.insert(env.node_facts().begin(), env.node_facts().end());

@@ -11,7 +11,9 @@
 #include "agent/client/identities/vault_health.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
+#include "agent/client/services/consul_tokens.h"
 #include "agent/client/task_start.h"
+#include "agent/client/templates/hook_env.h"
 #include "agent/client/templates/source_queries.h"
 #include "agent/config/config.h"
 #include "agent/vault/vault_api.h"
@@ -25,9 +27,11 @@ namespace hooks = core::client::hooks;
 
 class TaskHookDriver {
  public:
-  // `vault` null: this node has none. `link` and `servers` must outlive the object.
+  // `vault` null: this node has none; `consul` null: it has no access control. `consul`, `link` and `servers`
+  // must outlive the object.
   TaskHookDriver(net::uv::Loop& loop, const config::Config& config, std::unique_ptr<vault::Api> vault,
-                 ServerLink& link, Gateway& servers, core::Rng rng, const core::Logger& logger);
+                 services::ConsulTokens* consul, ServerLink& link, Gateway& servers, core::Rng rng,
+                 const core::Logger& logger);
   ~TaskHookDriver();
 
   // A setup step for this stage of a start. The object must outlive it.
@@ -40,10 +44,12 @@ class TaskHookDriver {
   class Step;
   using CallId = core::CallId;
 
+  void keep_env(const TaskSpec& spec, const HookEnv& env);
   void carry_out(hooks::Output& out);
   void start(CallId call, const hooks::SignIdentity& request);
   void start(CallId call, const hooks::DeriveVaultToken& request);
   void start(CallId call, const hooks::CallVault& request);
+  void start(CallId call, const hooks::LogInToConsul& request);
   void start(CallId call, const hooks::WriteToken& request);
   void start(CallId call, const hooks::SaveState& request);
   void start(CallId call, const hooks::LoadState& request);
@@ -61,6 +67,7 @@ class TaskHookDriver {
 
   net::uv::Loop& loop_;
   std::unique_ptr<vault::Api> vault_;
+  services::ConsulTokens* consul_;
   ServerLink& link_;
   Gateway& servers_;
   std::set<std::string, std::less<>> denied_functions_;

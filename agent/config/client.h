@@ -118,6 +118,9 @@ struct Client {
   Switch bind_wildcard_default_host_network;
   Secret rpc_key;  // not in Nomad: the key that servers with a cluster key give to their clients
   std::string cni_path, cni_config_dir, bridge_network_name, bridge_network_subnet, cgroup_parent;
+  std::string bridge_network_subnet_ipv6;
+  Switch bridge_network_hairpin_mode;
+  std::int64_t min_dynamic_port = 0, max_dynamic_port = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Enabled", &Client::enabled);
@@ -163,6 +166,10 @@ struct Client {
     visit("BridgeNetworkName", &Client::bridge_network_name);
     visit("BridgeNetworkSubnet", &Client::bridge_network_subnet);
     visit("CgroupParent", &Client::cgroup_parent);
+    visit("BridgeNetworkSubnetIPv6", &Client::bridge_network_subnet_ipv6);
+    visit("BridgeNetworkHairpinMode", &Client::bridge_network_hairpin_mode);
+    visit("MinDynamicPort", &Client::min_dynamic_port);
+    visit("MaxDynamicPort", &Client::max_dynamic_port);
   }
 };
 

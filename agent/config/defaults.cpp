@@ -58,6 +58,8 @@ void client_defaults(Client& client) {
   client.cni_config_dir = "/opt/cni/config";
   client.bridge_network_name = "nomad";
   client.bridge_network_subnet = "172.26.64.0/20";
+  client.min_dynamic_port = 20000;
+  client.max_dynamic_port = 32000;
   client.cgroup_parent = "/nomad";
 }
 

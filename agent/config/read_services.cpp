@@ -78,6 +78,22 @@ void read_dns(BodyReader& in, Dns& out) {
   in.attribute("domain", out.domain);
 }
 
+void refuse_delivery(BodyReader& identity) {
+  for (const auto key : {"env", "file"})
+    if (bool wanted = false; identity.attribute(key, wanted) && wanted)
+      identity.error(key,
+                     std::string(key) +
+                         " is not supported by this release: tasks get the token, not what it is got with");
+}
+
+void read_consul_identity(BodyReader& in, const char* name, std::optional<ConsulIdentity>& out) {
+  in.block(name, [&](BodyReader& block) {
+    block.attribute("aud", out.emplace().audience);
+    block.attribute("ttl", out->ttl);
+    refuse_delivery(block);
+  });
+}
+
 void read_consul(BodyReader& in, Consul& out) {
   in.attribute("address", out.address);
   in.attribute("grpc_address", out.grpc_address);
@@ -100,6 +116,10 @@ void read_consul(BodyReader& in, Consul& out) {
   in.attribute("auth", out.auth);
   in.attribute("namespace", out.ns);
   in.attribute("tags", out.tags);
+  in.attribute("service_auth_method", out.service_auth_method);
+  in.attribute("task_auth_method", out.task_auth_method);
+  read_consul_identity(in, "service_identity", out.service_identity);
+  read_consul_identity(in, "task_identity", out.task_identity);
   read_certificates(in, out.ca_file, out.cert_file, out.key_file);
 }
 
@@ -116,13 +136,8 @@ void read_vault(BodyReader& in, Vault& out) {
     auto& identity = out.default_identity.emplace();
     block.attribute("aud", identity.audience);
     block.attribute("ttl", identity.ttl);
-    for (const auto key : {"env", "file"}) {
-      bool wanted = false;
-      if (block.attribute(key, wanted) && wanted)
-        block.error(
-            key, std::string(key) +
-                     " is not supported by this release: tasks get Vault's token, not what it is got with");
-    }
+    block.map("extra_claims", identity.extra_claims);
+    refuse_delivery(block);
   });
   in.attribute("ca_path", out.ca_path);
   in.attribute("tls_server_name", out.tls_server_name);

@@ -94,6 +94,16 @@ struct Ui {  // the web pages
   }
 };
 
+struct ConsulIdentity {  // with which tasks or services log in
+  Texts audience;
+  core::Duration ttl{};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Audience", &ConsulIdentity::audience);
+    visit("TTL", &ConsulIdentity::ttl);
+  }
+};
+
 struct Consul {
   std::string address, grpc_address, server_service_name, client_service_name;
   std::string server_http_check_name, server_serf_check_name, server_rpc_check_name, client_http_check_name;
@@ -103,7 +113,14 @@ struct Consul {
   Secret token, auth;
   std::string ca_file, cert_file, key_file, ns;
   Texts tags;
+  std::string service_auth_method, task_auth_method;
+  std::optional<ConsulIdentity> service_identity, task_identity;
   bool configured = false;  // some source gives the address; not a setting itself
+  // As far as this agent's settings tell.
+  bool has_access_control() const {
+    return !token.empty() || service_identity || task_identity || !service_auth_method.empty() ||
+           !task_auth_method.empty();
+  }
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Addr", &Consul::address);
@@ -130,6 +147,10 @@ struct Consul {
     visit("KeyFile", &Consul::key_file);
     visit("Namespace", &Consul::ns);
     visit("Tags", &Consul::tags);
+    visit("ServiceIdentityAuthMethod", &Consul::service_auth_method);
+    visit("TaskIdentityAuthMethod", &Consul::task_auth_method);
+    visit("ServiceIdentity", &Consul::service_identity);
+    visit("TaskIdentity", &Consul::task_identity);
   }
 };
 
@@ -139,10 +160,12 @@ core::Result<net::http::Url> consul_url(const Consul& consul);
 struct VaultIdentity {  // with which tasks log in
   Texts audience;
   core::Duration ttl{};
+  std::map<std::string, std::string> extra_claims;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Audience", &VaultIdentity::audience);
     visit("TTL", &VaultIdentity::ttl);
+    visit("ExtraClaims", &VaultIdentity::extra_claims);
   }
 };
 

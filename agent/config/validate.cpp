@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The rules for configurations. The error texts are Nomad's, which scripts and people know.
+#include <fmt/format.h>
 #include <algorithm>
 #include <cctype>
 #include <iterator>
@@ -227,6 +228,12 @@ Status check_client(const Client& c) {
   TRY(check_cloud(c));
   TRY(check_reserved_ports(c));
   TRY(check_cores(c));
+  const auto first = c.min_dynamic_port == 0 ? 20000 : c.min_dynamic_port;
+  const auto last = c.max_dynamic_port == 0 ? 32000 : c.max_dynamic_port;
+  if (first < 1 || last > 65535 || first > last)
+    return broken(fmt::format(
+        "client.min_dynamic_port and max_dynamic_port must be a range within 1 to 65535, not {} to {}", first,
+        last));
   if (!c.join.start_join.empty()) return broken("start_join is not supported for Nomad clients");
   for (const auto& [key, value] : c.meta)
     if (!usable_meta_key(key)) return broken("Invalid Client.Meta key: " + key);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/text/url.h"
 #include "net/uv/address.h"
 
 namespace agent::discovery {
@@ -35,10 +36,12 @@ struct SelfReply {
   struct Debug {
     std::int64_t grpc_port = 0;
     bool connect = false;
+    std::vector<std::string> dns_addresses;  // "udp://10.0.0.1:8600"
     template <class Visit>
     static void fields(Visit&& visit) {
       visit("GRPCPort", &Debug::grpc_port);
       visit("ConnectEnabled", &Debug::connect);
+      visit("DNSAddrs", &Debug::dns_addresses);
     }
   } debug;
   struct Xds {
@@ -107,9 +110,14 @@ core::Result<ConsulSelf> decode_consul_self(core::ByteView body) {
   if (const auto envoy = reply.xds.proxies.find("envoy");
       envoy != reply.xds.proxies.end() && !envoy->second.empty())
     out.envoy = envoy->second.front();
+  for (const auto& url : reply.debug.dns_addresses)
+    if (const auto at = core::parse_host_port(url.substr(url.rfind('/') + 1), 0);
+        at.ok() && out.dns_port == 0)
+      out.dns_ip = at->host, out.dns_port = at->port;
   if (const auto segment = reply.member.tags.find("segment"); segment != reply.member.tags.end())
     out.segment = segment->second;
-  for (const auto* word : {&out.version, &out.revision, &out.datacenter, &out.name, &out.segment, &out.envoy})
+  for (const auto* word :
+       {&out.version, &out.revision, &out.datacenter, &out.name, &out.segment, &out.envoy, &out.dns_ip})
     if (word->size() > kWordBytesMax)
       return core::Error{core::Errc::corrupt,
                          "Consul's response to /v1/agent/self has a value that is too long"};

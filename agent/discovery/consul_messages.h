@@ -22,6 +22,8 @@ struct ConsulSelf {
   bool mesh = false;
   std::int64_t grpc_port = 0;
   std::string envoy = {};
+  std::string dns_ip = {};  // where its DNS server listens; may be 0.0.0.0
+  std::int64_t dns_port = 0;
   friend bool operator==(const ConsulSelf&, const ConsulSelf&) = default;
 };
 core::Result<ConsulSelf> decode_consul_self(core::ByteView body);

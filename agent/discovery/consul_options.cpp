@@ -24,7 +24,7 @@ core::Result<HttpService::Options> consul_options(const config::Consul& config) 
                            .tls = std::move(tls),
                            .timeout = config.timeout,
                            .expected = config.configured};
-  if (!config.token.empty()) out.headers.add("X-Consul-Token", config.token.text);
+  if (!config.token.empty()) out.headers.add(kConsulTokenHeader, config.token.text);
   if (!config.auth.empty()) out.headers.add("Authorization", "Basic " + core::to_base64(config.auth.text));
   if (!config.ns.empty()) out.headers.add("X-Consul-Namespace", config.ns);
   return out;

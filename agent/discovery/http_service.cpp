@@ -29,7 +29,11 @@ std::string reason(core::ByteView body) {
 core::Error refused(const std::string& what, const net::http::Response& answer) {
   const int status = answer.status;
   const auto detail = what + " is answered with " + std::to_string(status);
-  if (status == 401 || status == 403) return {core::Errc::denied, detail + ": the token is not accepted"};
+  if (status == 401 || status == 403) {
+    const bool unknown = answer.body.text().find(kNoSuchToken) != std::string::npos;
+    return {core::Errc::denied,
+            detail + ": the token is not accepted" + (unknown ? ": " + std::string(kNoSuchToken) : "")};
+  }
   const auto code = status == 404   ? core::Errc::not_found
                     : status == 400 ? core::Errc::invalid
                                     : core::Errc::unavailable;
@@ -42,7 +46,7 @@ HttpService::HttpService(net::uv::Loop& loop, Options options, core::Logger logg
     : loop_(loop), options_(std::move(options)), log_(std::move(logger)), http_(loop) {}
 
 void HttpService::send(net::http::Method method, std::string target, core::Bytes body,
-                       net::uv::Done<core::Bytes> done) {
+                       net::uv::Done<core::Bytes> done, const std::optional<std::string>& consul_token) {
   // Without the query, which is long and not informative.
   auto what = std::string(to_string(method)) + " " + target.substr(0, target.find('?'));
   net::http::Outgoing request{.method = method,
@@ -52,6 +56,7 @@ void HttpService::send(net::http::Method method, std::string target, core::Bytes
                               .tls = options_.tls,
                               .timeout = options_.timeout,
                               .body_bytes_max = options_.answer_bytes_max};
+  if (consul_token) request.headers.set(kConsulTokenHeader, *consul_token);
   http_.send(options_.where.server, std::move(request),
              [this, what = std::move(what), done = std::move(done)](
                  core::Result<net::http::Response> answer) { done(judge(what, std::move(answer))); });

@@ -15,6 +15,11 @@
 
 namespace agent::discovery {
 
+inline constexpr const char* kConsulTokenHeader = "X-Consul-Token";
+// The body of Consul's answer to a token that it does not have, and the error that send() makes of it.
+inline constexpr std::string_view kNoSuchToken = "ACL not found";
+inline bool is_unknown_token(const core::Error& error) { return error.detail.ends_with(kNoSuchToken); }
+
 class HttpService {
  public:
   struct Options {
@@ -29,8 +34,9 @@ class HttpService {
   HttpService(net::uv::Loop& loop, Options options, core::Logger logger);
 
   // `target`: path and query. Errors: those of net::http::Client::send; for a status that is no success
-  // denied, not_found, invalid (400) or unavailable.
-  void send(net::http::Method method, std::string target, core::Bytes body, net::uv::Done<core::Bytes> done);
+  // denied, not_found, invalid (400) or unavailable. `consul_token` replaces the agent's.
+  void send(net::http::Method method, std::string target, core::Bytes body, net::uv::Done<core::Bytes> done,
+            const std::optional<std::string>& consul_token = {});
   void get(std::string target, net::uv::Done<core::Bytes> done) {
     send(net::http::Method::get, std::move(target), {}, std::move(done));
   }

@@ -159,9 +159,10 @@ void RpcService::sign(core::ByteView body, Done done) {
   std::vector<std::string> claims;
   for (const auto& wanted : asked->identities) {
     const auto alloc = driver_.view()->alloc(wanted.alloc);
-    const bool lives = alloc && alloc->node_id == asked->node && !alloc->client_terminal();
+    const auto node = driver_.view()->node(asked->node);
+    const bool lives = node && alloc && alloc->node_id == asked->node && !alloc->client_terminal();
     const auto made = lives ? cs::claims_of(*alloc, wanted.task, wanted.identity, tokens_,
-                                            net::secure::random_uuid(), loop_.wall())
+                                            net::secure::random_uuid(), loop_.wall(), *node)
                             : core::Result<cs::Claims>(Error{Errc::not_found, "allocation not found"});
     out.identities.push_back({.token = {},
                               .refused = made.ok() ? "" : made.error().detail,

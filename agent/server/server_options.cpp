@@ -69,7 +69,14 @@ core::server::IdentitySettings identity_settings(const config::Config& config) {
     identity.name = core::model::kVaultIdentity;
     identity.audience = given->audience;
     identity.ttl = given->ttl;
+    out.extra_vault_claims = given->extra_claims;
   }
+  for (const auto& [given, identity] : {std::tie(config.consul.task_identity, out.for_consul_tasks),
+                                        std::tie(config.consul.service_identity, out.for_consul_services)})
+    if (given) {
+      identity.emplace().audience = given->audience;
+      identity->ttl = given->ttl;
+    }
   return out;
 }
 

@@ -12,6 +12,7 @@ struct TaskAddress {
   std::string ip;
   bool advertised = false;                          // services use this address by default
   std::map<std::string, std::uint16_t> ports = {};  // label -> port, unless ports are mapped for the group
+  std::string ipv6 = {};                            // of a group that has both kinds
 };
 
 }  // namespace core::client

@@ -11,11 +11,8 @@ forbid() { # pattern, message, places...
 }
 forbid '(steady|system|high_resolution)_clock|gettimeofday|clock_gettime|[^_a-z]time\(nullptr|\brand\(|random_device|mt19937|getenv|std::unordered_' \
   'core and store/state are deterministic: time and randomness come in as arguments' core store/state
-# The library of time zones throws.
-except=core/cron/zone.cpp
 forbid '\bthrow\b|\bcatch *\(' 'errors are values (store/sqlite.cpp turns SQLiteCpp exceptions into them)' \
   core net agent cli store/log store/snapshot store/state store/client_state
-except=
 forbid 'sleep_for|\busleep\(|\bsleep\(' 'no sleeping as synchronisation' core store net agent cli tests/unit tests/sim tests/support
 forbid 'using namespace std;' 'name it' core store net agent cli tests
 exit $bad

@@ -8,7 +8,7 @@ client="agent/client agent/http/node/client_fs.cpp agent/http/node/client_snapsh
 # These use only paths of the system (/proc, /sys, /etc, /dev), of the operator, or below the client's state_dir.
 trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|posix'
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
-trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/proxy_tokens"
+trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
 
 # Single calls in files that also handle the paths of tasks, each as FILE:TEXT.
 allowed='alloc_dir/alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(directory|::statvfs\(path)'     # alloc_dir and its entries

@@ -84,8 +84,8 @@ net::tls::ContextPtr CheckTls::of(const core::model::ServiceCheck& check, core::
 }
 
 Probe::Probe(net::uv::Loop& loop, const Check& check, net::tls::ContextPtr tls, const RunInside& run_inside,
-             Done done)
-    : loop_(loop), done_(std::move(done)) {
+             Done done, CheckTls* redirect_tls)
+    : loop_(loop), done_(std::move(done)), redirect_tls_(redirect_tls) {
   if (check.as.type == core::model::CheckType::http)
     ask(check, std::move(tls));
   else if (check.as.type == core::model::CheckType::grpc)
@@ -101,19 +101,55 @@ void Probe::later(CheckOutcome seen) {
 }
 
 void Probe::ask(const Check& check, net::tls::ContextPtr tls) {
-  http_.emplace(loop_);
+  if (!http_) http_.emplace(loop_);
   const auto& as = check.as;
   net::http::Outgoing request{.method = method_of(as.method),
                               .target = (as.path.starts_with('/') ? "" : "/") + as.path};
   for (const auto& [name, values] : check.headers)
     for (const auto& value : values) request.headers.add(name, value);
   request.body = as.body;
-  request.timeout = as.timeout;
-  request.tls = std::move(tls);
+  request.timeout =
+      std::max<core::Duration>(as.timeout - (loop_.now() - began_), std::chrono::milliseconds(1));
+  request.tls = tls;
   http_->stream(
       {check.host, check.port}, std::move(request),
       [this](const net::http::Response& head) { status_ = head.status; }, [](core::ByteView) {},
-      [this](const core::Result<net::http::Response>& answer) { done_(seen_of(status_, answer)); });
+      [this, check, tls](const core::Result<net::http::Response>& answer) {
+        if (!answer.ok() || !follow(check, *answer, tls)) done_(seen_of(status_, answer));
+      });
+}
+
+// A page that redirects to a broken one is not healthy.
+bool Probe::follow(Check check, const net::http::Response& answer, const net::tls::ContextPtr& tls) {
+  constexpr int kRedirectsMax = 10;
+  const auto status = answer.status;
+  auto location = std::string(answer.headers.find("Location").value_or(""));
+  if (location.empty() || (status != 301 && status != 302 && status != 303 && status != 307 && status != 308))
+    return false;
+  if (++redirects_ > kRedirectsMax)
+    return later({CheckStatus::failure, status, "nomad: stopped after 10 redirects"}), true;
+  auto& as = check.as;
+  if (location.starts_with("//")) location.insert(0, tls ? "https:" : "http:");
+  auto next_tls = tls;
+  if (const bool https = location.starts_with("https://"); https || location.starts_with("http://")) {
+    const auto path = std::min(location.find_first_of("/?", location.find("//") + 2), location.size());
+    const auto url =
+        net::http::parse_url(location.substr(0, path), https ? 443 : 80, net::http::Schemes::http_and_https);
+    if (!url.ok() || (https && !tls && redirect_tls_ == nullptr)) return false;
+    if (url->server.host != check.host) check.headers.clear();  // they may hold credentials
+    check.host = url->server.host;
+    check.port = url->server.port;
+    as.protocol = https ? "https" : "http";
+    next_tls = !https ? nullptr : tls ? tls : redirect_tls_->of(as, loop_.now());
+    location.erase(0, path);
+  } else if (!location.starts_with('/')) {
+    location.insert(0, as.path.substr(0, as.path.rfind('/', as.path.find('?')) + 1));
+  }
+  as.path = location.substr(0, location.find('#'));
+  if (status < 307 && method_of(as.method) != Method::head) as.method = as.body = "";
+  status_ = 0;
+  ask(check, std::move(next_tls));
+  return true;
 }
 
 void Probe::call(const Check& check, net::tls::ContextPtr tls) {

@@ -42,12 +42,15 @@ class Probe {
       InsideCommand command, std::function<void(CommandEnd)> done)>;
 
   // `done` is called once, at the latest when the check's timeout ends. It is not called if the probe is
-  // destroyed before. `tls`: null for a check without encryption.
+  // destroyed before. `tls`: null for a check without encryption. `redirect_tls`: for redirects to
+  // https, which are not followed without it.
   Probe(net::uv::Loop& loop, const Check& check, net::tls::ContextPtr tls, const RunInside& run_inside,
-        Done done);
+        Done done, CheckTls* redirect_tls = nullptr);
 
  private:
   void ask(const Check& check, net::tls::ContextPtr tls);
+  // Returns false if the answer is no redirect that can be followed.
+  bool follow(Check check, const net::http::Response& answer, const net::tls::ContextPtr& tls);
   void call(const Check& check, net::tls::ContextPtr tls);
   void connect(const Check& check);
   void run(const Check& check, const RunInside& run_inside);
@@ -55,7 +58,9 @@ class Probe {
 
   net::uv::Loop& loop_;
   Done done_;
-  int status_ = 0;
+  CheckTls* redirect_tls_;
+  int status_ = 0, redirects_ = 0;
+  core::Instant began_ = loop_.now();
   std::optional<net::http::Client> http_;
   std::optional<net::grpc::Call> call_;
   std::optional<net::uv::Dial> dial_;

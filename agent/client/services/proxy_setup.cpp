@@ -10,6 +10,9 @@
 #include <utility>
 
 #include "agent/client/templates/place.h"
+#include "agent/discovery/consul_options.h"
+#include "core/client/env/env_ports.h"
+#include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
 #include "core/client/task_events.h"
 #include "core/model/job/connect.h"
@@ -30,21 +33,21 @@ constexpr const char* kTokenVariable = "CONSUL_HTTP_TOKEN";
 constexpr int kAdminPort = 19000;  // for the first proxy of a group
 
 // Sets defaults for what the node's `meta` does not contain.
-Status know_defaults(core::client::TaskEnv& env) {
+Status know_defaults(core::client::TaskEnv& env, const std::string& image_key) {
   const auto& facts = env.node_facts();
-  const auto find = [&](const char* name) {
+  const auto find = [&](const std::string& name) {
     const auto it = facts.find(name);
     return it == facts.end() ? std::string() : it->second;
   };
   const auto envoy = find("attr.consul.envoy");
-  auto image = find("meta.connect.sidecar_image");
+  auto image = find("meta." + image_key);
   if (image.empty()) image = kUsualImage;
   if (envoy.empty() && image.find("${NOMAD_envoy_version}") != std::string::npos)
-    return Error{Errc::unavailable,
-                 "Consul does not say which Envoy it speaks to: name an image in the node's meta, as "
-                 "connect.sidecar_image"};
+    return Error{
+        Errc::unavailable,
+        "Consul does not say which Envoy it speaks to: name an image in the node's meta, as " + image_key};
   env.know("NOMAD_envoy_version", envoy);
-  env.know("meta.connect.sidecar_image", env.replace(image));
+  env.know("meta." + image_key, env.replace(image));
   for (const auto& [name, value] :
        {std::pair{"meta.connect.log_level", "info"}, {"meta.connect.proxy_concurrency", "1"}})
     if (find(name).empty()) env.know(name, value);
@@ -79,7 +82,10 @@ class ProxySetup final : public SetupStep {
         service_(spec.env.replace(service.name)),
         until_(loop.now() + options.timeout),
         again_(loop, [this] { ask(); }) {
-    const auto known = know_defaults(spec.env);
+    const auto gateway = core::model::gateway_of(service);
+    const auto known = know_defaults(spec.env, gateway ? "connect.gateway_image" : "connect.sidecar_image");
+    if (gateway)
+      config_entry_ = spec.env.replace(core::client::services::config_entry(service.name, *gateway));
     if (const auto own = spec.task->env.find(kTokenVariable); own != spec.task->env.end())
       token_ = spec.env.replace(own->second);
     const auto id = core::client::services::instance_id(
@@ -90,13 +96,16 @@ class ProxySetup final : public SetupStep {
     const auto& group = *spec.alloc->job->group(spec.alloc->task_group);
     const auto socket =
         spec.env.replace(std::string("${NOMAD_ALLOC_DIR}/") + kGrpcDirectory + "/" + kGrpcSocket);
-    command_ = {
-        options.program, "connect",
-        "envoy",         "-bootstrap",
-        "-proxy-id",     id + std::string(core::client::services::kProxySuffix),
-        "-grpc-addr",    "unix://" + socket,
-        "-http-addr",    options.address,
-        "-admin-bind",   "127.0.0.2:" + std::to_string(kAdminPort + number_of_proxy(group, *spec.task))};
+    const auto admin = "127.0.0.2:" + std::to_string(kAdminPort + number_of_proxy(group, *spec.task));
+    const auto variable = core::client::clean_name(service_);
+    spec.env.set("NOMAD_ENVOY_ADMIN_ADDR_" + variable, admin);
+    command_ = {options.program, "connect",
+                "envoy",         "-bootstrap",
+                "-proxy-id",     id + std::string(gateway ? "" : core::client::services::kProxySuffix),
+                "-grpc-addr",    "unix://" + socket,
+                "-http-addr",    options.address,
+                "-admin-bind",   admin};
+    if (gateway) command_.insert(command_.end(), {"-gateway", gateway->kind()});
     loop_.defer(lifetime_.guard([this, known] {
       if (!known.ok()) return finish(known.error(), true);
       ask();
@@ -121,9 +130,27 @@ class ProxySetup final : public SetupStep {
     ask();
   }
 
+  // The entry tells Consul which services the gateway leads to.
+  void write_config_entry() {
+    if (!options_.consul) return finish({Errc::unavailable, "this node has no Consul"}, false);
+    if (!consul_) consul_.emplace(loop_, *options_.consul, core::Logger());
+    consul_->put(
+        "/v1/config", config_entry_.text, lifetime_.guard([this](const core::Result<core::Bytes>& written) {
+          if (written.ok()) {
+            config_entry_ = {};
+            return again_.arm(loop_.now());
+          }
+          if (written.error().code == Errc::unavailable && loop_.now() + options_.between < until_)
+            return again_.arm(loop_.now() + options_.between);
+          finish(core::within("cannot write the gateway's configuration entry to Consul", written.error()),
+                 true);
+        }));
+  }
+
   void ask() {
+    if (config_entry_.given()) return write_config_entry();
     if (!token_ && options_.tokens != nullptr)
-      return options_.tokens->get(
+      return options_.tokens->of_proxy(
           proxy_, service_,
           lifetime_.guard([this](const core::Result<std::string>& token) { on_token(token); }));
     out_.clear();
@@ -199,6 +226,8 @@ class ProxySetup final : public SetupStep {
   core::client::TaskId proxy_;
   std::string service_;
   std::optional<std::string> token_;  // unset until it is known
+  core::json::Raw config_entry_;      // of a gateway, until Consul has it
+  std::optional<discovery::HttpService> consul_;
   std::vector<std::string> command_;
   core::Instant until_;
   core::Bytes out_, errors_;
@@ -219,11 +248,38 @@ void tell_of_consul(TaskSpec& spec, const std::string& address) {
                                          : address);
 }
 
+// A task that implements Connect itself gets the token of its service, if that has an identity.
+class NativeSetup final : public SetupStep {
+ public:
+  NativeSetup(ConsulTokens& tokens, TaskSpec& spec, const std::string& service, SetupOutlets outlets) {
+    tokens.of_service(
+        {spec.id.alloc, ""}, spec.env.replace(service),
+        lifetime_.guard([&spec, done = std::move(outlets.done)](const core::Result<std::string>& token) {
+          if (!token.ok())
+            return done(SetupFailure{.error = token.error(), .recoverable = true, .event = {}});
+          if (!token->empty()) spec.env.set(kTokenVariable, *token);
+          done(std::nullopt);
+        }));
+  }
+
+ private:
+  net::uv::Lifetime lifetime_;
+};
+
+const core::model::Service* native_service(const core::model::Task& task,
+                                           const core::model::TaskGroup& group) {
+  for (const auto& service : group.services)
+    if (const auto connect = core::model::connect_of(service); connect.ok() && *connect && (*connect)->native)
+      if (service.task_name.empty() || service.task_name == task.name) return &service;
+  return nullptr;
+}
+
 }  // namespace
 
 ProxySetupOptions proxy_setup_options(const config::Consul& consul) {
   ProxySetupOptions out;
   out.address = consul.address;
+  if (auto api = discovery::consul_options(consul); api.ok()) out.consul = std::move(*api);
   if (const char* path = ::getenv("PATH")) out.environment.push_back(std::string("PATH=") + path);
   const auto add = [&](const char* name, const std::string& value) {
     if (!value.empty()) out.environment.push_back(std::string(name) + "=" + value);
@@ -242,8 +298,12 @@ MakeStep set_up_proxies(net::uv::Loop& loop, ProxySetupOptions options) {
   return [&loop, options = std::make_shared<const ProxySetupOptions>(std::move(options))](
              TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
     const auto* group = spec.alloc->job->group(spec.alloc->task_group);
-    if (group != nullptr && core::model::is_native(*spec.task, *group))
+    if (group != nullptr && core::model::is_native(*spec.task, *group)) {
       tell_of_consul(spec, options->address);
+      if (options->tokens == nullptr || spec.task->env.contains(kTokenVariable)) return nullptr;
+      return std::make_unique<NativeSetup>(*options->tokens, spec, native_service(*spec.task, *group)->name,
+                                           std::move(outlets));
+    }
     const auto* service = group == nullptr ? nullptr : core::model::proxied_by(*spec.task, *group);
     if (service == nullptr) return nullptr;
     return std::make_unique<ProxySetup>(loop, *options, spec, *service, std::move(outlets));

@@ -7,9 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/services/proxy_tokens.h"
+#include "agent/client/services/consul_tokens.h"
 #include "agent/client/task_start.h"
 #include "agent/config/services.h"
+#include "agent/discovery/http_service.h"
 
 namespace agent::client::services {
 
@@ -20,9 +21,10 @@ inline constexpr const char* kHttpSocket = "consul_http.sock";  // the same for 
 
 struct ProxySetupOptions {
   std::string program = "consul";
-  std::string address;                   // address of Consul's HTTP API
-  std::vector<std::string> environment;  // "KEY=value" for the program; never a token
-  ProxyTokens* tokens = nullptr;         // null if the agent has no token; must outlive the step
+  std::string address;                                         // address of Consul's HTTP API
+  std::vector<std::string> environment;                        // "KEY=value" for the program; never a token
+  std::optional<discovery::HttpService::Options> consul = {};  // with the agent's token
+  ConsulTokens* tokens = nullptr;  // null if Consul has no access control; must outlive the step
   core::Duration timeout = std::chrono::seconds(60), between = std::chrono::seconds(1);
 };
 ProxySetupOptions proxy_setup_options(const config::Consul& consul);

@@ -17,9 +17,10 @@ Services::Settings service_settings(const core::Result<discovery::HttpService::O
 }  // namespace
 
 ServiceDriver::ServiceDriver(net::uv::Loop& loop, core::Result<discovery::HttpService::Options> consul,
-                             NodeDriver& node, Gateway& servers, std::function<void(bool)> on_consul,
-                             const core::Logger& logger)
+                             ConsulTokens* tokens, NodeDriver& node, Gateway& servers,
+                             std::function<void(bool)> on_consul, const core::Logger& logger)
     : loop_(loop),
+      tokens_(tokens),
       node_(node),
       servers_(servers),
       on_consul_(std::move(on_consul)),
@@ -43,7 +44,8 @@ void ServiceDriver::observe_alloc(const core::AllocId& alloc, const core::client
           [&](const std::string& task) {
             return node_.address({alloc, task});
           },
-      .group_address = group ? group->ip : ""};
+      .group_address = group ? group->ip : "",
+      .group_ipv6 = group ? group->ipv6 : ""};
   machine_.tell(AllocObserved{alloc, observe(runner, node)});
 }
 
@@ -58,8 +60,21 @@ void ServiceDriver::carry_out(Output& out) {
 }
 
 void ServiceDriver::start(core::CallId call, CallConsul& request) {
-  consul_->send(request.put ? net::http::Method::put : net::http::Method::get, std::move(request.target),
-                request.put.value_or(""), machine_.reply_to<Replied>(call));
+  const net::uv::Done<core::Bytes> done = machine_.reply_to<Replied>(call);
+  const auto send = [this, request, done](const core::Result<std::string>& token) {
+    if (!token.ok()) return done(token.error());
+    consul_->send(
+        request.put ? net::http::Method::put : net::http::Method::get, request.target,
+        request.put.value_or(""),
+        [this, done, token = *token](const core::Result<core::Bytes>& answer) {
+          if (!token.empty() && !answer.ok() && discovery::is_unknown_token(answer.error()))
+            tokens_->lost(token);
+          done(answer);
+        },
+        token->empty() ? std::nullopt : std::optional(*token));
+  };
+  if (tokens_ == nullptr || request.service.empty()) return send(std::string());
+  tokens_->of_service(request.owner, request.service, lifetime_.guard(send));
 }
 
 void ServiceDriver::start(core::CallId call, UpdateCatalog& request) {
@@ -85,7 +100,8 @@ void ServiceDriver::start(core::CallId call, RunCheck& request) {
         // The probe is still executing this callback.
         loop_.defer([over = std::shared_ptr<Probe>(std::move(probes_.extract(call).mapped()))] {});
         machine_.tell(Replied{call, Response(std::move(outcome))});
-      });
+      },
+      &tls_);
 }
 
 void ServiceDriver::settle(std::function<void()> done) {

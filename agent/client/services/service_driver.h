@@ -9,6 +9,7 @@
 #include <set>
 
 #include "agent/client/node_driver.h"
+#include "agent/client/services/consul_tokens.h"
 #include "agent/client/services/probe.h"
 #include "agent/config/config.h"
 #include "agent/discovery/http_service.h"
@@ -20,10 +21,11 @@ namespace agent::client::services {
 
 class ServiceDriver {
  public:
-  // `node` and `servers` must outlive the object. `on_consul` is called when it is known whether this node
-  // has a Consul agent, and when that changes.
-  ServiceDriver(net::uv::Loop& loop, core::Result<discovery::HttpService::Options> consul, NodeDriver& node,
-                Gateway& servers, std::function<void(bool present)> on_consul, const core::Logger& logger);
+  // `tokens` (may be null), `node` and `servers` must outlive the object. `on_consul` is called when it is
+  // known whether this node has a Consul agent, and when that changes.
+  ServiceDriver(net::uv::Loop& loop, core::Result<discovery::HttpService::Options> consul,
+                ConsulTokens* tokens, NodeDriver& node, Gateway& servers,
+                std::function<void(bool present)> on_consul, const core::Logger& logger);
 
   // Call when the servers have registered this node, and when their state was restored.
   void on_servers_ready() { machine_.tell(ServersReady{}); }
@@ -39,6 +41,7 @@ class ServiceDriver {
   void start(core::CallId call, RunCheck& request);
 
   net::uv::Loop& loop_;
+  ConsulTokens* tokens_;
   NodeDriver& node_;
   Gateway& servers_;
   std::function<void(bool)> on_consul_;
@@ -48,6 +51,7 @@ class ServiceDriver {
   std::function<void()> on_settled_;
   net::uv::Timer settle_timer_;
   net::uv::StepDriver<Services> machine_;
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::client::services

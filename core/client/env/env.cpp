@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/env/env.h"
 
+#include <fmt/format.h>
 #include <algorithm>
 
 #include "core/base/assert.h"
 #include "core/client/env/env_ports.h"
+#include "core/model/job/identity.h"
 
 namespace core::client {
 namespace {
@@ -97,6 +99,24 @@ bool in_name(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
 }
 
+// `find` returns the value of a name, or null to leave its ${...} as it is.
+template <class Find>
+std::string interpolate(std::string_view text, const Find& find) {
+  std::string out;
+  for (;;) {
+    const auto open = text.find("${");
+    const auto close = open == std::string_view::npos ? open : text.find('}', open);
+    if (close == std::string_view::npos) return out.append(text);
+    auto name = text.substr(open + 2, close - open - 2);
+    while (!name.empty() && name.front() == ' ') name.remove_prefix(1);
+    while (!name.empty() && name.back() == ' ') name.remove_suffix(1);
+    out.append(text.substr(0, open));
+    const auto* value = find(name);
+    out.append(value != nullptr ? std::string_view(*value) : text.substr(open, close + 1 - open));
+    text.remove_prefix(close + 1);
+  }
+}
+
 void replace_into(json::Writer& w, json::Value v, const TaskEnv& env) {
   switch (v.kind()) {
     case json::Kind::string:
@@ -134,20 +154,49 @@ TaskEnv::TaskEnv(const EnvSource& from) : node_(node_values(from.node, from.regi
     add_limits(*from.task.resources, env);
   add_held(from, env);
   add_names(from, env);
-  add_ports(from.alloc, from.task, from.group_ip, env);
+  add_ports(from.alloc, from.task, {from.group_ip, from.group_interface}, env);
   if (const auto* group = from.alloc.job->group(from.alloc.task_group)) add_upstreams(*group, env);
+  if (std::ranges::any_of(model::identities_of(from.task), &model::WorkloadIdentity::env))
+    env["NOMAD_UNIX_ADDR"] = fmt::format("unix://{}/api.sock", from.secrets_dir);
   auto meta = meta_of(from);
   for (auto& [name, value] : meta) value = replace(value);
   env.merge(meta);
   if (from.host_env != nullptr)
-    for (const auto& [name, value] : *from.host_env) env[name] = value;
+    for (const auto& [name, value] : *from.host_env) env[*inherited_.insert(name).first] = value;
   // The env block may refer to all of the above, but not to itself: its map does not keep the order of the
   // file.
   Env own;
   for (const auto& [name, value] : from.task.env) own[replace(name)] = replace(value);
   const auto gpus = env.find(kVisibleGpus);  // the job must not choose other GPUs
   if (gpus != env.end() && from.alloc.held->contains(from.task.name)) own.erase(kVisibleGpus);
-  for (auto& [name, value] : own) env[name] = std::move(value);
+  for (auto& [name, value] : own) {
+    if (value.find("${VAULT_") != value.npos || value.find("${CONSUL_") != value.npos ||
+        value.find("${NOMAD_TOKEN") != value.npos || value.find("${secret.") != value.npos)
+      awaiting_tokens_[name] = value;
+    inherited_.erase(name);
+    env[name] = std::move(value);
+  }
+}
+
+bool is_token_variable(std::string_view name) {
+  return name == "CONSUL_TOKEN" || name == "CONSUL_HTTP_TOKEN" || name == "VAULT_TOKEN" ||
+         name == "VAULT_NAMESPACE" || name == "NOMAD_TOKEN" || name.starts_with("NOMAD_TOKEN_") ||
+         name.starts_with(kSecretPrefix);
+}
+
+void TaskEnv::set(const std::string& name, std::string value) {
+  awaiting_tokens_.erase(name);
+  inherited_.erase(name);
+  (name.starts_with(kSecretPrefix) ? node_[name.substr(1)] : variables_[name]) = std::move(value);
+  if (!is_token_variable(name)) return;
+  for (const auto& [other, text] : awaiting_tokens_)
+    variables_[other] = interpolate(text, [&](std::string_view token) {
+      return is_token_variable(token) || token.starts_with("secret.") ? find(token) : nullptr;
+    });
+}
+
+void TaskEnv::set_default(const std::string& name, std::string value) {
+  if (!variables_.contains(name) || inherited_.contains(name)) set(name, std::move(value));
 }
 
 const std::string* TaskEnv::find(std::string_view name) const {
@@ -156,25 +205,18 @@ const std::string* TaskEnv::find(std::string_view name) const {
     name = name.substr(kOpen.size(), name.size() - kOpen.size() - 2);
   else if (name.starts_with("env."))
     name.remove_prefix(4);
+  else if (name.starts_with("node.attr.") || name.starts_with("node.meta."))
+    name.remove_prefix(5);
   if (const auto it = variables_.find(std::string(name)); it != variables_.end()) return &it->second;
   if (const auto it = node_.find(std::string(name)); it != node_.end()) return &it->second;
-  return nullptr;
+  // ${NOMAD_ADDR_web-ui} is the variable NOMAD_ADDR_web_ui.
+  const auto cleaned = name.starts_with("NOMAD_") ? variables_.find(clean_name(name)) : variables_.end();
+  const bool is_plain = name.find_first_of(" :$") == name.npos;  // not a shell's ${NAME:-default}
+  return cleaned != variables_.end() && is_plain ? &cleaned->second : nullptr;
 }
 
 std::string TaskEnv::replace(std::string_view text) const {
-  std::string out;
-  for (;;) {
-    const auto open = text.find("${");
-    const auto close = open == std::string_view::npos ? open : text.find('}', open);
-    if (close == std::string_view::npos) return out.append(text);
-    auto name = text.substr(open + 2, close - open - 2);
-    while (!name.empty() && name.front() == ' ') name.remove_prefix(1);
-    while (!name.empty() && name.back() == ' ') name.remove_suffix(1);
-    out.append(text.substr(0, open));
-    const auto* value = find(name);
-    out.append(value != nullptr ? std::string_view(*value) : text.substr(open, close + 1 - open));
-    text.remove_prefix(close + 1);
-  }
+  return interpolate(text, [this](std::string_view name) { return find(name); });
 }
 
 json::Raw TaskEnv::replace(const json::Raw& value) const {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -21,8 +22,11 @@ struct EnvSource {                 // all of it borrowed for the call
   std::string_view alloc_dir, task_dir, secrets_dir;
   // The agent's environment, for tasks that run the host's programs; null for others.
   const std::map<std::string, std::string>* host_env = nullptr;
-  std::string_view group_ip = {};  // if the group has a network of its own
+  std::string_view group_ip = {}, group_interface = {};  // if the group has a network of its own
 };
+
+// set() with "$secret.db.password" gives ${secret.db.password} a value, and the process no variable.
+inline constexpr std::string_view kSecretPrefix = "$secret.";
 
 class TaskEnv {
  public:
@@ -34,7 +38,10 @@ class TaskEnv {
   // The other values for ${...}: node.*, attr.* and meta.*.
   const std::map<std::string, std::string>& node_facts() const { return node_; }
   // Sets a variable that depends on the driver or on secrets. Call this before replace().
-  void set(const std::string& name, std::string value) { variables_[name] = std::move(value); }
+  // A token also replaces its ${...} in the task's env block.
+  void set(const std::string& name, std::string value);
+  // Sets a variable unless the job or a template has set it.
+  void set_default(const std::string& name, std::string value);
   // Adds a value for ${...} that the process does not get as a variable.
   void know(const std::string& name, std::string value) { node_[name] = std::move(value); }
   // "${NAME}", "${env["NAME"]}", "${attr.x}", "${meta.x}", "${node.datacenter}" ... replaced; what is
@@ -49,8 +56,14 @@ class TaskEnv {
   const std::string* find(std::string_view name) const;
 
   std::map<std::string, std::string> variables_;
-  std::map<std::string, std::string> node_;  // node.*, attr.*, meta.*
+  std::map<std::string, std::string> awaiting_tokens_;  // values of the env block that name a token
+  std::set<std::string> inherited_;                     // variables that still have the agent's value
+  std::map<std::string, std::string> node_;             // node.*, attr.*, meta.*
 };
+
+// VAULT_TOKEN, VAULT_NAMESPACE, NOMAD_TOKEN, NOMAD_TOKEN_<identity> and secrets: known only when the task
+// starts.
+bool is_token_variable(std::string_view name);
 
 // Variables that must not leak from the agent's environment into tasks.
 bool withheld_from_tasks(std::string_view name);

@@ -35,17 +35,20 @@ void add_own(const model::NetworkResource& network, Env& env) {
   });
 }
 
-void add_group(const model::NetworkResource& network, std::string_view group_ip, Env& env) {
+// Nomad cleans the label in some of these names and not in others, so they are set in both spellings.
+void add_group(const model::NetworkResource& network, const GroupAddress& group, Env& env) {
   add_own(network, env);
   each_port(network, [&](const model::Port& port) {
-    const auto label = clean_name(port.label);
-    env["NOMAD_HOST_IP_" + label] = network.ip;
-    env["NOMAD_HOST_ADDR_" + label] = address(network.ip, port.value);
     const auto inside = port.to > 0 ? port.to : port.value;
-    env["NOMAD_ALLOC_PORT_" + label] = std::to_string(inside);
-    if (group_ip.empty()) return;
-    env["NOMAD_ALLOC_IP_" + label] = group_ip;
-    env["NOMAD_ALLOC_ADDR_" + label] = address(std::string(group_ip), inside);
+    for (const auto& label : {clean_name(port.label), port.label}) {
+      env["NOMAD_HOST_IP_" + label] = network.ip;
+      env["NOMAD_HOST_ADDR_" + label] = address(network.ip, port.value);
+      env["NOMAD_ALLOC_PORT_" + label] = std::to_string(inside);
+      if (group.ip.empty()) continue;
+      env["NOMAD_ALLOC_INTERFACE_" + label] = group.interface;
+      env["NOMAD_ALLOC_IP_" + label] = group.ip;
+      env["NOMAD_ALLOC_ADDR_" + label] = address(std::string(group.ip), inside);
+    }
   });
 }
 
@@ -67,14 +70,13 @@ std::string clean_name(std::string_view name) {
         (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '.';
     if (!fine) c = '_';
   }
-  if (!out.empty() && out[0] >= '0' && out[0] <= '9') out[0] = '_';
   return out;
 }
 
-void add_ports(const model::Allocation& alloc, const model::Task& task, std::string_view group_ip, Env& env) {
+void add_ports(const model::Allocation& alloc, const model::Task& task, const GroupAddress& group, Env& env) {
   for (const auto& [name, resources] : *alloc.task_resources)
     for (const auto& network : resources.networks) add_sibling(name, network, env);
-  for (const auto& network : alloc.shared->networks) add_group(network, group_ip, env);
+  for (const auto& network : alloc.shared->networks) add_group(network, group, env);
   const auto own = alloc.task_resources->find(task.name);
   if (own == alloc.task_resources->end()) return;
   for (const auto& network : own->second.networks) add_own(network, env);

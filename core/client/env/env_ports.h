@@ -10,11 +10,14 @@
 
 namespace core::client {
 
-void add_ports(const model::Allocation& alloc, const model::Task& task, std::string_view group_ip,
+struct GroupAddress {  // empty if the group has no network of its own
+  std::string_view ip, interface;
+};
+void add_ports(const model::Allocation& alloc, const model::Task& task, const GroupAddress& group,
                std::map<std::string, std::string>& env);
 // The local addresses at which the proxies of the group offer services of the mesh.
 void add_upstreams(const model::TaskGroup& group, std::map<std::string, std::string>& env);
-// Letters, digits, "_" and "." stay; all else becomes "_", and so does a leading digit.
+// Letters, digits, "_" and "." stay; all else becomes "_".
 std::string clean_name(std::string_view name);
 
 }  // namespace core::client

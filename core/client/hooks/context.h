@@ -18,6 +18,7 @@ struct Settings {
     std::string login_path = "jwt-nomad", default_role = {}, ns = {};
   };
   std::optional<Vault> vault = {};  // unset: this node has no Vault
+  bool consul_logins = false;       // Consul may have access control
   Duration secret_refresh = 5min;   // of secrets without a lease
   model::TemplateWait wait = {}, wait_bounds = {};
 };

@@ -58,6 +58,11 @@ struct DeriveVaultToken {
 struct CallVault {
   vault::Request request;
 };
+// Response: std::string, the task's token; empty if it has no identity for Consul. The driver keeps the token
+// until the allocation has ended, also over its own restart.
+struct LogInToConsul {
+  TaskId task;
+};
 // Writes a file that only the task's user can read. `path` is relative to the task's directory. Response:
 // Unit.
 struct WriteToken {
@@ -82,6 +87,7 @@ struct NotifyClient {
 struct QuerySource {
   tmpl::Need need;
   std::uint64_t index = 0;
+  std::optional<TaskId> login = {};  // whose Consul token is sent; unset: the agent's
 };
 // Renders all templates of the task and writes their files. Response: RenderedFiles.
 struct RenderTemplates {
@@ -103,12 +109,13 @@ struct TakeTurn {
   bool held = false, done = false;
 };
 using Request = std::variant<SignIdentity, DeriveVaultToken, CallVault, WriteToken, SaveState, LoadState,
-                             NotifyClient, QuerySource, RenderTemplates, RunScript, TakeTurn>;
+                             NotifyClient, QuerySource, RenderTemplates, RunScript, TakeTurn, LogInToConsul>;
 
 // ---- in ------------------------------------------------------------------------------------------
 
-// A start passes the hooks twice, because artifacts need the tokens, and templates the artifacts.
-enum class Stage { tokens, templates };
+// A start passes the hooks in stages, because `secret` blocks need the tokens, artifacts need both, and
+// templates the artifacts.
+enum class Stage { tokens, secrets, templates };
 // Answered by PrestartDone.
 struct Prestart {
   TaskId task;

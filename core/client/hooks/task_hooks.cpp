@@ -3,9 +3,12 @@
 
 #include <algorithm>
 
+#include "core/client/hooks/secret_blocks.h"
+
 namespace core::client::hooks {
 
 bool has_hooks(const model::Task& task, Stage stage) {
+  if (stage == Stage::secrets) return !task.secrets.empty();
   const auto identities = model::identities_of(task);
   const auto access = model::vault_access(task);
   return (stage == Stage::templates && !task.templates.empty()) || (access.ok() && *access) ||
@@ -18,7 +21,8 @@ TaskHooks::TaskHooks(Settings settings, ConditionOf condition, Rng rng, Logger l
       identities_(context_),
       vault_(context_),
       secrets_(context_, vault_),
-      sources_(context_),
+      consul_(context_),
+      sources_(context_, consul_),
       turns_(context_, std::move(condition)),
       templates_(context_, sources_, secrets_, turns_) {}
 
@@ -30,6 +34,7 @@ Output TaskHooks::step(const Input& input, Now now) {
   identities_.wake();
   vault_.wake();
   secrets_.wake();
+  consul_.wake();
   sources_.wake();
   templates_.wake();
   turns_.wake();
@@ -43,14 +48,15 @@ Output TaskHooks::step(const Input& input, Now now) {
 std::optional<Instant> TaskHooks::next_deadline() const {
   std::optional<Instant> next;
   for (const auto deadline : {identities_.next_deadline(), vault_.next_deadline(), secrets_.next_deadline(),
-                              sources_.next_deadline(), templates_.next_deadline(), turns_.next_deadline()})
+                              consul_.next_deadline(), sources_.next_deadline(), templates_.next_deadline(),
+                              turns_.next_deadline()})
     next = earlier(next, deadline);
   return next;
 }
 
 bool TaskHooks::empty() const {
-  return starting_.empty() && identities_.empty() && vault_.empty() && secrets_.empty() && sources_.empty() &&
-         templates_.empty() && turns_.empty();
+  return starting_.empty() && secret_values_.empty() && identities_.empty() && vault_.empty() &&
+         secrets_.empty() && consul_.empty() && sources_.empty() && templates_.empty() && turns_.empty();
 }
 
 void TaskHooks::on(const Prestart& in) {
@@ -60,14 +66,21 @@ void TaskHooks::on(const Prestart& in) {
   if (in.stage == Stage::tokens) {
     identities_.prestart(in.task, *spec);
     vault_.prestart(in.task, *spec);
-  } else {
+    consul_.prestart(in.task, *in.alloc, *spec);
+  } else if (in.stage == Stage::templates) {
     templates_.prestart(in, *spec);
+  } else if (!secret_values_.contains(in.task)) {
+    const auto alloc = with_secrets_as_templates(*in.alloc, in.task.task);
+    templates_.forget(in.task);
+    templates_.prestart({in.task, in.run, alloc, in.stage}, *task_of(*alloc, in.task.task));
   }
   context_.touch(in.task);
 }
 
 void TaskHooks::on(const PrestartCancelled& in) {
-  if (starting_.erase(in.task) > 0) templates_.exited(in.task);
+  const auto stage = starting_.extract(in.task);
+  if (stage)
+    is_reading_secrets(in.task, stage.mapped()) ? templates_.forget(in.task) : templates_.exited(in.task);
 }
 
 void TaskHooks::on(const TaskTransition& in) {
@@ -86,9 +99,11 @@ void TaskHooks::on(const TaskTransition& in) {
       return;
     case TaskTransition::Kind::stopped:
       starting_.erase(in.task);
+      secret_values_.erase(in.task);
       identities_.forget(in.task);
       templates_.forget(in.task);
       vault_.stopped(in.task);
+      consul_.stopped(in.task);
       return;
   }
 }
@@ -97,6 +112,7 @@ void TaskHooks::on(const Replied& in) {
   identities_.on_reply(in);
   vault_.on_reply(in);
   secrets_.on_reply(in);
+  consul_.on_reply(in);
   sources_.on_reply(in);
   templates_.on_reply(in);
   turns_.on_reply(in);
@@ -105,6 +121,7 @@ void TaskHooks::on(const Replied& in) {
 // Passes a new token on to the secrets and changed data on to the templates, before it looks at the start.
 void TaskHooks::settle(const TaskId& task, Output& out) {
   secrets_.on_token(task);
+  sources_.on_login(task);
   templates_.on_news(task, context_.touched.extract(task).mapped());
   const auto starting = starting_.find(task);
   auto result = starting == starting_.end() ? std::nullopt : readiness(task, starting->second);
@@ -114,14 +131,22 @@ void TaskHooks::settle(const TaskId& task, Output& out) {
     vault_.released(task);
     templates_.released(task);
   }
+  if (is_reading_secrets(task, starting->second)) {
+    if (std::holds_alternative<Env>(*result))
+      secret_values_[task] = std::get<Env>(*templates_.readiness(task));
+    templates_.forget(task);
+  }
   starting_.erase(starting);
   out.done.push_back({task, std::move(*result)});
 }
 
 // The last stage hands out the tokens again: they may have been replaced while artifacts were fetched.
 std::optional<Readiness> TaskHooks::readiness(const TaskId& task, Stage stage) const {
-  std::vector parts{identities_.readiness(task), vault_.readiness(task)};
-  if (stage == Stage::templates) parts.push_back(templates_.readiness(task));
+  std::vector parts{identities_.readiness(task), vault_.readiness(task), consul_.readiness(task)};
+  if (const auto read = secret_values_.find(task); read != secret_values_.end())
+    parts.emplace_back(read->second);
+  if (stage == Stage::templates || is_reading_secrets(task, stage))
+    parts.push_back(templates_.readiness(task));
   for (const auto& part : parts)
     if (part && std::holds_alternative<PrestartFailure>(*part)) return part;
   Env env;

@@ -40,16 +40,21 @@ class TaskHooks {
   void on(const Replied& in);
   void on(const Woke&) {}
   void settle(const TaskId& task, Output& out);
+  bool is_reading_secrets(const TaskId& task, Stage stage) const {
+    return stage == Stage::secrets && !secret_values_.contains(task);
+  }
   std::optional<Readiness> readiness(const TaskId& task, Stage stage) const;
 
   Context context_;
   IdentityTokens identities_;
   VaultTokens vault_;
   VaultSecrets secrets_;
+  ConsulLogins consul_;
   TemplateSources sources_;
   RestartTurns turns_;
   Templates templates_;
   std::map<TaskId, Stage> starting_;
+  std::map<TaskId, Env> secret_values_;  // until the task is dead
 };
 
 }  // namespace core::client::hooks

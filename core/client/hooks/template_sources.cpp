@@ -12,23 +12,34 @@ using Source = tmpl::Need::Source;
 
 // For sources without an index; and while the node has no room for another blocking query.
 constexpr Duration kPollWithoutIndex = 1min, kPollWhileBusy = 15s;
+// An item that changes all the time, or a source that does not block, is asked at most this often.
+constexpr Duration kQueryInterval = 100ms;
 
 bool is_variable(const tmpl::Need& need) {
   return need.source == Source::variable || need.source == Source::variables;
 }
 
+bool is_in_consul(const tmpl::Need& need) {
+  return !is_variable(need) && need.source != Source::nomad_service && need.source != Source::nomad_services;
+}
+
 }  // namespace
 
 // Services and variables are read from the job's namespace, unless the template names another. The servers
-// decide by the task which variables it may read.
-tmpl::Need TemplateSources::resolve(const TaskId& task, const model::Allocation& alloc,
-                                    tmpl::Need need) const {
+// decide by the task which variables it may read, and Consul by its token. Empty while that is not known.
+std::optional<tmpl::Need> TemplateSources::resolve(const TaskId& task, const model::Allocation& alloc,
+                                                   tmpl::Need need) {
   if (!has_consul_ && (need.source == Source::service || need.source == Source::services))
     need = {.source = need.source == Source::service ? Source::nomad_service : Source::nomad_services,
             .path = need.path,
             .has_secret = need.has_secret};
-  if (!is_variable(need) && need.source != Source::nomad_service && need.source != Source::nomad_services)
+  if (is_in_consul(need)) {
+    const auto own_token = logins_.has_token(task);
+    if (!own_token) return std::nullopt;
+    need.reader = {};
+    if (*own_token) need.reader = {task.alloc.text, "", "", task.task};
     return need;
+  }
   if (need.space.empty()) need.space = alloc.ns;
   if (const auto reader = model::workload_of(alloc, task.task); is_variable(need))
     need.reader = {reader.ns, reader.job, reader.group, reader.task};
@@ -37,14 +48,16 @@ tmpl::Need TemplateSources::resolve(const TaskId& task, const model::Allocation&
 
 void TemplateSources::follow(const TaskId& task, const model::AllocPtr& alloc, std::set<tmpl::Need> needs) {
   std::erase_if(needs, is_secret);
-  Follower next{alloc, {}};
+  Follower next{alloc, needs, {}};
   std::set<tmpl::Need> kept;
   const auto& before = followers_[task].watched;
   for (const auto& need : needs) {
-    const auto& item = next.watched[need] = resolve(task, *alloc, need);
+    const auto resolved = resolve(task, *alloc, need);
+    if (!resolved) continue;
+    const auto& item = next.watched[need] = *resolved;
     kept.insert(item);
     const auto [watch, added] = watches_.try_emplace(item);
-    if (added) waits_.call(item, QuerySource{item, 0});
+    if (added) query(item, 0);
     watch->second.followers.insert(task);
     // An item that was watched already is news to a template that begins to need it.
     const auto earlier_item = before.find(need);
@@ -67,11 +80,20 @@ void TemplateSources::follow(const TaskId& task, const model::AllocPtr& alloc, s
 
 void TemplateSources::set_consul(bool present) {
   if (std::exchange(has_consul_, present) == present) return;
-  for (const auto& [task, follower] : std::map(followers_)) {
-    std::set<tmpl::Need> needs;
-    for (const auto& [need, item] : follower.watched) needs.insert(need);
-    follow(task, follower.alloc, std::move(needs));
-  }
+  for (const auto& [task, follower] : std::map(followers_)) follow(task, follower.alloc, follower.needs);
+}
+
+void TemplateSources::on_login(const TaskId& task) {
+  const auto found = followers_.find(task);
+  if (found == followers_.end() || found->second.watched.size() == found->second.needs.size()) return;
+  follow(task, model::AllocPtr(found->second.alloc), found->second.needs);
+}
+
+void TemplateSources::query(const tmpl::Need& item, std::uint64_t index) {
+  QuerySource request{item, index};
+  if (is_in_consul(item) && !item.reader.front().empty())
+    request.login = TaskId{AllocId{item.reader.front()}, item.reader.back()};
+  waits_.call(item, std::move(request));
 }
 
 void TemplateSources::add_known(const TaskId& task, tmpl::Known& known) const {
@@ -88,8 +110,7 @@ bool TemplateSources::denied(const TaskId& task, const tmpl::Need& need) const {
 }
 
 void TemplateSources::wake() {
-  for (const auto& need : waits_.take_due(context_.now.at))
-    waits_.call(need, QuerySource{need, watches_.at(need).index});
+  for (const auto& need : waits_.take_due(context_.now.at)) query(need, watches_.at(need).index);
 }
 
 void TemplateSources::on_reply(const Replied& reply) {
@@ -107,8 +128,10 @@ void TemplateSources::on_reply(const Replied& reply) {
   watch.index = data->index < watch.index ? 0 : data->index;
   if (data->index == 0)
     waits_.until(*need, context_.now.at + kPollWithoutIndex);
+  else if (std::exchange(watch.next_query, context_.now.at + kQueryInterval) > context_.now.at)
+    waits_.until(*need, watch.next_query);
   else
-    waits_.call(*need, QuerySource{*need, watch.index});
+    query(*need, watch.index);
   // An index also grows with changes of other items.
   if (watch.value && tmpl::same_answer(*watch.value, data->value)) return;
   watch.value = std::move(data->value);

@@ -1,23 +1,28 @@
 // SPDX-License-Identifier: MPL-2.0
 // The data that templates read from Consul and from the servers. Each item is watched with blocking queries,
-// once however many tasks need it. If a source does not answer, its last data is kept.
+// once however many tasks need it with the same token. If a source does not answer, its last data is kept.
 #pragma once
 
 #include <map>
 #include <optional>
 #include <set>
 
+#include "core/client/hooks/consul_logins.h"
 #include "core/client/hooks/context.h"
 
 namespace core::client::hooks {
 
 class TemplateSources {
  public:
-  explicit TemplateSources(Context& context) : context_(context), waits_(context.outbox) {}
+  // `logins` must outlive the object.
+  TemplateSources(Context& context, ConsulLogins& logins)
+      : context_(context), logins_(logins), waits_(context.outbox) {}
 
   // Sets all that the task's templates need. Secrets are ignored.
   void follow(const TaskId& task, const model::AllocPtr& alloc, std::set<tmpl::Need> needs);
   void set_consul(bool present);
+  // Call when it may have become known which token the task has for Consul.
+  void on_login(const TaskId& task);
   void add_known(const TaskId& task, tmpl::Known& known) const;
   // Whether the servers have refused the task a variable that it needs.
   bool denied(const TaskId& task, const tmpl::Need& need) const;
@@ -33,18 +38,23 @@ class TemplateSources {
     std::optional<tmpl::Value> value;
     std::uint64_t index = 0;
     bool denied = false;
+    Instant next_query = {};  // an answer before this time delays the next query
     Backoff retry{250ms, 1min};
   };
   struct Follower {
     model::AllocPtr alloc;
-    std::map<tmpl::Need, tmpl::Need> watched;  // by the need in the template
+    std::set<tmpl::Need> needs;
+    std::map<tmpl::Need, tmpl::Need>
+        watched;  // by the need in the template; without those that await a login
   };
 
-  tmpl::Need resolve(const TaskId& task, const model::Allocation& alloc, tmpl::Need need) const;
+  std::optional<tmpl::Need> resolve(const TaskId& task, const model::Allocation& alloc, tmpl::Need need);
+  void query(const tmpl::Need& item, std::uint64_t index);
   void on_failure(const tmpl::Need& need, Watch& watch, const Error& error);
   void announce(const Watch& watch);
 
   Context& context_;
+  ConsulLogins& logins_;
   bool has_consul_ = true;
   std::map<TaskId, Follower> followers_;
   std::map<tmpl::Need, Watch> watches_;

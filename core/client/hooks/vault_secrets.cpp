@@ -15,12 +15,24 @@ constexpr Duration kLeaseRenewalMin = 500ms;
 
 bool is_listing(const tmpl::Need& need) { return need.source == tmpl::Need::Source::secrets; }
 
+// A path may end in a query, such as "?version=2".
+std::string path_of(const tmpl::Need& need) { return need.path.substr(0, need.path.find('?')); }
+
+std::string query_of(const tmpl::Need& need) {
+  if (is_listing(need)) return "?list=true";
+  std::string out;
+  for (const char c : need.path.substr(path_of(need).size()))
+    out += c == '?' || c == '=' || c == '&' ? std::string(1, c) : percent_encode({&c, 1});
+  return out;
+}
+
 // A need with data is a write, such as the request for a certificate.
 vault::Request read_request(const tmpl::Need& need, const std::string& path) {
-  vault::Request request{.path = percent_encode(path, true) + (is_listing(need) ? "?list=true" : "")};
+  vault::Request request{.path = percent_encode(path, true) + query_of(need)};
   if (need.data.empty()) return request;
   std::map<std::string, std::string> body;
-  for (const auto& pair : need.data) body[pair.substr(0, pair.find('='))] = pair.substr(pair.find('=') + 1);
+  for (const auto& pair : need.data)
+    if (!pair.empty()) body[pair.substr(0, pair.find('='))] = pair.substr(pair.find('=') + 1);
   request.method = vault::Request::Method::put;
   request.body = to_json(body);
   return request;
@@ -38,7 +50,7 @@ void VaultSecrets::follow(const TaskId& id, const std::set<tmpl::Need>& needs) {
   });
   for (const auto& need : needs) {
     if (!is_secret(need) || secrets.contains(need)) continue;
-    secrets.emplace(need, need.data.empty() ? Secret{Locating{}} : Secret{Reading{need.path}});
+    secrets.emplace(need, need.data.empty() ? Secret{Locating{}} : Secret{Reading{path_of(need)}});
   }
   secrets.empty() ? void(tasks_.erase(id)) : on_token(id);
 }
@@ -77,7 +89,8 @@ void VaultSecrets::call(const Key& key) {
   auto request = std::visit(
       Overloaded{
           [&](const Locating&) {
-            return vault::Request{.path = "sys/internal/ui/mounts/" + percent_encode(key.second.path, true)};
+            return vault::Request{.path =
+                                      "sys/internal/ui/mounts/" + percent_encode(path_of(key.second), true)};
           },
           [&](const Reading& state) { return read_request(key.second, state.path); },
           [](const Renewing& state) { return vault::renew_request(state.lease_id, state.first_lease); },
@@ -129,7 +142,7 @@ void VaultSecrets::on_reply(const Replied& reply) {
 void VaultSecrets::on_located(const Key& key, const Result<std::string>& answer) {
   const auto mount = answer.ok() ? vault::parse_mount(*answer) : Result<vault::Mount>(vault::Mount{});
   if (!mount.ok()) return retry(key, mount.error());
-  at(key).state = Reading{vault::path_in(*mount, key.second.path, is_listing(key.second))};
+  at(key).state = Reading{vault::path_in(*mount, path_of(key.second), is_listing(key.second))};
   call(key);
 }
 
@@ -138,7 +151,9 @@ void VaultSecrets::on_read(const Key& key, const std::string& path, const Result
   if (!answer.ok()) {
     // The refusal of a dead token may also have hidden the engine's type.
     if (key.second.data.empty()) secret.state = Locating{};
-    if (answer.error().code == Errc::not_found) return set_value(key, {}, kMissingSecretRefresh);
+    // Vault has no empty folders: it answers 404 for them.
+    if (answer.error().code == Errc::not_found)
+      return set_value(key, is_listing(key.second) ? tmpl::texts({}) : tmpl::Value(), kMissingSecretRefresh);
     if (answer.error().code == Errc::denied) tokens_.verify(key.first);
     return retry(key, answer.error());
   }

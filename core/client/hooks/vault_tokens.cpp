@@ -141,7 +141,12 @@ void VaultTokens::log_in(const TaskId& id, const std::string& jwt) {
   std::map<std::string, std::string> body{{"jwt", jwt}};
   if (const auto& role = own_role.empty() ? settings.default_role : own_role; !role.empty())
     body["role"] = role;
-  call_vault(id, {Method::post, "auth/" + settings.login_path + "/login", "", to_json(body)});
+  // Vault refuses "//", and `nomad setup vault` prints the path with a slash at its end.
+  const auto& path = settings.login_path;
+  const auto begin = std::min(path.find_first_not_of('/'), path.size());
+  call_vault(
+      id, {Method::post, "auth/" + path.substr(begin, path.find_last_not_of('/') + 1 - begin) + "/login", "",
+           to_json(body)});
 }
 
 // With allow_token_expiration nothing happens until the token has expired, and then only if a start needs

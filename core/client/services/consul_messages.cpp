@@ -106,6 +106,7 @@ std::string encode_instance(const Instance& instance, const NodeId& node) {
   Writer w;
   w.begin_object();
   put(w, "ID", instance.id);
+  put(w, "Kind", instance.kind);
   put(w, "Name", instance.name);
   put(w, "Address", instance.address);
   put(w, "Port", std::int64_t{instance.port});
@@ -116,6 +117,10 @@ std::string encode_instance(const Instance& instance, const NodeId& node) {
   if (instance.weights != model::ServiceWeights{}) {
     w.key("Weights");
     encode(w, instance.weights);
+  }
+  if (instance.proxy.given()) {
+    w.key("Proxy");
+    w.raw(instance.proxy.text);
   }
   if (instance.mesh.given()) {
     w.key("Connect");

@@ -58,7 +58,10 @@ std::optional<ConsulSyncer::Request> ConsulSyncer::next(Instant now) const {
   for (const auto& [id, attempt] : to_deregister_)
     if (attempt.not_before <= now) return Deregister{id};
   for (const auto& [id, attempt] : to_register_)
-    if (attempt.not_before <= now) return Register{id, wanted_.at(id).body, wanted_.at(id).instance.alloc};
+    if (attempt.not_before <= now) {
+      const auto& [instance, body, last_error] = wanted_.at(id);
+      return Register{id, body, instance.alloc, instance.task, instance.name};
+    }
   return std::nullopt;
 }
 

@@ -28,6 +28,7 @@ class ConsulSyncer {
   struct Register {
     std::string id, body;
     AllocId alloc;
+    std::string task = {}, name = {};
   };
   struct Deregister {
     std::string id;

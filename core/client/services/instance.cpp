@@ -5,6 +5,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/text/integer.h"
+#include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
 
 namespace core::client::services {
@@ -78,8 +79,7 @@ Result<Place> on_task(const std::string& label, const Source& from) {
   return Place{own->ip, number};
 }
 
-Result<Place> on_group(const std::string& label, const Source& from) {
-  const auto& ip = from.places.group;
+Result<Place> on_group(const std::string& ip, const std::string& label, const Source& from) {
   if (ip.empty()) return invalid("address_mode \"alloc\": the group has no network of its own");
   if (label.empty()) return Place{ip, 0};
   if (const auto found = find_port(from, label)) return Place{ip, inside(*found->port)};
@@ -89,7 +89,12 @@ Result<Place> on_group(const std::string& label, const Source& from) {
 
 Result<Place> place(const Keyword<model::AddressMode>& mode, const std::string& label, const Source& from) {
   if (mode == model::AddressMode::driver) return on_task(label, from);
-  if (mode == model::AddressMode::alloc) return on_group(label, from);
+  if (mode == model::AddressMode::alloc) return on_group(from.places.group, label, from);
+  if (mode == model::AddressMode::alloc_ipv6) {
+    if (from.places.group_ipv6.empty())
+      return invalid("address_mode \"alloc_ipv6\": the group's network has no IPv6 address");
+    return on_group(from.places.group_ipv6, label, from);
+  }
   const bool own_first = mode != model::AddressMode::host && from.places.task && from.places.task->advertised;
   return own_first ? on_task(label, from) : on_host(label, from);
 }
@@ -156,7 +161,7 @@ Result<Check> check_of(const model::ServiceCheck& asked, const model::Service& s
   }
   TRY(out.restart, model::check_restart(asked));
   TRY(const auto headers, model::check_headers(asked));
-  for (const auto& [name, values] : headers) out.headers[name] = replaced(values, from);
+  for (const auto& [name, values] : headers) out.headers[from.replace(name)] = replaced(values, from);
   // check_restart does not affect the check itself, so it is not part of the id.
   auto spec = out.as;
   spec.check_restart = {};
@@ -196,6 +201,7 @@ Result<Instance> instance(const model::Service& service, const Source& from) {
     out.checks.push_back(std::move(made));
   }
   TRY(out.mesh, mesh_registration(service, out, from));
+  if (const auto gateway = model::gateway_of(service)) TRY(add_gateway(service, *gateway, from, out));
   return out;
 }
 

@@ -36,7 +36,9 @@ struct Instance {
   model::ServiceWeights weights;
   bool enable_tag_override = false;
   std::vector<Check> checks;
-  json::Raw mesh = {};  // the proxy's registration for Consul
+  json::Raw mesh = {};    // the proxy's registration for Consul
+  std::string kind = {};  // of a gateway, in Consul's words
+  json::Raw proxy = {};   // a gateway's settings
 };
 
 // Addresses at which a service may be reached.
@@ -44,6 +46,7 @@ struct Places {
   std::string node;                 // the node's address
   std::optional<TaskAddress> task;  // the task's own address
   std::string group;                // address in the group's network namespace
+  std::string group_ipv6 = {};
 };
 
 struct Source {                                          // references are valid only during the call

@@ -26,6 +26,9 @@ using Response = std::variant<Unit, std::string, CheckOutcome>;
 struct CallConsul {
   std::string target;
   std::optional<std::string> put = {};  // the body of a PUT; unset: a GET
+  // For a registration: the service, whose own token is sent if it has one, and its task or group.
+  std::string service = {};
+  TaskId owner = {};
 };
 // Response: Unit.
 struct UpdateCatalog {

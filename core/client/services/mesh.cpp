@@ -13,21 +13,6 @@ namespace {
 using json::Writer;
 using model::Port;
 
-struct MeshPort {
-  std::string ip;
-  std::int64_t outside = 0, inside = 0;  // ports on the node and in the group's network
-};
-
-Result<MeshPort> group_port(const Source& from, const std::string& label) {
-  for (const auto& network : from.alloc.shared->networks)
-    for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
-      for (const auto& port : *ports)
-        if (port.label == label) return MeshPort{network.ip, port.value, port.to > 0 ? port.to : port.value};
-  const auto number = parse_integer<std::uint16_t>(label);
-  if (!number || *number == 0) return invalid("there is no port " + quoted(label));
-  return MeshPort{"", *number, *number};
-}
-
 template <class T>
 void member(Writer& w, const char* key, const T& value) {
   if (value == T{}) return;
@@ -46,8 +31,8 @@ void encode_upstreams(Writer& w, const std::vector<model::Upstream>& upstreams, 
     member(w, "DestinationNamespace", upstream.ns);
     member(w, "DestinationPartition", upstream.partition);
     member(w, "DestinationPeer", upstream.peer);
-    member(w, "Datacenter", upstream.datacenter);
-    member(w, "LocalBindAddress", upstream.bind_address);
+    member(w, "Datacenter", from.replace(upstream.datacenter));
+    member(w, "LocalBindAddress", from.replace(upstream.bind_address));
     member(w, "LocalBindPort", upstream.bind_port);
     if (upstream.mesh_gateway.filled()) member(w, "MeshGateway", upstream.mesh_gateway);
     if (upstream.config.filled()) member(w, "Config", upstream.config);
@@ -62,31 +47,12 @@ void encode_config(Writer& w, const model::MeshProxy& proxy, const MeshPort& por
   auto config = proxy.config;
   config.try_emplace("bind_address", json::Raw{R"("0.0.0.0")"});
   config.try_emplace("bind_port", json::Raw{std::to_string(port.inside)});
+  const auto& alloc = from.alloc;
+  const std::vector<std::string> tags{"nomad.alloc_id=" + alloc.id.text, "nomad.group=" + alloc.task_group,
+                                      "nomad.job=" + alloc.job_id.text, "nomad.namespace=" + alloc.ns};
+  config.try_emplace("envoy_stats_tags", json::Raw{to_json(tags)});
   w.key("Config");
-  w.begin_object();
-  for (const auto& [key, value] : config) {
-    const auto document = json::parse(value.text);
-    w.key(key);
-    if (document.ok() && document->root().kind() == json::Kind::string)
-      w.string(from.replace(document->root().string()));
-    else
-      encode(w, value);
-  }
-  w.end_object();
-}
-
-// Paths from the job, plus those of checks with `expose`, which are reached without the mesh.
-std::vector<model::ExposedPath> exposed(const model::Service& service, const model::MeshProxy& proxy) {
-  auto out = proxy.expose.paths;
-  for (const auto& check : service.checks) {
-    if (!check.expose) continue;
-    const auto path = check.type == model::CheckType::grpc ? "/grpc.health.v1.Health/Check" : check.path;
-    out.push_back({.path = path,
-                   .protocol = check.type == model::CheckType::grpc ? "http2" : "http",
-                   .local_port = 0,
-                   .listener = check.port_label});
-  }
-  return out;
+  encode(w, with_texts_replaced(std::move(config), from));
 }
 
 Status encode_exposed(Writer& w, const std::vector<model::ExposedPath>& paths, std::int64_t local_port,
@@ -99,7 +65,7 @@ Status encode_exposed(Writer& w, const std::vector<model::ExposedPath>& paths, s
   for (const auto& path : paths) {
     TRY(const auto listener, group_port(from, from.replace(path.listener)));
     w.begin_object();
-    member(w, "Path", path.path);
+    member(w, "Path", from.replace(path.path));
     member(w, "Protocol", path.protocol);
     member(w, "LocalPathPort", path.local_port == 0 ? local_port : path.local_port);
     member(w, "ListenerPort", listener.inside);
@@ -135,6 +101,37 @@ std::vector<std::string> all_replaced(std::vector<std::string> texts, const Sour
 
 }  // namespace
 
+Result<MeshPort> group_port(const Source& from, const std::string& label) {
+  for (const auto& network : from.alloc.shared->networks)
+    for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+      for (const auto& port : *ports)
+        if (port.label == label) return MeshPort{network.ip, port.value, port.to > 0 ? port.to : port.value};
+  const auto number = parse_integer<std::uint16_t>(label);
+  if (!number || *number == 0) return invalid("there is no port " + quoted(label));
+  return MeshPort{"", *number, *number};
+}
+
+std::vector<model::ExposedPath> exposed(const model::Service& service, const model::MeshProxy& proxy) {
+  auto out = proxy.expose.paths;
+  for (const auto& check : service.checks) {
+    if (!check.expose) continue;
+    const auto path = check.type == model::CheckType::grpc ? "/grpc.health.v1.Health/Check" : check.path;
+    out.push_back({.path = path,
+                   .protocol = check.type == model::CheckType::grpc ? "http2" : "http",
+                   .local_port = 0,
+                   .listener = check.port_label});
+  }
+  return out;
+}
+
+std::map<std::string, json::Raw> with_texts_replaced(std::map<std::string, json::Raw> config,
+                                                     const Source& from) {
+  for (auto& [key, value] : config)
+    if (const auto text = from_json<std::string>(value.text); text.ok() && value.given())
+      value = {to_json(from.replace(*text))};
+  return config;
+}
+
 Result<json::Raw> mesh_registration(const model::Service& service, const Instance& instance,
                                     const Source& from) {
   TRY(const auto connect, model::connect_of(service));
@@ -160,7 +157,8 @@ Result<json::Raw> mesh_registration(const model::Service& service, const Instanc
   member(w, "Port", port.outside);
   w.key("Proxy");
   w.begin_object();
-  member(w, "LocalServiceAddress", proxy.local_address);
+  if (proxy.transparent) member(w, "Mode", std::string("transparent"));
+  member(w, "LocalServiceAddress", from.replace(proxy.local_address));
   member(w, "LocalServicePort", local_port);
   encode_config(w, proxy, port, from);
   encode_upstreams(w, proxy.upstreams, from);

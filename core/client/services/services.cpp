@@ -177,17 +177,19 @@ void Services::advance_consul() {
   std::visit([this](const auto& request) { consul_call_ = request; }, *next);
   waits_.call(
       Channel::consul,
-      std::visit(
-          Overloaded{
-              [](const ConsulSyncer::Read&) { return CallConsul{"/v1/agent/services"}; },
-              [](const ConsulSyncer::Register& request) {
-                return CallConsul{"/v1/agent/service/register?replace-existing-checks=true", request.body};
-              },
-              [](const ConsulSyncer::Deregister& request) {
-                return CallConsul{"/v1/agent/service/deregister/" + percent_encode(request.id), ""};
-              },
-          },
-          *next));
+      std::visit(Overloaded{
+                     [](const ConsulSyncer::Read&) { return CallConsul{"/v1/agent/services"}; },
+                     [](const ConsulSyncer::Register& request) {
+                       return CallConsul{"/v1/agent/service/register?replace-existing-checks=true",
+                                         request.body,
+                                         request.name,
+                                         {request.alloc, request.task}};
+                     },
+                     [](const ConsulSyncer::Deregister& request) {
+                       return CallConsul{"/v1/agent/service/deregister/" + percent_encode(request.id), ""};
+                     },
+                 },
+                 *next));
 }
 
 void Services::on_consul_reply(const Result<std::string>& body) {

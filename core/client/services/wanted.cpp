@@ -55,7 +55,8 @@ Wanted wanted(const AllocRunner& runner, const Surroundings& node) {
          .replace = [&](std::string_view text) { return env.replace(text); },
          .places = {.node = node.node_address,
                     .task = task.empty() ? std::nullopt : node.task_address(task),
-                    .group = node.group_address},
+                    .group = node.group_address,
+                    .group_ipv6 = node.group_ipv6},
          .canary = alloc.is_canary()},
         out);
   };

@@ -33,7 +33,7 @@ struct Surroundings {
   std::string node_address;
   std::function<TaskEnv(const std::string& task)> env;
   std::function<std::optional<TaskAddress>(const std::string& task)> task_address;
-  std::string group_address = {};
+  std::string group_address = {}, group_ipv6 = {};
 };
 
 Wanted wanted(const AllocRunner& runner, const Surroundings& node);

@@ -2,6 +2,8 @@
 #include "core/server/rpc/identity_claims.h"
 
 #include "core/model/access/workload.h"
+#include "core/model/job/consul_identity.h"
+#include "core/model/job/service.h"
 
 #include <algorithm>
 
@@ -16,23 +18,57 @@ const model::Task* task_of(const model::Allocation& alloc, const std::string& na
   return found == group->tasks.end() ? nullptr : &*found;
 }
 
+using TextMap = std::map<std::string, std::string>;
+
+// In one pass: a job's id may itself look like ${job.namespace}.
+TextMap interpolated(TextMap claims, const TextMap& values) {
+  for (auto& [name, text] : claims)
+    for (auto at = text.find("${"); at != std::string::npos; at = text.find("${", at)) {
+      const auto found = values.find(text.substr(at, text.find('}', at) + 1 - at));
+      if (found != values.end()) text.replace(at, found->first.size(), found->second);
+      at += found != values.end() ? found->second.size() : 2;
+    }
+  return claims;
+}
+
 Result<model::WorkloadIdentity> identity_of(const model::Task& task, const std::string& name,
                                             const IdentitySettings& settings) {
   for (auto& identity : model::identities_of(task))
     if (identity.name == name) return std::move(identity);
   if (name == model::kVaultIdentity && task.vault.given() && settings.for_vault) return *settings.for_vault;
+  if (name == model::kConsulIdentity && settings.for_consul_tasks) return *settings.for_consul_tasks;
   return Error{Errc::not_found, "identity not found"};
+}
+
+// The service that the identity is for; empty if the task, or the group, has none of that name in Consul.
+// Only the node knows what a name with ${...} becomes, and the job's author may choose any name anyway.
+std::string service_of(const model::Allocation& alloc, const model::Task* task, std::string_view identity) {
+  const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
+  if (group == nullptr || !identity.starts_with(model::kServiceIdentityPrefix)) return "";
+  identity.remove_prefix(model::kServiceIdentityPrefix.size());
+  const bool has =
+      std::ranges::any_of(task ? task->services : group->services, [&](const model::Service& service) {
+        return service.provider != model::kNative &&
+               (service.name == identity || service.name.find("${") != std::string::npos);
+      });
+  return has ? std::string(identity) : "";
 }
 
 }  // namespace
 
 Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task_name,
                          const std::string& name, const IdentitySettings& settings,
-                         const std::string& token_id, WallTime now) {
+                         const std::string& token_id, WallTime now, const model::Node& node) {
   const auto* task = task_of(alloc, task_name);
-  if (task == nullptr) return Error{Errc::not_found, "task not found"};
-  TRY(const auto identity, identity_of(*task, name, settings));
-  TRY(const auto vault, model::vault_access(*task));
+  const auto service = settings.for_consul_services ? service_of(alloc, task, name) : "";
+  if (task == nullptr && (service.empty() || !task_name.empty()))
+    return Error{Errc::not_found, "task not found"};
+  TRY(const auto identity,
+      service.empty() ? identity_of(*task, name, settings) : *settings.for_consul_services);
+  std::optional<model::VaultAccess> vault;
+  if (service.empty()) {
+    TRY(vault, model::vault_access(*task));
+  }
   const auto job = model::workload_of(alloc, task_name).job;
   const auto seconds = now.ns / 1'000'000'000;
   const auto expires = identity.ttl > Duration::zero() ? WallTime{now.ns + identity.ttl.count()} : WallTime{};
@@ -48,8 +84,8 @@ Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task
   };
   w.begin_object();
   text("iss", settings.issuer);
-  text("sub",
-       settings.region + ":" + alloc.ns + ":" + job + ":" + alloc.task_group + ":" + task_name + ":" + name);
+  text("sub", settings.region + ":" + alloc.ns + ":" + job + ":" + alloc.task_group + ":" +
+                  (service.empty() ? task_name : service) + ":" + name);
   if (identity.audience.size() == 1) {
     text("aud", identity.audience.front());
   } else if (!identity.audience.empty()) {
@@ -65,10 +101,29 @@ Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task
   text("nomad_namespace", alloc.ns);
   text("nomad_job_id", job);
   text("nomad_allocation_id", alloc.id.text);
-  text("nomad_task", task_name);
+  service.empty() ? text("nomad_task", task_name) : text("nomad_service", service);
   if (vault && name == model::kVaultIdentity) {
     text("vault_namespace", vault->ns);
     text("vault_role", vault->role);
+    if (!settings.extra_vault_claims.empty()) {
+      w.key("extra_claims");
+      encode(w, interpolated(
+                    settings.extra_vault_claims,
+                    {{"${job.region}", settings.region},
+                     {"${job.namespace}", alloc.ns},
+                     {"${job.id}", job},
+                     {"${job.node_pool}", alloc.job->node_pool.empty() ? "default" : alloc.job->node_pool},
+                     {"${group.name}", alloc.task_group},
+                     {"${alloc.id}", alloc.id.text},
+                     {"${task.name}", task_name},
+                     {"${node.id}", node.id.text},
+                     {"${node.datacenter}", node.datacenter},
+                     {"${node.pool}", node.node_pool},
+                     {"${node.class}", node.node_class},
+                     {"${vault.cluster}", vault->cluster},
+                     {"${vault.namespace}", vault->ns},
+                     {"${vault.role}", vault->role}}));
+    }
   }
   w.end_object();
   return Claims{w.take(), expires};

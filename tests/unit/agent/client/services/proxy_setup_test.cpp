@@ -166,10 +166,16 @@ TEST_CASE("a proxy has a token of its service until its allocation ends, and nev
   consul.token.text = "of-the-agent";
   consul.timeout = 20s;
   proxy.options.environment = services::proxy_setup_options(consul).environment;
-  std::optional<services::ProxyTokens> tokens;
+  std::optional<services::ConsulTokens> tokens;
   const auto restart = [&] {
-    proxy.options.tokens = &tokens.emplace(proxy.t.loop, *agent::discovery::consul_options(consul),
-                                           proxy.dir / "tokens", core::Logger());
+    proxy.options.tokens =
+        &tokens.emplace(proxy.t.loop,
+                        services::ConsulTokens::Options{
+                            *agent::discovery::consul_options(consul), proxy.dir / "tokens", "", "",
+                            [](const auto&, const auto& done) {
+                              done(core::server::SignedIdentities{{{"", "identity not found", {}}}});
+                            }},
+                        core::Logger());
   };
   restart();
   proxy.set_up();

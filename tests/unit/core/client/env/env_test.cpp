@@ -173,3 +173,37 @@ TEST_CASE("a task is told its cores and GPUs", "[client][env]") {
   CHECK(env.at("NOMAD_CPU_CORES") == "2-3");
   CHECK(env.at("NVIDIA_VISIBLE_DEVICES") == "GPU-0,GPU-1");
 }
+
+TEST_CASE("a port's label may be interpolated as it is written", "[client][env]") {
+  World world;
+  world.alloc = place(world.spec, "11112222-0000-0000-0000-000000000000");
+  world.alloc->shared.change([](auto& shared) { shared.networks = {network("10.0.0.5")}; });
+  const auto env = world.env();
+  CHECK(env.replace("${NOMAD_ADDR_my-db} ${NOMAD_ADDR_my_db}") == "10.0.0.5:5432 10.0.0.5:5432");
+  CHECK(env.replace("${NOMAD_ADDR_my:-db}") == "${NOMAD_ADDR_my:-db}");
+}
+
+TEST_CASE("tokens and secrets reach the env block when they are known", "[client][env]") {
+  World world;
+  world.alloc = place(world.spec, "11112222-0000-0000-0000-000000000000");
+  auto job = *world.alloc->job;
+  job.groups[0].tasks[0].env = {{"LOGIN", "${VAULT_TOKEN}:${secret.db.password}@${node.datacenter}"}};
+  world.alloc->job = std::make_shared<const core::model::Job>(job);
+  auto env = world.env();
+  env.set("VAULT_TOKEN", "first");
+  env.set("$secret.db.password", "${meta.rack}");
+  CHECK(env.variables().at("LOGIN") == "first:${meta.rack}@dc1");
+  CHECK_FALSE(env.variables().contains("$secret.db.password"));
+  env.set("VAULT_TOKEN", "second");
+  CHECK(env.variables().at("LOGIN") == "second:${meta.rack}@dc1");
+}
+
+TEST_CASE("a driver's default replaces the agent's variable, and not the job's", "[client][env]") {
+  World world;
+  world.host_env = {{"HOME", "/root"}};
+  auto env = world.env();
+  env.set("USER", "mine");
+  env.set_default("HOME", "/nonexistent");
+  env.set_default("USER", "nobody");
+  CHECK(env.replace("${USER} ${HOME}") == "mine /nonexistent");
+}

@@ -30,7 +30,10 @@ inline model::Template file_with(const std::string& change_mode) {
 }
 
 struct Rig {
-  explicit Rig(model::AllocPtr of) : alloc(std::move(of)), task{alloc->id, "server"} {}
+  explicit Rig(model::AllocPtr of, Settings settings = {.vault = Settings::Vault{}})
+      : alloc(std::move(of)),
+        task{alloc->id, "server"},
+        machine(std::move(settings), [this](const auto&, auto) { return condition; }, Rng(1), {}) {}
 
   void feed(const Input& input) {
     auto out = machine.step(input, now);
@@ -85,11 +88,4 @@ struct Rig {
   client::TaskId task;
   client::Now now{Instant(1h), {Duration(1h).count()}};
   AllocCondition condition = AllocCondition::healthy;
-  TaskHooks machine{
-      {.vault = Settings::Vault{}}, [this](const auto&, auto) { return condition; }, Rng(1), {}};
-  std::map<CallId, Request> calls;
-  std::vector<client::Input> to_client;
-  std::optional<Readiness> done;
-};
-
-}  // namespace test::hooks
+  TaskHooks machine;

@@ -4,6 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/client/services/consul_messages.h"
+#include "core/client/services/gateway.h"
+#include "core/client/services/transparent_proxy.h"
 #include "core/model/job/connect.h"
 #include "tests/support/builders.h"
 
@@ -56,7 +58,8 @@ TEST_CASE("Consul is told where a service's proxy listens, and where it finds th
   const auto text = told(service("{}"));
   CHECK(says(
       text,
-      R"("Connect":{"SidecarService":{"Address":"10.0.0.5","Port":21000,"Proxy":{"LocalServicePort":80,"Config":{"bind_address":"0.0.0.0","bind_port":21000}})"));
+      R"("Connect":{"SidecarService":{"Address":"10.0.0.5","Port":21000,"Proxy":{"LocalServicePort":80,"Config":{"bind_address":"0.0.0.0","bind_port":21000,)"));
+  CHECK(says(text, R"("envoy_stats_tags":["nomad.alloc_id=a1",)"));
   CHECK(says(text, R"("AliasService":"_nomad-task-a1-group-web-page-http")"));
   CHECK(says(text, R"("TCP":"10.0.0.5:21000")"));
   CHECK(says(told(service("{}", "9001")), R"("LocalServicePort":9001)"));
@@ -87,4 +90,36 @@ TEST_CASE("a service outside the mesh says nothing of it", "[services][mesh]") {
   auto wanted = service("{}");
   wanted.connect = {};
   CHECK_FALSE(says(told(wanted), "Connect"));
+}
+
+TEST_CASE("a gateway is registered with its kind, and its routes become a config entry", "[services][mesh]") {
+  auto wanted = service("null");
+  wanted.connect = {
+      R"({"Gateway":{"Ingress":{"Listeners":[{"Port":8080,"Services":[{"Name":"shop","Hosts":null}]}]}}})"};
+  const auto text = told(wanted);
+  CHECK(says(text, R"("Kind":"ingress-gateway")"));
+  CHECK(says(text, R"("connect_timeout_ms":5000)"));
+  const auto gateway = core::model::gateway_of(wanted);
+  REQUIRE(gateway);
+  CHECK(
+      config_entry("door", *gateway).text ==
+      R"({"Kind":"ingress-gateway","Listeners":[{"Port":8080,"Protocol":"tcp","Services":[{"Name":"shop"}]}],"Name":"door"})");
+}
+
+TEST_CASE("a transparent proxy takes all traffic but that of excluded ports", "[services][mesh]") {
+  auto alloc = allocation();
+  const auto node = test::NodeBuilder(1)
+                        .attribute("unique.consul.dns.addr", "10.0.0.5")
+                        .attribute("consul.dns.port", "8600")
+                        .build();
+  CHECK_FALSE(traffic_redirect(alloc, node));
+  auto job = *alloc.job;
+  job.groups[0].services = {service(R"({"Proxy":{"TransparentProxy":{"ExcludeInboundPorts":["http"]}}})")};
+  alloc.job = std::make_shared<const core::model::Job>(job);
+  const auto rules = traffic_redirect(alloc, node);
+  REQUIRE(rules);
+  CHECK(rules->inbound_port == 21000);
+  CHECK(rules->exclude_inbound_ports == std::vector<std::string>{"80"});
+  CHECK(rules->proxy_uid == "101");
+  CHECK(rules->dns_port == 8600);
 }

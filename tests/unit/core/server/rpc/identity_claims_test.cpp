@@ -71,3 +71,19 @@ TEST_CASE("only tasks with a vault block log in to Vault", "[server][identity]")
   CHECK(with.find(R"("aud":"vault.io")") != std::string::npos);
   CHECK(with.find(R"("vault_role":"shop")") != std::string::npos);
 }
+
+TEST_CASE("identities for Consul are signed if the servers have them, and for a task's own services only",
+          "[server][identity]") {
+  const auto alloc = placed([](auto& task) { task.services.emplace_back().name = "shop"; });
+  CHECK(claims(alloc, "consul_default") == "identity not found");
+  CHECK(claims(alloc, "consul-service_shop") == "identity not found");
+  IdentitySettings settings{.region = "global", .issuer = {}, .for_vault = {}};
+  settings.for_consul_tasks.emplace().audience = {"consul.io"};
+  settings.for_consul_services = settings.for_consul_tasks;
+  CHECK_THAT(claims(alloc, "consul_default", settings),
+             Catch::Contains("nomad_task") && !Catch::Contains("nomad_service"));
+  CHECK_THAT(claims(alloc, "consul-service_shop", settings),
+             Catch::Contains(R"("nomad_service":"shop")") && !Catch::Contains("nomad_task"));
+  CHECK(claims(alloc, "consul-service_bank", settings) == "identity not found");
+  CHECK_FALSE(claims_of(alloc, "", "consul-service_shop", settings, "t1", kNow).ok());
+}
