@@ -16,6 +16,7 @@
 #include "agent/client/drivers/mock.h"
 #include "agent/client/drivers/qemu.h"
 #include "agent/client/drivers/raw_exec.h"
+#include "agent/client/fingerprint/capacity.h"
 #include "agent/client/fingerprint/chosen.h"
 #include "agent/client/fingerprint/cloud.h"
 #include "agent/client/fingerprint/consul.h"
@@ -86,6 +87,8 @@ NetworkOptions network_options(const config::Config& config) {
   if (!client.cni_config_dir.empty()) options.lists = client.cni_config_dir;
   if (!client.bridge_network_name.empty()) options.bridge.name = client.bridge_network_name;
   if (!client.bridge_network_subnet.empty()) options.bridge.subnet = client.bridge_network_subnet;
+  options.bridge.subnet_ipv6 = client.bridge_network_subnet_ipv6;
+  options.bridge.hairpin = client.bridge_network_hairpin_mode.value_or(false);
   options.every_address = client.bind_wildcard_default_host_network.value_or(true);
   options.records = client.state_dir + "/networks";
   return options;
@@ -159,11 +162,8 @@ std::vector<MakeStep> ClientRole::make_steps(const config::Config& config) {
   steps.push_back(fetch_artifacts(loop_, {.limits = config.client.artifact,
                                           .hidden = std::move(hidden),
                                           .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()}));
-  if (auto consul = discovery::consul_options(config.consul); consul.ok() && !config.consul.token.empty())
-    proxy_tokens_ = std::make_unique<services::ProxyTokens>(loop_, std::move(*consul),
-                                                            config.client.state_dir + "/consul_tokens", log_);
   auto proxies = services::proxy_setup_options(config.consul);
-  proxies.tokens = proxy_tokens_.get();
+  proxies.tokens = consul_tokens_.get();
   steps.push_back(services::set_up_proxies(loop_, std::move(proxies)));
   return steps;
 }
@@ -218,6 +218,7 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
   for (const auto& trouble : troubles)
     LOG(log_, error, "jobs cannot use a network of this node", {"why", trouble});
   reserve_ports(client, node);
+  add_capacity_attributes(client, node);
   node.datacenter = config.datacenter;
   node.name = config.node_name;
   node.node_class = client.node_class;
@@ -316,12 +317,25 @@ core::Status ClientRole::connect(const config::Config& config, Lent& lent, const
 core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
                                    NodeDriver::Options& options) {
   TRY(auto vault, vault::Api::open(loop_, config.vault));
-  hooks_ = std::make_unique<TaskHookDriver>(loop_, config, std::move(vault), *link_, *gateway_, rng.fork(),
-                                            logger);
+  if (auto consul = discovery::consul_options(config.consul);
+      consul.ok() && config.consul.has_access_control())
+    consul_tokens_ = std::make_unique<services::ConsulTokens>(
+        loop_,
+        services::ConsulTokens::Options{
+            .consul = std::move(*consul),
+            .directory = config.client.state_dir + "/consul_tokens",
+            .task_method = config.consul.task_auth_method,
+            .service_method = config.consul.service_auth_method,
+            .sign = [this](auto identity,
+                           auto done) { link_->sign({std::move(identity)}, std::move(done)); }},
+        log_);
+  hooks_ = std::make_unique<TaskHookDriver>(loop_, config, std::move(vault), consul_tokens_.get(), *link_,
+                                            *gateway_, rng.fork(), logger);
   sockets_ = std::make_unique<TaskSockets>(loop_, logger);
   options.steps.push_back(close_secrets(loop_, config.client.alloc_dir));
   options.steps.push_back(sockets_->step());
   options.steps.push_back(hooks_->step(hooks::Stage::tokens));
+  options.steps.push_back(hooks_->step(hooks::Stage::secrets));
   for (auto& step : make_steps(config)) options.steps.push_back(std::move(step));
   options.steps.push_back(hooks_->step(hooks::Stage::templates));
   csi_ = std::make_unique<csi::CsiRole>(loop_, config.client.state_dir + "/csi", *link_, logger);
@@ -335,7 +349,7 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
   sockets_->serve(*driver_);
   csi_->serve(*driver_);
   services_ = std::make_unique<services::ServiceDriver>(
-      loop_, discovery::consul_options(config.consul), *driver_, *gateway_,
+      loop_, discovery::consul_options(config.consul), consul_tokens_.get(), *driver_, *gateway_,
       [this](bool present) { hooks_->on_consul(present); }, logger);
   link_->follow_restores([this] {
     if (services_) services_->on_servers_ready();
@@ -345,13 +359,13 @@ void ClientRole::begin(const config::Config& config, const core::Logger& logger)
       loop_, config.consul.grpc_address,
       consul.ok() ? net::uv::join_host_port(consul->server.host, consul->server.port) : "", *driver_, logger);
   driver_->begin();
-  if (proxy_tokens_) follow_proxies();
+  if (consul_tokens_) follow_consul_tokens();
   made_volumes_->serve(*driver_);
 }
 
-void ClientRole::follow_proxies() {
+void ClientRole::follow_consul_tokens() {
   const auto sweep = [this] {
-    proxy_tokens_->sweep([this](const core::AllocId& alloc) {
+    consul_tokens_->sweep([this](const core::AllocId& alloc) {
       const auto* runner = driver_->runner(alloc);
       return runner != nullptr && !runner->done();
     });

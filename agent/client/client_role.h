@@ -18,8 +18,8 @@
 #include "agent/client/link/remote_gateway.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/node_driver.h"
+#include "agent/client/services/consul_tokens.h"
 #include "agent/client/services/mesh_sockets.h"
-#include "agent/client/services/proxy_tokens.h"
 #include "agent/client/services/service_driver.h"
 #include "agent/client/task_hooks.h"
 #include "agent/client/task_sockets.h"
@@ -98,7 +98,7 @@ class ClientRole {
                                             store::client_state::ClientDb& db, core::Rng& rng);
   std::vector<std::unique_ptr<Driver>> make_drivers(const config::Config& config);
   std::vector<MakeStep> make_steps(const config::Config& config);
-  void follow_proxies();
+  void follow_consul_tokens();
   core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
                        core::Rng rng);
   core::Status add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
@@ -120,10 +120,10 @@ class ClientRole {
   std::unique_ptr<ServerLink> link_;
   std::unique_ptr<RemoteGateway> gateway_;
   std::unique_ptr<TaskSockets> sockets_;
+  std::unique_ptr<services::ConsulTokens> consul_tokens_;  // null if Consul has no access control
   std::unique_ptr<TaskHookDriver> hooks_;
   std::unique_ptr<csi::CsiRole> csi_;
   std::unique_ptr<HostVolumeRole> made_volumes_;
-  std::unique_ptr<services::ProxyTokens> proxy_tokens_;  // null if the agent has no token for Consul
   std::unique_ptr<NodeDriver> driver_;
   std::optional<config::DrainOnShutdown> drain_;
   std::vector<std::string> configured_;  // configured servers

@@ -59,6 +59,8 @@ struct TaskNetwork {
   core::model::Dns dns;                   // empty: the node's settings
   std::string ip;                         // the group's address in its namespace
   std::string resolver_file, hosts_file;  // replacements for files in /etc; empty: unchanged
+  std::string interface = {}, ipv6 = {};  // in the group's namespace
+  std::string gateway = {};               // the node's address, as seen from there
 };
 
 struct TaskSpec {

@@ -8,6 +8,7 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/drivers/signals.h"
 #include "agent/client/fingerprint/fingerprint.h"
+#include "agent/client/users.h"
 #include "core/client/env/host_env.h"
 
 extern char** environ;
@@ -113,8 +114,10 @@ void NodeDriver::tell(cc::Input input) {
     const auto next = std::move(inputs_.front());
     inputs_.pop_front();
     auto out = client_.step(next, now());
-    for (const auto& transition : out.transitions)
+    for (const auto& transition : out.transitions) {
+      if (transition.kind == cc::TaskTransition::Kind::stopped) hook_env_.erase(transition.task);
       for (const auto& follower : task_followers_) follower(transition);
+    }
     carry_out(out);
     for (const auto& id : out.looked_at)
       if (const auto* runner = client_.alloc(id);
@@ -164,7 +167,7 @@ void NodeDriver::share_cores(const std::vector<core::AllocId>& looked_at) {
     if (const auto placed = alloc(id.alloc)) task->confine(cores_.of(*placed, id.task));
 }
 
-cc::TaskEnv NodeDriver::env(const core::model::AllocPtr& alloc, const std::string& name) {
+cc::TaskEnv NodeDriver::base_env(const core::model::AllocPtr& alloc, const std::string& name) {
   static const core::model::Task kNone;
   const auto* task = cc::task_of(*alloc, name);
   const auto* driver = driver_of(alloc, name);
@@ -181,7 +184,33 @@ cc::TaskEnv NodeDriver::env(const core::model::AllocPtr& alloc, const std::strin
                       .task_dir = local,
                       .secrets_dir = secrets,
                       .host_env = driver != nullptr && driver->has_own_image() ? nullptr : &host_env_,
-                      .group_ip = network == nullptr ? std::string_view() : network->ip});
+                      .group_ip = network == nullptr ? std::string_view() : network->ip,
+                      .group_interface = network == nullptr ? std::string_view() : network->interface});
+}
+
+cc::TaskEnv NodeDriver::env(const core::model::AllocPtr& alloc, const std::string& task) {
+  auto out = base_env(alloc, task);
+  if (const auto added = hook_env_.find({alloc->id, task}); added != hook_env_.end())
+    for (const auto& [name, value] : added->second) out.set(name, value);
+  return out;
+}
+
+cc::TaskEnv NodeDriver::env_for_templates(const core::model::AllocPtr& alloc, const std::string& task) {
+  auto out = base_env(alloc, task);
+  if (const auto added = hook_env_.find({alloc->id, task}); added != hook_env_.end())
+    for (const auto& [name, value] : added->second)
+      if (cc::is_token_variable(name)) out.set(name, value);
+  return out;
+}
+
+cc::TaskEnv NodeDriver::process_env(const core::model::AllocPtr& alloc, const std::string& task) {
+  auto out = env(alloc, task);
+  const auto* driver = driver_of(alloc, task);
+  if (driver == nullptr || driver->has_own_image() || !driver->has_own_root()) return out;
+  const auto user = out.replace(cc::task_of(*alloc, task)->user);
+  for (auto& [name, value] : user_variables(user.empty() ? "nobody" : user))
+    out.set_default(name, std::move(value));
+  return out;
 }
 
 bool NodeDriver::has_own_root(const core::model::AllocPtr& alloc, const std::string& task) {
@@ -196,7 +225,7 @@ core::Result<std::unique_ptr<CommandRun>> NodeDriver::run_inside(const cc::TaskI
   const auto placed = alloc(task.alloc);
   if (it == tasks_.end() || !placed)
     return core::Error{core::Errc::not_found, "task " + core::quoted(task.task) + " does not run"};
-  command.env = env(placed, task.task).variables();
+  command.env = process_env(placed, task.task).variables();
   return it->second->run_inside(command, std::move(done));
 }
 
@@ -210,7 +239,7 @@ core::Result<std::unique_ptr<CommandSession>> NodeDriver::open_inside(const Remo
   if (it == tasks_.end() || !placed)
     return core::Error{core::Errc::not_found, "task " + core::quoted(wanted.task.task) + " is not running."};
   const InsideCommand command{
-      .words = wanted.words, .env = env(placed, wanted.task.task).variables(), .timeout = {}};
+      .words = wanted.words, .env = process_env(placed, wanted.task.task).variables(), .timeout = {}};
   auto session = it->second->open_inside(command, wanted.terminal, std::move(outlets));
   if (session.ok())
     LOG(log_, info, "running a command in a task", {"alloc_id", wanted.task.alloc},
@@ -223,7 +252,7 @@ std::optional<TaskAddress> NodeDriver::address(const cc::TaskId& task) const {
   if (auto own = it == tasks_.end() ? std::nullopt : it->second->address()) return own;
   const auto* network = networks_.find(task.alloc);
   if (network == nullptr || network->ip.empty()) return std::nullopt;
-  return TaskAddress{.ip = network->ip};  // ports are mapped for the group
+  return TaskAddress{.ip = network->ip, .ipv6 = network->ipv6};  // ports are mapped for the group
 }
 
 TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::model::AllocPtr& alloc) {
@@ -239,7 +268,7 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
           .resources = placed == alloc->task_resources->end()
                            ? task->resources.value_or(core::model::Resources{})
                            : placed->second,
-          .env = env(alloc, id.task),
+          .env = process_env(alloc, id.task),
           .dirs = directory(alloc->id).dirs_of(id.task),
           .own_root = driver != nullptr && driver->has_own_root(),
           .volumes = {},
@@ -262,6 +291,7 @@ void NodeDriver::on(cc::StartTask& action) {
                             .error = {core::Errc::unsupported, "this node does not have the task's driver"},
                             .invalid = true,
                             .recoverable = false});
+  hook_env_.erase(action.task);  // of the last run
   auto spec = this->spec(action.task, action.run, action.alloc);
   const auto mounted = volumes_.find(action.task.alloc);
   auto volumes = volumes_of(*action.alloc, *spec.task, spec.env, options_.node,
@@ -289,8 +319,10 @@ void NodeDriver::on(cc::AttachTask& action) {
         .task = action.task,
         .run = action.run,
         .error = {core::Errc::unsupported, "this node does not have the task's driver any more"}});
+  auto spec = this->spec(action.task, action.run, action.alloc);
+  hook_env_[action.task] = load_hook_env(spec);
   tasks_[action.task] =
-      driver->attach(spec(action.task, action.run, action.alloc), action.handle,
+      driver->attach(std::move(spec), action.handle,
                      lifetime_.guard([this](cc::Input input) { told_by_task(std::move(input)); }));
 }
 

@@ -26,6 +26,7 @@
 #include "agent/client/networks/network_manager.h"
 #include "agent/client/state/save_queue.h"
 #include "agent/client/task_start.h"
+#include "agent/client/templates/hook_env.h"
 #include "core/client/alloc_setup.h"
 #include "core/client/client.h"
 #include "net/uv/lifetime.h"
@@ -88,6 +89,9 @@ class NodeDriver final : public LocalNode {
                                                        std::function<void(CommandEnd)> done);
   // The environment of a task; with an empty task name, the variables that are common to the group.
   core::client::TaskEnv env(const core::model::AllocPtr& alloc, const std::string& task);
+  // The same without the variables of `env` templates, for the templates themselves.
+  core::client::TaskEnv env_for_templates(const core::model::AllocPtr& alloc, const std::string& task);
+  void set_hook_env(const core::client::TaskId& task, HookEnv env) { hook_env_[task] = std::move(env); }
   // See Driver::has_own_root().
   bool has_own_root(const core::model::AllocPtr& alloc, const std::string& task);
   // Empty: the task is reached at the node's address.
@@ -145,6 +149,9 @@ class NodeDriver final : public LocalNode {
   void write_directories(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done);
   void migrate(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done);
   void mount(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done);
+  core::client::TaskEnv base_env(const core::model::AllocPtr& alloc, const std::string& task);
+  // For the task's own processes: an isolated one has the variables of its user.
+  core::client::TaskEnv process_env(const core::model::AllocPtr& alloc, const std::string& task);
   TaskSpec spec(const core::client::TaskId& id, std::uint64_t run, const core::model::AllocPtr& alloc);
   Driver* driver_of(const core::model::AllocPtr& alloc, const std::string& task);
   void told_by_task(core::client::Input input);
@@ -177,6 +184,7 @@ class NodeDriver final : public LocalNode {
   NetworkManager networks_;
   std::map<core::AllocId, MountedVolumes> volumes_;  // only for groups with such volumes
   std::map<core::client::TaskId, std::unique_ptr<RunningTask>> tasks_;
+  std::map<core::client::TaskId, HookEnv> hook_env_;
   CoreShares cores_;
   std::map<core::AllocId, std::unique_ptr<Migration>> migrations_;  // by new allocation
   net::uv::StepDriver<AllocSetup> setup_;

@@ -25,13 +25,8 @@ Owner socket_owner(const core::model::Task& task) {
 
 MakeStep TaskSockets::step() {
   return [this](TaskSpec& spec, const SetupOutlets& outlets) -> std::unique_ptr<SetupStep> {
-    if (const auto opened = open(spec.id, *spec.task, spec.dirs); !opened.ok()) {
+    if (const auto opened = open(spec.id, *spec.task, spec.dirs); !opened.ok())
       outlets.tell("Task API", "Cannot open the Task API socket: " + opened.error().detail);
-      return nullptr;
-    }
-    const auto secrets = spec.env.variables().find("NOMAD_SECRETS_DIR");
-    if (core::model::identities_of(*spec.task).front().env && secrets != spec.env.variables().end())
-      spec.env.set("NOMAD_UNIX_ADDR", "unix://" + secrets->second + "/" + kApiSocket);
     return nullptr;
   };
 }

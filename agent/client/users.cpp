@@ -8,6 +8,8 @@
 #include <charconv>
 #include <vector>
 
+#include "core/base/text/integer.h"
+
 namespace agent::client {
 namespace {
 
@@ -50,6 +52,18 @@ core::Result<Identity> find_user(const std::string& name) {
   }
   groups.resize(static_cast<std::size_t>(count));
   return Identity{found->pw_uid, found->pw_gid, {groups.begin(), groups.end()}};
+}
+
+std::map<std::string, std::string> user_variables(const std::string& name) {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::vector<char> room(16 << 10);
+  if (const auto number = core::parse_integer<std::uint32_t>(name))
+    ::getpwuid_r(*number, &entry, room.data(), room.size(), &found);
+  else
+    ::getpwnam_r(name.c_str(), &entry, room.data(), room.size(), &found);
+  const std::string login = found != nullptr ? found->pw_name : name;
+  return {{"HOME", found != nullptr ? found->pw_dir : "/"}, {"USER", login}, {"LOGNAME", login}};
 }
 
 }  // namespace agent::client

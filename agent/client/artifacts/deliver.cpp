@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/artifacts/deliver.h"
 
+#include <fnmatch.h>
 #include <sys/stat.h>
 
 #include "agent/client/artifacts/fetch.h"
@@ -33,6 +34,26 @@ core::Result<paths::Descriptor> make_destination(int base, const std::string& pa
   return paths::make_directory(base, path, {.mode = 0755, .uid = order.owner_uid, .gid = order.owner_gid});
 }
 
+// The one path that a pattern such as "app-*/bin" matches.
+core::Result<std::string> expand_part(int content, const std::string& pattern) {
+  std::string path;
+  for (std::size_t begin = 0; begin < pattern.size();) {
+    const auto end = std::min(pattern.find('/', begin), pattern.size());
+    auto name = pattern.substr(begin, end - begin);
+    begin = end + 1;
+    if (name.find_first_of("*?[") != std::string::npos && !paths::find(content, path + name).ok()) {
+      TRY(const auto directory, paths::find_directory(content, path + "."));
+      auto names = paths::list(directory.number());
+      std::erase_if(names,
+                    [&](const std::string& one) { return ::fnmatch(name.c_str(), one.c_str(), 0) != 0; });
+      if (names.size() > 1) return core::invalid(core::quoted(pattern) + " matches more than one path in it");
+      if (!names.empty()) name = names.front();
+    }
+    path += name + (end < pattern.size() ? "/" : "");
+  }
+  return path;
+}
+
 // In mode "file" the destination is the path of the file itself.
 Status deliver_file(int from, const std::string& name, const Fetched& what, const FetchOrder& order) {
   if (what.mode == core::model::ArtifactMode::dir)
@@ -51,11 +72,12 @@ Status deliver(const Fetched& what, const FetchOrder& order) {
   TRY(auto content, paths::find_directory(what.work, is_file ? kFetchedFile : kFetchedTree));
   if (order.uid != order.owner_uid) TRY(give_to_owner(content.number(), order));
   if (!what.part.empty()) {
-    if (!paths::find(content.number(), what.part).ok())
+    TRY(const auto part, expand_part(content.number(), what.part));
+    if (!paths::find(content.number(), part).ok())
       return Error{Errc::not_found, "there is no " + core::quoted(what.part) + " in it"};
-    auto directory = paths::find_directory(content.number(), what.part);
+    auto directory = paths::find_directory(content.number(), part);
     if (!directory.ok()) {
-      const auto [above, name] = paths::split_last(what.part);
+      const auto [above, name] = paths::split_last(part);
       TRY(const auto parent, paths::find_directory(content.number(), above));
       return deliver_file(parent.number(), name, what, order);
     }

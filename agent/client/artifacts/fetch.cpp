@@ -29,8 +29,8 @@ constexpr std::uint64_t kListBytesMax = 1 << 20;
 
 // The region in hosts like s3-eu-west-1.amazonaws.com and s3.eu-west-1.amazonaws.com.
 std::string region_of(const std::string& url) {
-  const auto at = url.find("s3");
   const auto end = url.find(".amazonaws.com");
+  const auto at = url.rfind("s3", end);  // a bucket's name may have it too
   if (end == std::string::npos || at == std::string::npos || at + 3 >= end) return "us-east-1";
   return url.substr(at + 3, end - at - 3);
 }

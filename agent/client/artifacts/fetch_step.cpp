@@ -61,7 +61,12 @@ Result<Identity> fetcher_of(const core::model::ArtifactSource& source) {
 Result<std::optional<Identity>> owner_of(const TaskSpec& spec, const core::model::Artifact& artifact) {
   if (::geteuid() != 0) return std::optional<Identity>();
   const auto user = artifact.chown.value_or(false) ? spec.env.replace(spec.task->user) : std::string();
-  TRY(auto identity, find_user(user.empty() ? "nobody" : user));
+  // As in Nomad they are root's. A task that runs as a user of this host may change them, as it could in
+  // release 0.2.
+  const auto& driver = spec.task->driver;
+  const bool for_root =
+      driver == "docker" || driver == "podman" || (driver == "raw_exec" && spec.task->user.empty());
+  TRY(auto identity, find_user(!user.empty() ? user : for_root ? "0" : "nobody"));
   return std::optional(std::move(identity));
 }
 

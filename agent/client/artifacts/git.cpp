@@ -81,9 +81,9 @@ class Git {
       environment_.push_back("GIT_SSL_CAINFO=" + path);
     if (const auto path = authorities(kAuthorityDirectory); !path.empty())
       environment_.push_back("GIT_SSL_CAPATH=" + path);
-    for (const char* name :
-         {"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY", "no_proxy", "NO_PROXY"})
+    for (const char* name : {"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"})
       if (const char* value = ::getenv(name)) environment_.push_back(std::string(name) + "=" + value);
+    environment_.push_back("no_proxy=" + hosts_without_proxy());
   }
 
   // Allows repositories on this node that belong to other users.

@@ -71,9 +71,6 @@ std::size_t take(const char* data, std::size_t, std::size_t size, void* into) no
   return size;
 }
 
-// Status codes after which a retry may succeed.
-bool passing(long status) { return status >= 500 || status == 408 || status == 429; }
-
 bool passing(CURLcode code) {
   switch (code) {
     case CURLE_UNSUPPORTED_PROTOCOL:
@@ -99,11 +96,18 @@ Status judge(const Curl& curl, CURL* handle, CURLcode code, const Sink& sink, co
   long status = 0;
   curl.info(handle, CURLINFO_RESPONSE_CODE, &status);
   if (status >= 200 && status < 300) return core::ok_status();
-  return Error{passing(status) ? Errc::unavailable : Errc::not_found,
-               where + " was answered with status " + std::to_string(status)};
+  // Any status may pass: a proxy answers 404, or the file is published a moment after the job.
+  return Error{Errc::unavailable, where + " was answered with status " + std::to_string(status)};
 }
 
 }  // namespace
+
+std::string hosts_without_proxy() {
+  const char* given = ::getenv("no_proxy");
+  if (given == nullptr) given = ::getenv("NO_PROXY");
+  const std::string hosts = given == nullptr ? "" : given;
+  return hosts == "*" ? hosts : "localhost,127.0.0.1,127.0.0.0/8,::1," + hosts;
+}
 
 std::string shown(const std::string& url) {
   auto out = url.substr(0, url.find_first_of("?#"));
@@ -137,6 +141,9 @@ Status download(const Download& what, int file) {
   set(CURLOPT_BUFFERSIZE, kReceivedAtOnce);
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_USERAGENT, "nomad");
+  // An object in S3 is delivered as it is stored.
+  if (what.s3_region.empty()) set(CURLOPT_ACCEPT_ENCODING, "gzip");
+  set(CURLOPT_NOPROXY, hosts_without_proxy().c_str());
   set(CURLOPT_HTTPHEADER, headers.get());
   set(CURLOPT_ERRORBUFFER, words);
   set(CURLOPT_WRITEFUNCTION, &take);

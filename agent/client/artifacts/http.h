@@ -24,4 +24,7 @@ core::Status download(const Download& what, int file);
 // The URL for log messages: without user, password and query, which may contain keys.
 std::string shown(const std::string& url);
 
+// The agent's no_proxy, and the loopback addresses.
+std::string hosts_without_proxy();
+
 }  // namespace agent::client

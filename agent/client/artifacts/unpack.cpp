@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <clocale>
 #include <memory>
 
 #include "agent/process/library.h"
@@ -201,6 +202,9 @@ bool is_archive(std::string_view file_name, std::string_view asked) {
 
 Status unpack(int archive, std::string_view file_name, std::string_view asked, const FetchLimits& limits) {
   TRY(const auto api, load_archives());
+  // libarchive converts names to the locale's encoding, and drops those that ASCII lacks.
+  static const locale_t kUtf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  if (kUtf8 != nullptr) ::uselocale(kUtf8);
   const auto name = is_yes(asked) ? std::string(file_name) : "x." + std::string(asked);
   std::string single;
   if (ending(name, kArchives).empty())

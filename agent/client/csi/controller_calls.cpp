@@ -50,8 +50,7 @@ CreateVolume creation_of(const CsiWork& work) {
 // not know.
 std::string not_confirmed(const std::vector<VolumeCapability>& asked,
                           const ValidateVolumeCapabilities::Response& answer) {
-  if (!answer.confirmed)
-    return answer.message.empty() ? "the plugin does not confirm what the volume can do" : answer.message;
+  if (!answer.confirmed) return answer.message;  // many plugins answer nothing at all, which Nomad accepts
   for (const auto& wanted : asked) {
     const auto& said = answer.confirmed->capabilities;
     const bool there = std::any_of(said.begin(), said.end(), [&](const VolumeCapability& one) {
@@ -93,7 +92,8 @@ std::int32_t entries_of(const CsiWork& work) {
 
 }  // namespace
 
-void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWork)> done) {
+void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWork)> done,
+             bool can_attach_read_only) {
   // A failed call is reported only as an error. `missing_is_fine`: not_found means that there was nothing to
   // do.
   const auto then = [&]<class Response>(Response*, auto read, bool missing_is_fine = false) {
@@ -143,7 +143,7 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
           ControllerPublishVolume{.volume_id = volume.external_id,
                                   .node_id = work.claim.external_node_id,
                                   .capability = capability_of(work.claim.mode, work.claim.mount_options),
-                                  .read_only = !work.claim.write,
+                                  .read_only = !work.claim.write && can_attach_read_only,
                                   .secrets = work.secrets,
                                   .volume_context = volume.context},
           kWorkTime,

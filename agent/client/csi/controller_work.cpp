@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "agent/client/csi/messages.h"
+
 namespace agent::client::csi {
 namespace {
 
@@ -13,6 +15,7 @@ using core::server::CsiWork;
 using core::server::ReportCsiWork;
 
 constexpr core::Duration kAskAgain = std::chrono::seconds(1);
+constexpr core::Duration kCapabilitiesTimeout = std::chrono::seconds(10);
 constexpr core::Duration kDetachAgain = std::chrono::minutes(1);
 
 }  // namespace
@@ -98,8 +101,15 @@ void ControllerWork::try_now(Job& job) {
     return;
   }
   job.calls = std::make_unique<Calls>(loop_, *socket);
-  do_work(*job.calls, job.work,
-          [this, id = job.work.id](ReportCsiWork outcome) { did(id, std::move(outcome)); });
+  const auto done = [this, id = job.work.id](ReportCsiWork outcome) { did(id, std::move(outcome)); };
+  if (job.work.verb != core::server::CsiVerb::attach || job.work.claim.write)
+    return do_work(*job.calls, job.work, done);
+  // The specification forbids `readonly` for a plugin without that capability. The mount is read-only anyway.
+  job.calls->ask(ControllerGetCapabilities{}, kCapabilitiesTimeout,
+                 [&job, done](const core::Result<Capabilities<ControllerCan>>& can) {
+                   do_work(*job.calls, job.work, done,
+                           can.ok() && can->has(ControllerCan::publish_read_only));
+                 });
 }
 
 void ControllerWork::did(const std::string& id, ReportCsiWork outcome) {

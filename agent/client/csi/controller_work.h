@@ -54,6 +54,6 @@ class ControllerWork {
 
 // Makes the plugin call for one request. `done` gets the report, without its id.
 void do_work(Calls& plugin, const core::server::CsiWork& work,
-             std::function<void(core::server::ReportCsiWork)> done);
+             std::function<void(core::server::ReportCsiWork)> done, bool can_attach_read_only = true);
 
 }  // namespace agent::client::csi

@@ -104,4 +104,17 @@ Result<std::uint64_t> capability_set(const std::vector<std::string>& allowed,
   return (usual & may & ~less) | more;
 }
 
+Result<std::uint64_t> ambient_capabilities(std::uint64_t set, const std::vector<std::string>& allowed,
+                                           const std::vector<std::string>& add) {
+  TRY(const auto harmless, bits_of({"net_bind_service", "net_raw"}));
+  TRY(const auto listed, bits_of(allowed));
+  TRY(const auto asked, bits_of(add));
+  return listed == kAll ? set : set & (harmless | (listed & asked));
+}
+
+std::string withheld_capabilities(std::uint64_t ambient, const std::vector<std::string>& add) {
+  const auto asked = bits_of(add);
+  return asked.ok() ? names_of(*asked & ~ambient) : "";
+}
+
 }  // namespace agent::client

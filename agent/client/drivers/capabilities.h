@@ -19,4 +19,11 @@ core::Result<std::uint64_t> capability_set(const std::vector<std::string>& allow
                                            const std::vector<std::string>& add,
                                            const std::vector<std::string>& drop);
 
+// Those of `set` that a user other than root gets. Most capabilities lead to root, so beyond a few harmless
+// ones the operator's `allowed` must be "all", or name what the job names in `add`.
+core::Result<std::uint64_t> ambient_capabilities(std::uint64_t set, const std::vector<std::string>& allowed,
+                                                 const std::vector<std::string>& add);
+// The names in `add` that are not in `ambient`; empty if there is none.
+std::string withheld_capabilities(std::uint64_t ambient, const std::vector<std::string>& add);
+
 }  // namespace agent::client

@@ -50,6 +50,15 @@ void cover(const std::string& file, const std::map<std::string, std::string>& sh
   }
 }
 
+std::optional<std::string> capability_warning(const TaskSpec& spec, const Launch& launch) {
+  const auto add = TaskConfig(*spec.task, spec.env).words("cap_add");
+  if (!add.ok() || launch.user->uid == 0) return std::nullopt;
+  const auto withheld = withheld_capabilities(launch.isolation->ambient, *add);
+  if (withheld.empty()) return std::nullopt;
+  return "cap_add has no effect for " + withheld +
+         ": a user other than root gets them only if the node's allow_caps names them";
+}
+
 CgroupLimits limits_of(const core::model::Resources& resources) {
   CgroupLimits limits;
   const auto bytes = [](std::int64_t mb) {
@@ -57,7 +66,10 @@ CgroupLimits limits_of(const core::model::Resources& resources) {
   };
   limits.cpu_shares = static_cast<std::uint64_t>(std::max<std::int64_t>(resources.cpu, 0));
   limits.memory_bytes = bytes(std::max(resources.memory_mb, resources.memory_max_mb));
-  if (resources.memory_max_mb > resources.memory_mb) limits.memory_soft_bytes = bytes(resources.memory_mb);
+  const bool unlimited = resources.memory_max_mb == core::model::kNoMemoryLimit;
+  if (unlimited) limits.memory_bytes = 0;
+  if (unlimited || resources.memory_max_mb > resources.memory_mb)
+    limits.memory_soft_bytes = bytes(resources.memory_mb);
   return limits;
 }
 
@@ -111,6 +123,7 @@ Result<Isolation> Exec::isolation_of(const TaskSpec& spec) const {
   TRY(const auto add, config.words("cap_add"));
   TRY(const auto drop, config.words("cap_drop"));
   TRY(isolation.capabilities, capability_set(options_.allowed_capabilities, add, drop));
+  TRY(isolation.ambient, ambient_capabilities(isolation.capabilities, options_.allowed_capabilities, add));
   return isolation;
 }
 
@@ -136,6 +149,9 @@ std::unique_ptr<RunningTask> Exec::start(TaskSpec spec, Tell tell) {
     return refuse(loop_, spec, Error{Errc::unsupported, info.health_description}, false, std::move(tell));
   auto launch = isolated_launch(spec);
   if (!launch.ok()) return refuse(loop_, spec, launch.error(), true, std::move(tell));
+  if (auto warning = capability_warning(spec, *launch))
+    loop_.defer(
+        [tell, remark = core::client::TaskRemark{spec.id, "Driver", std::move(*warning)}] { tell(remark); });
   return Supervised::start(loop_, launcher_, spec.id, std::move(*launch), std::move(tell));
 }
 

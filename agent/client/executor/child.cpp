@@ -82,6 +82,13 @@ Status take_stdio(const ChildPipes& pipes) {
   return core::ok_status();
 }
 
+// /dev/stdout and /dev/stderr open the pipes again, which only their owner may do.
+void give_pipes_to(const Identity& user) {
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
+    if (struct stat info{}; ::fstat(stream, &info) == 0 && S_ISFIFO(info.st_mode))
+      (void)!::fchown(stream, user.uid, user.gid);
+}
+
 std::string_view path_of(const Launch& launch) {
   if (launch.isolation) return kIsolatedPath;
   for (const auto& entry : launch.env)
@@ -109,8 +116,7 @@ std::vector<char*> to_vector(const std::vector<std::string>& words, const std::s
   if (launch.isolation) check(report, bound_capabilities(launch.isolation->capabilities));
   if (launch.isolation) check(report, forbid_new_privileges());
   if (launch.user)
-    check(report,
-          become_with_network_rights(*launch.user, launch.isolation ? launch.isolation->capabilities : 0));
+    check(report, become_with_capabilities(*launch.user, launch.isolation ? launch.isolation->ambient : 0));
   if (!entered && ::chdir(directory.c_str()) != 0) give_up(report, posix::failure("chdir " + directory));
   // What is not in the task's directory is searched as the task's user, from its working directory.
   if (!command.ok() || !command->starts_with(launch.task_dir + "/"))
@@ -175,6 +181,7 @@ void become_task(const Launch& launch, const ChildPipes& pipes, const Cgroup* cg
   if (cgroup != nullptr) check(pipes.report, cgroup->join());
   shed_privileged_treatment(launch.oom_score_adj);
   check(pipes.report, take_stdio(pipes));
+  if (launch.user) give_pipes_to(*launch.user);
   check(pipes.report, join_network(launch.network, launch.hostname));
   if (!launch.isolation) execute(launch, pipes.report, supervisor);
 

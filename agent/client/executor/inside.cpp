@@ -56,7 +56,7 @@ std::vector<std::string> status_words(const std::string& status, const std::stri
 
 struct Rights {
   Identity user;
-  std::uint64_t capabilities = 0;
+  std::uint64_t capabilities = 0, ambient = 0;
   bool no_new = false;  // no_new_privs is set for the task
 };
 
@@ -79,6 +79,8 @@ Result<Rights> rights_of(std::int32_t pid) {
     out.user = {numbers[0], numbers[1], {numbers.begin() + 2, numbers.end()}};
   }
   out.capabilities = std::strtoull(bound[0].c_str(), nullptr, 16);
+  if (const auto ambient = status_words(status, "CapAmb"); !ambient.empty())
+    out.ambient = std::strtoull(ambient[0].c_str(), nullptr, 16);
   const auto no_new = status_words(status, "NoNewPrivs");
   out.no_new = !no_new.empty() && no_new[0] == "1";
   return out;
@@ -155,7 +157,9 @@ Status enter(std::int32_t pid) {
   if (rights.no_new)
     if (const auto forbidden = forbid_new_privileges(); !forbidden.ok()) fail(forbidden.error());
   if (root)
-    if (const auto user = become(rights.user); !user.ok()) fail(user.error());
+    if (const auto user = become_with_capabilities(rights.user, rights.no_new ? rights.ambient : 0);
+        !user.ok())
+      fail(user.error());
   ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
   sigset_t none;

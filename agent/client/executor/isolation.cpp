@@ -16,6 +16,7 @@
 #include <cerrno>
 #include <vector>
 
+#include "agent/client/executor/merged_directory.h"
 #include "agent/client/paths/mounts.h"
 #include "agent/client/posix.h"
 
@@ -61,9 +62,37 @@ Status bind(int root, const Bind& bind) {
   if (::fstat(source->number(), &info) != 0) return failure("stat " + bind.from);
   if (S_ISLNK(info.st_mode)) return link_again(root, source->number(), bind.to);
   TRY(make_mount_point(root, bind.to, S_ISDIR(info.st_mode)));
-  TRY(const auto target, paths::find(root, bind.to));
+  // A volume goes on the job's own file; a file of the system gives way to it.
+  const bool is_own = is_merged_file(root, bind.to);
+  if (is_own && !bind.exact) return core::ok_status();
+  TRY(const auto target, paths::find(root, bind.to, is_own ? paths::Links::follow : paths::Links::refuse));
   TRY(paths::bind(source->number(), target.number(), {.read_only = bind.read_only, .devices = bind.devices},
                   bind.to));
+  return core::ok_status();
+}
+
+// Mounts a directory of the host. What the job has put at the same path stays visible in it.
+Status bind_system_directory(int root, const Bind& item) {
+  const auto own = paths::find_directory(root, item.to);
+  const auto host = find_source(item);
+  struct stat info {};
+  const bool is_directory = host.ok() && ::fstat(host->number(), &info) == 0 && S_ISDIR(info.st_mode);
+  if (!is_directory || !own.ok() || paths::list(own->number()).empty()) return bind(root, item);
+  return mount_merged(root, host->number(), own->number(), item.to);
+}
+
+// The host's directories are read-only, so a mount point that they lack is made in the task's own.
+Status make_missing_mount_points(int root, const Isolation& isolation) {
+  for (const auto& volume : isolation.binds)
+    for (const auto& system : isolation.binds) {
+      if (!volume.exact || system.exact || !volume.to.starts_with(system.to + "/")) continue;
+      if (paths::find({system.from, volume.to.substr(system.to.size() + 1)}, paths::Links::last).ok())
+        continue;
+      TRY(const auto source, find_source(volume));
+      struct stat info {};
+      if (::fstat(source.number(), &info) != 0) return failure("stat " + volume.from);
+      TRY(make_mount_point(root, volume.to, S_ISDIR(info.st_mode)));
+    }
   return core::ok_status();
 }
 
@@ -151,8 +180,10 @@ Status enter_root(const Isolation& isolation) {
   TRY(const auto directory, paths::find_exact(isolation.root));
   TRY(const auto root, paths::bind(directory.number(), directory.number(), {}, isolation.root));
   const auto is_device = [](const Bind& item) { return item.to.starts_with("/dev/"); };
+  TRY(make_missing_mount_points(root.number(), isolation));
   for (const auto& item : isolation.binds)
-    if (!is_device(item)) TRY(bind(root.number(), item));
+    if (!is_device(item))
+      TRY(item.exact ? bind(root.number(), item) : bind_system_directory(root.number(), item));
   TRY(make_devices(root.number()));
   for (const auto& item : isolation.binds)
     if (is_device(item)) TRY(bind(root.number(), item));
@@ -193,19 +224,19 @@ Status become(const Identity& user) {
   return core::ok_status();
 }
 
-Status become_with_network_rights(const Identity& user, std::uint64_t capabilities) {
-  std::uint32_t kept = 0;
-  for (const int capability : {CAP_NET_BIND_SERVICE, CAP_NET_RAW})
-    if ((capabilities >> capability & 1) != 0 && ::prctl(PR_CAPBSET_READ, capability, 0, 0, 0) == 1)
-      kept |= 1U << capability;
-  if (kept == 0 || user.uid == 0) return become(user);
+Status become_with_capabilities(const Identity& user, std::uint64_t ambient) {
+  for (int capability = 0; capability < 64; ++capability)
+    if (::prctl(PR_CAPBSET_READ, capability, 0, 0, 0) != 1) ambient &= ~(std::uint64_t{1} << capability);
+  if (ambient == 0 || user.uid == 0) return become(user);
   if (::prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0) return failure("keep capabilities");
   TRY(become(user));
+  const auto low = static_cast<std::uint32_t>(ambient), high = static_cast<std::uint32_t>(ambient >> 32);
   __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
-  __user_cap_data_struct sets[2] = {{kept, kept, kept}, {0, 0, 0}};
+  __user_cap_data_struct sets[2] = {{low, low, low}, {high, high, high}};
   if (::syscall(SYS_capset, &header, sets) != 0) return failure("set capabilities");
-  for (int capability = 0; capability < 32; ++capability)
-    if ((kept >> capability & 1) != 0 && ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, capability, 0, 0) != 0)
+  for (int capability = 0; capability < 64; ++capability)
+    if ((ambient >> capability & 1) != 0 &&
+        ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, capability, 0, 0) != 0)
       return failure("pass on capability " + std::to_string(capability));
   return core::ok_status();
 }

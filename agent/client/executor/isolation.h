@@ -27,8 +27,7 @@ core::Status forbid_new_privileges();
 Identity with_own_group(Identity user, int unique);
 // Sets the groups and then the user. This cannot be undone.
 core::Status become(const Identity& user);
-// The same for an isolated task. Under no_new_privs a program's file capabilities have no effect, so a user
-// other than root keeps net_bind_service and net_raw if `capabilities` has them. Others would lead to root.
-core::Status become_with_network_rights(const Identity& user, std::uint64_t capabilities);
+// The same for an isolated task. A user other than root keeps `ambient`, as far as the bounding set has them.
+core::Status become_with_capabilities(const Identity& user, std::uint64_t ambient);
 
 }  // namespace agent::client

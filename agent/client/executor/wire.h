@@ -60,6 +60,7 @@ struct Isolation {
   bool private_pids = true;
   bool private_ipc = true;
   std::uint64_t capabilities = 0;  // the most that the task can ever have
+  std::uint64_t ambient = 0;       // those of them that a user other than root has
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("root", &Isolation::root);
@@ -67,6 +68,7 @@ struct Isolation {
     visit("private_pids", &Isolation::private_pids);
     visit("private_ipc", &Isolation::private_ipc);
     visit("capabilities", &Isolation::capabilities);
+    visit("ambient", &Isolation::ambient);
   }
 };
 

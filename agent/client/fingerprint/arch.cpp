@@ -21,6 +21,7 @@ void fingerprint_arch(const FingerprintOptions&, Fingerprint& out) {
   utsname name{};
   if (::uname(&name) != 0) return;
   out.attributes["cpu.arch"] = out.attributes["arch"] = go_name(name.machine);
+  out.attributes["kernel.arch"] = name.machine;
 }
 
 }  // namespace agent::client

@@ -13,6 +13,7 @@ void fingerprint_cgroup(const FingerprintOptions& options, Fingerprint& out) {
   out.attributes["unique.cgroup.mountpoint"] = tree.mount_point();
   out.cores = confinable_cores(tree, options.root);
   out.attributes["unique.cgroup.version"] = tree.v2() ? "v2" : "v1";
+  out.attributes["os.cgroups.version"] = tree.v2() ? "2" : "1";
 }
 
 }  // namespace agent::client

@@ -22,6 +22,12 @@ bool fingerprint_consul(const std::optional<discovery::ConsulSelf>& consul, core
   set(attributes, "consul.connect", self.mesh ? "true" : "");
   set(attributes, "consul.grpc", self.grpc_port > 0 ? std::to_string(self.grpc_port) : "");
   set(attributes, "consul.envoy", self.envoy);
+  // Groups in a network of their own cannot reach a loopback address.
+  const auto dns_ip = self.dns_ip == "0.0.0.0"
+                          ? std::string(node.attributes.find("unique.network.ip-address").value_or(""))
+                          : self.dns_ip;
+  set(attributes, "unique.consul.dns.addr", dns_ip.starts_with("127.") || dns_ip == "::1" ? "" : dns_ip);
+  set(attributes, "consul.dns.port", self.dns_port > 0 ? std::to_string(self.dns_port) : "");
   set(attributes, "unique.consul.name", self.name);
   set(links, "consul", self.datacenter.empty() || self.name.empty() ? "" : self.datacenter + "." + self.name);
   const core::model::StringMap new_attributes(attributes), new_links(links);

@@ -20,6 +20,8 @@ Fingerprint fingerprint_chosen(const FingerprintOptions& options, const config::
   if (!options.version.empty()) out.attributes["nomad.version"] = options.version;
   out.attributes[core::model::kReleaseAttribute] = core::kOwnVersion;
   out.attributes[core::model::kLevelAttribute] = to_string(core::kOwnLevel);
+  out.attributes["nomad.service_discovery"] = "true";
+  out.attributes["plugins.secrets.nomad.version"] = out.attributes["plugins.secrets.vault.version"] = "1.0.0";
   if (!options.revision.empty()) out.attributes["nomad.revision"] = options.revision;
   if (!options.advertise_address.empty())
     out.attributes["nomad.advertise.address"] = options.advertise_address;

@@ -4,27 +4,31 @@
 #include <unistd.h>
 
 #include "agent/client/users.h"
+#include "core/base/text/integer.h"
 
 namespace agent::client {
 
+// An image may have a user of its own that the job does not name, so without a user of this host the file is
+// open to whoever can enter the secrets directory (secrets_dir.h).
 core::Result<Owner> token_owner(const core::model::Task& task) {
-  Owner out{.mode = 0600, .uid = {}, .gid = {}};
-  // Containers have users of their own. Without a user in the job, they run as the image's root.
-  const bool isolated = task.driver == "exec" || task.driver == "java" || task.driver == "qemu";
-  const auto user = task.user.empty() && isolated ? std::string("nobody") : task.user;
-  if (user.empty() || ::geteuid() != 0) return out;
-  auto found = find_user(user.substr(0, user.find(':')));
-  if (!found.ok() && !isolated && task.driver != "raw_exec") return out;
-  if (!found.ok()) return std::move(found).error();
-  out.uid = found->uid;
-  out.gid = found->gid;
-  return out;
+  const Owner open{.mode = 0644, .uid = {}, .gid = {}};
+  if (::geteuid() != 0) return Owner{.mode = 0600, .uid = {}, .gid = {}};
+  if (task.user.empty()) return open;
+  const bool container = task.driver == "docker" || task.driver == "podman";
+  if (container &&
+      (task.user.find(':') != std::string::npos || core::parse_integer<std::uint32_t>(task.user)))
+    return open;  // the engine may map numbers to others
+  const auto found = find_user(task.user);
+  if (!found.ok()) return container ? core::Result<Owner>(open) : found.error();
+  return Owner{.mode = 0600, .uid = found->uid, .gid = {}};
 }
 
 core::Status write_token(const TaskDirs& dirs, const std::string& path, const std::string& token,
                          const core::model::Task& task) {
   TRY(const auto place, place_of(path, dirs));
-  TRY(const auto owner, token_owner(task));
+  TRY(auto owner, token_owner(task));
+  // As in Nomad. A name can be another user in an image than on the host.
+  if (path == "secrets/vault_token" && ::geteuid() == 0) owner = {.mode = 0644, .uid = {}, .gid = {}};
   TRY(write_to(place, token, owner));
   return core::ok_status();
 }

@@ -46,7 +46,7 @@ VaultHealth::VaultHealth(net::uv::Loop& loop, vault::Api& api, NodeDriver& node,
 }
 
 void VaultHealth::ask() {
-  api_.send({.path = "sys/health?standbyok=true&perfstandbyok=true"},
+  api_.send({.path = "sys/health?standbyok=true&perfstandbyok=true", .in_root_namespace = true},
             lifetime_.guard([this](const core::Result<std::string>& answer) { hear(answer); }));
 }
 

@@ -17,9 +17,11 @@ constexpr core::Duration kAsk = 10s, kAskAgain = 1s;
 
 struct Drain {
   std::optional<core::model::DrainStrategy> under_way;
+  core::model::Eligibility eligibility = core::model::Eligibility::eligible;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("DrainStrategy", &Drain::under_way);
+    visit("SchedulingEligibility", &Drain::eligibility);
   }
 };
 
@@ -55,6 +57,16 @@ void Leaving::drain() {
   LOG(log_, info, "draining this node before it leaves", {"deadline", drain_->deadline});
   if (drain_->force || drain_->deadline > core::Duration::zero())
     patience_.arm(loop_.now() + kGrace + (drain_->force ? 0s : drain_->deadline));
+  gateway_.query({core::server::GetNode{node_.text}},
+                 lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) {
+                   const auto node =
+                       core::from_json<Drain>(answer.ok() && answer->json ? *answer->json : "{}");
+                   was_eligible_ = !node.ok() || node->eligibility == core::model::Eligibility::eligible;
+                   begin_drain();
+                 }));
+}
+
+void Leaving::begin_drain() {
   gateway_.command(
       core::server::DrainNode{
           .node = node_, .drain = strategy(*drain_), .mark_eligible = false, .secret_id = secret_},
@@ -85,14 +97,14 @@ void Leaving::drained(bool whole) {
   link_.mark_down(lifetime_.guard([this](core::Status down) { end(std::move(down)); }));
 }
 
-// After a drain the node is ineligible. Make it eligible again, so that it gets work when it returns; while
-// it is down nothing is placed on it.
+// After a drain the node is ineligible. Unless an operator had made it so before, it becomes eligible again
+// and gets work when it returns; while it is down nothing is placed on it.
 void Leaving::end(core::Status down) {
   const auto tell = std::exchange(done_, nullptr);
   if (!drain_ || !down.ok()) return tell(std::move(down));
   gateway_.command(
       core::server::DrainNode{
-          .node = node_, .drain = std::nullopt, .mark_eligible = true, .secret_id = secret_},
+          .node = node_, .drain = std::nullopt, .mark_eligible = was_eligible_, .secret_id = secret_},
       lifetime_.guard([tell](const core::Result<core::server::Answer>&) { tell(core::Unit{}); }));
 }
 

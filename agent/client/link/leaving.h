@@ -27,6 +27,7 @@ class Leaving {
 
  private:
   void drain();
+  void begin_drain();
   void look();
   void drained(bool whole);
   void end(core::Status down);
@@ -39,6 +40,7 @@ class Leaving {
   std::optional<config::DrainOnShutdown> drain_;
   net::uv::Done<core::Unit> done_;
   core::Logger log_;
+  bool was_eligible_ = true;
   std::uint64_t seen_ = 0;  // index of the node in the last answer
   net::uv::Timer again_, patience_;
   net::uv::Lifetime lifetime_;

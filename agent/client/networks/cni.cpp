@@ -117,16 +117,22 @@ Result<CniAddress> address_of(const core::json::Raw& result) {
         name = text_member(interface, "name").value_or(kInterface);
       }
     }
+    const bool v6 = address->find(':') != std::string::npos;
+    auto& own = v6 ? out.ipv6 : out.ip;
+    if (!own.empty()) continue;
+    own = address->substr(0, address->find('/'));
+    if (v6 && !out.ip.empty()) continue;
     out.interface = name;
-    out.ip = address->substr(0, address->find('/'));
-    break;
+    out.gateway = text_member(ip, "gateway").value_or("");
   }
+  if (out.ip.empty()) out.ip = out.ipv6;
   if (out.ip.empty()) return Error{Errc::io, "no interface with an address"};
   const auto dns = root.find("dns");
-  if (dns.present && dns.value.kind() == Kind::object)
-    if (const auto servers = list_member(dns.value, "nameservers"))
-      for (std::size_t i = 0; i < servers->size(); ++i)
-        if (servers->element(i).kind() == Kind::string) out.dns.emplace_back(servers->element(i).string());
+  if (!dns.present || dns.value.kind() != Kind::object) return out;
+  for (const auto& [member, into] : {std::pair{"nameservers", &out.dns}, {"search", &out.searches}})
+    if (const auto names = list_member(dns.value, member))
+      for (std::size_t i = 0; i < names->size(); ++i)
+        if (names->element(i).kind() == Kind::string) into->emplace_back(names->element(i).string());
   return out;
 }
 
@@ -164,9 +170,9 @@ Result<std::string> Cni::call(const char* command, const CniList& list, const Cn
                                                 "CNI_PATH=" + paths,
                                                 "CNI_ARGS=" + args_text(who.args),
                                                 search_path()};
-  TRY(const auto end, run_program({file}, environment, input));
+  TRY(const auto end, run_program({file}, environment, input, {.errors_apart = true}));
   if (end.code == 0) return end.out;
-  return Error{Errc::io, "CNI plugin " + plugin.type + ": " + reason(end.out)};
+  return Error{Errc::io, "CNI plugin " + plugin.type + ": " + reason(end.out.empty() ? end.err : end.out)};
 }
 
 Result<core::json::Raw> Cni::add(const CniList& list, const Attachment& who) const {

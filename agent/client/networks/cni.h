@@ -43,8 +43,9 @@ struct Attachment {
 
 // The part of the plugins' result that tasks need.
 struct CniAddress {
-  std::string interface, ip;
-  std::vector<std::string> dns;  // DNS servers
+  std::string interface, gateway;
+  std::string ip, ipv6;                    // `ip` is the IPv6 address too if there is no other
+  std::vector<std::string> dns, searches;  // DNS servers and search domains
 };
 core::Result<CniAddress> address_of(const core::json::Raw& result);
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/networks/cni_list.h"
 
+#include <fmt/format.h>
+
 #include "agent/client/posix.h"
 
 namespace agent::client {
@@ -34,11 +36,16 @@ CniList bridge_list(const BridgeOptions& options) {
     w.string(text);
     return w.take();
   };
-  const auto bridge =
-      R"({"type":"bridge","bridge":)" + quoted(options.name) +
-      R"(,"ipMasq":true,"isGateway":true,"forceAddress":true,"ipam":{"type":"host-local","ranges":[[{"subnet":)" +
-      quoted(options.subnet) + R"(}]],"routes":[{"dst":"0.0.0.0/0"}],"dataDir":)" +
-      quoted(options.addresses) + "}}";
+  auto ranges = R"([{"subnet":)" + quoted(options.subnet) + "}]";
+  std::string routes = R"({"dst":"0.0.0.0/0"})";
+  if (!options.subnet_ipv6.empty()) {
+    ranges += R"(,[{"subnet":)" + quoted(options.subnet_ipv6) + "}]";
+    routes += R"(,{"dst":"::/0"})";
+  }
+  const auto bridge = fmt::format(
+      R"({{"type":"bridge","bridge":{},"ipMasq":true,"isGateway":true,"forceAddress":true,"hairpinMode":{},)"
+      R"("ipam":{{"type":"host-local","ranges":[{}],"routes":[{}],"dataDir":{}}}}})",
+      quoted(options.name), options.hairpin, ranges, routes, quoted(options.addresses));
   const auto firewall = R"({"type":"firewall","backend":"iptables","iptablesAdminChainName":)" +
                         quoted(options.admin_chain) + "}";
   return {"nomad",

@@ -22,6 +22,8 @@ struct CniList {
 struct BridgeOptions {
   std::string name = "nomad";
   std::string subnet = "172.26.64.0/20";
+  std::string subnet_ipv6 = {};  // empty: no IPv6
+  bool hairpin = false;          // a group reaches its own published ports
   std::string admin_chain = "NOMAD-ADMIN";
   std::string addresses =
       "/var/run/cni";  // addresses in use; the directory is cleared at boot, like the networks

@@ -23,6 +23,7 @@ using core::Result;
 using core::Status;
 
 constexpr const char* kBridgePlugins[] = {"bridge", "firewall", "host-local", "portmap"};
+constexpr const char* kRedirectPlugin = "consul-cni";
 constexpr const char* kRecord = "record";
 constexpr int kTries = 3;  // plugins can fail when other programs change the firewall at the same time
 
@@ -57,8 +58,15 @@ std::map<std::string, std::string> args_of(const core::model::Allocation& alloc,
   return args;
 }
 
-Result<ProgramEnd> iptables(std::vector<std::string> args) {
-  args.insert(args.begin(), {"iptables", "-w", "10"});
+bool has_containers(const core::model::Allocation& alloc) {
+  const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
+  return group != nullptr && std::ranges::any_of(group->tasks, [](const core::model::Task& task) {
+           return task.driver == "docker" || task.driver == "podman";
+         });
+}
+
+Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args) {
+  args.insert(args.begin(), {program, "-w", "10"});
   const char* path = ::getenv("PATH");
   return run_program(
       args, {std::string("PATH=") + (path == nullptr ? "" : path) + ":/usr/sbin:/sbin:/usr/bin:/bin"});
@@ -98,9 +106,15 @@ std::vector<std::string> GroupNetworks::modes() const {
 
 std::map<std::string, std::string> GroupNetworks::attributes() const {
   std::map<std::string, std::string> out;
-  for (const char* name : kBridgePlugins)
-    if (const auto version = cni_.version_of(name); !version.empty())
-      out[std::string("plugins.cni.version.") + name] = version;
+  std::vector<std::string> names(std::begin(kBridgePlugins), std::end(kBridgePlugins));
+  names.insert(names.end(), {"loopback", kRedirectPlugin});
+  for (const auto& name : names) {
+    if (!cni_.has(name)) continue;
+    // Debian's builds report no version. These plugins implement 0.4.0, the least that Nomad's constraints
+    // ask for.
+    const auto version = cni_.version_of(name);
+    out["plugins.cni.version." + name] = version.empty() ? "0.4.0" : version;
+  }
   return out;
 }
 
@@ -114,15 +128,16 @@ Result<CniList> GroupNetworks::list_for(const Mode& mode) const {
 // Allows traffic to the subnet, because the host's firewall may drop forwarded packets by default.
 Status GroupNetworks::open_bridge() const {
   const auto& chain = options_.bridge.admin_chain;
-  (void)iptables({"-N", chain});
-  const std::vector<std::string> rule = {chain, "-o",    options_.bridge.name, "-d", options_.bridge.subnet,
-                                         "-j",  "ACCEPT"};
-  auto look = rule, add = rule;
-  look.insert(look.begin(), "-C");
-  add.insert(add.begin(), "-A");
-  if (const auto there = iptables(look); there.ok() && there->code == 0) return core::ok_status();
-  TRY(const auto added, iptables(add));
-  if (added.code != 0) return Error{Errc::io, "iptables: " + added.out.substr(0, added.out.find('\n'))};
+  for (const auto& [program, subnet] :
+       {std::pair{"iptables", options_.bridge.subnet}, {"ip6tables", options_.bridge.subnet_ipv6}}) {
+    if (subnet.empty()) continue;
+    (void)iptables(program, {"-N", chain});
+    std::vector<std::string> rule = {"-C", chain, "-o", options_.bridge.name, "-d", subnet, "-j", "ACCEPT"};
+    if (const auto there = iptables(program, rule); there.ok() && there->code == 0) continue;
+    rule.front() = "-A";
+    TRY(const auto added, iptables(program, rule));
+    if (added.code != 0) return Error{Errc::io, program + (": " + added.out.substr(0, added.out.find('\n')))};
+  }
   return core::ok_status();
 }
 
@@ -139,29 +154,33 @@ Status GroupNetworks::write(const Record& record) const {
 }
 
 Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, const std::string& region,
-                                          TaskNetwork asked) const {
+                                          TaskNetwork asked,
+                                          const std::optional<TrafficRedirect>& redirect) const {
   if (!asked.hostname.empty() && !is_host_name(asked.hostname))
     return core::invalid("network hostname " + core::quoted(asked.hostname) + " is not a valid DNS name");
   TRY(posix::make_directories(directory(alloc.id), 0700));
-  std::vector<std::string> servers;
   if (is_own(*network_of(alloc))) {
-    TRY(const auto record, connect(alloc, region));
+    TRY(const auto record, connect(alloc, region, redirect));
     asked.name_space = record.who.name_space;
     if (record.mode != core::model::NetworkMode::none) {
       TRY(auto address, address_of(record.result));
       asked.ip = std::move(address.ip);
-      servers = std::move(address.dns);
+      asked.ipv6 = std::move(address.ipv6);
+      asked.interface = std::move(address.interface);
+      asked.gateway = std::move(address.gateway);
+      if (redirect && !redirect->dns_ip.empty()) address.dns = {redirect->dns_ip};
+      if (asked.dns.servers.empty()) asked.dns.servers = std::move(address.dns);
+      if (asked.dns.searches.empty()) asked.dns.searches = std::move(address.searches);
     }
   } else {
     asked.hostname.clear();  // in the node's network the node's name is used
   }
-  TRY(write_files(alloc.id, asked, servers));
+  TRY(write_files(alloc.id, asked));
   return asked;
 }
 
 // All users may read the files, because tasks do.
-Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& network,
-                                  const std::vector<std::string>& servers) const {
+Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& network) const {
   const auto put = [&](const char* name, const std::string& text) -> Result<std::string> {
     const auto path = directory(alloc) + "/" + name;
     TRY(posix::replace_file(directory(alloc), name, text, false));
@@ -169,9 +188,7 @@ Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& netwo
     return path;
   };
   const bool own = !network.name_space.empty();
-  auto dns = network.dns;
-  if (dns.servers.empty()) dns.servers = servers;
-  TRY(network.resolver_file, put("resolv.conf", resolver_text(node_resolver(own), dns)));
+  TRY(network.resolver_file, put("resolv.conf", resolver_text(node_resolver(own), network.dns)));
   if (!own) return core::ok_status();
   char name[256] = "";
   if (network.hostname.empty()) (void)::gethostname(name, sizeof name - 1);
@@ -182,7 +199,8 @@ Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& netwo
 
 // Returns the network that an earlier agent created, or creates it.
 Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocation& alloc,
-                                                     const std::string& region) const {
+                                                     const std::string& region,
+                                                     std::optional<TrafficRedirect> redirect) const {
   if (auto before = read(alloc.id);
       before.ok() && is_name_space(before->who.name_space) &&
       (before->mode == core::model::NetworkMode::none || before->result.given()))
@@ -190,14 +208,19 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
   TRY(take_down(alloc.id));  // after a reboot only the record is left
   TRY(posix::make_directories(directory(alloc.id), 0700));
   const auto& network = *network_of(alloc);
-  TRY(const auto list, list_for(network.mode));
+  TRY(auto list, list_for(network.mode));
+  if (redirect) list.plugins.push_back({kRedirectPlugin, {R"({"type":"consul-cni","log_level":"info"})"}});
   Record record{.mode = network.mode,
                 .list = to_text(list),
                 .who = {alloc.id.text, options_.name_spaces + "/" + alloc.id.text,
                         mappings(alloc, options_.every_address), args_of(alloc, region)},
                 .result = {}};
+  if (redirect) {
+    redirect->name_space = record.who.name_space;
+    record.who.args["CONSUL_IPTABLES_CONFIG"] = core::to_json(*redirect);
+  }
   TRY(write(record));
-  TRY(make_name_space(record.who.name_space));
+  TRY(make_name_space(record.who.name_space, has_containers(alloc)));
   if (network.mode == core::model::NetworkMode::none) return record;
   if (network.mode == core::model::NetworkMode::bridge) TRY(open_bridge());
   Error first;

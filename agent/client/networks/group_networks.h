@@ -11,6 +11,7 @@
 #include "agent/client/driver.h"
 #include "agent/client/networks/cni.h"
 #include "core/client/alloc_setup.h"
+#include "core/client/services/transparent_proxy.h"
 #include "core/model/alloc/alloc.h"
 
 namespace agent::client {
@@ -25,6 +26,7 @@ struct NetworkOptions {
 };
 
 using core::client::asks_for_network;
+using core::client::services::TrafficRedirect;
 
 class GroupNetworks {
  public:
@@ -34,13 +36,14 @@ class GroupNetworks {
   bool any() const;
   // The network modes that this node supports, as in jobs: "none", "bridge", "cni/<name>".
   std::vector<std::string> modes() const;
-  // The attribute "plugins.cni.version.<name>" for each plugin that the bridge needs.
+  // The attribute "plugins.cni.version.<name>" for each plugin that jobs are constrained by.
   std::map<std::string, std::string> attributes() const;
 
   // `asked` contains hostname and DNS settings with ${...} replaced. Returns it with the other members filled
   // in.
   core::Result<TaskNetwork> set_up(const core::model::Allocation& alloc, const std::string& region,
-                                   TaskNetwork asked) const;
+                                   TaskNetwork asked,
+                                   const std::optional<TrafficRedirect>& redirect = {}) const;
   core::Status take_down(const core::AllocId& alloc) const;
   // Removes the networks of all allocations that are not in `allocs`.
   core::Status take_down_but(const std::set<core::AllocId>& allocs) const;
@@ -51,9 +54,9 @@ class GroupNetworks {
   core::Result<CniList> list_for(const Mode& mode) const;
   core::Result<Record> read(const core::AllocId& alloc) const;
   core::Status write(const Record& record) const;
-  core::Result<Record> connect(const core::model::Allocation& alloc, const std::string& region) const;
-  core::Status write_files(const core::AllocId& alloc, TaskNetwork& network,
-                           const std::vector<std::string>& servers) const;
+  core::Result<Record> connect(const core::model::Allocation& alloc, const std::string& region,
+                               std::optional<TrafficRedirect> redirect) const;
+  core::Status write_files(const core::AllocId& alloc, TaskNetwork& network) const;
   std::string directory(const core::AllocId& alloc) const { return options_.records + "/" + alloc.text; }
   core::Status open_bridge() const;
 

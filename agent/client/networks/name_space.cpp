@@ -24,6 +24,12 @@ namespace {
 using core::Status;
 using posix::Descriptor;
 
+// Best effort, as in container engines: /proc/sys may be read-only.
+void set_sysctl(const std::string& name, std::string_view value) {
+  const Descriptor file(::open(("/proc/sys/net/ipv4/" + name).c_str(), O_WRONLY | O_CLOEXEC));
+  if (file.number() >= 0) (void)!::write(file.number(), value.data(), value.size());
+}
+
 Status raise_loopback() {
   const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   if (socket.number() < 0) return posix::failure("socket");
@@ -37,7 +43,7 @@ Status raise_loopback() {
 }  // namespace
 
 // A child process creates the namespace and ends; the mounted file keeps it.
-Status make_name_space(const std::string& path) {
+Status make_name_space(const std::string& path, bool for_containers) {
   const auto slash = path.rfind('/');
   TRY(posix::make_directories(path.substr(0, slash), 0755));
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0444));
@@ -46,6 +52,10 @@ Status make_name_space(const std::string& path) {
       [&]() -> Status {
         if (::unshare(CLONE_NEWNET) != 0) return posix::failure("unshare network");
         TRY(raise_loopback());
+        if (for_containers) {
+          set_sysctl("ip_unprivileged_port_start", "0");
+          set_sysctl("ping_group_range", "0 2147483647");
+        }
         if (::mount("/proc/self/ns/net", path.c_str(), nullptr, MS_BIND, nullptr) != 0)
           return posix::failure("mount " + path);
         return core::ok_status();

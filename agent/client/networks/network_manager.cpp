@@ -70,8 +70,9 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
   told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });
   may_have_one_.insert(alloc->id);
   const auto submitted = worker().submit(
-      [networks = networks_, told, region, made]() -> core::Status {
-        TRY(*made, networks->set_up(*told, region, *made));
+      [networks = networks_, told, region, made,
+       redirect = core::client::services::traffic_redirect(*alloc, node)]() -> core::Status {
+        TRY(*made, networks->set_up(*told, region, *made, redirect));
         return core::ok_status();
       },
       lifetime_.guard([this, id = alloc->id, made, done](const core::Status& connected) {

@@ -87,7 +87,10 @@ void say_program(Writer& w, const Making& making) {
   say(w, "Env", env);
   say(w, "User", making.spec.env.replace(making.spec.task->user));
   say(w, "WorkingDir", options.work_dir);
-  if (making.joins.empty()) say(w, "Hostname", options.hostname);
+  if (making.joins.empty())
+    say(w, "Hostname", options.hostname);
+  else if (making.podman)  // Docker takes that of the pause container
+    say(w, "Hostname", making.spec.network.hostname);
   say(w, "MacAddress", options.mac_address);
   say(w, "Labels", labels_of(making));
   say(w, "Tty", options.tty);
@@ -211,6 +214,8 @@ Status say_rights(Writer& w, const Making& making) {
 // `options`: as the job gives them. With `volumes` a job may mount any path, so nothing is checked.
 Result<std::string> source_of(const Making& making, const std::string& path, const std::string& options,
                               bool create) {
+  // As for templates and artifacts, "alloc" is the directory that the group shares.
+  if (path == "alloc" || path.starts_with("alloc/")) return source_of(making, "../" + path, options, create);
   if (making.settings.volumes) return path_on_node(path, making.spec.dirs);
   TRY(auto exact, own_source(path, making.spec.dirs, create));
   const bool propagates =
@@ -222,9 +227,7 @@ Result<Texts> binds_of(const Making& making) {
   const auto& dirs = making.spec.dirs;
   const auto label = making.settings.selinux_label.empty() ? "" : "," + making.settings.selinux_label;
   Texts out;
-  // Log files are written by the agent, so the task sees them read-only.
   for (const auto& [from, to] : {std::pair{&dirs.shared, ":/alloc:rw"},
-                                 {&dirs.logs, ":/alloc/logs:ro"},
                                  {&dirs.local, ":/local:rw"},
                                  {&dirs.secrets, ":/secrets:rw"}}) {
     auto exact = paths::exact_path(dirs.place(*from));

@@ -10,6 +10,7 @@
 #include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/docker/use.h"
 #include "agent/client/drivers/session_run.h"
+#include "agent/client/networks/resolver.h"
 #include "agent/client/posix.h"
 #include "agent/client/templates/place.h"
 
@@ -161,22 +162,28 @@ void ContainerTask::begin(CallId call, const life::FetchImage&) {
       });
 }
 
-// The group's hosts file is shared, so a task with extra hosts gets a copy.
+// Each container gets a hosts file of its own, with the name that it has and its extra hosts.
 core::Status ContainerTask::add_hosts() {
-  auto& file = spec_.network.hosts_file;
-  if (options_.extra_hosts.empty() || file.empty()) return core::ok_status();
-  if (file.starts_with(spec_.dirs.control + "/")) return core::ok_status();  // by an earlier attempt
-  TRY(auto text, read_from({file, ""}));
+  auto& network = spec_.network;
+  // Like the engine's default, the name is 12 hexadecimal digits.
+  if (network.hostname.empty())
+    network.hostname = spec_.id.alloc.text.substr(spec_.id.alloc.text.rfind('-') + 1);
+  auto text = hosts_text(network.ip, network.hostname);
   for (const auto& host : options_.extra_hosts) {
-    const auto colon = host.find(':');
+    const auto colon = host.find_first_of(":=");
     if (colon == std::string::npos)
       return core::invalid("extra_hosts must say \"name:address\", not " + core::quoted(host));
-    text += host.substr(colon + 1) + " " + host.substr(0, colon) + "\n";
+    const auto address = host.substr(colon + 1);
+    text += (address == "host-gateway" ? network.gateway : address) + " " + host.substr(0, colon) + "\n";
   }
   TRY(posix::make_directories(spec_.dirs.control, 0700));
   // The container's user must be able to read it.
   TRY(write_to({spec_.dirs.control, "hosts"}, text, {.mode = 0644, .uid = {}, .gid = {}}));
-  file = spec_.dirs.control + "/hosts";
+  network.hosts_file = spec_.dirs.control + "/hosts";
+  // Docker gives the pause container its own resolvers, and the group's containers share that file.
+  const auto& dns = network.dns;
+  if (!hub_.podman && dns.servers.empty() && dns.searches.empty() && dns.options.empty())
+    network.resolver_file.clear();
   return core::ok_status();
 }
 
@@ -269,7 +276,8 @@ void ContainerTask::begin(CallId call, const life::ReadExit&) {
 
 void ContainerTask::follow_logs(const life::Inspection& found) {
   const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
-  if (!hub_.settings.collect_logs || options_.logging.given() || limits.disabled.value_or(false)) return;
+  if (!hub_.settings.collect_logs || options_.logging.type == "none" || limits.disabled.value_or(false))
+    return;
   logs_.emplace(
       hub_.loop, hub_.engine, hub_.files,
       LogStream::Options{

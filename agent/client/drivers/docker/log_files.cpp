@@ -18,16 +18,15 @@ core::Result<LogFiles> LogFiles::open(const paths::Place& directory, const std::
 }
 
 void LogFiles::take(core::ByteView bytes) {
-  std::optional<core::WallTime> newest;
-  frames_.feed(bytes, [&](const LogFrames::Piece& piece) {
-    auto& one = piece.is_stderr ? err_ : out_;
-    if (piece.at.set() && told_before_ && piece.at <= *told_before_) return;
-    one.waiting += piece.text;
-    if (piece.at.set()) newest = piece.at;
-  });
-  if (newest) written_ = newest;
+  frames_.feed(bytes, [this](const LogFrames::Piece& piece) { add(piece); });
   flush(out_);
   flush(err_);
+}
+
+void LogFiles::add(const LogFrames::Piece& piece) {
+  if (piece.at.set() && told_before_ && piece.at <= *told_before_) return;
+  (piece.is_stderr ? err_ : out_).waiting += piece.text;
+  if (piece.at.set()) written_ = piece.at;
 }
 
 void LogFiles::flush(One& one) {
@@ -37,7 +36,9 @@ void LogFiles::flush(One& one) {
   one.waiting.clear();
 }
 
-void LogFiles::begin_again() {
+void LogFiles::begin_again(bool complete) {
+  if (complete) frames_.finish([this](const LogFrames::Piece& piece) { add(piece); });
+  flush(out_);
   frames_ = LogFrames(terminal_);
   told_before_ = written_;
 }

@@ -16,7 +16,8 @@ class LogFiles {
 
   void take(core::ByteView bytes);
   // The next output will start again at since().
-  void begin_again();
+  // `complete`: the stream was not cut off.
+  void begin_again(bool complete = false);
   // The time up to which all output is written; empty: nothing yet.
   std::optional<core::WallTime> since() const { return written_; }
 
@@ -27,6 +28,7 @@ class LogFiles {
   };
   LogFiles(One out, One err, bool terminal)
       : out_(std::move(out)), err_(std::move(err)), terminal_(terminal), frames_(terminal) {}
+  void add(const LogFrames::Piece& piece);
   void flush(One& one);
 
   One out_, err_;

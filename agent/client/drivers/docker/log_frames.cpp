@@ -26,6 +26,11 @@ void LogFrames::feed(core::ByteView bytes, const std::function<void(const Piece&
   unread_.erase(0, used);
 }
 
+void LogFrames::finish(const std::function<void(const Piece&)>& take) {
+  if (terminal_ && !unread_.empty()) take(timed(false, unread_));
+  unread_.clear();
+}
+
 // Returns the number of bytes used; 0 if the piece is incomplete.
 std::size_t LogFrames::next(core::ByteView rest, const std::function<void(const Piece&)>& take) const {
   if (terminal_) {

@@ -23,6 +23,8 @@ class LogFrames {
 
   // Calls `take` for every complete piece. The text is valid only during the call.
   void feed(core::ByteView bytes, const std::function<void(const Piece&)>& take);
+  // The stream has ended: calls `take` for a terminal's last line if that has no newline.
+  void finish(const std::function<void(const Piece&)>& take);
 
  private:
   std::size_t next(core::ByteView rest, const std::function<void(const Piece&)>& take) const;

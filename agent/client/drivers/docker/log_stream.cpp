@@ -93,8 +93,8 @@ void LogStream::on_end(const core::Status& status) {
   }
   // Waits until the worker has written everything that arrived.
   const auto submitted = worker_.submit(
-      [files = files_]() -> core::Status {
-        files->begin_again();
+      [files = files_, complete = complete_]() -> core::Status {
+        files->begin_again(complete);
         return core::ok_status();
       },
       lifetime_.guard([this](const core::Status&) {

@@ -20,8 +20,11 @@ std::optional<std::string> text_of(Value value) {
   switch (value.kind()) {
     case Kind::string:
       return std::string(value.string());
-    case Kind::number:
-      return core::plain_digits(value.text());
+    case Kind::number: {
+      auto digits = core::plain_digits(value.text());
+      if (digits.ends_with(".0")) digits.resize(digits.size() - 2);  // as some tools write whole numbers
+      return digits;
+    }
     case Kind::boolean:
       return value.boolean() ? "true" : "false";
     default:

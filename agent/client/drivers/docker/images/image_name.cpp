@@ -12,6 +12,7 @@ std::string ImageName::text() const {
 std::string ImageName::registry() const {
   const auto slash = repository.find('/');
   const auto first = repository.substr(0, slash == std::string::npos ? 0 : slash);
+  if (first == "index.docker.io" || first == "registry-1.docker.io") return "docker.io";
   return first == "localhost" || first.find_first_of(".:") != std::string::npos ? first : "docker.io";
 }
 

@@ -19,14 +19,24 @@ struct Portion {
   }
 };
 
+struct PullError {
+  std::string message;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("message", &PullError::message);
+  }
+};
+
 struct PullLine {
   std::string status, id, error;
   Portion detail;
+  PullError error_detail;  // newer engines send only this
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("status", &PullLine::status);
     visit("id", &PullLine::id);
     visit("error", &PullLine::error);
+    visit("errorDetail", &PullLine::error_detail);
     visit("progressDetail", &PullLine::detail);
   }
 };
@@ -66,6 +76,7 @@ void PullProgress::take(std::string_view line) {
   const auto said = core::from_json<PullLine>(line);
   if (!said.ok()) return;
   if (!said->error.empty()) failure_ = said->error;
+  if (!said->error_detail.message.empty()) failure_ = said->error_detail.message;
   if (said->id.empty() || said->status.starts_with("Pulling from")) return;
   auto& layer = layers_[said->id];
   layer.complete = layer.complete || said->status == "Pull complete" || said->status == "Already exists" ||

@@ -160,7 +160,7 @@ TEST_CASE("only what may go better another time is tried again", "[artifacts]") 
   SECTION("a file that is not there") {
     CHECK(rig.fetch() ==
           "failed to download artifact \"tool\": " + rig.url + "/tool was answered with status 404");
-    CHECK_FALSE(rig.failure.recoverable);
+    CHECK(rig.failure.recoverable);  // it may not be published yet
   }
   SECTION("a server that is not there") {
     rig.task.artifacts[0].source = "http://127.0.0.1:1/tool";

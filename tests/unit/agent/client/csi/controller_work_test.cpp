@@ -71,11 +71,16 @@ TEST_CASE("A controller makes a volume and says which") {
 TEST_CASE("A controller attaches a volume to a node, and detaches it") {
   Rig rig;
   SECTION("attach") {
+    const bool can = GENERATE(true, false);
+    Capabilities<ControllerCan> capabilities;
+    capabilities.all.emplace_back().inner.emplace().kind =
+        can ? ControllerCan::publish_read_only : ControllerCan::publish_unpublish_volume;
+    rig.reply("ControllerGetCapabilities", capabilities);
     rig.reply("ControllerPublishVolume", ControllerPublishVolume::Response{{{"lun", "3"}}});
     CHECK(rig.outcome(Rig::wish(CsiVerb::attach)).publish_context == Texts{{"lun", "3"}});
     const auto asked = rig.plugin.asked<ControllerPublishVolume>();
     CHECK(asked.node_id == "n-1");
-    CHECK(asked.read_only);
+    CHECK(asked.read_only == can);
     CHECK(asked.capability.block);
   }
   SECTION("detach, also where nothing is attached") {

@@ -79,10 +79,14 @@ TEST_CASE("secrets are closed to other users where the alloc_dir is not", "[clie
   CHECK(directory.destroy().ok());
 }
 
-TEST_CASE("tokens of isolated tasks belong to the user that these run as", "[client][secrets]") {
+TEST_CASE("a token is private to the task's user, if the job names one", "[client][secrets]") {
   core::model::Task task;
-  task.driver = GENERATE("exec", "java", "qemu");
+  task.driver = GENERATE("exec", "java", "qemu", "docker");
+  const bool root = ::geteuid() == 0;
+  CHECK(token_owner(task)->mode == (root ? 0644U : 0600U));
+  task.user = "nobody";
   const auto owner = token_owner(task);
   REQUIRE(owner.ok());
+  CHECK(owner->mode == 0600U);
   CHECK(owner->uid.value_or(::geteuid()) == user_of_isolated_tasks());
 }

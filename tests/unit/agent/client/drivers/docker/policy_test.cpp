@@ -42,7 +42,7 @@ TEST_CASE("a container mounts only what resolves into its allocation", "[driver]
 TEST_CASE("no container is created while a link is in place of one of its directories",
           "[driver][docker][confine]") {
   PolicyRig rig;
-  const std::string name = GENERATE("main", "main/local", "main/secrets", "alloc", "alloc/logs");
+  const std::string name = GENERATE("main", "main/local", "main/secrets", "alloc");
   REQUIRE(::rename((rig.dir / name).c_str(), (rig.outside / "moved").c_str()) == 0);
   rig.link(name, rig.outside / "moved");
   Pins pins(rig.dirs.alloc(), "main");

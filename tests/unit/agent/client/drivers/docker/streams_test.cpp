@@ -68,8 +68,9 @@ TEST_CASE("a pull's failure is known by its last words", "[driver][docker]") {
   progress.feed("tus\":\"Pull complete\",\"id\":\"b\"}\n{\"error\":\"\"}\n");
   CHECK(progress.text() == "1 of 2 layers, 1 of 4 MiB");
   CHECK(progress.result().ok());
-  progress.feed(
-      "{\"errorDetail\":{\"message\":\"x\"},\"error\":\"manifest for x:1 not found: manifest unknown\"}\n");
+  const std::string words = R"("manifest for x:1 not found: manifest unknown")";
+  progress.feed(GENERATE(true, false) ? R"({"error":)" + words + "}\n"
+                                      : R"({"errorDetail":{"message":)" + words + "}}\n");
   CHECK(progress.result().error().code == core::Errc::not_found);
 }
 
