@@ -9,7 +9,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
-#include "net/http/client.h"
+#include "net/http/proxy.h"
 #include "net/http/target.h"
 
 namespace agent::sign_in {
@@ -60,9 +60,11 @@ std::string joined_pem(const std::vector<std::string>& certificates) {
   return out;
 }
 
-// The body of the answer, if its status is 200.
+// The body of the answer, if its status is 200. A GET without credentials follows redirects, to named hosts
+// only.
 core::Result<std::string> ask(const AuthConfig& config, const std::string& url, const std::string& ca,
-                              Outgoing request) {
+                              Outgoing request, int redirects_left = 5) {
+  const bool follows = request.method == net::http::Method::get && !request.headers.find("Authorization");
   TRY(const auto place, place_of(url));
   TRY(check_named(config, url, place));
   request.target = place.target;
@@ -75,8 +77,14 @@ core::Result<std::string> ask(const AuthConfig& config, const std::string& url, 
   const auto failed = [&](const std::string& why) {
     return Error{Errc::unavailable, "the provider at " + url.substr(0, url.find('?')) + " " + why};
   };
-  const auto answer = net::http::fetch(place.at, std::move(request));
+  const auto answer = net::http::fetch_by_proxy(place.at, std::move(request));
   if (!answer.ok()) return failed("does not answer: " + answer.error().detail);
+  if (const auto to = answer->headers.find("Location");
+      to && answer->status / 100 == 3 && follows && redirects_left > 0) {
+    const auto origin =
+        to->starts_with('/') ? url.substr(0, url.find_first_of("/?", url.find("://") + 3)) : "";
+    return ask(config, origin + std::string(*to), ca, {}, redirects_left - 1);
+  }
   if (answer->status != 200) return failed("answered with status " + std::to_string(answer->status));
   return answer->body.text();
 }

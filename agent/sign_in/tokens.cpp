@@ -73,13 +73,12 @@ std::string listed(const Texts& texts) {
 
 // Seconds since 1970, maybe with a fraction; unset if the claim is missing.
 core::Result<WallTime> time_in(Value claims, const char* name) {
-  constexpr double kSecondsMost = 9e9;  // more than WallTime has room for
+  constexpr double kSecondsMost = 9e9;  // the year 2255; WallTime has little more room
   const auto found = claim_of(claims, name);
   if (!found) return WallTime{};
   const double seconds = found->kind() == Kind::number ? found->number() : -1;
-  if (!(seconds > 0 && seconds < kSecondsMost))
-    return denied("its claim " + core::quoted(name) + " is not a time");
-  return WallTime{static_cast<std::int64_t>(seconds * 1e9)};
+  if (!(seconds >= 0)) return denied("its claim " + core::quoted(name) + " is not a time");
+  return WallTime{static_cast<std::int64_t>(std::min(seconds, kSecondsMost) * 1e9)};
 }
 
 // One text or several.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
+#include <cstdlib>
 #include <optional>
 #include <utility>
 
 #include "net/http/client.h"
+#include "net/http/proxy.h"
 
 namespace net::http {
 namespace {
@@ -30,17 +32,28 @@ core::Result<Url> parse_url(std::string_view text, std::uint16_t default_port, S
   return Url{std::move(server), std::move(base_path), https};
 }
 
-core::Result<Response> fetch(const Url& url, Outgoing request) {
-  uv::Loop loop;
+static core::Result<Response> exchange(uv::Loop& loop, const uv::HostPort& server, Outgoing request) {
   std::optional<core::Result<Response>> outcome;
   Client client(loop);
-  client.send(url.server, under(url, std::move(request)), [&](core::Result<Response> result) {
+  client.send(server, std::move(request), [&](core::Result<Response> result) {
     outcome.emplace(std::move(result));
     loop.stop();
   });
   loop.run();
   ASSERT(outcome.has_value());
   return std::move(*outcome);
+}
+
+core::Result<Response> fetch(const Url& url, Outgoing request) {
+  uv::Loop loop;
+  return exchange(loop, url.server, under(url, std::move(request)));
+}
+
+core::Result<Response> fetch_by_proxy(const Url& url, Outgoing request) {
+  uv::Loop loop;
+  auto routed = under(url, std::move(request));
+  TRY(const auto server, route_by_proxy(loop, url, routed, ::getenv));
+  return exchange(loop, server, std::move(routed));
 }
 
 core::Result<Response> fetch_stream(const Url& url, Outgoing request,

@@ -17,5 +17,7 @@ using Environment = std::function<const char*(const char* name)>;
 // the URL's own. Errc::invalid: the variable is no URL of an HTTP proxy.
 core::Result<uv::HostPort> route_by_proxy(uv::Loop& loop, const Url& url, Outgoing& request,
                                           const Environment& environment);
+// Like fetch(), through the proxy that this process's environment names.
+core::Result<Response> fetch_by_proxy(const Url& url, Outgoing request);
 
 }  // namespace net::http

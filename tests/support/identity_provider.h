@@ -34,6 +34,11 @@ struct IdentityProvider {
                   R"(/authorize","token_endpoint":")" + url + "/token\"," +
                   (user_info.empty() ? "" : R"("userinfo_endpoint":")" + url + "/userinfo\",") +
                   R"("jwks_uri":")" + (keys_url.empty() ? url + "/keys" : keys_url) + "\"}");
+    if (request.path == "/moved") {
+      auto moved = Response::text(302, "");
+      moved.headers.set("Location", keys_url.empty() ? "/keys" : keys_url);
+      return moved;
+    }
     if (request.path == "/keys") {
       ++asked_for_keys;
       std::string all;

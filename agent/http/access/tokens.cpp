@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
-// /v1/acl/token: tokens. The secret is made here and returned once, to the client that created the token.
-// Servers get only its digest.
+// /v1/acl/token: tokens. The secret is made here. Servers check requests against its digest, and
+// keep it sealed for management tokens to read back (token_secrets.h).
 #include "agent/http/access/acl_answers.h"
+#include "agent/http/access/token_secrets.h"
 #include "agent/http/request_body.h"
 #include "core/model/access/acl_enforcement.h"
 #include "net/secure/keys.h"
@@ -34,24 +35,38 @@ void tell_secret(const Call& call, const QueryAnswer& token, const std::string& 
   call.ok(with_member(*token.json, "SecretID", core::to_json(secret)), token);
 }
 
+enum class ReadBack { no, yes };
+
 // Stores the token, the record that leads from its secret to it, and `change`, all in one step.
 void make_token(const Call& call, AclToken token, const std::string& secret,
-                core::model::RecordsChanged change) {
+                core::model::RecordsChanged change, ReadBack read_back = ReadBack::no) {
   change.records.insert(change.records.begin(),
                         {core::model::to_record(token),
                          core::model::secret_record(net::secure::secret_digest(secret), token.accessor_id)});
-  store_acl_object(call, std::move(change),
-                   [secret](const Call& c, const QueryAnswer& stored) { tell_secret(c, stored, secret); });
+  store_acl_object(call, std::move(change), [secret, read_back](const Call& c, const QueryAnswer& stored) {
+    const auto made = core::from_json<AclToken>(*stored.json);
+    if (read_back == ReadBack::no || !made.ok()) return tell_secret(c, stored, secret);
+    keep_token_secret(c, *made, secret, [c, stored, secret] { tell_secret(c, stored, secret); });
+  });
 }
 
 // Fails if another token already has this accessor id or this secret.
-void make_fresh_token(const Call& call, AclToken token, const std::string& secret) {
+void make_fresh_token(const Call& call, AclToken token, const std::string& secret, ReadBack read_back) {
   core::model::RecordsChanged fresh{
       .only_if = {{{RecordKind::acl_token, token.accessor_id}, {}},
                   {{RecordKind::acl_secret, net::secure::secret_digest(secret)}, {}}},
       .records = {},
       .removed = {}};
-  make_token(call, std::move(token), secret, std::move(fresh));
+  make_token(call, std::move(token), secret, std::move(fresh), read_back);
+}
+
+void answer_with_secret(const Call& call, const QueryAnswer& found) {
+  const auto token = core::from_json<AclToken>(*found.json);
+  if (!token.ok()) return call.fail(token.error());
+  if (call.asker().identity != nullptr && call.asker().identity->accessor == token->accessor_id)
+    return tell_secret(call, found, call.asker().token);
+  read_token_secret(call, *token,
+                    [call, found](const std::string& secret) { tell_secret(call, found, secret); });
 }
 
 void change_token(const Call& call, const AclToken& token) {
@@ -59,7 +74,7 @@ void change_token(const Call& call, const AclToken& token) {
                   [token](const Call& c, const QueryAnswer&) {
                     store_acl_object(
                         c, {.only_if = {}, .records = {core::model::to_record(token)}, .removed = {}},
-                        answer_with);
+                        answer_with_secret);
                   });
 }
 
@@ -148,7 +163,7 @@ core::Status list_tokens(const Call& call) {
 void get_token(const Call& call) {
   const bool own = !call.asker().free() && call.asker().identity->accessor == call.id();
   if (!own && !call.asker().free()) return call.fail(403, "Permission denied");
-  find_acl_object(call, RecordKind::acl_token, call.id(), "ACL token not found", answer_with);
+  find_acl_object(call, RecordKind::acl_token, call.id(), "ACL token not found", answer_with_secret);
 }
 
 void get_own_token(const Call& call) {
@@ -178,18 +193,26 @@ core::Status set_token(const Call& call) {
   if (!body.secret_id.empty() && !core::is_uuid(body.secret_id))
     return core::invalid("token 0 invalid: the secret is not a UUID");
   make_fresh_token(call, std::move(token),
-                   body.secret_id.empty() ? net::secure::random_uuid() : body.secret_id);
+                   body.secret_id.empty() ? net::secure::random_uuid() : body.secret_id, ReadBack::yes);
   return core::ok_status();
 }
 
 void answer_with_new_token(const Call& call, AclToken token) {
   token.accessor_id = net::secure::random_uuid();
-  make_fresh_token(call, std::move(token), net::secure::random_uuid());
+  make_fresh_token(call, std::move(token), net::secure::random_uuid(), ReadBack::no);
 }
 
 void delete_token(const Call& call) {
   where_it_is_kept(call, call.id(), [call] {
-    call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_token, call.id()}}});
+    const auto remove = [call] {
+      call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::acl_token, call.id()}}});
+    };
+    call.gateway().query({cs::GetRecord{RecordKind::acl_token, call.id()}},
+                         [call, remove](const core::Result<QueryAnswer>& found) {
+                           const auto token =
+                               core::from_json<AclToken>(found.ok() && found->json ? *found->json : "");
+                           token.ok() ? forget_token_secret(call, *token, remove) : remove();
+                         });
   });
 }
 

@@ -7,6 +7,7 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/base/limits.h"
+#include "core/model/alloc/deployment.h"
 
 namespace agent::http {
 namespace {
@@ -152,9 +153,19 @@ void scale(const Call& call, const ScaleBody& wanted, Job job) {
   group->count = *wanted.count;
   const auto index =
       wanted.job_modify_index != 0 ? core::Index{wanted.job_modify_index} : job.job_modify_index;
+  const auto created = job.create_index;
   auto command = over(std::move(job), index);
   command.scaling = std::move(scaling);
-  register_again(call, std::move(command));
+  // A new version would cancel the deployment. The autoscaler waits when it reads these words.
+  call.gateway().query({.request = cs::GetLatestDeployment{call.id()}, .ns = command.job.ns},
+                       [call, command, created](const core::Result<QueryAnswer>& answer) {
+                         if (!answer.ok()) return call.fail(answer.error());
+                         const auto latest =
+                             core::from_json<core::model::Deployment>(answer->json ? *answer->json : "");
+                         if (latest.ok() && latest->active() && latest->job_create_index == created)
+                           return call.fail(400, "job scaling blocked due to active deployment");
+                         register_again(call, command);
+                       });
 }
 
 }  // namespace

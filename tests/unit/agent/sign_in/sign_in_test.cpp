@@ -88,6 +88,17 @@ TEST_CASE("only addresses that the method names are asked", "[sign-in]") {
   CHECK(login.verified(login.method(config, "2"), token) == claims);
 }
 
+TEST_CASE("a redirect to the keys is followed, within the named hosts", "[sign-in]") {
+  Login login;
+  AuthConfig config;
+  config.jwks_url = login.provider.url + "/moved";
+  const auto claims = "{" + login.claims() + "}";
+  const auto token = login.provider.keys.front().token(claims);
+  CHECK(login.verified(login.method(config, "1"), token) == claims);
+  login.provider.keys_url = "http://localhost:" + std::to_string(login.http.address.port) + "/keys";
+  CHECK(has(login.verified(login.method(config, "2"), token), "not in OIDCEndpointAddresses"));
+}
+
 TEST_CASE("a provider that cannot be used is named, with the reason", "[sign-in]") {
   Login login;
   AuthConfig config;

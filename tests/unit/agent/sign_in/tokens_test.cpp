@@ -72,8 +72,9 @@ TEST_CASE("a token that is forged, expired or for others is refused in one sente
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad")") == "it does not say when it is valid");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":"never")") ==
         R"(its claim "exp" is not a time)");
-  CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":1e300)") ==
+  CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":-1)") ==
         R"(its claim "exp" is not a time)");
+  CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","nbf":0,"exp":1e300)").empty());
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":["shop","mail"],"exp":1800000100)") ==
         R"(it is for "shop", "mail", not for this cluster)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","exp":1800000100)") == "it does not say for whom it is");
