@@ -237,6 +237,9 @@ core::Result<Reply> Api::get(std::string_view path, Parameters parameters, const
 core::Result<Reply> Api::put(std::string_view path, std::string body, Parameters parameters) const {
   return send(Method::put, path, std::move(body), std::move(parameters));
 }
+core::Result<Reply> Api::post(std::string_view path, std::string body) const {
+  return send(Method::post, path, std::move(body), {});
+}
 core::Result<Reply> Api::remove(std::string_view path, Parameters parameters, HeaderLines headers,
                                 std::string body) const {
   return send(Method::delete_, path, std::move(body), std::move(parameters), headers);

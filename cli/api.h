@@ -55,6 +55,7 @@ class Api {
   core::Result<Reply> get(std::string_view path, Parameters parameters = {},
                           const HeaderLines& headers = {}) const;
   core::Result<Reply> put(std::string_view path, std::string body, Parameters parameters = {}) const;
+  core::Result<Reply> post(std::string_view path, std::string body) const;
   core::Result<Reply> remove(std::string_view path, Parameters parameters = {}, HeaderLines headers = {},
                              std::string body = {}) const;
   // Check-and-set: changes the object only if the conditions in `parameters` hold. An empty body deletes it.

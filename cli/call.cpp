@@ -40,7 +40,7 @@ std::string suggestion(std::string_view message, const std::vector<Flag>& known)
 
 Call::Call(const Context& context, const Spec& spec, std::string_view spelling, bool old)
     : context(context), spec(spec), spelling(spelling), old(old), flags_(spec.flags) {
-  if (spec.asks == Asks::agent) flags_.insert(flags_.end(), Api::flags().begin(), Api::flags().end());
+  if (spec.asks != Asks::no_agent) flags_.insert(flags_.end(), Api::flags().begin(), Api::flags().end());
 }
 
 core::Status Call::parse(const std::vector<std::string>& arguments) {
@@ -63,7 +63,7 @@ core::Status Call::parse(const std::vector<std::string>& arguments) {
     if (!flag.unused.empty() && has(flag.name))
       err(fitted("Warning: -" + std::string(flag.name) + " changes nothing: " + std::string(flag.unused),
                  context.columns));
-  if (spec.asks == Asks::no_agent) return core::ok_status();
+  if (spec.asks != Asks::agent) return core::ok_status();
   if (looks_back()) {
     TRY(auto moment, api_moment(text("at"), context.now()));
     api.use_moment(std::move(moment));

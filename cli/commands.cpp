@@ -55,6 +55,7 @@ Commands simulate_commands();
 Commands system_rebalance_commands();
 Commands server_commands();
 Commands service_commands();
+Commands setup_commands();
 Commands stopped_commands();
 Commands template_commands();
 Commands tls_commands();
@@ -114,6 +115,7 @@ const Commands& commands() {
                              server_commands,
                              root_keyring_commands,
                              service_commands,
+                             setup_commands,
                              simulate_commands,
                              system_rebalance_commands,
                              stopped_commands,

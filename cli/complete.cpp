@@ -28,7 +28,7 @@ std::vector<std::string> flags_of(const Spec& spec) {
       if (flag.unused.empty()) out.push_back("-" + std::string(flag.name) + (flag.value.empty() ? "" : "="));
   };
   add(spec.flags);
-  if (spec.asks == Asks::agent) add(Api::flags());
+  if (spec.asks != Asks::no_agent) add(Api::flags());
   return out;
 }
 

@@ -30,6 +30,7 @@ constexpr std::array kGroups{Group{"acl", "Access control: tokens, roles, polici
                              Group{"server", "Shows servers, and joins them to each other"},
                              Group{"scaling", "Shows scaling policies"},
                              Group{"service", "Shows where services are found"},
+                             Group{"setup", "Prepares Consul and Vault for the identities of tasks"},
                              Group{"state", "Shows the state as it was, and how it has changed"},
                              Group{"system", "Cleans up"},
                              Group{"template", "Writes a template's text"},
@@ -54,7 +55,7 @@ std::string arguments(const Spec& spec) {
 }
 
 std::string usage(const Spec& spec, std::string_view spelling) {
-  const bool options = !spec.flags.empty() || spec.asks == Asks::agent;
+  const bool options = !spec.flags.empty() || spec.asks != Asks::no_agent;
   return "nomad " + std::string(spelling) + (options ? " [options]" : "") +
          (spec.words.empty() ? "" : " " + arguments(spec));
 }
@@ -146,7 +147,7 @@ std::string words_wanted(const Spec& spec) {
 std::string text(const Spec& spec, std::string_view spelling) {
   auto out = "Usage: " + usage(spec, spelling) + "\n\n" + about(spec, 2);
   if (!spec.flags.empty()) out += "\n\nOptions:" + options(spec.flags);
-  if (spec.asks == Asks::agent) out += "\n\nGeneral options:" + options(Api::flags());
+  if (spec.asks != Asks::no_agent) out += "\n\nGeneral options:" + options(Api::flags());
   std::string others;
   for (const auto other : spellings(spec))
     if (other != spelling) others += (others.empty() ? "" : ", ") + std::string(other);

@@ -43,7 +43,11 @@ inline constexpr Flag kPageToken =
     option("page-token", "token", "Where to start; the previous page prints this token.");
 inline constexpr Flag kTemplate = option("t", "template", "Format the response with a Go template.");
 
-enum class Asks { agent, no_agent };  // `no_agent`: does not use the API, and has no -address etc.
+enum class Asks {
+  agent,
+  no_agent,    // does not use the API, and has no -address etc.
+  flags_only,  // does not use it either, but takes those flags, because Nomad's command does
+};
 
 struct Spec {
   std::string_view name;                // "eval status"

@@ -5,6 +5,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
+#include "core/hcl/functions/letters.h"
 #include "core/model/access/auth_method.h"
 
 namespace cli {
@@ -84,7 +85,7 @@ core::Result<AuthConfig> config_given(const Call& call) {
 }
 
 core::Status set_method_flags(const Call& call, AuthMethod& method) {
-  if (call.has("type")) method.type = call.text("type");
+  if (call.has("type")) method.type = core::hcl::to_upper(call.text("type"));
   if (call.has("token-locality")) method.token_locality = call.text("token-locality");
   if (call.has("token-name-format")) method.token_name_format = call.text("token-name-format");
   if (call.given("default")) method.is_default = call.has("default");

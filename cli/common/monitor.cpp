@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/common/monitor.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <map>
 
@@ -9,6 +10,7 @@
 #include "cli/common/waiting_text.h"
 #include "core/api/v0/failed_placement.h"
 #include "core/base/fields.h"
+#include "core/model/alloc/deployment.h"
 
 namespace cli {
 namespace {
@@ -49,6 +51,9 @@ class Monitor {
       const int code = until_done(id);
       if (code == 0 && !options_.old && options_.deployment && !eval_.deployment_id.empty())
         return follow_deployment(context_, api_, eval_.deployment_id.text, options_.whole_ids);
+      // An update may make room as it goes. If it does not, the exit code still says that room was lacking.
+      if (code == 2 && !options_.old && options_.deployment && replaces_a_version())
+        return follow_deployment(context_, api_, eval_.deployment_id.text, options_.whole_ids) == 0 ? 0 : 2;
       if (code == 1 || eval_.next_eval.empty()) return code;
       id = eval_.next_eval.text;
       info("Monitoring next evaluation " + shown(id) + " in " + core::format_duration(next_wait(id)));
@@ -76,6 +81,22 @@ class Monitor {
   }
   std::string shown(std::string_view id) const {
     return core::quoted(shown_id(id, options_.old || options_.whole_ids));
+  }
+
+  // Whether the evaluation belongs to a deployment, and allocations of an earlier version of the job still
+  // run.
+  bool replaces_a_version() const {
+    if (eval_.deployment_id.empty()) return false;
+    const auto reply =
+        api_.get("/v1/job/" + path_id(eval_.job_id.text) + "/allocations", {{"namespace", eval_.ns}});
+    std::vector<AllocStub> allocs;
+    if (!reply.ok() || !decode_shown(reply->body.root(), allocs).ok()) return false;
+    const auto found = api_.get("/v1/deployment/" + path_id(eval_.deployment_id.text));
+    core::model::Deployment deployment;
+    if (!found.ok() || !decode_shown(found->body.root(), deployment).ok()) return false;
+    return std::ranges::any_of(allocs, [&](const AllocStub& alloc) {
+      return alloc.job_version < deployment.job_version && alloc.client_status == "running";
+    });
   }
 
   void begin(const std::string& id) {

@@ -32,8 +32,9 @@ core::Result<std::uint64_t> version_named(const Call& call, const std::string& i
 core::Result<int> revert_job(Call& call) {
   TRY(const auto id, call.resolve("Error retrieving job versions", kJobs));
   TRY(const auto version, version_named(call, id, call.word(1)));
-  TRY(const auto reply, call.put("Error reverting job", "/v1/job/" + path_id(id) + "/revert",
-                                 "{\"JobVersion\":" + std::to_string(version) + "}"));
+  TRY(const auto reply,
+      call.put("Error reverting job", "/v1/job/" + path_id(id) + "/revert",
+               "{\"JobID\":" + core::to_json(id) + ",\"JobVersion\":" + std::to_string(version) + "}"));
   return followed(call, "Error reverting job", reply);
 }
 

@@ -176,7 +176,7 @@ Commands job_file_commands() {
             "Reads a job file and checks it by the rules that servers apply.",
             {"validate"},
             {},
-            Asks::no_agent},
+            Asks::flags_only},
            validate}};
 }
 

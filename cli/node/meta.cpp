@@ -82,7 +82,8 @@ core::Result<int> apply_meta(Call& call) {
   TRY(const auto node, node_of(call));
   core::json::Writer w;
   core::JsonMembers(w).add("NodeID", node).add("Meta", changes);
-  TRY(call.put("Error applying dynamic node metadata", "/v1/client/metadata", w.take()));
+  const auto applied = call.api.post("/v1/client/metadata", w.take());  // HashiCorp's agents refuse PUT
+  if (!applied.ok()) return core::within("Error applying dynamic node metadata", applied.error());
   return 0;
 }
 

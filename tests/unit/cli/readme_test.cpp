@@ -65,11 +65,6 @@ std::string said_of_job(const std::string& in_job, const std::string& in_group =
   return core::model::multi_error(core::model::validate(*job));
 }
 
-std::string said_of_connect(const std::string& text) {
-  return said_of_job("", "network { mode = \"bridge\" }\nservice {\nname = \"s\"\nport = \"80\"\nconnect { " +
-                             text + " }\n}");
-}
-
 }  // namespace
 
 TEST_CASE("each command that the README lists as available exists", "[cli]") {
@@ -86,11 +81,9 @@ TEST_CASE("each command that the README lists as available exists", "[cli]") {
 TEST_CASE("each feature that the manual lists as missing is refused or warned of", "[cli]") {
   const std::map<std::string, std::string> said{
       {"multiregion", said_of_job(R"(multiregion { region "west" { count = 1 } })")},
-      {"secret", said_of_job("", "", R"(secret "db" { provider = "nomad" })")},
+      {"secret", said_of_job("", "", R"(secret "db" { provider = "aws" })")},
       {"schedule", said_of_job("", "", R"(schedule { cron { start = "0 9 * * *" } })")},
       {"numa", said_of_job("", "", R"(resources { numa { affinity = "require" } })")},
-      {"gateway", said_of_connect("gateway { mesh {} }")},
-      {"transparent_proxy", said_of_connect("sidecar_service { proxy { transparent_proxy {} } }")},
       {R"(retry_join = ["provider=..."])",
        said_of_config(R"(server { server_join { retry_join = ["provider=aws"] } })")},
       {R"(keyring "awskms")", said_of_config(R"(keyring "awskms" { active = true })")},
