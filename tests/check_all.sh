@@ -9,6 +9,7 @@ unset MAKEFLAGS MAKELEVEL
 export REQUIRE_PROGRAMS=1
 
 counted .ci/run
+counted make test-real
 counted make guest-test
 counted make sim SIM_SEEDS=200 SIM_FROM=201 # `make test` has run the first 200
 counted make sim-gossip SIM_SEEDS=100

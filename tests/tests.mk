@@ -94,6 +94,9 @@ test: test-programs | $(RELEASED)
 	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
 	  tests/surface/commands.py tests/install.sh tests/web/pages.sh
 
+test-real: build/nomad
+	@NOMAD_BIN=build/nomad PYTHONDONTWRITEBYTECODE=1 tests/real/run.py $(ONLY)
+
 guest-test: build/nomad
 	@tests/guest/run.sh build/nomad
 
@@ -138,4 +141,4 @@ check-all:
 	@tests/check_all.sh
 
 .PHONY: unit sim sim-gossip sim-client mutants integration test-programs test \
-  guest-test fuzz bench bench-save bench-compare lint standalone check-all
+  test-real guest-test fuzz bench bench-save bench-compare lint standalone check-all

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The machine of a scenario: its network, its files and its processes. All end with the namespaces."""
+import json
+import os
+import pathlib
+import shutil
+import ssl
+import subprocess
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Callable
+from typing import Any
+
+import programs
+
+ADDRESS = '10.9.0.2'
+WORK = pathlib.Path('/run/work')
+DOCKER = 'unix:///run/engine.sock'
+IMAGE = 'tools:1'
+
+
+def shell(script: str) -> str:
+    return subprocess.run(['sh', '-ec', script], check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def prepare() -> None:
+    os.environ['PATH'] += ':/usr/sbin:/sbin'
+    for name in [name for name in os.environ if name.startswith(('NOMAD_', 'VAULT_', 'CONSUL_'))]:
+        del os.environ[name]
+    shell(f"""mount -t tmpfs -o mode=755,size=100g tmpfs /run; mount -t tmpfs tmpfs /var/lib; mount --make-rshared /
+        mkdir {WORK} {WORK}/tools; cp /bin/busybox {WORK}/tools
+        for name in $(/bin/busybox --list | grep -vx busybox); do ln -s busybox {WORK}/tools/$name; done
+        ip link set lo up; ip link add eth0 type veth peer name far0; ip address add {ADDRESS}/24 dev eth0
+        ip link set eth0 up; ip link set far0 up; ip route add default via 10.9.0.1""")
+
+
+def start(name: str, *command: Any, **options: Any) -> subprocess.Popen[bytes]:
+    with open(WORK / f'{name}.log', 'ab') as log:
+        return subprocess.Popen(command, stdout=log, stderr=log, cwd=WORK, **options)
+
+
+def print_logs() -> None:
+    for log in sorted(WORK.glob('*.log')):
+        print(f'--- {log.name}', *log.read_text(errors='replace').splitlines()[-8:], sep='\n')
+
+
+def until(what: str, attempt: Callable[[], Any], seconds: int = 90) -> Any:
+    deadline = time.monotonic() + seconds
+    while not (result := attempt()):
+        if time.monotonic() > deadline:
+            raise TimeoutError(f'waited {seconds} s until {what}')
+        time.sleep(0.1)
+    return result
+
+
+def http(url: str, body: Any = None, method: str | None = None, headers: dict[str, str] | None = None) -> tuple[int, Any]:
+    """The status, 0 without an answer, and the body as JSON or text."""
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    request = urllib.request.Request(url, data, headers or {}, method=method or ('GET' if data is None else 'PUT'))
+    tls = ssl.create_default_context(cafile=WORK / 'ca/ca.pem') if url.startswith('https') else None
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
+    try:
+        answer = opener.open(request, timeout=60)
+    except urllib.error.HTTPError as refusal:
+        answer = refusal
+    except OSError as error:
+        return 0, str(error)
+    text = answer.read().decode(errors='replace')
+    try:
+        return answer.status, json.loads(text)
+    except ValueError:
+        return answer.status, text
+
+
+def image_archive() -> pathlib.Path:
+    shutil.copytree(WORK / 'tools', WORK / 'image/bin', symlinks=True)
+    shell(f'tar -C {WORK}/image -cf {WORK}/image.tar .')
+    return WORK / 'image.tar'
+
+
+def start_docker(*options: str) -> None:
+    start('dockerd', programs.path('dockerd'), '--host', DOCKER, '--data-root', WORK / 'docker', '--exec-root', '/run/d',
+          '--pidfile', '/run/d.pid', '--storage-driver', 'vfs', '--config-file', write('daemon.json', '{}'), *options)
+    docker = f'docker -H {DOCKER}'
+    until('dockerd answers', lambda: subprocess.call(f'{docker} version >/dev/null 2>&1', shell=True) == 0)
+    archive = image_archive()
+    # HashiCorp Nomad holds a group's network with the last one.
+    shell(f"""{docker} import {archive} {IMAGE}; {docker} import -c 'USER 472' {archive} own-user:1
+        {docker} import -c 'CMD ["sleep", "1000"]' {archive} pause:1""")
+
+
+def write(name: str, text: str = '') -> pathlib.Path:
+    (WORK / name).write_text(text)
+    return WORK / name

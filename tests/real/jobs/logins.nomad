@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: MPL-2.0
+# A service and a template that use Consul with their workload identities.
+job "logins" {
+  group "web" {
+    consul {}
+    network {
+      port "http" {}
+    }
+    service {
+      name     = "shop"
+      port     = "http"
+      provider = "consul"
+    }
+    task "main" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "cat local/seen; echo token=$CONSUL_HTTP_TOKEN; echo file=$(cat secrets/consul_token); exec sleep 600"]
+      }
+      template {
+        destination = "local/seen"
+        data        = "name={{ key \"shop/name\" }}\n"
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Finds the real programs, and installs those that Debian or conda-forge has."""
+import glob
+import os
+import pathlib
+import shutil
+import subprocess
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
+# Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
+CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7'}
+DEBIAN = {'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
+          'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl'}
+
+
+def prefix(name: str) -> pathlib.Path:
+    return ROOT / 'build/others' / f'{name}-{CONDA[name]}'
+
+
+def find(name: str) -> str | None:
+    if name in CONDA and (named := os.environ.get(f'OFFICIAL_{name.upper()}')):
+        return named
+    folders = [str(prefix(name) / 'bin')] if name in CONDA else []
+    if name != 'nomad':  # that on the PATH may be ours
+        folders += [os.environ['PATH'], '/usr/sbin', *glob.glob('/usr/lib/postgresql/*/bin')]
+    return shutil.which(name, path=':'.join(folders))
+
+
+def path(name: str) -> str:
+    found = find(name)
+    assert found, f'the scenario does not say that it needs {name}'
+    return found
+
+
+def install(names: list[str]) -> str:
+    """Returns why a program cannot be had; empty if all are there."""
+    for name in names:
+        if find(name):
+            continue
+        if name in DEBIAN:
+            subprocess.call([ROOT / 'tests/deps.sh', DEBIAN[name]])
+        elif shutil.which('micromamba'):
+            subprocess.call(['micromamba', 'create', '-y', '-q', '-p', prefix(name),
+                             '--override-channels', '-c', 'conda-forge', f'{name}={CONDA[name]}'], stdout=subprocess.DEVNULL)
+        if not find(name):
+            return f'{name} is not installed' + (f'; OFFICIAL_{name.upper()} may name it' if name in CONDA else '')
+    return ''

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Requests as other tools make them, and HashiCorp's command line against either agent."""
+import urllib.parse
+from typing import Any
+
+import programs
+from agent import JOBS, Agent
+from comparison import Results, Scenario
+
+TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
+FILTERS = ['ParameterizedJob is not nil', 'Periodic is nil', 'Meta["pack.name"] == "shop"', 'Meta.team != "a"', 'Meta.team is empty']
+
+
+def clients(results: Results) -> None:
+    def observe(agent: Agent) -> dict[str, Any]:
+        agent.run('dispatched')
+        agent.run('periodic')
+        seen: dict[str, Any] = {}
+        for text in FILTERS:
+            seen[text] = [job['ID'] for job in agent.get('/v1/jobs?filter=' + urllib.parse.quote(text))]
+        for words in (['job', 'dispatch', '-detach', 'dispatched'], ['job', 'periodic', 'force', '-detach', 'periodic']):
+            seen[' '.join(words)] = agent.command(*words, program=programs.path('nomad'))[0]
+        seen['validate'] = agent.command('job', 'validate', '-address=http://127.0.0.1:4646', JOBS / 'periodic.nomad')[0]
+        for name, more in (('lasting', {}), ('expiring', {'ExpirationTTL': '1h'})):
+            made = agent.ask('/v1/acl/token', {'Name': name, 'Type': 'client', 'Policies': ['none'], **more})[1]
+            seen[f'{name} token read back'] = agent.get('/v1/acl/token/' + made['AccessorID'])['SecretID'] == made['SecretID']
+        return seen | {'variables': agent.get('/v1/vars')}
+    results.compare(observe, more='acl { enabled = true }', token=TOKEN)
+
+
+SCENARIOS = [Scenario('clients', ['nomad'], clients)]
