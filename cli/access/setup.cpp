@@ -76,7 +76,7 @@ struct Object {
   std::string what;
   std::string read, mark;  // it exists if the answer to this path contains the mark
   std::string write, body;
-  std::string remove;  // empty: it goes with another object; with a final "/": its ID follows
+  std::string remove;  // empty: it goes with another object; with "/name/": Consul needs the ID instead
 };
 
 // Objects that exist are left as they are, so the command can be repeated after a failure.
@@ -93,8 +93,12 @@ Result<int> destroy(const Call& call, const Remote& remote, const std::vector<Ob
     if (object->remove.empty()) continue;
     TRY(const auto found, remote.send(Method::get, object->read));
     if (found.find(object->mark) == std::string::npos) continue;
-    TRY(remote.send(Method::delete_,
-                    object->remove + (object->remove.ends_with('/') ? text_at(found, {"ID"}) : "")));
+    auto path = object->remove;
+    if (const auto name = path.find("/name/"); name != std::string::npos) {
+      TRY(const auto whole, remote.send(Method::get, path));
+      path = path.substr(0, name + 1) + text_at(whole, {"ID"});
+    }
+    TRY(remote.send(Method::delete_, path));
     call.out("Deleted " + object->what);
   }
   return 0;
@@ -136,7 +140,16 @@ std::vector<Object> consul_objects(const Keys& keys) {
         ""};
   };
   return {
-      {"the auth method nomad-workloads", "acl/auth-method/nomad-workloads", "Name", "acl/auth-method",
+      {"the policy policy-nomad-tasks", "acl/policies", json_text("policy-nomad-tasks"), "acl/policy",
+       R"({"Name":"policy-nomad-tasks","Rules":)" +
+           json_text("key_prefix \"\" { policy = \"read\" }\nnode_prefix \"\" { policy = \"read\" }\n"
+                     "service_prefix \"\" { policy = \"read\" }\n") +
+           "}",
+       "acl/policy/name/policy-nomad-tasks"},
+      {"the role nomad-default-tasks", "acl/roles", json_text("nomad-default-tasks"), "acl/role",
+       R"({"Name":"nomad-default-tasks","Policies":[{"Name":"policy-nomad-tasks"}]})",
+       "acl/role/name/nomad-default-tasks"},
+      {"the auth method nomad-workloads", "acl/auth-methods", json_text("nomad-workloads"), "acl/auth-method",
        fmt::format(R"({{"Name":"nomad-workloads","Type":"jwt","Config":{{"JWKSURL":{},"JWKSCACert":{},)"
                    R"("JWTSupportedAlgs":["RS256","EdDSA"],"BoundAudiences":["consul.io"],"ClaimMappings":{{)"
                    R"("nomad_namespace":"nomad_namespace","nomad_job_id":"nomad_job_id",)"
@@ -144,15 +157,7 @@ std::vector<Object> consul_objects(const Keys& keys) {
                    keys.url, keys.authority),
        "acl/auth-method/nomad-workloads"},
       rule("services", "service", "${value.nomad_service}", R"("nomad_service" in value)"),
-      rule("tasks", "role", "nomad-${value.nomad_namespace}-tasks", R"("nomad_service" not in value)"),
-      {"the policy policy-nomad-tasks", "acl/policy/name/policy-nomad-tasks", "Rules", "acl/policy",
-       R"({"Name":"policy-nomad-tasks","Rules":)" +
-           json_text("key_prefix \"\" { policy = \"read\" }\nnode_prefix \"\" { policy = \"read\" }\n"
-                     "service_prefix \"\" { policy = \"read\" }\n") +
-           "}",
-       "acl/policy/"},
-      {"the role nomad-default-tasks", "acl/role/name/nomad-default-tasks", "Name", "acl/role",
-       R"({"Name":"nomad-default-tasks","Policies":[{"Name":"policy-nomad-tasks"}]})", "acl/role/"}};
+      rule("tasks", "role", "nomad-${value.nomad_namespace}-tasks", R"("nomad_service" not in value)")};
 }
 
 Result<int> set_up_consul(Call& call) {

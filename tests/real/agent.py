@@ -39,6 +39,7 @@ consul {{
   server_auto_join = false
   client_auto_join = false
   auto_advertise   = false
+  {consul}
 }}
 plugin "raw_exec" {{
   config {{ enabled = true }}
@@ -68,13 +69,14 @@ def cni_plugins() -> pathlib.Path:
 
 
 class Agent:
-    def __init__(self, official: bool, client: str = '', more: str = '', token: str = '') -> None:
+    def __init__(self, official: bool, client: str = '', more: str = '', token: str = '', consul: str = '') -> None:
         self.name = 'official' if official else 'ours'
         self.program = programs.path('nomad') if official else programs.OURS
         self.data = host.WORK / self.name
         self.token = token
         self.config = host.write(f'{self.name}.hcl', CONFIG.format(
-            data=self.data, address=host.ADDRESS, cni=cni_plugins(), docker=host.DOCKER, client=client, more=more))
+            data=self.data, address=host.ADDRESS, cni=cni_plugins(), docker=host.DOCKER, client=client, more=more,
+            consul=consul))
 
     def __enter__(self) -> 'Agent':
         self.start()
@@ -92,7 +94,9 @@ class Agent:
         self.process = host.start(self.name, self.program, 'agent', '-config', self.config)
         if self.token:
             host.until('there is a first token', lambda: self.ask('/v1/acl/bootstrap', {'BootstrapSecret': self.token})[0] == 200)
-        host.until(f'the node of {self.name} is ready', lambda: [n for n in self.get('/v1/nodes') or [] if n['Status'] == 'ready'])
+        host.until(f'the node of {self.name} is ready', lambda: self.process.poll() is not None or [
+            node for node in self.get('/v1/nodes') or [] if node['Status'] == 'ready'])
+        assert self.process.poll() is None, f'{self.name} has ended'
 
     def stop(self) -> None:
         self.process.kill()

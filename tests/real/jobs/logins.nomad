@@ -19,6 +19,7 @@ job "logins" {
       }
       template {
         destination = "local/seen"
+        splay       = "0s"
         data        = "name={{ key \"shop/name\" }}\n"
       }
     }
