@@ -26,8 +26,8 @@ void read_record(const Call& call, RecordKind kind, std::string_view missing) {
 
 // Stores the body as a T. If the path has a name, the body must have the same.
 template <class T>
-void set_record(const Call& call, std::string_view mismatch) {
-  auto given = body_as<T>(call);
+void set_record(const Call& call, std::string_view mismatch, const Names& idle = {}) {
+  auto given = body_as<T>(call, idle);
   if (!given.ok()) return call.fail(given.error());
   auto& value = *given;
   if (!call.id().empty() && value.name != call.id()) return call.fail(400, mismatch);
@@ -59,7 +59,8 @@ void delete_namespace(const Call& call) {
 void list_pools(const Call& call) { read_records(call, RecordKind::node_pool, Right::pool_read); }
 void get_pool(const Call& call) { read_record(call, RecordKind::node_pool, "node pool not found"); }
 void set_pool(const Call& call) {
-  set_record<core::model::NodePool>(call, "Node pool name does not match request path");
+  // Nomad's clients always send that lifetime. Nodes have no identity that expires here.
+  set_record<core::model::NodePool>(call, "Node pool name does not match request path", {"NodeIdentityTTL"});
 }
 void delete_pool(const Call& call) {
   call.change({.only_if = {}, .records = {}, .removed = {{RecordKind::node_pool, call.id()}}});

@@ -169,7 +169,8 @@ TEST_CASE("an image comes from a registry once for all who want it", "[integrati
   CHECK(story(node.agent, "one").find("Downloading image 127.0.0.1:5101/team/busy:7") != std::string::npos);
 }
 
-TEST_CASE("why an image cannot be had is told, and not asked for again in vain", "[integration][docker]") {
+TEST_CASE("why an image cannot be had is told, and a wrong login is not tried again",
+          "[integration][docker]") {
   if (skipped(engine().missing())) return;
   engine().start_registry(5102, true);
   engine().within(
@@ -187,12 +188,17 @@ TEST_CASE("why an image cannot be had is told, and not asked for again in vain",
   submit(node.agent, container_job("wrong", image + login("heron"), "", "batch"));
   submit(node.agent,
          container_job("nothing", login("stork") + "image = \"127.0.0.1:5102/nothing:1\"", "", "batch"));
-  for (const auto* job : {"stranger", "wrong", "nothing"}) {
+  for (const auto* job : {"stranger", "wrong"}) {
     CAPTURE(job, story(node.agent, job));
     CHECK(await([&] { return client_status(node.agent, job) == "failed"; }));
     CHECK(story(node.agent, job).find("Failed to pull 127.0.0.1:5102/") != std::string::npos);
     CHECK(story(node.agent, job).find("Total Restarts = 0") != std::string::npos);
+    CHECK(story(node.agent, job).find("unrecoverable") != std::string::npos);
   }
+  // It may not be published yet.
+  CHECK(await([&] { return story(node.agent, "nothing").find("Restarting") != std::string::npos; }));
+  CHECK(story(node.agent, "nothing").find("Failed to pull 127.0.0.1:5102/") != std::string::npos);
+  CHECK(story(node.agent, "nothing").find("unrecoverable") == std::string::npos);
   submit(node.agent, container_job("right", image + login("stork"), "", "batch"));
   CHECK(await([&] { return client_status(node.agent, "right") == "complete"; }));
 }
