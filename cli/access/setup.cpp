@@ -247,25 +247,28 @@ Commands setup_commands() {
       flag("destroy", "Delete what this command creates."), flag("y", "Do not ask.")};
   auto for_vault = flags;
   for_vault.push_back(option("kv-path", "path", "Where the KV v2 engine is mounted. Default: secret."));
-  return {
-      {{.name = "setup consul",
-        .synopsis = "Lets tasks and services log in to Consul",
-        .words = {},
-        .flags = flags,
-        .about = "Creates an auth method for workload identities in the Consul that CONSUL_HTTP_ADDR and "
-                 "CONSUL_HTTP_TOKEN name. Services may then register themselves, and tasks of the namespace "
-                 "\"default\" may read all keys and services.",
-        .asks = Asks::flags_only},
-       set_up_consul},
-      {{.name = "setup vault",
-        .synopsis = "Lets tasks log in to Vault",
-        .words = {},
-        .flags = for_vault,
-        .about =
-            "Creates an auth method for workload identities in the Vault that VAULT_ADDR and VAULT_TOKEN "
-            "name. A job may then read the secrets at and below NAMESPACE/JOB.",
-        .asks = Asks::flags_only},
-       set_up_vault}};
+  return {{{"setup consul",
+            "Lets tasks and services log in to Consul",
+            {},
+            flags,
+            "Creates an auth method for workload identities in the Consul that CONSUL_HTTP_ADDR and "
+            "CONSUL_HTTP_TOKEN name. Services may then register themselves, and tasks of the namespace "
+            "\"default\" may read all keys and services.",
+            {},
+            {},
+            Asks::flags_only},
+           set_up_consul},
+          {{"setup vault",
+            "Lets tasks log in to Vault",
+            {},
+            for_vault,
+            .about =
+                "Creates an auth method for workload identities in the Vault that VAULT_ADDR and VAULT_TOKEN "
+                "name. A job may then read the secrets at and below NAMESPACE/JOB.",
+            {},
+            {},
+            Asks::flags_only},
+           set_up_vault}};
 }
 
 }  // namespace cli
