@@ -108,8 +108,7 @@ std::optional<int> unless_agreed(const Call& call, const Remote& remote, const s
   if (call.has("y")) return std::nullopt;
   for (const auto& object : objects) call.out("  " + object.what);
   return unless_confirmed(
-      call.context,
-      fmt::format("{} these in {}? [y/N]", call.has("destroy") ? "Delete" : "Create", remote.where()),
+      call.context, fmt::format("{} these in {}?", call.has("destroy") ? "Delete" : "Create", remote.where()),
       "Nothing was changed");
 }
 
