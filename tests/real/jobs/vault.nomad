@@ -29,6 +29,7 @@ job "vault" {
           direct={{ (secret "kv/data/shop").Data.data.word }}
           short={{ $shop := secret "kv/shop" }}{{ $shop.Data.data.word }}
           version={{ with secret "kv/data/shop?version=1" }}{{ .Data.data.word }}{{ end }}
+          no_content={{ with secret "cubbyhole/note" "a=b" }}{{ len .Data }}{{ end }}
           metadata={{ with secret "kv/metadata/shop" }}{{ .Data.current_version }}{{ end }}
           top={{ secrets "kv/" }}
           nothing={{ secrets "kv/metadata/none" }}

@@ -309,3 +309,9 @@ TEST_CASE("sprig's functions work on texts, lists and numbers", "[template]") {
   CHECK(rendered(R"({{ sprig_snakecase "FirstName" }} {{ sprig_base "a/b.txt" }})") == "first_name b.txt");
   CHECK(rendered("{{ sprig_untilStep 3 8 2 }} {{ sprig_round 1.256 2 }}") == "[3 5 7] 1.26");
 }
+
+TEST_CASE("a tag that no instance has gives an empty list", "[template]") {
+  const tmpl::Known known{{{.source = Source::service, .path = "web"}, webs(3)}};
+  CHECK(rendered(R"({{ $by := service "web" | byTag }}{{ len $by.blue }} {{ len $by.none }})", known) ==
+        "2 0");
+}
