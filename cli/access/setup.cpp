@@ -261,9 +261,8 @@ Commands setup_commands() {
             "Lets tasks log in to Vault",
             {},
             for_vault,
-            .about =
-                "Creates an auth method for workload identities in the Vault that VAULT_ADDR and VAULT_TOKEN "
-                "name. A job may then read the secrets at and below NAMESPACE/JOB.",
+            "Creates an auth method for workload identities in the Vault that VAULT_ADDR and VAULT_TOKEN "
+            "name. A job may then read the secrets at and below NAMESPACE/JOB.",
             {},
             {},
             Asks::flags_only},
