@@ -89,3 +89,9 @@ struct Rig {
   client::Now now{Instant(1h), {Duration(1h).count()}};
   AllocCondition condition = AllocCondition::healthy;
   TaskHooks machine;
+  std::map<CallId, Request> calls;
+  std::vector<client::Input> to_client;
+  std::optional<Readiness> done;
+};
+
+}  // namespace test::hooks
