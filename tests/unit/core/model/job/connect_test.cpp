@@ -134,7 +134,7 @@ TEST_CASE("exposed paths are read in both spellings", "[model][connect]") {
 TEST_CASE("what cannot be in the mesh is refused with the reason", "[model][connect]") {
   CHECK(faulty(mesh_job(R"({"SidecarService":{}})", "host"),
                "needs the group to have a network with mode = \"bridge\", not \"host\""));
-  CHECK(faulty(mesh_job(R"({"Gateway":{"Ingress":{}}})"), "gateways"));
+  CHECK(faulty(mesh_job(R"({"Gateway":{"Ingress":{}}})"), "requires at least one listener"));
   CHECK(faulty(mesh_job(R"({})"), "must have a sidecar_service"));
   CHECK(faulty(mesh_job(R"({"SidecarService":{"Proxy":{"Upstreams":[{"DestinationName":"db"}]}}})"),
                "upstream \"db\" must have a local_bind_port"));

@@ -226,6 +226,8 @@ const std::map<std::string, std::set<std::string>> kObeyedOfCheck = {
 bool obeyed(const std::string& path) {
   if (path.starts_with("Update."))
     return true;  // canonicalize() gives it to the groups, whose members are judged
+  if (path.starts_with("Secrets.") || path.starts_with("TaskGroups.Secrets."))
+    return true;                                                                // and these to tasks
   if (path.starts_with("UI.") || path.starts_with("VersionTag.")) return true;  // only shown
   for (const std::string identity : {"TaskGroups.Tasks.Identity.", "TaskGroups.Tasks.Identities."})
     if (path.starts_with(identity)) return kObeyedOfIdentity.contains(path.substr(identity.size()));
@@ -309,8 +311,7 @@ TEST_CASE("the change_mode of an identity that is never renewed causes a warning
 TEST_CASE("members that would change where or how a job runs are refused", "[model][job][effects]") {
   const auto job = GENERATE(R"({"MaxRunDuration":5000000000})", R"({"Disconnect":{"LostAfter":1000000000}})",
                             R"({"taskgroups":[{"tasks":[{"schedule":{"Cron":{"Start":"0"}}}]}]})",
-                            R"({"TaskGroups":[{"Tasks":[{"Resources":{"NUMA":{"Affinity":"require"}}}]}]})",
-                            R"({"Secrets":[{"Name":"a"}]})");
+                            R"({"TaskGroups":[{"Tasks":[{"Resources":{"NUMA":{"Affinity":"require"}}}]}]})");
   CAPTURE(job);
   CHECK(judged(job).refused.size() == 1);
 }
@@ -331,8 +332,8 @@ TEST_CASE("members that change nothing are taken without a word", "[model][job][
 TEST_CASE("other unknown members are named with their place", "[model][job][effects]") {
   CHECK(judged(R"({"Datacentres":["a"]})").warnings ==
         std::vector<std::string>{"Datacentres is unknown and has no effect"});
-  CHECK(judged(R"({"TaskGroups":[{},{"Tasks":[{"Consul":{"Cluster":"a"}}]}]})").warnings ==
-        std::vector<std::string>{"TaskGroups[1].Tasks[0].Consul has no effect in this release"});
+  CHECK(judged(R"({"TaskGroups":[{},{"Tasks":[{"Resources":{"SecretsMB":5}}]}]})").warnings ==
+        std::vector<std::string>{"TaskGroups[1].Tasks[0].Resources.SecretsMB has no effect in this release"});
   const auto without_effect =
       GENERATE(R"({"Constraints":[{"Hard":false}]})", R"({"Constraints":[{"Weight":50}]})",
                R"({"TaskGroups":[{"Services":[{"Id":"web-1"}]}]})",

@@ -72,10 +72,14 @@ TEST_CASE("other ports need a replacement", "[sched][update]") {
   CHECK(replaced([](Job& j) { network(j).dynamic_ports.push_back({"more", 0, 0, "default"}); }));
 }
 
-TEST_CASE("what decides where a group runs best needs a replacement", "[sched][update]") {
-  CHECK(replaced([](Job& j) { j.affinities.push_back({"${meta.a}", "b", "=", 50}); }));
-  CHECK(replaced([](Job& j) { j.groups[0].spreads.push_back({"${meta.a}", 50, {}}); }));
-  CHECK(replaced([](Job& j) { task(j).affinities.push_back({"${meta.a}", "b", "=", 50}); }));
+TEST_CASE("what decides where a group runs best changes in place", "[sched][update]") {
+  CHECK_FALSE(replaced([](Job& j) { j.affinities.push_back({"${meta.a}", "b", "=", 50}); }));
+  CHECK_FALSE(replaced([](Job& j) { j.groups[0].spreads.push_back({"${meta.a}", 50, {}}); }));
+  CHECK_FALSE(replaced([](Job& j) { task(j).affinities.push_back({"${meta.a}", "b", "=", 50}); }));
+}
+
+TEST_CASE("discarding a task's output needs a replacement", "[sched][update]") {
+  CHECK(replaced([](Job& j) { task(j).log_config.emplace().disabled = true; }));
 }
 
 namespace {
@@ -94,24 +98,27 @@ std::string unmarked(List list) {
 }  // namespace
 
 // A new field fails this test until it is decided: mark it, or add it here if running tasks can take it on.
+// canonicalize() moves Secrets to the tasks.
 // Tasks, groups, resources, networks, ports and Meta are compared by needs_replacement() itself.
 TEST_CASE("every field of a job either replaces its tasks or is known not to", "[sched][update]") {
   CHECK(unmarked([](auto visit) { Task::fields(visit); }) ==
-        "Name Constraints Resources Meta Services RestartPolicy DispatchPayload Lifecycle KillTimeout "
+        "Name Constraints Affinities Resources Meta Services RestartPolicy DispatchPayload Lifecycle "
+        "KillTimeout "
         "KillSignal "
         "LogConfig Leader ShutdownDelay ScalingPolicies Actions");
   CHECK(unmarked([](auto visit) { TaskGroup::fields(visit); }) ==
-        "Name Count Constraints Tasks Meta Update Migrate RestartPolicy ReschedulePolicy Networks Services "
+        "Name Count Constraints Affinities Spreads Secrets Tasks Meta Update Migrate RestartPolicy "
+        "ReschedulePolicy Networks Services "
         "Consul "
         "Scaling ShutdownDelay Disconnect StopAfterClientDisconnect MaxClientDisconnect "
         "PreventRescheduleOnLost "
         "MaxRunDuration After");
-  CHECK(
-      unmarked([](auto visit) { Job::spec_fields(visit); }) ==
-      "ID Name Region Namespace ParentID Type Priority AllAtOnce Datacenters NodePool Constraints TaskGroups "
-      "Update After Multiregion Periodic ParameterizedJob Dispatched Payload DispatchIdempotencyToken Meta "
-      "UI "
-      "ConsulToken VaultToken NomadTokenID");
+  CHECK(unmarked([](auto visit) { Job::spec_fields(visit); }) ==
+        "ID Name Region Namespace ParentID Type Priority AllAtOnce Datacenters NodePool Constraints "
+        "Affinities Spreads Secrets TaskGroups "
+        "Update After Multiregion Periodic ParameterizedJob Dispatched Payload DispatchIdempotencyToken Meta "
+        "UI "
+        "ConsulToken VaultToken NomadTokenID");
   CHECK(unmarked([](auto visit) { Resources::fields(visit); }) == "Networks");
   CHECK(unmarked([](auto visit) { NetworkResource::fields(visit); }) ==
         "Device CIDR IP ReservedPorts DynamicPorts");
