@@ -9,6 +9,7 @@ export default {
     await tab.open(`${url}/ui/jobs`);
     await tab.press('web');
     await tab.shows('1 of 1');
+    await agent.deployed('web');
     await tab.press('Scale');
     await tab.type('dialog input', '2');
     await tab.shows('nomad job scale web site 2');

@@ -2,6 +2,7 @@
 // Tokens for tasks: workload identities signed by the servers, and Vault tokens.
 #include <signal.h>
 
+#include <unistd.h>
 #include <catch2/catch.hpp>
 #include <filesystem>
 
@@ -15,6 +16,9 @@
 using namespace integration;
 
 namespace {
+
+// As in Nomad: a task without a `user` may run as anyone, so only its secrets directory keeps others out.
+const std::string kTokenMode = ::geteuid() == 0 ? "644" : "600";
 
 std::string with_blocks(const std::string& id, const std::string& blocks, const std::string& command) {
   return "job \"" + id +
@@ -92,7 +96,7 @@ TEST_CASE("a task is given tokens that say who it is, and new ones in time", "[i
 )",
                   "trap 'cat secrets/nomad_aws.jwt; echo' HUP\necho $NOMAD_TOKEN; cat secrets/nomad_aws.jwt; "
                   "echo; stat -c %a secrets/nomad_token\nwhile :; do sleep 0.1; done"));
-  REQUIRE(await([&] { return line(host.logs("who"), 2) == "600"; }));
+  REQUIRE(await([&] { return line(host.logs("who"), 2) == kTokenMode; }));
   const auto own = host.claims(line(host.logs("who"), 0)), aws = host.claims(line(host.logs("who"), 1));
   CHECK(own.find(R"("sub":"global:default:who:g:main:default","aud":"nomadproject.io")") !=
         std::string::npos);
@@ -167,7 +171,7 @@ TEST_CASE("a task gets a token of Vault from the servers, and its templates read
   CHECK(line(host.logs("shop"), 0).starts_with("horse staple user-"));
   const auto token = line(host.logs("shop"), 1);
   CHECK(token.starts_with("s.token-"));
-  CHECK(line(host.logs("shop"), 2) == token + " 600");
+  CHECK(line(host.logs("shop"), 2) == token + " " + kTokenMode);
   CHECK(vault.last("create").find("/v1/auth/token/create/nomad") == 0);
   CHECK(vault.last("create").find(R"("policies":["shop"])") != std::string::npos);
   // The lease is renewed, so the credentials stay the same.

@@ -271,10 +271,11 @@ TEST_CASE("the reasons for scaling and draining are kept, and waiting evaluation
   REQUIRE(agent.put("/v1/jobs", api_job("busy", "while :; do sleep 1; done")).status == 200);
   const auto group = member(agent.get("/v1/job/busy").body, "TaskGroups");
   const auto name = std::string(core::json::parse(group)->root().element(0).find("Name").value.string());
-  REQUIRE(agent
-              .put("/v1/job/busy/scale",
-                   R"({"Count":2,"Message":"much to do","Target":{"Group":")" + name + "\"}}")
-              .status == 200);
+  const auto scale = R"({"Count":2,"Message":"much to do","Target":{"Group":")" + name + "\"}}";
+  REQUIRE(
+      await([&] { return agent.get("/v1/job/busy/deployment").body.find("running") != std::string::npos; }));
+  CHECK(has(agent.put("/v1/job/busy/scale", scale).body, "job scaling blocked due to active deployment"));
+  REQUIRE(await([&] { return agent.put("/v1/job/busy/scale", scale).status == 200; }, 60s));
   const auto events = agent.cli({"job", "scaling-events", "-verbose", "busy"});
   INFO(events.out + events.err);
   CHECK(has(events.out, "much to do"));
