@@ -63,6 +63,7 @@ void make_fresh_token(const Call& call, AclToken token, const std::string& secre
 void answer_with_secret(const Call& call, const QueryAnswer& found) {
   const auto token = core::from_json<AclToken>(*found.json);
   if (!token.ok()) return call.fail(token.error());
+  if (call.request().query.has("at")) return tell_secret(call, found, "");  // history shows no secrets
   if (call.asker().identity != nullptr && call.asker().identity->accessor == token->accessor_id)
     return tell_secret(call, found, call.asker().token);
   read_token_secret(call, *token,
