@@ -275,7 +275,8 @@ TEST_CASE("the reasons for scaling and draining are kept, and waiting evaluation
   REQUIRE(
       await([&] { return agent.get("/v1/job/busy/deployment").body.find("running") != std::string::npos; }));
   CHECK(has(agent.put("/v1/job/busy/scale", scale).body, "job scaling blocked due to active deployment"));
-  REQUIRE(await([&] { return agent.put("/v1/job/busy/scale", scale).status == 200; }, 60s));
+  REQUIRE(
+      await([&] { return agent.put("/v1/job/busy/scale", scale).status == 200; }, std::chrono::seconds(60)));
   const auto events = agent.cli({"job", "scaling-events", "-verbose", "busy"});
   INFO(events.out + events.err);
   CHECK(has(events.out, "much to do"));
