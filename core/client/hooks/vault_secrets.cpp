@@ -162,8 +162,9 @@ void VaultSecrets::on_read(const Key& key, const std::string& path, const Result
     return names.ok() ? set_value(key, std::move(*names), {}) : retry(key, names.error());
   }
   // A write may succeed with status 204, and must not be repeated for that.
-  const bool no_content = *answer == "null" && !key.second.data.empty();
-  auto read = vault::parse_secret(no_content ? R"({"data":null})" : *answer, context_.now.wall);
+  if (*answer == "null" && !key.second.data.empty())
+    return set_value(key, tmpl::Value::nil(tmpl::type::kSecret), {});
+  auto read = vault::parse_secret(*answer, context_.now.wall);
   if (!read.ok()) return retry(key, read.error());
   set_value(key, std::move(read->value), read->refresh);
   const Duration lease = std::chrono::seconds(read->lease.seconds);

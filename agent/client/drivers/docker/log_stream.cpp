@@ -49,7 +49,7 @@ void LogStream::open() {
 }
 
 void LogStream::connect() {
-  complete_ = false;
+  last_read_ = done_ != nullptr;
   auto target = "/containers/" + options_.container + "/logs?follow=1&stdout=1&stderr=1&timestamps=1";
   if (since_) target += "&since=" + seconds_text(*since_);
   call_ = engine_.stream(
@@ -85,7 +85,6 @@ void LogStream::on_piece(core::ByteView piece) {
 void LogStream::on_end(const core::Status& status) {
   call_.reset();
   paused_ = false;
-  complete_ = status.ok();
   if (!status.ok() && status.error().code != core::Errc::unavailable) {
     LOG(log_, warn, "cannot read a task's output from the engine", {"task", options_.task},
         {"error", status.error()});
@@ -93,13 +92,13 @@ void LogStream::on_end(const core::Status& status) {
   }
   // Waits until the worker has written everything that arrived.
   const auto submitted = worker_.submit(
-      [files = files_, complete = complete_]() -> core::Status {
+      [files = files_, complete = status.ok()]() -> core::Status {
         files->begin_again(complete);
         return core::ok_status();
       },
       lifetime_.guard([this](const core::Status&) {
         if (over_ || call_) return;
-        if (done_) return end();
+        if (done_) return last_read_ ? end() : connect();
         retry_.emplace(loop_, [this] { connect(); });
         retry_->arm(loop_.now() + kAgain);
       }));
@@ -111,12 +110,13 @@ void LogStream::end() {
   if (done_) std::exchange(done_, {})();
 }
 
+// Reads once more: the engine may end a stream at the exit before it has stored the last output.
 void LogStream::finish(std::function<void()> done) {
   done_ = std::move(done);
-  if (over_ || (complete_ && !call_ && unwritten_ == 0)) return end();
+  if (over_) return end();
   if (!files_ || call_ || unwritten_ > 0) return;  // still being written
   retry_.reset();
-  connect();  // read once more, for the last output
+  connect();
 }
 
 }  // namespace agent::client::docker

@@ -52,7 +52,8 @@ class LogStream {
   std::optional<core::WallTime> since_;
   std::optional<Engine::Call> call_;
   std::size_t unwritten_ = 0;
-  bool paused_ = false, complete_ = false, over_ = false;
+  bool paused_ = false, over_ = false;
+  bool last_read_ = false;  // the stream began after the container had ended
   std::function<void()> done_;
   std::optional<net::uv::Timer> retry_;
   net::uv::Lifetime lifetime_;
