@@ -56,7 +56,11 @@ def containers(results: Results) -> None:
     def observe(agent: Agent) -> dict[str, Any]:
         host.until('the node has docker', lambda: agent.get('/v1/nodes')[0]['Drivers']['docker']['Healthy'])
         agent.run('containers')
-        return agent.output('containers')
+        seen = agent.output('containers')
+        last = seen.pop('containers/files/terminal/last_line', None)
+        if agent.name == 'ours':  # HashiCorp Nomad sometimes loses it
+            results.equal('a last line without a newline', last, 'kept')
+        return seen
     results.compare(observe, client='bridge_network_hairpin_mode = true\nbridge_network_subnet_ipv6 = "fd00:a110:c8::/80"')
 
 
