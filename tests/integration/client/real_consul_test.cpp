@@ -6,56 +6,11 @@
 
 #include "net/http/client.h"
 #include "tests/integration/harness/jobs.h"
-#include "tests/integration/harness/other_process.h"
-#include "tests/integration/harness/other_program.h"
+#include "tests/integration/stand_ins/originals.h"
 
 using namespace integration;
 
 namespace {
-
-class RealConsul {
- public:
-  explicit RealConsul(const std::string& program)
-      : ports_(free_ports()),
-        server_({program, "agent", "-dev", "-node=one", "-bind=127.0.0.1",
-                 "-http-port=" + std::to_string(ports_.http), "-server-port=" + std::to_string(ports_.rpc),
-                 "-serf-lan-port=" + std::to_string(ports_.serf), "-serf-wan-port=-1", "-dns-port=-1",
-                 "-grpc-port=-1", "-hcl=disable_update_check = true"}) {
-    await_leader();
-    REQUIRE(has("/v1/health/service/consul", "serfHealth"));
-  }
-  // It comes back without its data.
-  void restart() {
-    server_.stop();
-    server_.start();
-    await_leader();
-  }
-  std::string ask(const std::string& target, net::http::Method method = net::http::Method::get,
-                  const std::string& body = "") const {
-    const auto answer =
-        net::http::fetch({.server = {"127.0.0.1", static_cast<std::uint16_t>(ports_.http)}, .base_path = ""},
-                         {.method = method, .target = target, .body = core::Bytes(body)});
-    return answer.ok() && answer->status == 200 ? answer->body.text() : "";
-  }
-  void put(const std::string& key, const std::string& value) const {
-    REQUIRE(ask("/v1/kv/" + key, net::http::Method::put, value).starts_with("true"));
-  }
-  bool has(const std::string& target, const std::string& text) const {
-    return await([&] { return ask(target).find(text) != std::string::npos; });
-  }
-  std::string config() const {
-    return "consul {\n  address = \"127.0.0.1:" + std::to_string(ports_.http) + "\"\n}\n";
-  }
-
- private:
-  void await_leader() const {
-    INFO(server_.log());
-    REQUIRE(await([&] { return ask("/v1/status/leader").size() > 2; }));
-  }
-
-  Ports ports_;
-  OtherProcess server_;
-};
 
 constexpr const char* kJob = R"(
 job "web" {
@@ -111,7 +66,7 @@ job "web" {
 
 TEST_CASE("the official Consul knows a service, checks it, and forgets it when its job is stopped",
           "[integration][consul][official]") {
-  const auto program = other_program("consul", "1.7.3");
+  const auto program = official_consul();
   if (skipped(program.missing)) return;
   RealConsul consul(program.path);
   consul.put("colour", "blue");

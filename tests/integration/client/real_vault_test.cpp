@@ -3,41 +3,11 @@
 #include <catch2/catch.hpp>
 
 #include "tests/integration/harness/jobs.h"
-#include "tests/integration/harness/other_process.h"
-#include "tests/integration/harness/other_program.h"
+#include "tests/integration/stand_ins/originals.h"
 
 using namespace integration;
 
 namespace {
-
-class RealVault {
- public:
-  explicit RealVault(std::string program)
-      : program_(std::move(program)),
-        address_("127.0.0.1:" + std::to_string(free_ports().http)),
-        server_({program_, "server", "-dev", "-dev-no-store-token", "-dev-root-token-id=root",
-                 "-dev-listen-address=" + address_}) {
-    INFO(server_.log());
-    REQUIRE(await([&] { return ask({"status"}).code == 0; }));
-  }
-  Ran ask(std::vector<std::string> arguments, const std::string& input = "") const {
-    arguments.insert(arguments.begin(), program_);
-    return run(arguments, {"VAULT_ADDR=http://" + address_, "VAULT_TOKEN=root"}, input);
-  }
-  void tell(const std::vector<std::string>& arguments, const std::string& input = "") const {
-    const auto ran = ask(arguments, input);
-    INFO(ran.out << ran.err);
-    REQUIRE(ran.code == 0);
-  }
-  std::string config() const {
-    return "vault {\n  enabled = true\n  address = \"http://" + address_ +
-           "\"\n  default_identity {\n    aud = [\"vault.io\"]\n    ttl = \"1h\"\n  }\n}\n";
-  }
-
- private:
-  std::string program_, address_;
-  OtherProcess server_;
-};
 
 constexpr const char* kJob = R"(
 job "shop" {
@@ -71,7 +41,7 @@ job "shop" {
 
 TEST_CASE("a task logs in to the official Vault, and keeps its token while it runs",
           "[integration][vault][official]") {
-  const auto program = other_program("vault", "2.0.1");
+  const auto program = official_vault();
   if (skipped(program.missing)) return;
   const RealVault vault(program.path);
   vault.tell({"kv", "put", "secret/shop", "password=horse"});

@@ -26,11 +26,13 @@ using net::http::Responder;
 using net::http::Response;
 
 struct Check {
-  std::string id, name;
+  std::string id, name, interval, ttl;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("CheckID", &Check::id);
     visit("Name", &Check::name);
+    visit("Interval", &Check::interval);
+    visit("TTL", &Check::ttl);
   }
 };
 
@@ -106,18 +108,23 @@ class Consul {
     if (request.path == "/v1/agent/service/register") {
       auto service = core::from_json<Service>(request.body);
       if (!service.ok()) return Response::text(400, service.error().detail);
+      if (service->name.empty()) return Response::text(400, "Missing service name");
+      for (const auto& check : service->checks)
+        if (check.interval.empty() && check.ttl.empty()) return Response::text(400, "Invalid check");
       services_.insert_or_assign(service->id, *service);
       return Response::empty(200);
     }
     if (request.path.starts_with(update)) {
       const auto report = core::from_json<Report>(request.body);
       if (!report.ok()) return Response::text(400, report.error().detail);
+      if (checks().find('"' + request.path.substr(update.size()) + "\":") == std::string::npos)
+        return Response::text(500, "the check does not have associated TTL");
       reports_.insert_or_assign(request.path.substr(update.size()), *report);
       return Response::empty(200);
     }
-    if (request.path.starts_with(deregister) && services_.erase(request.path.substr(deregister.size())) == 1)
-      return Response::empty(200);
-    return Response::empty(404);
+    if (!request.path.starts_with(deregister)) return Response::empty(404);
+    services_.erase(request.path.substr(deregister.size()));
+    return Response::empty(200);
   }
 
   std::string services() const {

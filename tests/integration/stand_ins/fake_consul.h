@@ -21,6 +21,7 @@ class FakeConsul {
 
   void start(Mood mood = Mood::sound);
   void stop();
+  int port() const { return port_; }
   std::string address() const;
   // HCL for an agent that uses it; `more` is added to the consul block.
   std::string config(const std::string& more = "") const;

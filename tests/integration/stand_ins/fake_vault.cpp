@@ -39,6 +39,8 @@ class SecretKeeper {
     if (path == "/v1/sys/health")
       return said(
           R"({"initialized":true,"sealed":false,"version":"1.15.0","cluster_name":"fake","cluster_id":"c1"})");
+    if (path.starts_with("/v1/auth/jwt-nomad/login") && member(request.body, "jwt").empty())
+      return refused(400, "missing token");
     if (path.starts_with("/v1/auth/jwt-nomad/login"))
       return last_["login"] = member(request.body, "jwt"), last_["role"] = member(request.body, "role"),
              fresh();
@@ -52,6 +54,8 @@ class SecretKeeper {
       return said(R"({"data":{"renewable":true,"ttl":)" + std::to_string(lease_) + "}}");
     if (path == "/v1/auth/token/revoke-self")
       return tokens_.erase(token), last_["revoked"] = token, Response::empty(204);
+    if (path == "/v1/sys/leases/renew" && member(request.body, "lease_id").empty())
+      return refused(400, "missing lease ID");
     if (path == "/v1/sys/leases/renew")
       return ++renewals_, last_["renewals"] = std::to_string(renewals_),
                           said(R"({"lease_id":"l","lease_duration":2,"renewable":true})");
@@ -100,7 +104,7 @@ class SecretKeeper {
     }
     const bool versioned = path.starts_with("secret/data/");
     const auto found = data_.find(versioned ? "secret/" + path.substr(12) : path);
-    if (found == data_.end()) return refused(404, "");
+    if (found == data_.end() || (path.starts_with("secret/") && !versioned)) return refused(404, "");
     return said(
         "{\"request_id\":\"r\",\"lease_duration\":0,\"data\":" +
         (versioned ? "{\"data\":" + found->second + ",\"metadata\":{\"version\":1}}" : found->second) + "}");

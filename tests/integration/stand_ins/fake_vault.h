@@ -21,6 +21,7 @@ class FakeVault {
 
   void start();
   void stop();
+  int port() const { return port_; }
   // HCL for an agent that uses it; `more` is added to the vault block.
   std::string config(const std::string& more) const;
   // The same for its port with TLS. Its certificate is for "vault.example" and signed by an authority of its
