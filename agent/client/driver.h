@@ -61,6 +61,7 @@ struct TaskNetwork {
   std::string resolver_file, hosts_file;  // replacements for files in /etc; empty: unchanged
   std::string interface = {}, ipv6 = {};  // in the group's namespace
   std::string gateway = {};               // the node's address, as seen from there
+  std::string remapped_root = {};         // "UID.GID" of root in containers, if the engine has userns-remap
 };
 
 struct TaskSpec {

@@ -64,6 +64,20 @@ def containers(results: Results) -> None:
     results.compare(observe, client='bridge_network_hairpin_mode = true\nbridge_network_subnet_ipv6 = "fd00:a110:c8::/80"')
 
 
+def remapped_users(results: Results) -> None:
+    host.shell(f"""cp -a /etc {host.WORK}/etc; mount --bind {host.WORK}/etc /etc
+        echo daemon:500000:65536 | tee /etc/subuid > /etc/subgid""")
+    host.start_docker('--userns-remap', 'daemon')
+
+    def observe(agent: Agent) -> dict[str, Any]:
+        host.until('the node has docker', lambda: agent.get('/v1/nodes')[0]['Drivers']['docker']['Healthy'])
+        agent.run('remapped')
+        seen = agent.output('remapped')
+        results.equal('the users', seen.get('remapped/bridge/task/users', seen), '0 500000 65536')
+        return seen
+    results.compare(observe)
+
+
 def placement(results: Results) -> None:
     def observe(agent: Agent) -> dict[str, Any]:
         def update(variable: str) -> str:
@@ -85,4 +99,4 @@ def placement(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('processes', ['nomad'], processes), Scenario('containers', ['nomad', 'dockerd'], containers),
-             Scenario('placement', ['nomad'], placement)]
+             Scenario('userns-remap', ['nomad', 'dockerd'], remapped_users), Scenario('placement', ['nomad'], placement)]

@@ -160,7 +160,7 @@ Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, 
     return core::invalid("network hostname " + core::quoted(asked.hostname) + " is not a valid DNS name");
   TRY(posix::make_directories(directory(alloc.id), 0700));
   if (is_own(*network_of(alloc))) {
-    TRY(const auto record, connect(alloc, region, redirect));
+    TRY(const auto record, connect(alloc, region, redirect, asked.remapped_root));
     asked.name_space = record.who.name_space;
     if (record.mode != core::model::NetworkMode::none) {
       TRY(auto address, address_of(record.result));
@@ -200,7 +200,8 @@ Status GroupNetworks::write_files(const core::AllocId& alloc, TaskNetwork& netwo
 // Returns the network that an earlier agent created, or creates it.
 Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocation& alloc,
                                                      const std::string& region,
-                                                     std::optional<TrafficRedirect> redirect) const {
+                                                     std::optional<TrafficRedirect> redirect,
+                                                     const std::string& remapped_root) const {
   if (auto before = read(alloc.id);
       before.ok() && is_name_space(before->who.name_space) &&
       (before->mode == core::model::NetworkMode::none || before->result.given()))
@@ -219,8 +220,12 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
     redirect->name_space = record.who.name_space;
     record.who.args["CONSUL_IPTABLES_CONFIG"] = core::to_json(*redirect);
   }
+  std::optional<IdMaps> owner;
+  if (!remapped_root.empty() && has_containers(alloc)) {
+    TRY(owner, engine_id_maps(remapped_root));
+  }
   TRY(write(record));
-  TRY(make_name_space(record.who.name_space, has_containers(alloc)));
+  TRY(make_name_space(record.who.name_space, has_containers(alloc), owner));
   if (network.mode == core::model::NetworkMode::none) return record;
   if (network.mode == core::model::NetworkMode::bridge) TRY(open_bridge());
   Error first;

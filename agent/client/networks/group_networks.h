@@ -55,7 +55,8 @@ class GroupNetworks {
   core::Result<Record> read(const core::AllocId& alloc) const;
   core::Status write(const Record& record) const;
   core::Result<Record> connect(const core::model::Allocation& alloc, const std::string& region,
-                               std::optional<TrafficRedirect> redirect) const;
+                               std::optional<TrafficRedirect> redirect,
+                               const std::string& remapped_root) const;
   core::Status write_files(const core::AllocId& alloc, TaskNetwork& network) const;
   std::string directory(const core::AllocId& alloc) const { return options_.records + "/" + alloc.text; }
   core::Status open_bridge() const;

@@ -43,14 +43,15 @@ Status raise_loopback() {
 }  // namespace
 
 // A child process creates the namespace and ends; the mounted file keeps it.
-Status make_name_space(const std::string& path, bool for_containers) {
+Status make_name_space(const std::string& path, bool for_containers, const std::optional<IdMaps>& owner) {
   const auto slash = path.rfind('/');
   TRY(posix::make_directories(path.substr(0, slash), 0755));
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0444));
   if (file.number() < 0) return posix::failure("create " + path);
   return in_host_mounts(
       [&]() -> Status {
-        if (::unshare(CLONE_NEWNET) != 0) return posix::failure("unshare network");
+        if (owner) TRY(unshare_network_for(*owner));
+        if (!owner && ::unshare(CLONE_NEWNET) != 0) return posix::failure("unshare network");
         TRY(raise_loopback());
         if (for_containers) {
           set_sysctl("ip_unprivileged_port_start", "0");

@@ -3,15 +3,18 @@
 // creator ends. Processes join a namespace through its file.
 #pragma once
 
+#include <optional>
 #include <string>
 
+#include "agent/client/networks/remapped_users.h"
 #include "core/base/result.h"
 
 namespace agent::client {
 
 // Creates a namespace with the loopback interface up. REQUIRES: there is none at that path.
 // `for_containers`: every user may listen on low ports and ping, as in the networks of a container engine.
-core::Status make_name_space(const std::string& path, bool for_containers = false);
+core::Status make_name_space(const std::string& path, bool for_containers = false,
+                             const std::optional<IdMaps>& owner = {});
 // Whether the path is a namespace, and not a file that is left from before a reboot.
 bool is_name_space(const std::string& path);
 // No error if it does not exist. The namespace continues to exist while processes use it.

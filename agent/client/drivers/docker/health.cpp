@@ -24,9 +24,13 @@ struct EngineVersion {
 };
 struct EngineInfo {
   std::map<std::string, core::json::Raw> runtimes;
+  std::vector<std::string> security;
+  std::string root_directory;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Runtimes", &EngineInfo::runtimes);
+    visit("SecurityOptions", &EngineInfo::security);
+    visit("DockerRootDir", &EngineInfo::root_directory);
   }
 };
 struct Pool {
@@ -95,6 +99,10 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
         std::string names;
         for (const auto& [name, unused] : known->runtimes) names += (names.empty() ? "" : ",") + name;
         attributes[driver + ".runtimes"] = names;
+        // Such an engine names its directory after the ids of the containers' root: "100000.100000".
+        if (std::ranges::count(known->security, "name=userns") > 0)
+          attributes[driver + ".userns_remap"] =
+              known->root_directory.substr(known->root_directory.rfind('/') + 1);
       }
     if (const auto more = bridge(); more.ok())
       if (const auto known = core::from_json<BridgeNetwork>(*more);

@@ -16,7 +16,7 @@ using core::Error;
 using core::Result;
 using net::http::Method;
 
-constexpr const char* kHolderImage = "nomad_hold:1";
+constexpr const char* kHolderImage = "nomad_hold:2";
 constexpr int kTriesMax = 4;
 
 std::string holder_body(const Holders::Group& group) {
@@ -38,6 +38,7 @@ std::string holder_body(const Holders::Group& group) {
   w.key("HostConfig");
   w.begin_object();
   say("NetworkMode", "none");
+  say("UsernsMode", "host");  // under userns-remap it could not enter the namespace otherwise
   w.key("ReadonlyRootfs");
   w.boolean(true);
   w.key("CapAdd");
@@ -93,7 +94,7 @@ void Holders::create(const Group& group, int tries) {
         net::http::Headers headers;
         headers.set("Content-Type", "application/x-tar");
         engine_.ask({.method = Method::post,
-                     .target = "/images/create?fromSrc=-&repo=nomad_hold&tag=1",
+                     .target = "/images/create?fromSrc=-&repo=nomad_hold&tag=2",
                      .body = std::move(image),
                      .headers = std::move(headers)},
                     again);

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* The program of a pause container, as a complete ELF file in this program's data:
  *
- *   if (setns(open("/net", O_RDONLY), CLONE_NEWNET) != 0) exit(1);
+ *   int net = open("/net", O_RDONLY);
+ *   if (setns(net, CLONE_NEWNET) != 0) exit(1);
+ *   setns(ioctl(net, NS_GET_USERNS), CLONE_NEWUSER);  // fails if the owner is the host's user namespace
  *   for (;;) pause();
  *
  * It is empty for other processors than x86-64 and ARM64. */
 
 #define LOAD_ADDRESS 0x400000
 #define CLONE_NEWNET 0x40000000
+#define CLONE_NEWUSER 0x10000000
+#define NS_GET_USERNS 0xb701
 #define AT_FDCWD -100
 
 #if defined(__x86_64__)
@@ -45,6 +49,13 @@ pause_program:
   syscall
   test %eax, %eax
   jne 2f
+  mov $(NS_GET_USERNS), %esi
+  mov $16, %eax  /* ioctl */
+  syscall
+  mov %eax, %edi
+  mov $(CLONE_NEWUSER), %esi
+  mov $308, %eax
+  syscall
 1:
   mov $34, %eax  /* pause */
   syscall
@@ -59,10 +70,18 @@ pause_program:
   mov x2, 0
   mov x8, 56  /* openat */
   svc 0
+  mov x9, x0
   mov x1, CLONE_NEWNET
   mov x8, 268  /* setns */
   svc 0
   cbnz x0, 2f
+  mov x0, x9
+  mov x1, NS_GET_USERNS
+  mov x8, 29  /* ioctl */
+  svc 0
+  mov x1, CLONE_NEWUSER
+  mov x8, 268
+  svc 0
 1:
   mov x0, 0
   mov x1, 0
