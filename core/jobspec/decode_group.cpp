@@ -43,11 +43,7 @@ void read_stanzas(BodyReader& in, model::TaskGroup& out) {
   in.block("network", [&](BodyReader& block) { read_network(block, out.networks); });
   in.blocks("service", [&](BodyReader& block) { read_service(block, out.services); });
   in.block("scaling", [&](BodyReader& block) { out.scaling = raw(read_scaling(block, "horizontal")); });
-  in.block("consul", [&](BodyReader& block) {
-    ApiObject object(block);
-    object.text("namespace", "Namespace").text("cluster", "Cluster").text("partition", "Partition");
-    out.consul = raw(std::move(object).value());
-  });
+  read_consul(in, out.consul);
 }
 
 void read_disconnect(BodyReader& in, model::TaskGroup& out) {

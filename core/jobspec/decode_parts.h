@@ -71,6 +71,8 @@ Value read_scaling(BodyReader& in, std::string_view type);
 void read_network(BodyReader& in, std::vector<model::NetworkResource>& out);
 void read_resources(BodyReader& in, model::Resources& out, std::string_view task);
 void read_service(BodyReader& in, std::vector<model::Service>& out);
+model::WorkloadIdentity read_identity(BodyReader& block);
+void read_consul(BodyReader& in, json::Raw& out);
 void read_secrets(BodyReader& in, std::vector<model::SecretSource>& out);
 ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out);
 

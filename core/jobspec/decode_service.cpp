@@ -223,6 +223,7 @@ void read_service(BodyReader& in, std::vector<model::Service>& out) {
     object.block("gateway", "Gateway", read_gateway);
     service.connect = raw(std::move(object).value());
   });
+  in.block("identity", [&](BodyReader& block) { service.identity = read_identity(block); });
   read_later(in, "Service");
 }
 

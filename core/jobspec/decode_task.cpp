@@ -75,15 +75,7 @@ void read_stanzas(BodyReader& in, model::Task& out) {
     block.attribute("sidecar", lifecycle.sidecar);
   });
   in.blocks("identity", [&](BodyReader& block) {
-    model::WorkloadIdentity identity;
-    block.attribute("name", identity.name);
-    block.attribute("aud", identity.audience);
-    block.attribute("env", identity.env);
-    block.attribute("file", identity.file);
-    block.attribute("filepath", identity.file_path);
-    block.attribute("change_mode", identity.change_mode);
-    block.attribute("change_signal", identity.change_signal);
-    block.attribute("ttl", identity.ttl);
+    auto identity = read_identity(block);
     if (identity.name == model::kDefaultIdentity && !out.identity)
       out.identity = std::move(identity);
     else
@@ -101,6 +93,27 @@ void read_stanzas(BodyReader& in, model::Task& out) {
 }
 
 }  // namespace
+
+model::WorkloadIdentity read_identity(BodyReader& block) {
+  model::WorkloadIdentity identity;
+  block.attribute("name", identity.name);
+  block.attribute("aud", identity.audience);
+  block.attribute("env", identity.env);
+  block.attribute("file", identity.file);
+  block.attribute("filepath", identity.file_path);
+  block.attribute("change_mode", identity.change_mode);
+  block.attribute("change_signal", identity.change_signal);
+  block.attribute("ttl", identity.ttl);
+  return identity;
+}
+
+void read_consul(BodyReader& in, json::Raw& out) {
+  in.block("consul", [&](BodyReader& block) {
+    ApiObject object(block);
+    object.text("namespace", "Namespace").text("cluster", "Cluster").text("partition", "Partition");
+    out = raw(std::move(object).value());
+  });
+}
 
 void read_secrets(BodyReader& in, std::vector<model::SecretSource>& out) {
   in.labelled("secret", [&](const Label& label, BodyReader& block) {
@@ -151,6 +164,7 @@ ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
   });
   read_stanzas(in, out);
   read_secrets(in, out.secrets);
+  read_consul(in, out.consul);
   read_later(in, "Task");
   return {.block = in.range_of("config"), .options = in.names_in("config")};
 }

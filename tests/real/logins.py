@@ -79,7 +79,8 @@ def with_consul(results: Results) -> None:
     own = consul('/acl/token', {'Policies': [{'Name': 'agent'}]})['SecretID']
     add_auth_method()
     results.check('Created the role nomad-default-tasks' in (said := setup_consul()), f'setup consul: {said}')
-    identities = ''.join(f'{who}_identity {{\naud = ["consul.io"]\nttl = "1h"\n}}\n' for who in ('service', 'task'))
+    # The service's own identity replaces that of the settings, which Consul would refuse.
+    identities = 'task_identity {\naud = ["consul.io"]\nttl = "1h"\n}\nservice_identity { aud = ["another"] }\n'
     with Agent(False, consul=f'token = "{own}"\n{identities}') as agent:
         agent.run('logins')
         allocation = agent.wait('logins', 'running')[0]

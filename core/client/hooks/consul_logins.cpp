@@ -14,7 +14,7 @@ constexpr const char* kConsulEvent = "Consul";
 
 bool wants_consul_token(const model::Allocation& alloc, const model::Task& task) {
   const auto* group = group_of(alloc);
-  return (group != nullptr && model::has_consul_block(*group)) ||
+  return task.consul.given() || (group != nullptr && model::has_consul_block(*group)) ||
          std::ranges::any_of(model::identities_of(task),
                              [](const auto& identity) { return identity.name == model::kConsulIdentity; });
 }

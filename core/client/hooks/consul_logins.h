@@ -14,7 +14,8 @@
 
 namespace core::client::hooks {
 
-// Whether the task itself gets the token: its group has a `consul` block, or it has the identity for Consul.
+// Whether the task itself gets the token: it or its group has a `consul` block, or it has the identity for
+// Consul.
 bool wants_consul_token(const model::Allocation& alloc, const model::Task& task);
 
 class ConsulLogins {

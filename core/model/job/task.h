@@ -162,6 +162,7 @@ struct Service {
   std::map<std::string, std::string> meta, canary_meta, tagged_addresses;
   std::optional<ServiceWeights> weights;
   Verbatim<Connect> connect;
+  std::optional<WorkloadIdentity> identity;  // for Consul; unset: the one in the servers' settings
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Service::name);
@@ -180,6 +181,7 @@ struct Service {
     visit("EnableTagOverride", &Service::enable_tag_override);
     visit("OnUpdate", &Service::on_update);
     visit("Connect", &Service::connect);
+    visit("Identity", &Service::identity, kLevel3);
   }
   friend bool operator==(const Service& a, const Service& b) { return same_fields(a, b); }
 };
@@ -301,6 +303,7 @@ struct Task {
   std::string kind;
   std::vector<Action> actions;
   std::vector<SecretSource> secrets;
+  json::Raw consul;  // given: the task gets a Consul token, as if its group had the block
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Task::name);
@@ -332,6 +335,7 @@ struct Task {
     visit("Identities", &Task::identities, kReplacesTask, kLevel2);
     visit("Actions", &Task::actions, kLevel2);
     visit("Secrets", &Task::secrets, kReplacesTask, kLevel3);
+    visit("Consul", &Task::consul, kReplacesTask, kLevel3);
   }
   friend bool operator==(const Task& a, const Task& b) { return same_fields(a, b); }
 };

@@ -88,6 +88,9 @@ class LevelWalk {
   void values(const NetworkResource& network) {
     if (!network.is_host()) need(kLevel2, "network mode " + quoted(network.mode));
   }
+  void values(const Task& task) {
+    if (task.consul.given()) need(kLevel3, "consul in a task");  // also an empty block
+  }
   void values(const Service& service) {
     if (service.address_mode == AddressMode::alloc_ipv6) need(kLevel3, "address_mode \"alloc_ipv6\"");
     if (!service.connect.given()) return;

@@ -61,6 +61,15 @@ void check_vault(const Task& task, Faults& faults) {
 
 }  // namespace
 
+void check_service_identity(const Service& service, Faults& faults) {
+  if (!service.identity) return;
+  if (service.identity->audience.empty())
+    faults.add("Service identity must provide at least one target aud value");
+  auto identity = *service.identity;
+  identity.name = "service";  // the node names it after the service
+  check_identity(identity, faults);
+}
+
 void check_identities(const Task& task, Faults& faults) {
   std::set<std::string> names;
   if (task.identity) names.insert(task.identity->name);

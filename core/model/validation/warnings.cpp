@@ -36,6 +36,12 @@ void check_services(const std::vector<Service>& services, const Notes& notes) {
               "service " + name +
                   " names no provider: it is registered in Consul where its node has that, "
                   "else natively (nomad service list)");
+    if (const auto& identity = service.identity) {
+      const auto prefix = "identity of service " + name;
+      notes.add(service.provider == kNative, prefix + " has no effect: only Consul asks for one");
+      notes.add(identity->is_delivered() || !identity->change_mode.empty(),
+                prefix + ": env, file and change_mode have no effect, because only the node uses it");
+    }
     if (service.provider == kConsul) continue;
     const auto no_effect = " of service " + name + " has no effect" +
                            (service.provider.empty() ? " on nodes without Consul" : "");
@@ -88,7 +94,9 @@ void check_consul(const json::Raw& consul, const Notes& notes) {
   for (std::size_t i = 0; i < document->root().size(); ++i) {
     const auto value = document->root().member(i);
     const bool usual = value.is_null() || value.text() == "\"\"" || value.text() == "\"default\"";
-    notes.add(!usual, "consul " + std::string(document->root().name(i)) + " has no effect");
+    const std::string name(document->root().name(i));
+    notes.add(!usual, "consul " + name + " has no effect" +
+                          (name == "Namespace" ? " but on the claim consul_namespace of identities" : ""));
   }
 }
 
@@ -115,6 +123,7 @@ void check_properties(const std::vector<Constraint>& constraints, const Notes& n
 void check_task(const Task& task, const Job& job, const Notes& notes) {
   check_properties(task.constraints, notes);
   check_services(task.services, notes);
+  check_consul(task.consul, notes);
   notes.add(task.dispatch_payload && !job.parameterized,
             "dispatch_payload has no effect: the job is not parameterized");
   notes.add(task.scaling_policies.filled(),

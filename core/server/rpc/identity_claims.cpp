@@ -40,18 +40,33 @@ Result<model::WorkloadIdentity> identity_of(const model::Task& task, const std::
   return Error{Errc::not_found, "identity not found"};
 }
 
-// The service that the identity is for; empty if the task, or the group, has none of that name in Consul.
-// Only the node knows what a name with ${...} becomes, and the job's author may choose any name anyway.
-std::string service_of(const model::Allocation& alloc, const model::Task* task, std::string_view identity) {
-  const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
-  if (group == nullptr || !identity.starts_with(model::kServiceIdentityPrefix)) return "";
-  identity.remove_prefix(model::kServiceIdentityPrefix.size());
-  const bool has =
-      std::ranges::any_of(task ? task->services : group->services, [&](const model::Service& service) {
-        return service.provider != model::kNative &&
-               (service.name == identity || service.name.find("${") != std::string::npos);
-      });
-  return has ? std::string(identity) : "";
+struct ServiceIdentity {
+  std::string service;
+  model::WorkloadIdentity identity;
+};
+
+// Unset if the task, or the group, has no such service in Consul, or the service has no identity. Only the
+// node knows what a name with ${...} becomes, and the job's author may choose any name anyway.
+std::optional<ServiceIdentity> service_identity(const std::vector<model::Service>& services,
+                                                std::string_view name, const IdentitySettings& settings) {
+  if (!name.starts_with(model::kServiceIdentityPrefix)) return std::nullopt;
+  name.remove_prefix(model::kServiceIdentityPrefix.size());
+  const model::Service* best = nullptr;
+  for (const auto& service : services) {
+    if (service.provider == model::kNative) continue;
+    const bool may_become = best == nullptr && service.name.find("${") != std::string::npos;
+    if (service.name == name || may_become) best = &service;
+  }
+  if (best == nullptr) return std::nullopt;
+  const auto& identity = best->identity ? best->identity : settings.for_consul_services;
+  if (!identity) return std::nullopt;
+  return ServiceIdentity{std::string(name), *identity};
+}
+
+std::string consul_namespace(const model::TaskGroup& group, const model::Task* task) {
+  const auto& block = task != nullptr && task->consul.given() ? task->consul : group.consul;
+  const auto members = from_json<std::map<std::string, std::string>>(block.text);
+  return members.ok() && members->contains("Namespace") ? members->at("Namespace") : "";
 }
 
 }  // namespace
@@ -60,11 +75,13 @@ Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task
                          const std::string& name, const IdentitySettings& settings,
                          const std::string& token_id, WallTime now, const model::Node& node) {
   const auto* task = task_of(alloc, task_name);
-  const auto service = settings.for_consul_services ? service_of(alloc, task, name) : "";
-  if (task == nullptr && (service.empty() || !task_name.empty()))
-    return Error{Errc::not_found, "task not found"};
-  TRY(const auto identity,
-      service.empty() ? identity_of(*task, name, settings) : *settings.for_consul_services);
+  const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
+  const auto of_service = group == nullptr
+                              ? std::nullopt
+                              : service_identity(task ? task->services : group->services, name, settings);
+  if (task == nullptr && (!of_service || !task_name.empty())) return Error{Errc::not_found, "task not found"};
+  const auto service = of_service ? of_service->service : "";
+  TRY(const auto identity, of_service ? of_service->identity : identity_of(*task, name, settings));
   std::optional<model::VaultAccess> vault;
   if (service.empty()) {
     TRY(vault, model::vault_access(*task));
@@ -102,6 +119,7 @@ Result<Claims> claims_of(const model::Allocation& alloc, const std::string& task
   text("nomad_job_id", job);
   text("nomad_allocation_id", alloc.id.text);
   service.empty() ? text("nomad_task", task_name) : text("nomad_service", service);
+  if (of_service || name == model::kConsulIdentity) text("consul_namespace", consul_namespace(*group, task));
   if (vault && name == model::kVaultIdentity) {
     text("vault_namespace", vault->ns);
     text("vault_role", vault->role);

@@ -2,7 +2,6 @@
 # A service and a template that use Consul with their workload identities.
 job "logins" {
   group "web" {
-    consul {}
     network {
       port "http" {}
     }
@@ -10,9 +9,11 @@ job "logins" {
       name     = "shop"
       port     = "http"
       provider = "consul"
+      identity { aud = ["consul.io"] }
     }
     task "main" {
       driver = "raw_exec"
+      consul {}
       config {
         command = "/bin/sh"
         args    = ["-c", "cat local/seen; echo token=$CONSUL_HTTP_TOKEN; echo file=$(cat secrets/consul_token); exec sleep 600"]

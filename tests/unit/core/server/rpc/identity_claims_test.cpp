@@ -87,3 +87,18 @@ TEST_CASE("identities for Consul are signed if the servers have them, and for a 
   CHECK(claims(alloc, "consul-service_bank", settings) == "identity not found");
   CHECK_FALSE(claims_of(alloc, "", "consul-service_shop", settings, "t1", kNow).ok());
 }
+
+TEST_CASE("a service's own identity and a task's consul block make the claims for Consul",
+          "[server][identity]") {
+  const auto alloc = placed([](core::model::Task& task) {
+    task.consul = {R"({"Namespace":"team"})"};
+    task.services.resize(2);
+    task.services[0].name = "shop";
+    task.services[0].identity.emplace().audience = {"mesh"};
+    task.services[1].name = "plain";
+  });
+  CHECK_THAT(claims(alloc, "consul-service_shop"),
+             Catch::Contains(R"("aud":"mesh")") &&
+                 Catch::Contains(R"("nomad_service":"shop","consul_namespace":"team")"));
+  CHECK(claims(alloc, "consul-service_plain") == "identity not found");
+}
