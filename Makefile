@@ -8,7 +8,8 @@ Build
   make dev                   run a server and a client in one process
   make demo                  run some jobs on such an agent
   make install               into PREFIX, SYSCONFDIR and DESTDIR
-  make deb                   a Debian package; VERSION names it
+  make dist                  build/dist: one file, .deb and image, for x86-64 and ARM64
+  make deb                   the same for this processor; VERSION names them
   make deps                  install the packages that building needs
   make format                format all sources
   make clean
@@ -24,6 +25,7 @@ Test
   make check-all             all of the above, and:
   make test-real ONLY=vault    beside HashiCorp Nomad and other real programs
   make guest-test              the package in a virtual machine
+  make dist-test               `make dist` in bare Debian 12 and 13, and on ARM64
   make mutants MUTANT=vote     deliberate bugs that the simulators must find
   make fuzz FUZZ=job-file      input that a parser fails on
   make standalone              each file compiles by itself
@@ -33,6 +35,7 @@ Options
   VARIANT=debug|release      debug is the default of `unit` and `integration`
   SAN=address,undefined      with these sanitizers
   NAME='a job*'              only tests with such a name
+  ARCH=arm64                 cross-compile; `make unit` then runs in QEMU
   V=1                        print the commands
 endef
 
@@ -49,13 +52,14 @@ endif
 include .make/flags.mk
 include .make/objects.mk
 include .make/product.mk
+include .make/dist.mk
 include tests/tests.mk
 
 help:
 	@: $(info $(HELP))
-deps $(DEPS): tests/deps.sh
+deps $(filter build/.deps%,$(sort build/.deps $(DEPS))): tests/deps.sh
 	@tests/deps.sh $(COMPILER_PACKAGES)
-	@mkdir -p build && touch $(DEPS)
+	@mkdir -p build && touch build/.deps $(filter build/.deps%,$(DEPS))
 format:
 	@find $(PARTS) tests -regex '.*\.\(cpp\|h\|js\|mjs\)' | xargs clang-format -i
 clean:

@@ -13,6 +13,19 @@ ifneq ($(SAN),)
 override VARIANT := sanitized
 endif
 OUT := build/$(if $(SAN),$(subst $(comma),-,$(SAN)),$(VARIANT))
+
+# ARCH=arm64 or amd64 compiles the release variant for that processor.
+NATIVE := $(if $(filter aarch64,$(shell uname -m)),arm64,amd64)
+ARCH := $(NATIVE)
+TRIPLET := $(if $(filter arm64,$(ARCH)),aarch64,x86_64)-linux-gnu
+SYSROOT := build/sysroot-$(ARCH)
+ifneq ($(ARCH),$(NATIVE))
+override VARIANT := release
+OUT := build/$(ARCH)
+CROSS := $(TRIPLET)-
+CROSS_HEADERS := -isystem $(SYSROOT)/usr/include \
+  -isystem $(SYSROOT)/usr/include/$(TRIPLET)
+endif
 Q := $(if $(V),,@)
 FLAG_FILES := .make/flags.mk compile_flags.txt
 
@@ -37,23 +50,27 @@ PCH_BASE := core/base/precompiled.h
 PCH_MODEL := $(PCH_BASE) core/model/precompiled.h
 
 ifeq ($(VARIANT),release)
-COMPILER := g++
-CC := $(CCACHE) gcc
-DEPS := build/.deps
+# Debug information names no folder of the machine that builds.
+HERE := env PWD=/proc/self/cwd
+COMPILER := $(CROSS)g++
+CC := $(HERE) $(CCACHE) $(CROSS)gcc
+DEPS := $(if $(CROSS),$(SYSROOT)/.done,build/.deps)
 # Templates are instantiated once for each group, so large groups are cheapest.
 GROUPS := -v depth=2 -v most=96 -v most_tests=32
 # What dpkg-buildflags gives Debian's packages with hardening=+all.
 HARDEN := -fstack-protector-strong -fstack-clash-protection \
   -D_FORTIFY_SOURCE=2 -Wformat -Werror=format-security
 # No garbage collection in the compiler's first 500 MB saves a tenth of its time.
-OPT := -O2 -fno-plt $(HARDEN) --param=ggc-min-heapsize=500000 $(DEBUG)
+OPT := -O2 -fno-plt $(HARDEN) --param=ggc-min-heapsize=500000 \
+  -fdebug-prefix-map=/proc/self/cwd=. $(CROSS_HEADERS) $(DEBUG)
 # gcc 12 at -O2 sees overlaps in std::string and unset std::optional members
 # that are not there (GCC bugs 105329, 105593).
 WARN := -Wall -Wextra -Werror -Wnon-virtual-dtor -Wshadow=compatible-local \
   -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread \
   -Wno-restrict -Wno-maybe-uninitialized -Wno-subobject-linkage
-# gold folds identical functions, as many instances of templates are.
-LINK := -fuse-ld=gold -Wl,--icf=safe
+# gold folds identical functions, as many instances of templates are. Debian 13
+# installs it only on request.
+LINK = $(if $(shell command -v $(CROSS)ld.gold),-fuse-ld=gold -Wl$(comma)--icf=safe)
 
 # Code that waits for people, files or other processes is compiled for size.
 FOR_SIZE := cli agent core/jobspec core/hcl core/client core/cron net/grpc \
@@ -67,9 +84,9 @@ profile = $(strip \
       $(if $(call below,$(LONG_TESTS),$(1)),catching,test),catching), \
     $(if $(call below,$(FOR_SIZE),$(1)), \
       $(if $(call below,$(FOR_SPEED),$(1)),fast,small),fast)))
-FLAGS_fast := -fno-exceptions
+FLAGS_fast := -fno-exceptions -g1
 # These passes take a quarter of the compiler's time and save 4 % of the size.
-FLAGS_small := -fno-exceptions -Os $(addprefix -fno-,code-hoisting \
+FLAGS_small := -fno-exceptions -g1 -Os $(addprefix -fno-,code-hoisting \
   devirtualize expensive-optimizations gcse ipa-bit-cp ipa-cp ipa-icf \
   ipa-modref ipa-sra ipa-vrp partial-inlining schedule-insns2 thread-jumps \
   tree-pre tree-pta tree-vectorize tree-vrp)
@@ -130,11 +147,11 @@ else
 $(error VARIANT is release or debug, not $(VARIANT))
 endif
 
-CXX := $(CCACHE) $(COMPILER)
+CXX := $(HERE) $(CCACHE) $(COMPILER)
 SECTIONS := -ffunction-sections -fdata-sections
 # clangd and clang-tidy read compile_flags.txt too. They need its -xc++ for
 # headers; g++ would link after precompiling one.
 CXXFLAGS := $(filter-out -xc++,$(strip $(file <compile_flags.txt))) $(OPT) \
   $(WARN) $(SECTIONS)
 CFLAGS := $(OPT) $(COVERAGE) -w -I/usr/share/include/llhttp $(SECTIONS)
-LDFLAGS := $(LINK) -Wl,--gc-sections -Wl,--as-needed -Wl,-z,relro,-z,now
+LDFLAGS = $(LINK) -Wl,--gc-sections -Wl,--as-needed -Wl,-z,relro,-z,now

@@ -31,9 +31,9 @@ pch = $(if $(PCH_$(1)),$(OUT)/pch/$(1).h.gch)
 $(PROFILES:%=$(OUT)/pch/%.h.gch): $(OUT)/pch/%.h.gch: $(FLAG_FILES) | $(DEPS)
 	@mkdir -p $(@D)
 	@printf '#include "%s"\n' $(PCH_$*) >$(@:.gch=)
-	$(Q)$(COMPILER) $(CXXFLAGS) $(FLAGS_$*) $(PCH_OPTIONS) -MMD -MP -MF $@.d \
+	$(Q)$(HERE) $(COMPILER) $(CXXFLAGS) $(FLAGS_$*) $(PCH_OPTIONS) -MMD -MP -MF $@.d \
 	  -x c++-header $(@:.gch=) -o $@
-	@{ $(COMPILER) $(CXXFLAGS) $(FLAGS_$*) -E -x c++ $(@:.gch=); \
+	@{ $(HERE) $(COMPILER) $(CXXFLAGS) $(FLAGS_$*) -E -x c++ $(@:.gch=); \
 	  echo $(CXXFLAGS) $(FLAGS_$*); } | sha256sum >$@.sum
 
 # $(call compiler,object): the command that compiles it, without its files.

@@ -1,22 +1,27 @@
 # SPDX-License-Identifier: MPL-2.0
-# The program, its libraries and its packages.
+# The program, its libraries and its installation.
 
 all: build/nomad
 debug: build/debug/nomad
 
 # The stripped program is of the release variant, whatever this make builds.
-ifeq ($(VARIANT),release)
+ifeq ($(VARIANT)$(CROSS),release)
 build/nomad: $(OUT)/nomad
 	@strip -o $@.new $< && mv -f $@.new $@
 else
 build/nomad: FORCE
-	@$(MAKE) --no-print-directory SAN= VARIANT=release $@
+	@$(MAKE) --no-print-directory SAN= VARIANT=release ARCH=$(NATIVE) $@
 endif
 
+# Debian 12 ships llhttp as source, later releases as a library.
+LLHTTP_LIB := $(shell grep -q '^VERSION_ID="12"' /etc/os-release || echo -lllhttp)
 # -lresolv: tests read DNS answers with it.
-CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lcctz -lfmt
-LIBS := -luv -lssl -lwslay -lnghttp2 -lz -lSQLiteCpp -lsqlite3 -lspdlog \
-  $(CORE_LIBS) -lpthread
+CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lfmt \
+  -labsl_time_zone
+# As a shared library, libarchive would load libxml2 and ICU into every agent.
+ARCHIVE_LIBS := $(patsubst %,-l:lib%.a,archive lzma zstd lz4 bz2 nettle acl)
+LIBS := -luv -lssl -lwslay -lnghttp2 $(ARCHIVE_LIBS) -lz -lSQLiteCpp -lsqlite3 \
+  $(CORE_LIBS) $(LLHTTP_LIB) -lpthread
 
 # $(call libs,parts): one thin archive for each.
 libs = $(patsubst %,$(OUT)/lib%.a,$(1))
@@ -28,7 +33,8 @@ $(call libs,$(PARTS)): $(OUT)/lib%.a: $$(call objects,$$*)
 # speed come before those compiled for size.
 FIRST := $(filter-out $(call objects,$(FOR_SIZE)),$(call objects,$(PARTS))) \
   $(call objects,$(FOR_SPEED))
-$(OUT)/nomad: $(FIRST) $(OUT)/cli/main.o $(call libs,cli agent net store core)
+PROGRAM_PARTS := $(FIRST) $(OUT)/cli/main.o $(call libs,cli agent net store core)
+$(OUT)/nomad: $(PROGRAM_PARTS)
 	$(Q)$(CXX) $(LDFLAGS) $^ $(LIBS) -o $@
 
 # The commit that `nomad version` prints. Rewritten only when it has changed.
@@ -55,17 +61,19 @@ $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 	@for file in index.html app.js app.css icon.svg; do \
 	  gzip -9nc $(UI)/$$file >$(UI)/$$file.gz || exit; \
 	done
-	$(Q)gcc -c agent/ui/files.S -Wa,-I$(UI) -o $@
+	$(Q)$(CROSS)gcc -c agent/ui/files.S -Wa,-I$(UI) -o $@
 
 PAUSE := $(OUT)/agent/client/drivers/docker/pause_program.o
-$(OUT)/libagent.a: $(PAUSE)
-$(PAUSE): $(OUT)/%.o: %.S | $(DEPS)
+PACKAGED := $(OUT)/agent/package/packaged.o
+$(PACKAGED): agent/package/nomad.service agent/package/config/nomad.hcl
+$(OUT)/libagent.a: $(PAUSE) $(PACKAGED)
+$(PAUSE) $(PACKAGED): $(OUT)/%.o: %.S | $(DEPS)
 	@mkdir -p $(@D)
-	$(Q)$(CC) -c $< -o $@
+	$(Q)$(CROSS)gcc -c $< -o $@
 
-# Debian ships llhttp as source. Its files are no prerequisites: on a new
-# machine they exist only once the packages are installed.
-LLHTTP := $(patsubst %,$(OUT)/llhttp/%.o,api http llhttp)
+# llhttp's files are no prerequisites: on a new machine they exist only once the
+# packages are installed.
+LLHTTP := $(if $(LLHTTP_LIB),,$(patsubst %,$(OUT)/llhttp/%.o,api http llhttp))
 $(OUT)/libnet.a: $(LLHTTP)
 $(LLHTTP): $(OUT)/llhttp/%.o: | $(DEPS)
 	@mkdir -p $(@D)
@@ -79,7 +87,5 @@ install: build/nomad
 	@DESTDIR='$(DESTDIR)' $(if $(PREFIX),PREFIX='$(PREFIX)') \
 	  $(if $(SYSCONFDIR),SYSCONFDIR='$(SYSCONFDIR)') \
 	  agent/package/install.sh build/nomad
-deb: build/nomad
-	@VERSION='$(VERSION)' agent/package/deb.sh build/nomad build
 
-.PHONY: all debug dev demo install deb
+.PHONY: all debug dev demo install

@@ -10,6 +10,7 @@
 
 #include "agent/acl_probe.h"
 #include "agent/config/audit.h"
+#include "agent/diagnosis.h"
 #include "agent/http/audit.h"
 #include "agent/http/other_node.h"
 #include "agent/http/pages.h"
@@ -17,9 +18,11 @@
 #include "agent/http/task_api.h"
 #include "agent/log/file.h"
 #include "agent/server/cluster/server_tags.h"
+#include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/version.h"
+#include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "store/env_posix.h"
 
@@ -86,6 +89,7 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
   TRY(agent->start_http());
   TRY(agent->start_dns());
   agent->start_discovery();
+  agent->start_renewal();
   telemetry.collect_with([self = agent.get()] { self->set_gauges(); });
   return agent;
 }
@@ -189,6 +193,8 @@ core::Status Agent::start_http() {
     sign_in_ = std::make_unique<sign_in::SignIn>(loop_);
     api_->sign_in = sign_in_.get();
     api_->history = &server_->history();
+    api_->authority = &server_->authority();
+    api_->backups = &server_->backups();
   }
   for (const auto& [name, value] : config_.http_api_response_headers) api_->extra_headers.add(name, value);
   router_ = std::make_unique<net::http::Router>(http::routes(*api_));
@@ -309,6 +315,52 @@ void Agent::start_discovery() {
                                                           core::Rng(net::secure::random_seed()), log_);
 }
 
+void Agent::start_renewal() {
+  namespace cs = core::server;
+  Renewal::Hooks hooks{
+      .issue =
+          [this](const cs::AskCertificate& ask, net::uv::Done<std::string> done) {
+            if (server_) return server_->authority().renew(ask, cs::MemberRole::server, std::move(done));
+            client_->ask_servers(cs::kRenewCertificate, core::to_compact_json(ask), std::move(done));
+          },
+      .listed = [this](const std::string& key) { return !server_ || server_->authority().knows(key); },
+      .reload = [this] { return use_tls(config::Config(config_)); }};
+  renewal_ = std::make_unique<Renewal>(loop_, config_, std::move(hooks), log_.named("tls"));
+}
+
+core::server::ClusterInfo Agent::cluster_info() const {
+  core::server::ClusterInfo out{.region = config_.region, .authority = {}, .time = {loop_.wall()}};
+  out.ready = (!client_ || client_->registered()) && (!server_ || server_->has_leader()) &&
+              (!config_.tls.auto_renew || renewal_->listed());
+  if (!server_) return out;
+  out.authority = server_->authority().certificate();
+  out.rpc_port = static_cast<std::uint64_t>(config_.ports.rpc);
+  out.gossip_port = static_cast<std::uint64_t>(config_.ports.serf);
+  return out;
+}
+
+void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
+  std::vector<ServerPort> ports;
+  if (server_)
+    server_->gossip().members().for_each([&](const core::gossip::Member& member) {
+      const auto other = server::server_in(member);
+      if (!other || other->region != config_.region || other->id == server_->id() || !member.lives()) return;
+      ports.push_back({member.name, other->rpc_address()});
+      ports.push_back({member.name, to_string(member.endpoint)});
+    });
+  find_closed_ports(loop_, ports,
+                    lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) {
+                      const auto gather = [config = config_, closed = std::move(closed), now = loop_.wall()] {
+                        auto facts = facts_of(config);
+                        facts.closed_ports = closed;
+                        facts.time = {now};
+                        return core::Result<core::server::AgentFacts>(std::move(facts));
+                      };
+                      if (const auto submitted = streams_->worker.submit(gather, done); !submitted.ok())
+                        done(submitted.error());
+                    }));
+}
+
 // The address where others reach this agent has changed, so those that were announced are wrong.
 void Agent::moved(const config::Addresses& advertise) {
   config_.advertise = advertise;
@@ -382,7 +434,19 @@ http::Self Agent::self() {
       server_->sql().ask(std::move(sql), stale, allowed, std::move(done));
     };
     self.server_id = server_->id().text;
+    self.level = [this] { return server_->level(); };
+    self.acl_bootstrap_digest = [this] {
+      std::string digest;
+      std::ifstream(config_.server.data_dir + "/acl-bootstrap-digest") >> digest;
+      return digest;
+    };
   }
+  self.cluster = [this] { return cluster_info(); };
+  self.diagnose = [this](net::uv::Done<core::server::AgentFacts> done) { diagnose(std::move(done)); };
+  const auto& tls = config_.tls;
+  if (client_ && config_.client.remember_servers && tls.rpc && tls.verify_server_hostname &&
+      !tls.rpc_upgrade_mode)
+    self.server_hint = [this](const std::string& address) { client_->try_server(address); };
   self.debug = config_.enable_debug;
   if (!config_.log_file.empty()) self.log_file = log_file_path(config_.log_file);
   self.metrics_json = [this] { return telemetry_.json(); };
@@ -436,13 +500,21 @@ void Agent::stop(std::function<void()> done) {
     part_done();
 }
 
-core::Status Agent::reload(const config::Config& fresh) {
+core::Status Agent::use_tls(const config::Config& fresh) {
   auto same_agent = config_;  // its role and region change only with a restart
   same_agent.tls = fresh.tls;
   TRY(auto rpc_tls, load_rpc_tls(same_agent));
   TRY(reload_certificates(fresh));
   rpc_tls_->settings = std::move(rpc_tls);
+  same_agent.tls.http = config_.tls.http;
+  config_.tls = same_agent.tls;
+  return core::ok_status();
+}
+
+core::Status Agent::reload(const config::Config& fresh) {
+  TRY(use_tls(fresh));
   warn_of(fresh.tls);
+  renewal_->look();
   if (server_) server_->reload(fresh);
   if (client_) client_->reload(fresh);
   return core::ok_status();

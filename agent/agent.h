@@ -17,6 +17,7 @@
 #include "agent/http/streams.h"
 #include "agent/log/audit_file.h"
 #include "agent/metrics/telemetry.h"
+#include "agent/renewal.h"
 #include "agent/server/server_role.h"
 #include "agent/sign_in/sign_in.h"
 #include "agent/tls.h"
@@ -71,6 +72,10 @@ class Agent {
   core::Status start_dns();
   void warn_of(const config::Tls& tls);
   core::Status reload_certificates(const config::Config& fresh);
+  core::Status use_tls(const config::Config& fresh);
+  void start_renewal();
+  core::server::ClusterInfo cluster_info() const;
+  void diagnose(net::uv::Done<core::server::AgentFacts> done);
   void start_relay();
   void start_discovery();
   void moved(const config::Addresses& advertise);
@@ -106,6 +111,7 @@ class Agent {
   std::unique_ptr<net::http::Server> for_tunnels_;       // the same
   std::unique_ptr<dns::DnsRole> dns_;                    // null: not enabled
   std::unique_ptr<discovery::DiscoveryRole> discovery_;  // after the halves, since it calls them
+  std::unique_ptr<Renewal> renewal_;
   Whereabouts whereabouts_;
   net::uv::Lifetime lifetime_;
 };

@@ -12,6 +12,7 @@
 #include "agent/driver_faults.h"
 #include "core/base/ordinal.h"
 #include "core/model/view.h"
+#include "core/server/cluster/diagnosis.h"
 
 namespace agent {
 
@@ -87,6 +88,12 @@ core::Status print_server_state(const std::string& data_dir,
 // Writes what a client has stored: its node, its allocations and the state of their tasks.
 core::Status print_client_state(const std::string& data_dir,
                                 const std::function<void(std::string_view)>& out);
+
+// What `nomad doctor` can find out about this machine without an agent.
+core::server::AgentFacts machine_facts();
+// The text of nomad.service, with @BIN@, @SYSCONF@ and @DOC@ to fill in, and of the package's nomad.hcl.
+std::string_view packaged_unit();
+std::string_view packaged_configuration();
 
 // Renders an address template with the addresses of this host.
 core::Result<std::string> render_addresses(const std::string& text);

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <iterator>
 
+#include "cli/contexts.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
 #include "net/http/client.h"
@@ -17,7 +18,6 @@ using core::Error;
 using net::http::Method;
 
 constexpr std::uint16_t kHttpPort = 4646;
-constexpr core::Duration kTimeout = std::chrono::minutes(10);  // longer than any blocking query
 
 std::string method_name(Method method) {
   switch (method) {
@@ -67,7 +67,8 @@ std::string path_id(std::string_view id) { return net::http::percent_encode(id);
 const std::vector<Flag>& Api::flags() {
   static const std::vector<Flag> kFlags{
       option("address", "url",
-             "The agent to ask, or a socket as unix://<path>; else $NOMAD_ADDR or http://127.0.0.1:4646."),
+             "The agent to ask, or a socket as unix://<path>; else $NOMAD_ADDR, the context, or "
+             "http://127.0.0.1:4646."),
       option("region", "name", "The region that handles the request; else $NOMAD_REGION or the agent's own."),
       option("namespace", "name", "The namespace to work in; else $NOMAD_NAMESPACE."),
       option("token", "secret", "The ACL token; else $NOMAD_TOKEN."),
@@ -98,7 +99,6 @@ core::Status Api::connect(const Context& context, Target target) {
   token_ = or_env(target.token, "NOMAD_TOKEN");
   basic_ = context.env("NOMAD_HTTP_AUTH");
   if (!basic_.empty() && basic_.find(':') == std::string::npos) basic_ += ':';
-  if (address_.empty()) address_ = "http://127.0.0.1:4646";
   tls_options_ = {.ca_file = or_env(target.ca_cert, "NOMAD_CACERT"),
                   .ca_path = or_env(target.ca_path, "NOMAD_CAPATH"),
                   .cert_file = or_env(target.client_cert, "NOMAD_CLIENT_CERT"),
@@ -106,12 +106,36 @@ core::Status Api::connect(const Context& context, Target target) {
                   .skip_verify = target.tls_skip_verify || means_yes(context.env("NOMAD_SKIP_VERIFY"))};
   if (auto name = or_env(target.tls_server_name, "NOMAD_TLS_SERVER_NAME"); !name.empty())
     tls_options_.names = {std::move(name)};
+  if (auto used = use_stored_context(context); !used.ok())
+    return core::within("Error initializing client", std::move(used).error());
+  if (address_.empty()) address_ = "http://127.0.0.1:4646";
   if (const auto parsed = url(); !parsed.ok())
     return Error{Errc::invalid,
                  "Error initializing client: invalid address '" + address_ + "': " + parsed.error().detail};
   if (auto ready = use_tls(); !ready.ok())
     return core::within("Error initializing client", std::move(ready).error());
   return core::ok_status();
+}
+
+core::Status Api::use_stored_context(const Context& context) {
+  TRY(const auto stored, chosen_context(context));
+  if (!stored || (!address_.empty() && address_ != stored->address)) return core::ok_status();
+  address_ = stored->address;
+  token_is_stored_ = token_.empty() && !stored->token.empty();
+  if (token_.empty()) token_ = stored->token;
+  if (namespace_.empty()) namespace_ = stored->ns;
+  if (region_.empty()) region_ = stored->region;
+  if (tls_options_.ca_file.empty() && tls_options_.ca_path.empty()) tls_options_.ca_pem = stored->authority;
+  return core::ok_status();
+}
+
+core::Result<Api> Api::direct(std::string address, std::string token, net::tls::ClientOptions tls) {
+  Api out;
+  out.address_ = std::move(address);
+  out.token_ = std::move(token);
+  out.tls_options_ = std::move(tls);
+  if (auto ready = out.use_tls(); !ready.ok()) return core::within(out.address_, std::move(ready).error());
+  return out;
 }
 
 core::Result<net::http::Url> Api::url() const {
@@ -133,7 +157,7 @@ Api Api::at(std::string address) const {
   auto other = *this;
   other.address_ = std::move(address);
   const auto& own = tls_options_;
-  other.tls_options_.any_name = own.names.empty() && !(own.ca_file.empty() && own.ca_path.empty());
+  other.tls_options_.any_name = own.names.empty() && !(own.ca_file + own.ca_path + own.ca_pem).empty();
   // It fails only if the files are gone since connect(): then the request does, too.
   (void)other.use_tls();
   return other;
@@ -147,7 +171,7 @@ net::http::Outgoing Api::request(Method method, std::string_view path, Parameter
                                  [](const auto& parameter) { return parameter.first == "namespace"; });
   if (!namespace_.empty() && !named) parameters.emplace_back("namespace", namespace_);
   net::http::Outgoing out{
-      .method = method, .target = encoded(path, parameters), .tls = tls_, .timeout = kTimeout};
+      .method = method, .target = encoded(path, parameters), .tls = tls_, .timeout = timeout_};
   out.headers.add("Accept", "application/json");
   if (!token_.empty()) out.headers.add("X-Nomad-Token", token_);
   if (!basic_.empty()) out.headers.add("Authorization", "Basic " + core::to_base64(basic_));
@@ -167,10 +191,14 @@ core::Status Api::stream(std::string_view path, Parameters parameters,
   return refusal(*response);
 }
 
-core::Status Api::upload(std::string_view path, std::size_t bytes, std::function<std::string()> next) const {
+core::Status Api::upload(std::string_view path, std::size_t bytes, std::istream& body) const {
   TRY(const auto url, this->url());
   auto outgoing = request(Method::put, path, {});
-  outgoing.more = std::move(next);
+  outgoing.more = [&body] {
+    std::string piece(core::limits::kMiB, '\0');
+    piece.resize(static_cast<std::size_t>(body.read(piece.data(), std::ssize(piece)).gcount()));
+    return piece;
+  };
   outgoing.more_bytes = bytes;
   outgoing.timeout = core::Duration::zero();
   const auto shown = method_name(Method::put) + " \"" + address_ + outgoing.target + "\": ";

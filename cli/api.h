@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// The HTTP API as commands use it: address from -address or NOMAD_ADDR, one request at a time, errors worded
-// as in Nomad's Go client.
+// The HTTP API as commands use it: address from -address, NOMAD_ADDR or the stored context, one request at a
+// time, errors worded as in Nomad's Go client.
 #pragma once
 
 #include <functional>
+#include <istream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -49,6 +50,8 @@ class Api {
   };
   // Errc::invalid: "Error initializing client: ...".
   core::Status connect(const Context& context, Target target);
+  // Whatever the environment and the stored context say.
+  static core::Result<Api> direct(std::string address, std::string token, net::tls::ClientOptions tls);
 
   // Errors: unavailable ("Get \"http://...\": dial tcp ...: connect: connection refused"), or any
   // status but 200: "Unexpected response code: 404 (job not found)", not_found for 404.
@@ -60,9 +63,9 @@ class Api {
                              std::string body = {}) const;
   // Check-and-set: changes the object only if the conditions in `parameters` hold. An empty body deletes it.
   core::Result<Reply> change(std::string_view path, std::string body, Parameters parameters) const;
-  // Sends a body that is not JSON, of `bytes` in all, which `next` gives piece by piece. Waits as long as
+  // Sends a body that is not JSON, of `bytes` in all, which is read piece by piece. Waits as long as
   // that takes, and ignores the response's body.
-  core::Status upload(std::string_view path, std::size_t bytes, std::function<std::string()> next) const;
+  core::Status upload(std::string_view path, std::size_t bytes, std::istream& body) const;
   // Returns the whole response, whatever its status. `headers` are added to the common ones.
   core::Result<net::http::Response> raw(net::http::Method method, std::string_view path, std::string body,
                                         const HeaderLines& headers) const;
@@ -87,6 +90,9 @@ class Api {
   // The same settings with another agent's address. With https, any certificate of the authority that the
   // user has named will do, since agents are reached by address.
   Api at(std::string address) const;
+  void use_timeout(core::Duration timeout) { timeout_ = timeout; }
+  bool has_token() const { return !token_.empty(); }
+  bool token_is_stored() const { return token_is_stored_; }
   const std::string& address() const { return address_; }
   // The width of the terminal, for tables in error messages; 0: unlimited.
   std::size_t columns() const { return columns_; }
@@ -100,9 +106,12 @@ class Api {
                            Parameters parameters, const HeaderLines& headers = {}) const;
 
   core::Status use_tls();
+  core::Status use_stored_context(const Context& context);
 
   std::string address_, region_, namespace_, token_, moment_;
   std::size_t columns_ = 0;
+  core::Duration timeout_ = std::chrono::minutes(10);  // longer than any blocking query
+  bool token_is_stored_ = false;
   std::string basic_;  // "user:password" for a proxy before the agent; empty: none
   net::tls::ClientOptions tls_options_;
   net::tls::ContextPtr tls_;  // null: the address is not https

@@ -64,14 +64,17 @@ core::Result<int> open_ui(Call& call) {
   }
   TRY(const auto address, page_address(call.api, page));
   std::string with_token = address;
-  if (call.has("authenticate")) {
+  // A printed link gets no secret that the user has not stored or asked for.
+  const bool by_default = call.has("show-url") ? call.api.token_is_stored() : call.api.has_token();
+  if (call.given("authenticate") ? call.has("authenticate") : by_default) {
     constexpr auto kFailing = "Error creating a one-time token";
-    TRY(const auto reply, call.put(kFailing, "/v1/acl/token/onetime", ""));
-    TRY(const auto made, call.shown<OneTimeAnswer>(kFailing, reply.body.root()));
-    with_token += "?ott=" + made.token.secret;
+    const auto reply = call.put(kFailing, "/v1/acl/token/onetime", "");
+    const auto made = reply.ok() ? call.shown<OneTimeAnswer>(kFailing, reply->body.root()) : reply.error();
+    if (!made.ok() && call.has("authenticate")) return made.error();
+    if (made.ok()) with_token += "?ott=" + made->token.secret;
   }
   if (call.has("show-url")) return call.out(with_token), 0;
-  call.out("Opening URL \"" + address + "\"" + (call.has("authenticate") ? " with a one-time token" : ""));
+  call.out("Opening URL \"" + address + "\"" + (with_token != address ? " with a one-time token" : ""));
   TRY(open_browser(with_token));
   return 0;
 }
@@ -85,7 +88,8 @@ Commands ui_commands() {
         {"[id]"},
         {flag("show-url", "Print the address and open nothing."),
          flag("authenticate",
-              "Sign in to the pages with the token in use. The link is valid for 10 minutes.")},
+              "Sign in with the token in use; the default, but with -show-url only for a context's token. "
+              "The link is valid for 10 minutes.")},
         "Opens the agent's web pages with xdg-open; with the id of a job, an allocation or a node, or the "
         "beginning of it, the page about that."},
        open_ui}};

@@ -18,6 +18,13 @@ Commands alloc_control_commands();
 Commands alloc_exec_commands();
 Commands alloc_fs_commands();
 Commands alloc_logs_commands();
+Commands cluster_init_commands();
+Commands cluster_join_commands();
+Commands cluster_member_commands();
+Commands cluster_remove_commands();
+Commands context_commands();
+Commands doctor_commands();
+Commands operator_import_commands();
 Commands deployment_commands();
 Commands eval_commands();
 Commands fmt_commands();
@@ -79,6 +86,13 @@ const Commands& commands() {
                              alloc_exec_commands,
                              alloc_fs_commands,
                              alloc_logs_commands,
+                             cluster_init_commands,
+                             cluster_join_commands,
+                             cluster_member_commands,
+                             cluster_remove_commands,
+                             context_commands,
+                             doctor_commands,
+                             operator_import_commands,
                              deployment_commands,
                              eval_commands,
                              fmt_commands,

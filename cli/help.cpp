@@ -19,7 +19,9 @@ struct Group {
 };
 constexpr std::array kGroups{Group{"acl", "Access control: tokens, roles, policies and logins"},
                              Group{"alloc", "Shows allocations, their files and logs, and stops them"},
+                             Group{"cluster", "Sets up a secured cluster, and adds and removes machines"},
                              Group{"config", "Checks configurations"},
+                             Group{"context", "Stores clusters, and switches between them"},
                              Group{"deployment", "Shows how updates of jobs go, and promotes or fails them"},
                              Group{"eval", "Shows evaluations"},
                              Group{"job", "Registers, shows and stops jobs"},

@@ -8,8 +8,12 @@
 namespace cli {
 
 void hide_secret_arguments(int argc, char** argv) {
+  constexpr std::size_t kTicketBytesMin = 80;
   for (int i = 1; i < argc; ++i) {
     const std::string_view word = argv[i];
+    if (word.size() > kTicketBytesMin &&
+        (word.starts_with("nomad-client-") || word.starts_with("nomad-server-")))
+      std::fill_n(argv[i], word.size(), '*');
     const auto flag = word.substr(0, word.find('='));
     if (!flag.starts_with('-') ||
         !(flag.ends_with("-token") || flag.ends_with("-encrypt") || flag.ends_with("-consul-auth")))

@@ -4,7 +4,8 @@
 
 namespace cli {
 
-// Overwrites the values of flags such as -consul-token and -encrypt. Call it after the arguments were copied.
+// Overwrites join tickets and the values of flags such as -consul-token and -encrypt. Call it after the
+// arguments were copied.
 void hide_secret_arguments(int argc, char** argv);
 
 }  // namespace cli

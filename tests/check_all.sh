@@ -11,6 +11,8 @@ export REQUIRE_PROGRAMS=1
 counted .ci/run
 counted make test-real
 counted make guest-test
+counted make dist-test
+counted make ARCH=arm64 unit
 counted make sim SIM_SEEDS=200 SIM_FROM=201 # `make test` has run the first 200
 counted make sim-gossip SIM_SEEDS=100
 counted make sim-client SIM_SEEDS=5000

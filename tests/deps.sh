@@ -3,11 +3,17 @@
 # Installs the Debian packages that building and testing need; without root, names the command. What only makes
 # servers faster is installed too where that is possible. Arguments: more packages.
 set -eu
-packages="g++ make libuv1-dev libsqlitecpp-dev libsqlite3-dev sqlite3 rapidjson-dev libsodium-dev libre2-dev libyaml-dev libcrypt-dev libcctz-dev catch2 node-llhttp libwslay-dev libnghttp2-dev libssl-dev zlib1g-dev
+packages="g++ make libuv1-dev libsqlitecpp-dev libsqlite3-dev sqlite3 rapidjson-dev libsodium-dev libre2-dev libyaml-dev libcrypt-dev libabsl-dev catch2 libwslay-dev libnghttp2-dev libssl-dev zlib1g-dev
   libspdlog-dev libfmt-dev ccache curl iproute2 busybox-static procps python3
-  libcurl4-openssl-dev libarchive-dev git containernetworking-plugins iptables
+  libarchive-dev git containernetworking-plugins iptables
   esbuild node-mithril node-xterm"
-faster="libmimalloc2.0"
+if grep -q '^VERSION_ID="12"' /etc/os-release; then
+  packages="$packages node-llhttp"
+  faster="libmimalloc2.0"
+else
+  packages="$packages libllhttp-dev libcatch2-dev"
+  faster=""
+fi
 
 missing() {
   for package in "$@"; do

@@ -13,19 +13,25 @@ namespace {
 
 struct Counter : Catch::TestEventListenerBase {
   using TestEventListenerBase::TestEventListenerBase;
-  bool assertionEnded(const Catch::AssertionStats& stats) override {
+#if CATCH_VERSION_MAJOR >= 3
+  void assertionEnded(const Catch::AssertionStats& stats) override { note(stats); }
+  static const std::string& name_of(const Catch::TestCaseStats& stats) { return stats.testInfo->name; }
+#else
+  bool assertionEnded(const Catch::AssertionStats& stats) override { return note(stats), true; }
+  static const std::string& name_of(const Catch::TestCaseStats& stats) { return stats.testInfo.name; }
+#endif
+  void note(const Catch::AssertionStats& stats) {
     constexpr std::size_t kShown = 400;
     const auto& result = stats.assertionResult;
-    if (result.isOk() || !first_failure.empty()) return true;
+    if (result.isOk() || !first_failure.empty()) return;
     first_failure = std::string(result.getSourceInfo().file) + ":" +
                     std::to_string(result.getSourceInfo().line) + ": " + result.getExpandedExpression();
     for (const auto& info : stats.infoMessages) first_failure += "; " + info.message;
     first_failure.resize(std::min(first_failure.size(), kShown));
     std::replace(first_failure.begin(), first_failure.end(), '\n', ' ');
-    return true;
   }
   void testCaseEnded(const Catch::TestCaseStats& stats) override {
-    if (stats.totals.testCases.failed != 0) names.push_back(stats.testInfo.name + ": " + first_failure);
+    if (stats.totals.testCases.failed != 0) names.push_back(name_of(stats) + ": " + first_failure);
     first_failure.clear();
   }
   void testRunEnded(const Catch::TestRunStats& stats) override {

@@ -12,7 +12,7 @@ for program in "$@"; do
   echo "== $(basename "$program")"
   case $program in
   */integration | */integration-*) tests/integration/shards.sh "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
-  */test-*) "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
+  */test-*) ${EMULATOR:-} "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
   *) "$program" >"$out" 2>&1 ;;
   esac
   code=$?

@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: MPL-2.0
 # The test programs, and the targets that run them.
 
-link = $(Q)$(CXX) $(LDFLAGS) $^ $(1) -o $@
+link = $(Q)$(CXX) $(LDFLAGS) $^ $(1) $(wildcard /usr/lib/libCatch2.a) -o $@
 SUPPORT := $(call objects,tests/support)
 export NAME
 
 # Catch2's main is the same in all variants: sanitized it would take minutes.
-CATCH := build/catch/main.o
+CATCH := build/catch$(if $(CROSS),-$(ARCH))/main.o
 $(CATCH): tests/main.cpp | $(DEPS)
 	@mkdir -p $(@D)
-	$(Q)$(CCACHE) g++ -std=c++20 -O0 -I. -c $< -o $@
+	$(Q)$(CCACHE) $(CROSS)g++ -std=c++20 -O0 -I. -idirafter tests/catch3 -c $< -o $@
 
 # ---- unit tests ----
 # Each part links only what it may use, so the linker too proves `core` pure.
@@ -92,13 +92,17 @@ TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(OUT)/sim $(INTEGRATION)
 test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
 test: test-programs | $(RELEASED)
 	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
-	  tests/surface/commands.py tests/install.sh tests/web/pages.sh
+	  tests/surface/commands.py tests/cluster.sh tests/install.sh \
+	  tests/web/pages.sh
 
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad PYTHONDONTWRITEBYTECODE=1 tests/real/run.py $(ONLY)
 
-guest-test: build/nomad
-	@tests/guest/run.sh build/nomad
+guest-test: deb
+	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH)
+
+dist-test: dist
+	@tests/dist/run.sh $(DIST)
 
 # ---- fuzzing ----
 
@@ -141,4 +145,4 @@ check-all:
 	@tests/check_all.sh
 
 .PHONY: unit sim sim-gossip sim-client mutants integration test-programs test \
-  test-real guest-test fuzz bench bench-save bench-compare lint standalone check-all
+  test-real guest-test dist-test fuzz bench bench-save bench-compare lint standalone check-all

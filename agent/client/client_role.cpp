@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <fstream>
 #include <set>
 #include <utility>
 
@@ -36,6 +37,7 @@
 #include "core/model/node/advertised.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
+#include "store/replace_file.h"
 #include "store/when_free.h"
 
 namespace agent::client {
@@ -293,6 +295,19 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   return role;
 }
 
+void ClientRole::remember_servers(const std::string& path) {
+  std::vector<std::string> known;
+  std::ifstream file(path);
+  for (std::string address; file >> address;) known.push_back(address);
+  link_->remember(known, [this, path, known](const std::vector<std::string>& servers) mutable {
+    if (std::exchange(known, servers) == servers) return;
+    std::string text;
+    for (const auto& address : servers) text += address + "\n";
+    if (const auto kept = store::replace_file(env_, path, text); !kept.ok())
+      LOG(log_, warn, "cannot store the list of servers", {"error", kept.error()});
+  });
+}
+
 core::Status ClientRole::connect(const config::Config& config, Lent& lent, const core::model::Node& node,
                                  core::Rng rng) {
   TRY(const auto own, config::client_credentials(config));
@@ -308,6 +323,7 @@ core::Status ClientRole::connect(const config::Config& config, Lent& lent, const
       log_);
   configured_ = configured_servers(config);
   TRY(link_->set_servers(configured_));
+  if (config.client.remember_servers) remember_servers(config.client.state_dir + "/servers");
   gateway_ = std::make_unique<RemoteGateway>(
       link_->pool(), [this] { return link_->servers(); }, node.id, node.secret_id);
   return core::ok_status();
@@ -425,7 +441,10 @@ std::vector<std::string> ClientRole::servers() const {
 
 void ClientRole::hear(const core::client::Input& input) {
   namespace cc = core::client;
-  if (std::holds_alternative<cc::Registered>(input)) services_->on_servers_ready();
+  if (std::holds_alternative<cc::Registered>(input)) {
+    answered_ = true;
+    services_->on_servers_ready();
+  }
   if (std::holds_alternative<cc::Registered>(input) || std::holds_alternative<cc::HeartbeatAnswered>(input))
     unanswered_ = false;
   if (std::holds_alternative<cc::RegisterFailed>(input) || std::holds_alternative<cc::HeartbeatFailed>(input))

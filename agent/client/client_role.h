@@ -72,6 +72,16 @@ class ClientRole {
   }
   // Whether the last request to the servers failed, or no server is known.
   bool lost() const { return unanswered_ || link_->servers().empty(); }
+  bool registered() const { return answered_ && !unanswered_; }
+  // The servers' answer to a request that may be sent twice.
+  void ask_servers(std::uint16_t method, core::Bytes body, net::uv::Done<core::Bytes> done) {
+    link_->ask(method, std::move(body), std::chrono::seconds(30), std::move(done));
+  }
+  // Somebody says that a server is there.
+  void try_server(const std::string& address) {
+    servers_found({address});
+    link_->search();
+  }
   // Addresses or names from discovery. They are tried after the servers that are known already.
   void servers_found(const std::vector<std::string>& servers);
   // Empty: the host has no Consul agent, or it no longer answers.
@@ -99,6 +109,7 @@ class ClientRole {
   std::vector<std::unique_ptr<Driver>> make_drivers(const config::Config& config);
   std::vector<MakeStep> make_steps(const config::Config& config);
   void follow_consul_tokens();
+  void remember_servers(const std::string& path);
   core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
                        core::Rng rng);
   core::Status add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
@@ -127,6 +138,7 @@ class ClientRole {
   std::unique_ptr<NodeDriver> driver_;
   std::optional<config::DrainOnShutdown> drain_;
   std::vector<std::string> configured_;  // configured servers
+  bool answered_ = false;                // a registration has succeeded
   bool unanswered_ = false;              // the last registration or heartbeat failed
   core::Logger log_;
   std::unique_ptr<Leaving> leaving_;

@@ -97,6 +97,7 @@ struct Client {
   std::string state_dir, alloc_dir, host_volumes_dir, host_volume_plugin_dir;
   std::string node_id, node_class, node_pool, network_interface;
   Texts servers;
+  bool remember_servers = false;  // not in Nomad
   TextMap options, meta, chroot_env;
   std::int64_t network_speed = 0, cpu_total_compute = 0, memory_total_mb = 0;
   std::string reservable_cores;
@@ -131,6 +132,7 @@ struct Client {
     visit("HostVolumesDir", &Client::host_volumes_dir);
     visit("HostVolumePluginDir", &Client::host_volume_plugin_dir);
     visit("Servers", &Client::servers);
+    visit("RememberServers", &Client::remember_servers);
     visit("NodeID", &Client::node_id);
     visit("NodeClass", &Client::node_class);
     visit("NodePool", &Client::node_pool);

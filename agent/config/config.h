@@ -65,6 +65,7 @@ struct Config {
   Vault vault;
   Tls tls;
   Dns dns;
+  std::optional<SnapshotSchedule> snapshot_schedule;
   Ui ui;
   Autopilot autopilot;
   Limits limits;
@@ -108,6 +109,7 @@ struct Config {
     visit("Vault", &Config::vault);
     visit("TLSConfig", &Config::tls);
     visit("DNS", &Config::dns);
+    visit("SnapshotSchedule", &Config::snapshot_schedule);
     visit("UI", &Config::ui);
     visit("HTTPAPIResponseHeaders", &Config::http_api_response_headers);
     visit("Sentinel", &Config::sentinel);

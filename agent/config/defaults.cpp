@@ -172,8 +172,13 @@ Texts needing_restart(const Config& running, Config fresh) {
   fresh.client.join = running.client.join;
   fresh.acl.replication_token = running.acl.replication_token;
   const bool https = fresh.tls.http;
+  const auto authority = fresh.tls.ca_key_file;
+  const auto life = fresh.tls.certificate_ttl;
   fresh.tls = running.tls;
   fresh.tls.http = https;
+  fresh.tls.ca_key_file = authority;
+  fresh.tls.certificate_ttl = life;
+  fresh.server.bootstrap_expect = running.server.bootstrap_expect;  // it counts only for a first start
   constexpr std::array<std::string_view, 5> kReloaded{"LogLevel", "LeaveOnInt", "LeaveOnTerm", "Files",
                                                       "Version"};
   std::map<std::string, std::string> before;

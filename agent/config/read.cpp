@@ -77,6 +77,8 @@ void read_blocks(BodyReader& in, Config& out, Texts& notes) {
     block.attribute("enabled", out.ui.enabled);
     read_later(block, "ui", notes);
   });
+  in.block("snapshot_schedule",
+           [&](BodyReader& block) { read_snapshot_schedule(block, out.snapshot_schedule.emplace()); });
   in.block("dns", [&](BodyReader& block) { read_dns(block, out.dns); });
   in.block("consul", [&](BodyReader& block) {
     read_consul(block, out.consul);

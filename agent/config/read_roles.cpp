@@ -196,6 +196,7 @@ void read_client(BodyReader& in, Client& out, Texts& notes) {
   in.attribute("state_dir", out.state_dir);
   in.attribute("alloc_dir", out.alloc_dir);
   in.attribute("servers", out.servers);
+  in.attribute("remember_servers", out.remember_servers);
   in.attribute("node_id", out.node_id);
   in.attribute("node_class", out.node_class);
   in.attribute("node_pool", out.node_pool);

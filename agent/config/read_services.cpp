@@ -68,7 +68,20 @@ void read_tls(BodyReader& in, Tls& out) {
   in.attribute("tls_cipher_suites", out.cipher_suites);
   in.attribute("tls_min_version", out.min_version);
   in.attribute("tls_prefer_server_cipher_suites", out.prefer_server_cipher_suites);
+  in.attribute("ca_key_file", out.ca_key_file);
+  in.attribute("auto_renew", out.auto_renew);
+  in.attribute("certificate_ttl", out.certificate_ttl);
   read_certificates(in, out.ca_file, out.cert_file, out.key_file);
+}
+
+void read_snapshot_schedule(BodyReader& in, SnapshotSchedule& out) {
+  in.attribute("every", out.every);
+  in.attribute("keep", out.keep);
+  in.attribute("path", out.path);
+  in.attribute("s3_endpoint", out.s3_endpoint);
+  in.attribute("s3_region", out.s3_region);
+  in.attribute("s3_access_key", out.s3_access_key);
+  in.attribute("s3_secret_key", out.s3_secret_key);
 }
 
 void read_dns(BodyReader& in, Dns& out) {

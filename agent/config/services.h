@@ -57,6 +57,9 @@ struct Tls {
        rpc_upgrade_mode = false;
   bool prefer_server_cipher_suites = false;
   std::string ca_file, cert_file, key_file, cipher_suites, min_version;
+  std::string ca_key_file;  // this and the next two are not in Nomad
+  bool auto_renew = false;
+  core::Duration certificate_ttl{};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("EnableHTTP", &Tls::http);
@@ -70,6 +73,27 @@ struct Tls {
     visit("TLSCipherSuites", &Tls::cipher_suites);
     visit("TLSMinVersion", &Tls::min_version);
     visit("TLSPreferServerCipherSuites", &Tls::prefer_server_cipher_suites);
+    visit("CAKeyFile", &Tls::ca_key_file);
+    visit("AutoRenew", &Tls::auto_renew);
+    visit("CertificateTTL", &Tls::certificate_ttl);
+  }
+};
+
+struct SnapshotSchedule {  // not in Nomad; a later block replaces an earlier one
+  core::Duration every = std::chrono::hours(1);
+  std::int64_t keep = 24;
+  std::string path = "backups";
+  std::string s3_endpoint, s3_region, s3_access_key;
+  Secret s3_secret_key;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Every", &SnapshotSchedule::every);
+    visit("Keep", &SnapshotSchedule::keep);
+    visit("Path", &SnapshotSchedule::path);
+    visit("S3Endpoint", &SnapshotSchedule::s3_endpoint);
+    visit("S3Region", &SnapshotSchedule::s3_region);
+    visit("S3AccessKey", &SnapshotSchedule::s3_access_key);
+    visit("S3SecretKey", &SnapshotSchedule::s3_secret_key);
   }
 };
 

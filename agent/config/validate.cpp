@@ -18,6 +18,7 @@
 #include "core/model/job/held.h"
 #include "net/http/client.h"
 #include "net/http/headers.h"
+#include "net/http/transfer.h"
 #include "net/secure/keys.h"
 
 namespace agent::config {
@@ -325,6 +326,40 @@ Status check_tls(const Tls& t) {
   return Unit{};
 }
 
+Status check_authority(const Config& c) {
+  const auto& t = c.tls;
+  const bool verified = t.http && t.rpc && t.verify_server_hostname;
+  if (!t.ca_key_file.empty() && !(c.server.enabled && verified && c.acl.enabled))
+    return broken(
+        "tls.ca_key_file needs a server with tls.http, tls.rpc, tls.verify_server_hostname and acl.enabled: "
+        "else anybody could get a certificate");
+  if (t.auto_renew && (!verified || (c.server.enabled && t.ca_key_file.empty())))
+    return broken(
+        "tls.auto_renew needs tls.http, tls.rpc and tls.verify_server_hostname, and on a server "
+        "tls.ca_key_file");
+  if (t.certificate_ttl.count() == 0) return Unit{};
+  if (t.ca_key_file.empty())
+    return broken("tls.certificate_ttl needs tls.ca_key_file: only an authority sets it");
+  return check_at_least("tls.certificate_ttl", t.certificate_ttl, std::chrono::seconds(5));
+}
+
+Status check_snapshot_schedule(const Config& c) {
+  if (!c.snapshot_schedule) return Unit{};
+  const auto& s = *c.snapshot_schedule;
+  if (!c.server.enabled) return broken("snapshot_schedule needs server.enabled: only servers make backups");
+  TRY(check_at_least("snapshot_schedule.every", s.every, std::chrono::seconds(1)));
+  if (s.every > std::chrono::hours(24 * 366)) return broken("snapshot_schedule.every must be at most a year");
+  TRY(check_range("snapshot_schedule.keep", static_cast<double>(s.keep), 1, 900));
+  const bool s3 = s.path.starts_with("s3://") && s.path.size() > 5 && s.path[5] != '/';
+  if (s.path.empty() || (!s3 && s.path.find("://") != std::string::npos))
+    return broken("snapshot_schedule.path must be a directory or s3://bucket/prefix");
+  if (!s3 && !(s.s3_endpoint + s.s3_region + s.s3_access_key + s.s3_secret_key.text).empty())
+    return broken("the s3_ settings of snapshot_schedule need a path that begins with s3://");
+  if (s.s3_endpoint.empty()) return Unit{};
+  const auto endpoint = net::http::parse_location(s.s3_endpoint);
+  return endpoint.ok() ? Status(Unit{}) : core::within("snapshot_schedule.s3_endpoint", endpoint.error());
+}
+
 bool beyond_this_host(const std::string& ip) {
   return !ip.starts_with("127.") && ip != "::1" && ip != "localhost";
 }
@@ -352,6 +387,8 @@ Status validate(const Config& c) {
   TRY(check_atlas(c));
   TRY(check_limits(c.limits));
   TRY(check_autopilot(c.autopilot));
+  TRY(check_snapshot_schedule(c));
+  TRY(check_authority(c));
   return check_tls(c.tls);
 }
 

@@ -13,8 +13,11 @@
 #include "agent/gateway.h"
 #include "agent/gateway_acl.h"
 #include "agent/http/rights.h"
+#include "core/base/feature_level.h"
 #include "core/base/json.h"
 #include "core/base/log.h"
+#include "core/server/cluster/diagnosis.h"
+#include "core/server/cluster/enrollment.h"
 #include "core/server/cluster/keyring.h"
 #include "core/server/cluster/peer_api.h"
 #include "net/http/message.h"
@@ -25,6 +28,10 @@
 namespace agent {
 class History;
 }
+namespace agent::server {
+class Authority;
+class Backups;
+}  // namespace agent::server
 namespace agent::sign_in {
 class SignIn;
 }
@@ -91,6 +98,12 @@ struct Self {
   // Runs an operator's SQL statement within the time allowed; unset: no server here.
   std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =
       {};
+  std::function<core::FeatureLevel()> level = {};  // of the cluster; unset: no server here
+  // The digest of the only secret that may bootstrap ACLs; empty: any. Unset: no server here.
+  std::function<std::string()> acl_bootstrap_digest = {};
+  std::function<cs::ClusterInfo()> cluster = {};
+  std::function<void(net::uv::Done<cs::AgentFacts>)> diagnose = {};
+  std::function<void(const std::string& address)> server_hint = {};  // unset: hints are not taken
   std::string name, region, datacenter;
   std::string authority = {};   // the region from which this one copies records; empty: none
   std::string issuer = {};      // issuer of tokens; empty: none
@@ -126,11 +139,13 @@ struct Api {
   bool acl = false;   // this agent's configuration enables ACLs; see enforces_acl()
   bool web_pages = true;
   SearchLimits search = {};
-  EventHub* events = nullptr;          // null: there are no events on this agent
-  sign_in::SignIn* sign_in = nullptr;  // null: no server here
-  net::http::Headers extra_headers;    // http_api_response_headers
-  History* history = nullptr;          // null: no server here
-  ClusterAcl* cluster_acl = nullptr;   // null: only `acl` counts
+  EventHub* events = nullptr;              // null: there are no events on this agent
+  sign_in::SignIn* sign_in = nullptr;      // null: no server here
+  net::http::Headers extra_headers;        // http_api_response_headers
+  History* history = nullptr;              // null: no server here
+  server::Authority* authority = nullptr;  // this and the next are null if there is no server here
+  server::Backups* backups = nullptr;
+  ClusterAcl* cluster_acl = nullptr;  // null: only `acl` counts
 
   bool enforces_acl() const { return acl || (cluster_acl != nullptr && cluster_acl->enforced()); }
   // Whether the cluster may enforce ACLs without this agent knowing yet.

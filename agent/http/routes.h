@@ -238,6 +238,19 @@ void agent_reload(const Call& call);
 void agent_monitor(const Call& call);
 // agent/http/operator/monitor_export.cpp
 void export_log(const Call& call);
+// agent/http/operator/cluster.cpp
+void cluster_info(const Call& call);
+core::Status join_cluster(const Call& call);
+core::Status hint_at_server(const Call& call);
+void list_tickets(const Call& call);
+core::Status make_ticket(const Call& call);
+void revoke_ticket(const Call& call);
+void list_cluster_members(const Call& call);
+void remove_cluster_member(const Call& call);
+void backup_status(const Call& call);
+void make_backup(const Call& call);
+core::Status set_recovery_key(const Call& call);
+void agent_diagnosis(const Call& call);
 // agent/http/operator/keyring.cpp
 void list_keys(const Call& call);
 void change_keys(const Call& call);

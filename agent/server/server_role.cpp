@@ -7,11 +7,13 @@
 #include "agent/server/cluster/gossip_options.h"
 #include "agent/server/cluster/scheduler_types.h"
 #include "agent/server/cluster/server_tags.h"
+#include "agent/server/enrollment/backups.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
 #include "agent/server/server_options.h"
 #include "core/base/limits.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
@@ -27,6 +29,7 @@ using core::Error;
 constexpr std::size_t kTailBytes = 16 * core::limits::kMiB;
 // A hand-over takes some round trips and a few syncs; one that takes longer will not succeed.
 constexpr core::Duration kStopPatience = std::chrono::seconds(2);
+constexpr core::Duration kRevocationPause = std::chrono::seconds(1);
 
 // A data directory belongs to one region: a changed setting must not turn it into another region's.
 core::Status check_region(const Recovered& recovered, const config::Config& config) {
@@ -48,7 +51,11 @@ void count(core::gossip::Change change, const Meters& meters) {
 }  // namespace
 
 ServerRole::ServerRole(net::uv::Loop& loop, core::metrics::Registry& metrics, core::Logger logger)
-    : gauges_(metrics), loop_(loop), log_(std::move(logger)), patience_(loop, [this] { stopped(); }) {}
+    : gauges_(metrics),
+      loop_(loop),
+      log_(std::move(logger)),
+      patience_(loop, [this] { stopped(); }),
+      revocations_(loop, [this] { follow_revocations(); }) {}
 ServerRole::~ServerRole() = default;
 
 void ServerRole::stop(std::function<void()> done) {
@@ -94,8 +101,35 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   TRY(role->start_services(config, history, metrics, rng, logger));
   TRY(role->listen(config, rng, logger));
   TRY(role->start_gossip(config, advertised_rpc(config), rng.fork(), logger, std::move(hooks.on_failed)));
+  TRY(role->start_enrollment(config, metrics, logger));
   return role;
 }
+
+core::Status ServerRole::start_enrollment(const config::Config& config, core::metrics::Registry& metrics,
+                                          const core::Logger& logger) {
+  TRY(authority_, Authority::open({loop_, *driver_, *forwarder_, *queries_, *gossip_}, config,
+                                  logger.named("authority")));
+  backups_ = std::make_unique<Backups>(
+      Backups::Lent{loop_, env_, *driver_, *forwarder_, *queries_, *archives_, *wrapping_, *authority_},
+      config, metrics, logger.named("backup"));
+  follow_revocations();
+  return core::ok_status();
+}
+
+// Once a second at most, since records may change thousands of times in one; but the first change at once.
+void ServerRole::follow_revocations() {
+  if (auto revoked = core::server::revoked_names(*driver_->view(), region_); revoked != tls_->revoked) {
+    tls_->revoked = std::move(revoked);
+    listener_->close_unfit();
+  }
+  const auto again = [this] {
+    revocations_.arm(std::max(loop_.now(), revocations_read_ + kRevocationPause));
+  };
+  revocations_read_ = loop_.now();
+  driver_->watch({core::server::Topic::records, {}}, std::chrono::minutes(1), lifetime_.guard(again));
+}
+
+core::FeatureLevel ServerRole::level() const { return core::model::cluster_level(*driver_->view()); }
 
 bool ServerRole::key_suffices(net::rpc::Role role) {
   const bool founded = !driver_->cluster_id().empty();
@@ -214,6 +248,9 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        tunnels_->serve(dispatcher);
                        serve_replication(dispatcher, *driver_, *queries_, *identities_);
                        serve_passed(dispatcher);
+                       dispatcher.on_request(
+                           core::server::kRenewCertificate, net::rpc::kClients,
+                           [this](const net::rpc::Inbound& inbound) { authority_->renew_for_peer(inbound); });
                      },
                      logger.named("rpc")));
   return core::ok_status();
@@ -441,6 +478,7 @@ std::map<std::string, std::map<std::string, std::string>> ServerRole::stats() co
 void ServerRole::set_gauges() {
   gauges_.set(*driver_, loop_.now());
   job_gauges_->set(leads());
+  backups_->set_gauges();
 }
 
 // Only the leader's workers have work.

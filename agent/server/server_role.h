@@ -38,6 +38,7 @@
 #include "agent/server/rpc_options.h"
 #include "agent/server/rpc_service.h"
 #include "agent/server/server_driver.h"
+#include "core/base/feature_level.h"
 #include "core/server/cluster/key_admission.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
@@ -50,12 +51,14 @@ class History;
 namespace agent::server {
 
 struct HistoryOptions;
+class Authority;
+class Backups;
 
 class ServerRole {
  public:
   struct Hooks {
     std::function<void(const core::Error&)> on_failed;  // this server cannot continue
-    // The agent's, not null. The server sets its `key_suffices`.
+    // The agent's, not null. The server sets its `key_suffices` and `revoked`.
     std::shared_ptr<net::rpc::Tls> tls;
   };
 
@@ -104,6 +107,9 @@ class ServerRole {
   void pass_to(const std::string& server, const net::http::Request& request,
                const net::http::Responder& responder, net::relay::Hooks hooks);
   NodeTunnels& tunnels() { return *tunnels_; }
+  Authority& authority() { return *authority_; }
+  Backups& backups() { return *backups_; }
+  core::FeatureLevel level() const;
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
   std::shared_ptr<const net::secure::Credentials> credentials() const { return credentials_; }
@@ -139,6 +145,9 @@ class ServerRole {
   NodeTunnels::Hooks tunnel_hooks();
   void serve_passed(net::rpc::Dispatcher& dispatcher);
   void on_members(const std::vector<core::gossip::MemberEvent>& events);
+  core::Status start_enrollment(const config::Config& config, core::metrics::Registry& metrics,
+                                const core::Logger& logger);
+  void follow_revocations();
   void look_for_schedulers();
   void stopped();
   Protection protection() const { return {credentials_, tls_}; }
@@ -152,7 +161,7 @@ class ServerRole {
   std::set<std::string> schedulers_missing_;               // on all servers of the region
   std::optional<net::secure::Keyring> keys_;               // moved to gossip when that starts
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: the cluster has no key
-  std::shared_ptr<const net::rpc::Tls> tls_;
+  std::shared_ptr<net::rpc::Tls> tls_;
   core::server::KeyAdmission key_admission_;
   core::WallTime started_;
   bool follows_keyring_ = true;                            // RPC has no keys of its own: it uses gossip's
@@ -187,11 +196,14 @@ class ServerRole {
   std::unique_ptr<Joins> joins_;
   std::unique_ptr<OwnKeyring> own_keyring_;  // null: the cluster has no key
   std::unique_ptr<Keyrings> keyrings_;
+  std::unique_ptr<Authority> authority_;
+  std::unique_ptr<Backups> backups_;
   net::uv::Loop& loop_;
   core::Logger log_;
   std::function<void()> on_stopped_;
   net::rpc::Dispatcher::OnRequest on_passed_;
-  net::uv::Timer patience_;
+  core::Instant revocations_read_;
+  net::uv::Timer patience_, revocations_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -17,7 +17,7 @@ namespace cli {
 namespace {
 
 constexpr std::string_view kExample =
-    R"(# A service: one task that serves HTTP on a port that the scheduler picks.
+    R"(# A service: one task that greets and then waits, with a port that the scheduler picks.
 # Run it with `nomad run FILE`, look at it with `nomad status example`.
 job "example" {
   # Where it may run. Nodes name their datacenter with -dc; the default is dc1.
@@ -58,8 +58,8 @@ job "example" {
       driver = "exec"
 
       config {
-        command = "/bin/busybox"
-        args    = ["httpd", "-f", "-p", "${NOMAD_PORT_http}", "-h", "${NOMAD_TASK_DIR}"]
+        command = "/bin/sh"
+        args    = ["-c", "echo Hello! A server would listen on ${NOMAD_ADDR_http}.; exec sleep infinity"]
       }
 
       resources {

@@ -12,10 +12,9 @@
 #include "cli/commands.h"
 #include "cli/common/alloc_files.h"
 #include "cli/common/alloc_stub.h"
+#include "cli/common/pause.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
-#include "net/uv/loop.h"
-#include "net/uv/timer.h"
 
 namespace cli {
 namespace {
@@ -39,13 +38,6 @@ core::Result<core::Duration> batch_wait(const Call& call) {
   if (!wait.ok() || *wait < core::Duration::zero())
     return call.misused("-batch-wait must be a duration, as in 10s");
   return *wait;
-}
-
-void pause_for(core::Duration wait) {
-  net::uv::Loop loop;
-  net::uv::Timer timer(loop, [&loop] { loop.stop(); });
-  timer.arm(loop.now() + wait);
-  loop.run();
 }
 
 template <class Names>

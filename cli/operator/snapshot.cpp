@@ -107,12 +107,7 @@ core::Result<int> restore_snapshot(Call& call) {
   if (!sound.ok()) return core::within("Error verifying snapshot", sound.error());
   std::ifstream file(path, std::ios::binary);
   if (!file) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
-  const auto next = [&file] {
-    std::string piece(core::limits::kMiB, '\0');
-    piece.resize(static_cast<std::size_t>(file.read(piece.data(), std::ssize(piece)).gcount()));
-    return piece;
-  };
-  if (auto restored = call.api.upload(kPath, sound->bytes, next); !restored.ok())
+  if (auto restored = call.api.upload(kPath, sound->bytes, file); !restored.ok())
     return core::within("Error restoring snapshot", std::move(restored).error());
   call.out("Snapshot Restored");
   return 0;

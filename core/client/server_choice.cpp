@@ -63,7 +63,9 @@ ServerChoice::Output ServerChoice::on(const Answered& in, Instant now) {
   if (in.status.ok() || !blames_server(in.status.error().code)) return end(in.status, in.server);
   const auto code = in.status.error().code;
   // An error from a server is more useful than that another one cannot be reached.
-  if (code != Errc::unavailable || !round_->worth_repeating) round_->failure = in.status.error();
+  // Of those, the first is about the preferred server, and later ones may be about servers long gone.
+  if (code != Errc::unavailable || !round_->has_failed) round_->failure = in.status.error();
+  round_->has_failed = true;
   round_->worth_repeating = round_->worth_repeating || code != Errc::unavailable;
   round_->repeated = round_->repeated || code == Errc::timeout || code == Errc::unknown_fate;
   return ask_next(now);

@@ -74,7 +74,7 @@ class ServerChoice {
     Instant next_at;
     Error failure;
     bool worth_repeating = false;  // a server is running, and may have a leader soon
-    bool repeated = false;
+    bool repeated = false, has_failed = false;
   };
   Output on(const Begun& in, Instant now);
   Output on(const Answered& in, Instant now);

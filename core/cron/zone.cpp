@@ -5,11 +5,14 @@
 #include <exception>
 #include <limits>
 
-#include <cctz/time_zone.h>
+#include <absl/time/internal/cctz/include/cctz/time_zone.h>
 #include <cctype>
 
 namespace core::cron {
 namespace {
+
+// Abseil has the only copy of CCTZ that Debian ships as a static archive.
+namespace cctz = absl::time_internal::cctz;
 
 constexpr std::size_t kZoneNameMax = 64;
 // The last second that a WallTime can hold.

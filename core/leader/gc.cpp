@@ -94,6 +94,8 @@ class Collector {
     if (!over || !cutoff.reached(job->submit_time)) return;
     const auto evals = view_.evals_of(key(*job));
     const auto allocs = view_.allocs_of(key(*job));
+    // Stopping makes a new version, so this job was registered stopped, and waits for its start.
+    if (job->stop && job->version == 0 && allocs.empty() && job->parent_id.empty()) return;
     for (const auto& eval : evals)
       if (!eval->terminal() || !cutoff.reached(eval->modify_time)) return;
     for (const auto& alloc : allocs)

@@ -12,6 +12,7 @@
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
+#include "core/server/cluster/enrollment.h"
 #include "core/server/commands/csi_work.h"
 
 namespace core::server {
@@ -61,6 +62,10 @@ std::any contents_by_kind(const model::Record& record) {
     case cluster:
       if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
+      if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
+      if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
+      if (record.name.starts_with(kTicketRecords)) return contents_as<JoinTicket>(record);
+      if (record.name.starts_with(kMemberRecords)) return contents_as<ClusterMember>(record);
       return {};
     case acl_bootstrap:  // only its existence and index count
       return {};

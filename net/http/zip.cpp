@@ -64,23 +64,44 @@ core::Result<core::Bytes> Gzip::add(core::ByteView plain, bool last) {
 
 core::Result<core::Bytes> gzip(core::ByteView plain) { return Gzip().add(plain, true); }
 
-core::Result<core::Bytes> gunzip(core::ByteView compressed) {
-  z_stream stream{};
-  if (inflateInit2(&stream, kWindowBits + kWithGzipHeader) != Z_OK)
-    return core::Error{core::Errc::io, "no memory to decompress with"};
+struct Gunzip::State : z_stream {
+  int result = Z_OK;
+};
+
+Gunzip::Gunzip() : state_(std::make_unique<State>()) {
+  state_->result = inflateInit2(state_.get(), kWindowBits + kWithGzipHeader);
+}
+
+Gunzip::~Gunzip() { inflateEnd(state_.get()); }
+
+core::Status Gunzip::add(core::ByteView compressed, const Sink& sink) {
+  auto& stream = *state_;
   stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(compressed.data()));
   stream.avail_in = static_cast<uInt>(compressed.size());
-  core::Bytes out;
-  int result = Z_OK;
-  while (result == Z_OK) {
+  while (stream.result == Z_OK) {
     std::array<char, 16384> piece;
     stream.next_out = reinterpret_cast<Bytef*>(piece.data());
     stream.avail_out = piece.size();
-    result = inflate(&stream, Z_NO_FLUSH);
-    out.append(piece.data(), piece.size() - stream.avail_out);
+    const int result = inflate(&stream, Z_NO_FLUSH);
+    if (result == Z_BUF_ERROR) return core::ok_status();  // it needs more input
+    stream.result = result == Z_STREAM_END && stream.avail_in > 0 ? inflateReset(&stream) : result;
+    TRY(sink({piece.data(), piece.size() - stream.avail_out}));
   }
-  inflateEnd(&stream);
-  if (result != Z_STREAM_END) return core::Error{core::Errc::corrupt, "damaged gzip data"};
+  if (stream.result != Z_STREAM_END || stream.avail_in == 0) return finish();
+  stream.result = inflateReset(&stream);  // another stream follows
+  return add(compressed, sink);
+}
+
+core::Status Gunzip::finish() const {
+  if (state_->result == Z_STREAM_END) return core::ok_status();
+  return core::Error{core::Errc::corrupt, "damaged gzip data"};
+}
+
+core::Result<core::Bytes> gunzip(core::ByteView compressed) {
+  core::Bytes out;
+  Gunzip stream;
+  TRY(stream.add(compressed, [&](core::ByteView piece) { return out.append(piece), core::ok_status(); }));
+  TRY(stream.finish());
   return out;
 }
 

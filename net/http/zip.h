@@ -2,6 +2,7 @@
 // Compression with gzip (RFC 1952), whose results may be appended to each other.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string_view>
 
@@ -24,6 +25,22 @@ class Gzip {
  private:
   struct State;
   std::unique_ptr<State> state_;  // null: there was no memory
+};
+
+// Decompresses what comes in pieces, in bounded memory.
+class Gunzip {
+ public:
+  using Sink = std::function<core::Status(core::ByteView)>;
+  Gunzip();
+  ~Gunzip();
+  // Errc::corrupt, or the sink's error.
+  core::Status add(core::ByteView compressed, const Sink& sink);
+  // Errc::corrupt unless the data has ended.
+  core::Status finish() const;
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
 };
 
 // Decompresses the output of gzip(). Not for untrusted input: the result can be a thousand times as long.

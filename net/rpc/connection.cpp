@@ -100,6 +100,7 @@ core::Status Connection::State::on_hello(const Envelope& envelope) {
     return refuse("a " + std::string(to_string(peer.hello.role)) +
                   " must hold the cluster's key, not the clients'");
   if (const auto fit = check_tls(); !fit.ok()) return refuse(fit.error().detail);
+  if (link->peer_names()) peer.names = *link->peer_names();
   open = true;
   if (handlers.on_open) handlers.on_open(peer);
   return core::ok_status();
@@ -118,6 +119,10 @@ core::Status Connection::State::check_tls() const {
   }
   if (authority != settings.authority)
     return core::Error{core::Errc::unavailable, "the trusted authorities have changed"};
+  for (const auto& name : *link->peer_names())
+    if (options.tls->revoked.contains(name))
+      return core::Error{core::Errc::denied,
+                         "the certificate is of a machine that was removed from the cluster"};
   return check_certificate(*link->peer_names(), peer.hello.role, peer.hello.cluster, settings.verify_names);
 }
 

@@ -7,6 +7,8 @@
 
 #include <functional>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "core/base/time.h"
 #include "net/rpc/envelope.h"
@@ -50,6 +52,7 @@ struct Peer {
   PeerId id = 0;
   Hello hello;
   uv::Address address;
+  std::vector<std::string> names = {};  // in its certificate; empty: it has shown none
 };
 
 struct Inbound {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,7 @@ struct Tls {
   // Whether, although TLS is required, the cluster key still admits a peer of this role that does not speak
   // TLS. Not set: it does not.
   std::function<bool(Role)> key_suffices = {};
+  std::set<std::string> revoked = {};  // no certificate with one of these names is accepted
 
   // `keyed`: this agent has a cluster key, so connections without TLS are authenticated by it.
   bool admits_without(Role role, bool keyed) const {

@@ -6,7 +6,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <cstring>
 #include <ctime>
+#include <fstream>
+#include <limits>
+#include <sstream>
 
 #include "net/tls/native.h"
 
@@ -53,6 +58,26 @@ core::Result<OwnedKey> key_in(const std::string& pem) {
   return out;
 }
 
+core::Result<OwnedKey> public_key_in(const std::string& pem) {
+  const OwnedBio in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  OwnedKey out(PEM_read_bio_PUBKEY(in.get(), nullptr, no_passphrase, nullptr));
+  if (out == nullptr) return core::invalid("no public key in PEM format (" + error_text(take_error()) + ")");
+  return out;
+}
+
+std::string private_pem(EVP_PKEY* key) {
+  const OwnedBio out(BIO_new(BIO_s_mem()));
+  PEM_write_bio_PrivateKey(out.get(), key, nullptr, nullptr, 0, nullptr, nullptr);
+  return written(out.get());
+}
+
+core::WallTime wall_time(const ASN1_TIME* time) {
+  constexpr std::time_t kLast = std::numeric_limits<std::int64_t>::max() / std::nano::den;
+  std::tm parts{};
+  ASN1_TIME_to_tm(time, &parts);
+  return {std::clamp<std::time_t>(::timegm(&parts), 0, kLast) * std::nano::den};
+}
+
 // The names go into a text in which commas and colons have a meaning.
 Status check_name(const std::string& name) {
   const bool fine = !name.empty() && std::all_of(name.begin(), name.end(), [](unsigned char c) {
@@ -80,14 +105,14 @@ Status extend(X509* certificate, X509* issuer, int what, const std::string& valu
   return core::invalid(value + ": " + error_text(take_error()));
 }
 
-OwnedCertificate begin_certificate(EVP_PKEY* key, int days) {
+OwnedCertificate begin_certificate(EVP_PKEY* key, int days, core::Duration more = {}) {
   OwnedCertificate out(X509_new());
   X509_set_version(out.get(), X509_VERSION_3);
   const OwnedNumber serial(BN_new());
   BN_rand(serial.get(), kSerialBits, BN_RAND_TOP_ANY, BN_RAND_BOTTOM_ANY);
   BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(out.get()));
   X509_gmtime_adj(X509_getm_notBefore(out.get()), -kClocksDiffer);
-  X509_gmtime_adj(X509_getm_notAfter(out.get()), days * kDay);
+  X509_gmtime_adj(X509_getm_notAfter(out.get()), days * kDay + more / std::chrono::seconds(1));
   X509_set_pubkey(out.get(), key);
   return out;
 }
@@ -98,10 +123,9 @@ core::Result<Certificate> sign(X509* certificate, EVP_PKEY* own_key, EVP_PKEY* s
   const bool needs_none = EVP_PKEY_get_default_digest_nid(signer, &digest) == 2 && digest == NID_undef;
   if (X509_sign(certificate, signer, needs_none ? nullptr : EVP_sha256()) == 0)
     return core::invalid("the authority's key cannot sign: " + error_text(take_error()));
-  const OwnedBio shown(BIO_new(BIO_s_mem())), secret(BIO_new(BIO_s_mem()));
+  const OwnedBio shown(BIO_new(BIO_s_mem()));
   PEM_write_bio_X509(shown.get(), certificate);
-  PEM_write_bio_PrivateKey(secret.get(), own_key, nullptr, nullptr, 0, nullptr, nullptr);
-  return Certificate{written(shown.get()), written(secret.get())};
+  return Certificate{written(shown.get()), own_key != nullptr ? private_pem(own_key) : ""};
 }
 
 std::string joined(const std::vector<std::string>& words, const std::string& before) {
@@ -116,6 +140,27 @@ std::string common_name(const X509_NAME* name) {
 }
 
 }  // namespace
+
+core::Result<std::string> read_pem(const std::string& path) {
+  std::ifstream file(path);
+  if (!file) return core::Error{core::Errc::io, path + ": " + std::strerror(errno)};
+  std::ostringstream text;
+  text << file.rdbuf();
+  return text.str();
+}
+
+std::string make_key() {
+  const OwnedKey key(EVP_EC_gen("P-256"));
+  ASSERT(key != nullptr);
+  return private_pem(key.get());
+}
+
+core::Result<std::string> public_key_of(const std::string& key) {
+  TRY(const auto parsed, key.starts_with("-----BEGIN PUBLIC") ? public_key_in(key) : key_in(key));
+  const OwnedBio out(BIO_new(BIO_s_mem()));
+  PEM_write_bio_PUBKEY(out.get(), parsed.get());
+  return written(out.get());
+}
 
 core::Result<Certificate> make_authority(const AuthorityPlan& plan) {
   const OwnedKey key(EVP_EC_gen("P-256"));
@@ -147,9 +192,8 @@ core::Result<Certificate> make_certificate(const CertificatePlan& plan, const Ce
   }
   if (X509_check_ca(issuer->get()) == 0)
     return core::invalid("the CA certificate is not one of an authority");
-  const OwnedKey key(EVP_EC_gen("P-256"));
-  ASSERT(key != nullptr);
-  const auto made = begin_certificate(key.get(), plan.days);
+  TRY(const auto key, plan.public_key.empty() ? key_in(make_key()) : public_key_in(plan.public_key));
+  const auto made = begin_certificate(key.get(), plan.days, plan.life);
   auto* const own = made.get();
   TRY(add_subject(own, "CN", plan.name));
   X509_set_issuer_name(own, X509_get_subject_name(issuer->get()));
@@ -162,7 +206,7 @@ core::Result<Certificate> make_certificate(const CertificatePlan& plan, const Ce
   TRY(extend(own, issuer->get(), NID_authority_key_identifier, "keyid"));
   TRY(extend(own, issuer->get(), NID_subject_alt_name,
              joined(plan.names, "DNS:") + (addresses.empty() ? "" : "," + addresses)));
-  return sign(own, key.get(), signer->get());
+  return sign(own, plan.public_key.empty() ? key.get() : nullptr, signer->get());
 }
 
 core::Result<CertificateFacts> read_certificate(const std::string& pem) {
@@ -174,12 +218,21 @@ core::Result<CertificateFacts> read_certificate(const std::string& pem) {
   ASN1_TIME_to_tm(X509_get0_notAfter(certificate.get()), &expiry);
   std::array<char, 64> expires{};
   std::strftime(expires.data(), expires.size(), "%Y-%m-%d %H:%M:%S +0000 UTC", &expiry);
-  return CertificateFacts{.serial_number = digits(X509_get0_serialNumber(certificate.get())),
-                          .issuer = common_name(X509_get_issuer_name(certificate.get())),
-                          .subject = written(subject.get()),
-                          .expires = expires.data(),
-                          .names = std::move(names),
-                          .addresses = std::move(addresses)};
+  core::Bytes fingerprint(32, '\0');
+  X509_digest(certificate.get(), EVP_sha256(), reinterpret_cast<unsigned char*>(fingerprint.data()), nullptr);
+  const OwnedBio alone(BIO_new(BIO_s_mem()));
+  PEM_write_bio_X509(alone.get(), certificate.get());
+  return CertificateFacts{
+      .serial_number = digits(X509_get0_serialNumber(certificate.get())),
+      .issuer = common_name(X509_get_issuer_name(certificate.get())),
+      .subject = written(subject.get()),
+      .expires = expires.data(),
+      .names = std::move(names),
+      .addresses = std::move(addresses),
+      .issued = wall_time(X509_get0_notBefore(certificate.get())) + std::chrono::seconds(kClocksDiffer),
+      .not_after = wall_time(X509_get0_notAfter(certificate.get())),
+      .fingerprint = std::move(fingerprint),
+      .pem = written(alone.get())};
 }
 
 }  // namespace net::tls

@@ -5,8 +5,10 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
+#include <unistd.h>
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <string_view>
@@ -134,6 +136,18 @@ std::unique_ptr<Context::Native> make_native(const SSL_METHOD* method) {
   return out;
 }
 
+// A linked-in OpenSSL knows only Debian's place of the authorities.
+void trust_system(SSL_CTX* context) {
+  SSL_CTX_set_default_verify_paths(context);
+  if (::getenv(X509_get_default_cert_file_env()) != nullptr ||
+      ::access(X509_get_default_cert_file(), R_OK) == 0)
+    return;
+  for (const char* bundle : {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+                             "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"})
+    if (SSL_CTX_load_verify_file(context, bundle) == 1) break;
+  take_error();
+}
+
 }  // namespace
 
 Context::Context(std::unique_ptr<Native> native) : native_(std::move(native)) {}
@@ -178,7 +192,7 @@ core::Result<ContextPtr> Context::of_client(const ClientOptions& options) {
   } else if (!options.ca_path.empty()) {
     TRY(trust_directory(context, options.ca_path));
   } else {
-    SSL_CTX_set_default_verify_paths(context);
+    trust_system(context);
   }
   return ContextPtr(new Context(std::move(native)));
 }

@@ -69,6 +69,8 @@ service() {
   becomes "... and its agent takes over" ready node .Status
   ok "... is the new one" /usr/bin/nomad "$(readlink "/proc/$(systemctl show -P MainPID nomad)/exe")"
   ok "... and keeps the tasks" "$before" "$(tasks)"
+  dpkg -P nomad >/dev/null 2>&1
+  ok "purging the earlier package leaves tasks and data" "$before yes" "$(tasks) $([ -d /var/lib/nomad/server ] && echo yes)"
 }
 
 sandboxes() {
@@ -105,12 +107,43 @@ server_only() {
 }
 
 removing() {
-  ok "the package is removed" 0 "$(dpkg -r nomad >/dev/null 2>&1; echo $?)"
+  ok "the package is removed" 0 "$(dpkg -r nomad-cpp >/dev/null 2>&1; echo $?)"
   ok "... with all that it ran, and not with its settings" "0 yes" \
     "$(pgrep -c 'nomad|sleep') $([ -e /etc/nomad.d/nomad.hcl ] && echo yes)"
-  ok "purged, nothing of it is left" "0 " "$(dpkg -P nomad >/dev/null 2>&1; echo $?) $(ls -d /etc/nomad.d /var/lib/nomad 2>/dev/null)"
+  ok "purged, nothing of it is left" "0 " "$(dpkg -P nomad-cpp >/dev/null 2>&1; echo $?) $(ls -d /etc/nomad.d /var/lib/nomad 2>/dev/null)"
 }
 
+# A package that has the name and the files of HashiCorp's.
+foreign() {
+  mkdir -p foreign/{DEBIAN,usr/bin}
+  echo theirs >foreign/usr/bin/nomad
+  printf 'Package: nomad\nVersion: 1.9.0\nArchitecture: all\nMaintainer: HashiCorp\nDescription: theirs\n' >foreign/DEBIAN/control
+  dpkg-deb -b foreign >/dev/null && dpkg -i foreign.deb >/dev/null
+  ok "HashiCorp's package is not replaced" "1 theirs" "$(dpkg -i new.deb >/dev/null 2>&1; echo $?) $(cat /usr/bin/nomad)"
+  dpkg -P nomad >/dev/null
+}
+
+example_runs() { nomad alloc logs -job example 2>&1 | grep -c Hello; }
+
+secured() {
+  rm -r /etc/systemd/system/nomad*
+  dpkg -i new.deb >/dev/null 2>&1
+  useradd -m admin
+  ok "cluster init starts the package's service" "0 enabled" "$(SUDO_USER=admin nomad cluster init >init.out 2>&1; echo $?) $(systemctl is-enabled nomad)"
+  ok "... can be repeated" 0 "$(nomad cluster init >/dev/null; echo $?)"
+  ok "... and stores a context for the caller of sudo" 1 "$(su admin -c 'nomad node status' | grep -c ready)"
+  nomad job init >/dev/null && nomad job run -detach example.nomad.hcl >/dev/null
+  becomes "the example job runs" 1 example_runs
+}
+
+one_file() {
+  cp /usr/bin/nomad /usr/local/bin/
+  ok "purged, the secured cluster leaves nothing" "0 " "$(dpkg -P nomad-cpp >/dev/null 2>&1; echo $?) $(ls -d /etc/nomad.d /var/lib/nomad 2>/dev/null)"
+  hash -r
+  ok "the program alone writes its unit" "0 active" "$(nomad cluster init >init.out 2>&1; echo $?) $(systemctl is-active nomad)"
+}
+
+export HOME=/root
 part=$(cat /var/part 2>/dev/null || echo 1)
 echo $((part + 1)) >/var/part
 sync /var/part
@@ -136,6 +169,14 @@ case $part in
     becomes "... with its exec task" 1 running isolated
     becomes "... and those of raw_exec" 5 running plain
     removing
+    foreign
+    secured
+    systemctl reboot
+    ;;
+  4)
+    becomes "after a reboot the secured cluster is there" 1 sh -c 'nomad job status example | grep -c " run  *running "'
+    ok "... and doctor finds no failure" 0 "$(nomad doctor | grep -c ^failure)"
+    one_file
     echo "all checks were made"
     systemctl poweroff
     ;;

@@ -20,17 +20,19 @@ if [ -n "$missing" ]; then
     fail "cannot install" $missing
 fi
 
-# The same program as two releases, or a package of an earlier one. A version must be higher to be an upgrade.
+# The same program in the package of the last release, which had another name, and in today's.
 packages=$folder/packages
 rm -rf "$packages"
 mkdir -p "$packages"
-old=${previous:-$(VERSION=0.1 agent/package/deb.sh "$binary" "$packages")} || fail "cannot pack $binary"
-version=$(dpkg-deb -f "$old" Version) || fail "$old is not a package"
-new=$(VERSION=$version.1 agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
+released=$packages/released
+mkdir "$released"
+git archive 560dd308 agent/package core/base/version.h docs | tar -x -C "$released" || fail "the git history lacks the last release"
+old=${previous:-$("$released/agent/package/deb.sh" "$binary" "$packages")} || fail "cannot pack $binary"
+new=$(agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
 cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
-needed=$(dpkg-deb -f "$new" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
+needed=$(dpkg-deb -f "$old" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
 made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
 if [ "$(cat "$folder/machine/made-of" 2>/dev/null)" != "$made_of" ]; then
   tests/guest/machine.sh make "$folder/machine" $needed >"$folder/make.log" 2>&1 ||

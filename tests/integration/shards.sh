@@ -9,7 +9,9 @@ shards=3
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # Commas and brackets in a name would be read as patterns.
-"$program" --list-test-names-only "$@" | grep -vE '^[0-9]+ passed' | sed 's/[][,\\]/\\&/g' |
+list=--list-test-names-only
+[ ! -e /usr/lib/libCatch2.a ] || list="--list-tests --verbosity quiet"
+"$program" $list "$@" | grep -vE '^[0-9]+ passed' | sed 's/[][,\\]/\\&/g' |
   awk -v work="$work" -v shards=$shards 'NF { print > (work "/names." NR % shards) }'
 started=0
 for names in "$work"/names.*; do

@@ -46,10 +46,9 @@ only 'net/tls/|core/base/digests/old_digests|agent/client/artifacts/checksum' 'o
 only 'net/uv/(worker|addresses/lookups)|store/by_two|store/state/read/load_allocs' 'thread>|mutex>|condition_variable>|atomic>|future>'
 only 'core/sched/rules/regex|core/hcl/functions/regex|core/template/regex|core/template/functions/sprig_text' 're2/'
 only 'core/hcl/functions/yaml_tree|core/template/yaml' 'yaml\.h'
-only core/cron/zone 'cctz/'
+only 'core/cron/zone|agent/package/dist/' 'absl/'
 only core/hcl/functions/hash 'crypt\.h'
 only core/dns/message 'resolv'
 only core/base/json 'rapidjson'
-only agent/client/artifacts/http 'curl/'
 only agent/client/artifacts/unpack 'archive'
 exit $bad

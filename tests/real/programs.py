@@ -9,9 +9,11 @@ import subprocess
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
 # Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
-CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7'}
+CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'minio': '2025.01.20.14.49.07'}
+CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
-          'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl'}
+          'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
+          'faketime': 'faketime'}
 
 
 def prefix(name: str) -> pathlib.Path:
@@ -42,7 +44,7 @@ def install(names: list[str]) -> str:
             subprocess.call([ROOT / 'tests/deps.sh', DEBIAN[name]])
         elif shutil.which('micromamba'):
             subprocess.call(['micromamba', 'create', '-y', '-q', '-p', prefix(name),
-                             '--override-channels', '-c', 'conda-forge', f'{name}={CONDA[name]}'], stdout=subprocess.DEVNULL)
+                             '--override-channels', '-c', 'conda-forge', f'{CONDA_PACKAGES.get(name, name)}={CONDA[name]}'], stdout=subprocess.DEVNULL)
         if not find(name):
             return f'{name} is not installed' + (f'; OFFICIAL_{name.upper()} may name it' if name in CONDA else '')
     return ''

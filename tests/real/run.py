@@ -9,10 +9,12 @@ import subprocess
 import sys
 import traceback
 
+import cluster
 import comparison
 import host
 import logins
 import mesh
+import moving
 import neighbours
 import programs
 import tasks
@@ -20,7 +22,7 @@ import templates
 import tools
 
 SCENARIOS = [*tasks.SCENARIOS, *templates.SCENARIOS, *logins.SCENARIOS, *mesh.SCENARIOS, *tools.SCENARIOS,
-             *neighbours.SCENARIOS]
+             *neighbours.SCENARIOS, *cluster.SCENARIOS, *moving.SCENARIOS]
 INSIDE = '--inside'
 NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 
@@ -51,6 +53,8 @@ def main(names: list[str]) -> int:
         if names and scenario.name not in names:
             continue
         missing = programs.install(scenario.needs) if os.geteuid() == 0 else 'it needs root'
+        if not missing and subprocess.call([*NAMESPACES, 'true']) != 0:
+            missing = 'namespaces cannot be made here'
         if missing:
             print(f'skipped: {scenario.name}: {missing}', flush=True)
         elif subprocess.call([*NAMESPACES, sys.executable, '-B', pathlib.Path(__file__), INSIDE, scenario.name]) == 0:

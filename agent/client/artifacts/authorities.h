@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The certificate authorities that the agent's environment names. Neither libcurl nor git reads these
-// variables itself.
+// The certificate authorities that the agent's environment names. Git does not read these variables
+// itself.
 #pragma once
 
 #include <unistd.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Downloads with libcurl: http, https, and S3 with signed requests.
+// Downloads: http, https, and S3 with signed requests.
 #pragma once
 
 #include <cstdint>

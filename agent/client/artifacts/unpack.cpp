@@ -10,8 +10,6 @@
 #include <clocale>
 #include <memory>
 
-#include "agent/process/library.h"
-
 namespace agent::client {
 namespace {
 
@@ -25,67 +23,6 @@ constexpr std::array<std::string_view, 12> kArchives = {".tar",  ".tar.gz", ".tg
                                                         ".tbz2", ".tar.xz", ".txz",     ".tar.zst",
                                                         ".tzst", ".zip",    ".tar.lz4", ".7z"};
 constexpr std::array<std::string_view, 4> kCompressed = {".gz", ".bz2", ".xz", ".zst"};
-
-struct Api {
-#define FUNCTION(name) decltype(&archive_##name) name
-  FUNCTION(read_new);
-  FUNCTION(read_free);
-  FUNCTION(read_support_filter_all);
-  FUNCTION(read_support_format_tar);
-  FUNCTION(read_support_format_zip);
-  FUNCTION(read_support_format_7zip);
-  FUNCTION(read_support_format_raw);
-  FUNCTION(read_support_format_empty);
-  FUNCTION(read_open_fd);
-  FUNCTION(read_next_header);
-  FUNCTION(read_data_block);
-  FUNCTION(write_disk_new);
-  FUNCTION(write_disk_set_options);
-  FUNCTION(write_header);
-  FUNCTION(write_data_block);
-  FUNCTION(write_finish_entry);
-  FUNCTION(write_close);
-  FUNCTION(write_free);
-  FUNCTION(error_string);
-  FUNCTION(entry_pathname);
-  FUNCTION(entry_set_pathname);
-  FUNCTION(entry_hardlink);
-  FUNCTION(entry_filetype);
-  FUNCTION(entry_perm);
-  FUNCTION(entry_set_perm);
-#undef FUNCTION
-};
-
-Result<Api> load_archives() {
-  TRY(const auto library, Library::load({"libarchive.so.13"}, "libarchive13"));
-#define FUNCTION(name) library.get<decltype(archive_##name)>("archive_" #name)
-  return Api{FUNCTION(read_new),
-             FUNCTION(read_free),
-             FUNCTION(read_support_filter_all),
-             FUNCTION(read_support_format_tar),
-             FUNCTION(read_support_format_zip),
-             FUNCTION(read_support_format_7zip),
-             FUNCTION(read_support_format_raw),
-             FUNCTION(read_support_format_empty),
-             FUNCTION(read_open_fd),
-             FUNCTION(read_next_header),
-             FUNCTION(read_data_block),
-             FUNCTION(write_disk_new),
-             FUNCTION(write_disk_set_options),
-             FUNCTION(write_header),
-             FUNCTION(write_data_block),
-             FUNCTION(write_finish_entry),
-             FUNCTION(write_close),
-             FUNCTION(write_free),
-             FUNCTION(error_string),
-             FUNCTION(entry_pathname),
-             FUNCTION(entry_set_pathname),
-             FUNCTION(entry_hardlink),
-             FUNCTION(entry_filetype),
-             FUNCTION(entry_perm),
-             FUNCTION(entry_set_perm)};
-#undef FUNCTION
-}
 
 // The longest ending that matches the name.
 template <std::size_t N>
@@ -107,38 +44,37 @@ bool leads_out(std::string_view path) {
 
 class Unpacking {
  public:
-  Unpacking(const Api& api, const FetchLimits& limits)
-      : api_(api),
-        limits_(limits),
-        in_(api.read_new(), api.read_free),
-        out_(api.write_disk_new(), api.write_free) {}
+  explicit Unpacking(const FetchLimits& limits)
+      : limits_(limits),
+        in_(archive_read_new(), archive_read_free),
+        out_(archive_write_disk_new(), archive_write_free) {}
 
   // `single`: name for the content of a single compressed file; empty for archives.
   Status run(int file, const std::string& single) {
-    api_.read_support_filter_all(in_.get());
+    archive_read_support_filter_all(in_.get());
     if (single.empty()) {
-      api_.read_support_format_tar(in_.get());
-      api_.read_support_format_zip(in_.get());
-      api_.read_support_format_7zip(in_.get());
+      archive_read_support_format_tar(in_.get());
+      archive_read_support_format_zip(in_.get());
+      archive_read_support_format_7zip(in_.get());
     } else {
-      api_.read_support_format_raw(in_.get());
-      api_.read_support_format_empty(in_.get());
+      archive_read_support_format_raw(in_.get());
+      archive_read_support_format_empty(in_.get());
     }
-    api_.write_disk_set_options(
+    archive_write_disk_set_options(
         out_.get(), ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM | ARCHIVE_EXTRACT_SECURE_SYMLINKS |
                         ARCHIVE_EXTRACT_SECURE_NODOTDOT | ARCHIVE_EXTRACT_SECURE_NOABSOLUTEPATHS);
-    TRY(check(in_, api_.read_open_fd(in_.get(), file, kBlockBytes), "it is not an archive"));
+    TRY(check(in_, archive_read_open_fd(in_.get(), file, kBlockBytes), "it is not an archive"));
     for (archive_entry* entry = nullptr;;) {
-      const int next = api_.read_next_header(in_.get(), &entry);
+      const int next = archive_read_next_header(in_.get(), &entry);
       if (next == ARCHIVE_EOF) break;
       TRY(check(in_, next, "it is damaged"));
       if (!single.empty()) {
-        api_.entry_set_pathname(entry, single.c_str());
-        api_.entry_set_perm(entry, 0644);
+        archive_entry_set_pathname(entry, single.c_str());
+        archive_entry_set_perm(entry, 0644);
       }
       TRY(take(entry));
     }
-    return check(out_, api_.write_close(out_.get()), "it cannot be written");
+    return check(out_, archive_write_close(out_.get()), "it cannot be written");
   }
 
  private:
@@ -146,27 +82,27 @@ class Unpacking {
 
   Status check(const Archive& side, int code, const char* what) const {
     if (code == ARCHIVE_OK || code == ARCHIVE_WARN) return core::ok_status();
-    const char* words = api_.error_string(side.get());
+    const char* words = archive_error_string(side.get());
     return Error{Errc::corrupt, std::string(what) + (words == nullptr ? "" : std::string(": ") + words)};
   }
 
   Status take(archive_entry* entry) {
-    const char* name = api_.entry_pathname(entry);
+    const char* name = archive_entry_pathname(entry);
     const std::string path = name == nullptr ? "" : name;
     if (++files_ > limits_.files)
       return Error{Errc::too_large, "it holds more than " + std::to_string(limits_.files) + " files"};
     if (path.empty() || leads_out(path))
       return Error{Errc::denied, "its entry " + core::quoted(path) + " leads out of it"};
-    if (const char* link = api_.entry_hardlink(entry); link != nullptr && leads_out(link))
+    if (const char* link = archive_entry_hardlink(entry); link != nullptr && leads_out(link))
       return Error{Errc::denied, "its entry " + core::quoted(path) + " is a hard link out of it"};
-    const auto type = api_.entry_filetype(entry);
+    const auto type = archive_entry_filetype(entry);
     if (type != 0 && !S_ISREG(type) && !S_ISDIR(type) && !S_ISLNK(type))
       return Error{Errc::denied,
                    "its entry " + core::quoted(path) + " is neither a file, a directory nor a link"};
-    api_.entry_set_perm(entry, api_.entry_perm(entry) & 0777);
-    TRY(check(out_, api_.write_header(out_.get(), entry), "an entry cannot be unpacked"));
+    archive_entry_set_perm(entry, archive_entry_perm(entry) & 0777);
+    TRY(check(out_, archive_write_header(out_.get(), entry), "an entry cannot be unpacked"));
     TRY(copy());
-    return check(out_, api_.write_finish_entry(out_.get()), "an entry cannot be unpacked");
+    return check(out_, archive_write_finish_entry(out_.get()), "an entry cannot be unpacked");
   }
 
   Status copy() {
@@ -174,19 +110,18 @@ class Unpacking {
       const void* data = nullptr;
       std::size_t size = 0;
       la_int64_t offset = 0;
-      const int next = api_.read_data_block(in_.get(), &data, &size, &offset);
+      const int next = archive_read_data_block(in_.get(), &data, &size, &offset);
       if (next == ARCHIVE_EOF) return core::ok_status();
       TRY(check(in_, next, "it is damaged"));
       bytes_ += size;
       if (bytes_ > limits_.unpacked_bytes)
         return Error{Errc::too_large,
                      "it is larger than " + std::to_string(limits_.unpacked_bytes) + " bytes when unpacked"};
-      const auto written = api_.write_data_block(out_.get(), data, size, offset);
+      const auto written = archive_write_data_block(out_.get(), data, size, offset);
       if (written < 0) return check(out_, static_cast<int>(written), "an entry cannot be unpacked");
     }
   }
 
-  const Api& api_;
   const FetchLimits& limits_;
   Archive in_, out_;
   std::uint64_t files_ = 0, bytes_ = 0;
@@ -201,7 +136,6 @@ bool is_archive(std::string_view file_name, std::string_view asked) {
 }
 
 Status unpack(int archive, std::string_view file_name, std::string_view asked, const FetchLimits& limits) {
-  TRY(const auto api, load_archives());
   // libarchive converts names to the locale's encoding, and drops those that ASCII lacks.
   static const locale_t kUtf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
   if (kUtf8 != nullptr) ::uselocale(kUtf8);
@@ -212,7 +146,7 @@ Status unpack(int archive, std::string_view file_name, std::string_view asked, c
       single = file_name;
       if (single.ends_with(compressed)) single.resize(single.size() - compressed.size());
     }
-  return Unpacking(api, limits).run(archive, single);
+  return Unpacking(limits).run(archive, single);
 }
 
 }  // namespace agent::client

@@ -159,6 +159,7 @@ void ServerLink::replace(std::vector<net::uv::Address> before) {
 void ServerLink::learn(const cs::ClusterStatus& cluster, const net::uv::Address& from) {
   if (!contains(preferred(), from) || cluster.peers.empty() || cluster.peers == told_) return;
   told_ = cluster.peers;
+  if (keep_) keep_(told_);
   auto order = told_;
   rng_.shuffle(order);
   if (learned_.set(order).ok()) rounds_.reordered();

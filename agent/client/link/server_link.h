@@ -63,6 +63,13 @@ class ServerLink {
     request.secret_id = node_.secret_id;
     ask(core::server::kMethodOf<Request>, core::to_compact_json(request), timeout, std::move(done));
   }
+  void ask(std::uint16_t method, core::Bytes body, core::Duration timeout, net::uv::Done<core::Bytes> done);
+  // Begins with the servers that an earlier run has learned, and calls `keep` when it learns others.
+  void remember(const std::vector<std::string>& servers,
+                std::function<void(const std::vector<std::string>&)> keep) {
+    (void)learned_.set(servers);
+    keep_ = std::move(keep);
+  }
   // Calls `changed` when servers say that the node's host volumes are others; see FetchedHostVolumes::stamp.
   void follow_volumes(std::function<void(const std::string& stamp)> changed) {
     volumes_changed_ = std::move(changed);
@@ -97,7 +104,6 @@ class ServerLink {
   net::rpc::ClientPool& pool() { return pool_; }
 
  private:
-  void ask(std::uint16_t method, core::Bytes body, core::Duration timeout, net::uv::Done<core::Bytes> done);
   template <class Request>
   void call(const Request& request, net::uv::Done<core::Bytes> done);
   template <class Request>
@@ -143,6 +149,7 @@ class ServerLink {
   net::rpc::CallId watch_ = 0;
   std::function<void(const std::string&)> volumes_changed_;
   std::function<void()> restored_;
+  std::function<void(const std::vector<std::string>&)> keep_;
   std::optional<core::Index> epoch_;  // the newest of any assignment
   net::uv::Lifetime lifetime_;
 };

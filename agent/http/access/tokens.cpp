@@ -129,6 +129,10 @@ core::Status bootstrap_acl(const Call& call) {
   }
   if (!body.secret.empty() && !core::is_uuid(body.secret)) return core::invalid("invalid acl token");
   const auto secret = body.secret.empty() ? net::secure::random_uuid() : body.secret;
+  const auto& expected = call.api().self.acl_bootstrap_digest;
+  if (const auto digest = expected ? expected() : "";
+      !digest.empty() && digest != net::secure::secret_digest(secret))
+    return core::Error{core::Errc::denied, "the first token is reserved for `nomad cluster init`"};
   TRY(auto query,
       call.query(cs::GetRecord{core::model::kBootstrapRecord.kind, core::model::kBootstrapRecord.name}));
   call.gateway().query(std::move(query), [call, secret](const core::Result<QueryAnswer>& done) {

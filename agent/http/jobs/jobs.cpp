@@ -6,6 +6,7 @@
 #include "agent/http/jobs/job_answers.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
+#include "core/base/feature_level.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
 #include "core/model/job/later.h"
@@ -151,9 +152,9 @@ core::Result<std::optional<core::model::JobSubmission>> submission_in(json::Valu
 
 core::Result<Registration> registration(const Call& call) {
   TRY(const auto document, call.body());
-  TRY(auto sent,
-      job_in(call, document.root(),
-             {"EnforceIndex", "PreserveCounts", "PreserveResources", "JobModifyIndex", "EvalPriority"}));
+  TRY(auto sent, job_in(call, document.root(),
+                        {"EnforceIndex", "PreserveCounts", "PreserveResources", "JobModifyIndex",
+                         "EvalPriority", "Stopped"}));
   if (!sent.refused.empty()) return Error{Errc::rejected, core::model::multi_error(sent.refused)};
   core::server::RegisterJob command;
   command.job = std::move(sent.job);
@@ -161,6 +162,7 @@ core::Result<Registration> registration(const Call& call) {
   TRY(command.enforce_index, flag(document.root(), "EnforceIndex"));
   TRY(command.preserve_counts, flag(document.root(), "PreserveCounts"));
   TRY(command.preserve_resources, flag(document.root(), "PreserveResources"));
+  TRY(command.stopped, flag(document.root(), "Stopped"));
   if (const auto found = document.root().find("JobModifyIndex"); found.present && !found.value.is_null())
     TRY(core::decode(found.value, command.job_modify_index));
   if (const auto found = document.root().find("EvalPriority"); found.present && !found.value.is_null())
@@ -208,10 +210,15 @@ core::Status register_job(const Call& call) {
   const bool named = call.request().path != "/v1/jobs";
   if (named && call.id().empty()) return core::Error{core::Errc::rejected, "missing job ID"};
   if (named && command.job.id.text != call.id()) return core::invalid("Job ID does not match name");
-  if (command.job.region != call.api().self.region) {
+  const auto& self = call.api().self;
+  if (command.job.region != self.region || (command.stopped && !self.server)) {
     call.pass_on(command.job.region);
     return core::ok_status();
   }
+  // A leader of an earlier release would start it.
+  if (command.stopped && (!self.level || self.level() < core::kLevel3))
+    return core::Error{Errc::rejected,
+                       "Stopped needs release " + core::release_of(core::kLevel3) + " on all servers"};
   if (const auto faults = driver_faults(command.job); !faults.empty())
     return core::Error{Errc::rejected, core::model::multi_error(faults)};
   const auto ns = command.job.ns;

@@ -72,7 +72,7 @@ function reserved(nodes) {
 
 function attention({live: {data, errors}, servers, disks}) {
   const unseen = Object.entries({...errors, ...servers.errors});
-  const found = troubles(data, servers.data.health, disks);
+  const found = troubles(data, servers.data, disks);
   return section(
       'Needs attention',
       found.length ? m(Table, {
@@ -131,7 +131,7 @@ function draw(state, {jobs: all, nodes, deployments}) {
 export const Overview = {
   oninit: ({state}) => Object.assign(state, {
     live: new Live(kPaths, {topics: kTopics}),
-    servers: liveHealth(),
+    servers: liveHealth({backup: '/v1/cluster/backup'}),
     disks: new Map(),
     stopping: new AbortController(),
   }),

@@ -17,7 +17,7 @@ const kPaths = {
 };
 
 // By itself, because it takes more rights than the list, and a leader.
-export const liveHealth = () => new Live({health: kHealth}, {every: kEvery});
+export const liveHealth = (more) => new Live({health: kHealth, ...more}, {every: kEvery});
 
 // How far a server is from the leader.
 export function lag(server, {Servers: all}) {

@@ -12,6 +12,7 @@ import {lag} from './servers.js';
 const kAdvised = 5;
 const kNamed = 3;
 const kDiskShort = 0.9;
+const kBackupGraceMs = 60000;
 
 const ofNode = (node, state, why) =>
     ({key: state + node.ID, what: ['Node ', nodeLink(node.ID, node.Name)], state, why});
@@ -83,9 +84,18 @@ const canaries = (deployments) =>
         .map(
             (one) => ofJob(one, 'needs promotion', `The canaries of version ${one.JobVersion} are healthy.`));
 
-export function troubles({jobs, nodes = [], blocked = [], deployments = [], failed = []}, health, disks) {
+function backups(backup) {
+  if (!backup?.Every) return [];
+  const newest = backup.Saved ? ['The newest is from ', when(Date.parse(backup.Saved) * 1e6), '.'] : 'There is none.';
+  const row = (why) => [{key: 'backup', what: 'Backups', state: 'failed', why: [why, newest]}];
+  if (backup.Error) return row(`${backup.Error}. `);
+  const overdue = backup.Saved && Date.now() - Date.parse(backup.Saved) > 2 * backup.Every / 1e6 + kBackupGraceMs;
+  return overdue ? row('Two in a row are missing. ') : [];
+}
+
+export function troubles({jobs, nodes = [], blocked = [], deployments = [], failed = []}, {health, backup}, disks) {
   return [
-    servers(health), silent(nodes, 'down'), silent(nodes, 'disconnected'), waiting(blocked),
+    servers(health), backups(backup), silent(nodes, 'down'), silent(nodes, 'disconnected'), waiting(blocked),
     ended(failed, jobs), cramped(nodes, disks), canaries(deployments)
   ].flat();
 }

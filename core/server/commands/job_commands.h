@@ -22,6 +22,7 @@ struct RegisterJob {
   std::int64_t eval_priority = 0;  // 0: the job's
   std::optional<model::JobSubmission> submission = {};
   std::optional<model::GroupScaling> scaling = {};
+  bool stopped = false;  // it is stored, and nothing of it runs
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &RegisterJob::job);
@@ -33,6 +34,7 @@ struct RegisterJob {
     visit("EvalPriority", &RegisterJob::eval_priority);
     visit("Submission", &RegisterJob::submission);
     visit("Scaling", &RegisterJob::scaling);
+    visit("Stopped", &RegisterJob::stopped);
   }
 };
 struct DeregisterJob {

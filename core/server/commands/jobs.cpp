@@ -107,8 +107,11 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
   job.consul_token.clear();
   job.vault_token.clear();
-  job.stop = false;
-  job.status = model::JobStatus::pending;
+  if (command.stopped && stored)
+    return Error{Errc::conflict,
+                 "job " + quoted(job.id.text) + " exists, and only a new one can be registered stopped"};
+  job.stop = command.stopped;
+  job.status = job.stop ? model::JobStatus::dead : model::JobStatus::pending;
   job.submit_time = s.now;
   Answer answer;
   if (!model::scheduling_of(s.view, job.node_pool).memory_oversubscription.value_or(s.memory_max))
@@ -116,7 +119,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   for (const auto& fault : sched::affinity_faults(job))
     answer.warnings.push_back("An affinity has no effect: " + fault);
   limit_submission(event.submission, s.submission_bytes_max, answer.warnings);
-  if (!job.starts_others()) {
+  if (!job.starts_others() && !job.stop) {
     event.evals.push_back(
         make_eval(job, event.scaling ? model::trigger::kScaling : model::trigger::kJobRegister, s));
     if (command.eval_priority != 0) event.evals.back().priority = command.eval_priority;

@@ -14,6 +14,7 @@
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
+#include "core/server/cluster/enrollment.h"
 #include "core/server/commands/replication.h"
 
 namespace core::server {
@@ -28,6 +29,16 @@ Status check_stores_facts(const Setting& s) {
   if (model::cluster_level(s.view) >= kLevel3) return Unit{};
   return Error{Errc::conflict,
                "until all servers are upgraded, each one's acl.enabled decides whether it enforces ACLs"};
+}
+
+// Servers make these records themselves, from what they have checked.
+Status check_enrollment_record(const model::RecordKey& record, const Setting& s) {
+  if (record != kBackupRecord && record != kRecoveryRecord && !record.name.starts_with(kTicketRecords) &&
+      !record.name.starts_with(kMemberRecords))
+    return kWrittenByServers;
+  if (model::cluster_level(s.view) >= kLevel3) return Unit{};
+  return Error{Errc::rejected,
+               "tickets, members and backups need release " + release_of(kLevel3) + " on all servers"};
 }
 
 // The record as it is to be stored: checked, and with its digest.
@@ -78,7 +89,10 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::cluster:
-      if (key(given) != model::kAclEnforcedRecord) return kWrittenByServers;
+      if (key(given) != model::kAclEnforcedRecord) {
+        TRY(check_enrollment_record(key(given), s));
+        return given;
+      }
       TRY(check_stores_facts(s));
       return model::acl_enforced_record();
   }
@@ -137,7 +151,7 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::cluster:
-      return record == model::kAclEnforcedRecord ? check_stores_facts(s) : Status(kWrittenByServers);
+      return record == model::kAclEnforcedRecord ? check_stores_facts(s) : check_enrollment_record(record, s);
   }
   UNREACHABLE();
 }

@@ -143,6 +143,8 @@ inline constexpr std::uint16_t kMethodOf<ReportHostVolume> = 92;
 // Restarts after changes of templates.
 template <>
 inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;
+// An agent asks for a new certificate for the key of its connection (core/server/cluster/enrollment.h).
+inline constexpr std::uint16_t kRenewCertificate = 96;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/protocols/raft.md).
 inline constexpr std::uint16_t kRaftMessage = 50;

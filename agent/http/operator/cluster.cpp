@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/cluster: join tickets, members and backups; and the facts for `nomad doctor`.
+#include <algorithm>
+#include <string>
+
+#include "agent/http/own_node.h"
+#include "agent/http/request_body.h"
+#include "agent/http/routes.h"
+#include "agent/server/enrollment/backups.h"
+
+namespace agent::http {
+namespace {
+
+constexpr core::Duration kTicketLifeMax = std::chrono::hours(24 * 365 * 10);
+
+struct TicketWish {
+  cs::MemberRole role = cs::MemberRole::client;
+  std::string ttl;
+  std::uint64_t uses_max = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Role", &TicketWish::role);
+    visit("TTL", &TicketWish::ttl);
+    visit("MaxUses", &TicketWish::uses_max);
+  }
+};
+
+struct TicketAnswer : cs::JoinTicket {
+  std::string text;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    JoinTicket::fields(visit);
+    visit("Ticket", &TicketAnswer::text);
+  }
+};
+
+struct RecoveryKeyBody {
+  std::string public_key;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("PublicKey", &RecoveryKeyBody::public_key);
+  }
+};
+
+struct ServerHint {
+  std::uint64_t port = 0;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("RPCPort", &ServerHint::port);
+  }
+};
+
+auto answering(const Call& call) {
+  return [call]<class T>(const core::Result<T>& result) {
+    if (!result.ok()) return call.fail(result.error());
+    if constexpr (std::is_same_v<T, core::Unit>)
+      call.ok("{}");
+    else
+      call.ok(core::to_json(*result));
+  };
+}
+
+// Answers with what `read` makes of the current state.
+template <class Read>
+void answer_from_state(const Call& call, Read read) {
+  call.api().authority->current([call, read](const auto& state) {
+    if (!state.ok()) return call.fail(state.error());
+    const auto json = core::to_json(read(**state));
+    call.ok(json == "null" ? "[]" : json);
+  });
+}
+
+}  // namespace
+
+void cluster_info(const Call& call) { call.ok(core::to_json(call.api().self.cluster())); }
+
+core::Status join_cluster(const Call& call) {
+  if (call.api().authority == nullptr) return core::invalid("only servers admit machines");
+  TRY(const auto ask, body_as<cs::AskCertificate>(call));
+  call.api().authority->admit(ask, call.request().peer.ip, answering(call));
+  return core::ok_status();
+}
+
+// The client believes nothing: it only tries the sender's own address, where a certificate decides.
+core::Status hint_at_server(const Call& call) {
+  const auto& hint = call.api().self.server_hint;
+  if (!hint)
+    return core::Error{
+        core::Errc::unsupported,
+        "this agent is no client that has client.remember_servers and verifies its servers' names"};
+  TRY(const auto body, body_as<ServerHint>(call));
+  if (body.port == 0 || body.port > 65535) return core::invalid("RPCPort must be from 1 to 65535");
+  hint(core::join_host_port(call.request().peer.ip, static_cast<std::uint16_t>(body.port)));
+  call.ok("{}");
+  return core::ok_status();
+}
+
+void list_tickets(const Call& call) { answer_from_state(call, cs::tickets_of); }
+
+core::Status make_ticket(const Call& call) {
+  TRY(const auto wish, body_as<TicketWish>(call));
+  // A server's ticket is worth all the keys of the cluster.
+  const auto ttl = core::parse_duration(!wish.ttl.empty()                     ? wish.ttl
+                                        : wish.role == cs::MemberRole::server ? "1h"
+                                                                              : "24h");
+  if (!ttl.ok() || *ttl < std::chrono::seconds(1) || *ttl > kTicketLifeMax)
+    return core::invalid("TTL must be a duration from 1s to ten years, like \"24h\"");
+  call.api().authority->make_ticket(wish.role, *ttl, wish.uses_max, [call](const auto& made) {
+    made.ok() ? call.ok(core::to_json(TicketAnswer{made->ticket, made->text})) : call.fail(made.error());
+  });
+  return core::ok_status();
+}
+
+void revoke_ticket(const Call& call) { call.api().authority->revoke_ticket(call.id(), answering(call)); }
+
+void list_cluster_members(const Call& call) {
+  answer_from_state(call, [](const core::model::StateView& view) {
+    auto members = cs::members_of(view);
+    std::erase_if(members, [](const auto& member) { return member.removed; });
+    std::ranges::sort(members, {}, &cs::ClusterMember::name);
+    return members;
+  });
+}
+
+void remove_cluster_member(const Call& call) { call.api().authority->remove(call.id(), answering(call)); }
+
+void backup_status(const Call& call) {
+  answer_from_state(call, [&backups = *call.api().backups](const auto&) { return backups.status(); });
+}
+
+void make_backup(const Call& call) { call.api().backups->save(answering(call)); }
+
+core::Status set_recovery_key(const Call& call) {
+  TRY(const auto body, body_as<RecoveryKeyBody>(call));
+  call.api().backups->seal_for(body.public_key, answering(call));
+  return core::ok_status();
+}
+
+void agent_diagnosis(const Call& call) {
+  if (!asks_another(call)) call.api().self.diagnose(answering(call));
+}
+
+}  // namespace agent::http

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/enrollment/authority.h"
+
+#include <utility>
+
+#include "agent/config/backups.h"
+#include "agent/server/cluster/server_tags.h"
+#include "core/base/digests/digest.h"
+#include "net/secure/keys.h"
+#include "net/tls/member_certificate.h"
+
+namespace agent::server {
+namespace {
+
+using core::server::ClusterMember;
+using core::server::MemberRole;
+using CurrentState = std::shared_ptr<const core::model::StateView>;
+
+constexpr std::size_t kEnrollmentsWaitingMax = 10'000, kServersInTicket = 3;
+constexpr int kEnrollmentConflictsMax = 50;
+
+const core::Error kNoAuthority{core::Errc::unsupported,
+                               "this server is no certificate authority: it has no tls.ca_key_file"};
+
+}  // namespace
+
+Authority::Authority(Lent lent, const config::Config& config, core::Logger logger)
+    : lent_(lent),
+      region_(config.region),
+      address_(config.advertise.http),
+      life_(config.tls.certificate_ttl.count() > 0 ? config.tls.certificate_ttl
+                                                   : net::tls::kMemberCertificateLife),
+      backups_(config::backup_plan(config)),
+      log_(std::move(logger)) {}
+
+core::Result<std::unique_ptr<Authority>> Authority::open(Lent lent, const config::Config& config,
+                                                         core::Logger logger) {
+  std::unique_ptr<Authority> out(new Authority(lent, config, std::move(logger)));
+  if (config.tls.ca_key_file.empty()) return out;
+  TRY(out->own_.certificate, net::tls::read_pem(config.tls.ca_file));
+  TRY(out->own_.key, net::tls::read_pem(config.tls.ca_key_file));
+  if (const auto tried = net::tls::make_certificate({.name = "trial", .names = {"trial.nomad"}}, out->own_);
+      !tried.ok())
+    return core::within("tls.ca_key_file", tried.error());
+  TRY(const auto facts, net::tls::read_certificate(out->own_.certificate));
+  out->fingerprint_ = facts.fingerprint;
+  return out;
+}
+
+core::server::ServerSecrets Authority::secrets() const {
+  core::server::ServerSecrets out{.authority_key = own_.key, .gossip_keys = {}, .backups = backups_};
+  if (const auto* keyring = lent_.gossip.keys())
+    for (const auto& key : keyring->keys()) out.gossip_keys.push_back(format_key(key));
+  return out;
+}
+
+bool Authority::knows(const std::string& member) const {
+  return lent_.driver.view()->record(core::server::member_key(member)) != nullptr;
+}
+
+void Authority::current(net::uv::Done<CurrentState> done) {
+  lent_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& confirmed) {
+    confirmed.ok() ? done(lent_.driver.view()) : done(confirmed.error());
+  }));
+}
+
+void Authority::write(Decide decide, net::uv::Done<core::Unit> done) {
+  if (writes_.size() >= kEnrollmentsWaitingMax)
+    return done(core::Error{core::Errc::busy, "too many machines are joining at once"});
+  writes_.push_back({std::move(decide), std::move(done)});
+  if (writes_.size() == 1) write_next();
+}
+
+void Authority::write_next() {
+  current([this](const core::Result<CurrentState>& state) {
+    auto change = state.ok() ? writes_.front().decide(**state) : state.error();
+    if (!change.ok()) return written(change.error());
+    lent_.forwarder.submit(core::server::ChangeRecords{std::move(*change)},
+                           lifetime_.guard([this](const core::Result<core::server::Answer>& answer) {
+                             written(answer.ok() ? core::ok_status() : answer.error());
+                           }));
+  });
+}
+
+void Authority::written(const core::Status& status) {
+  if (!status.ok() && status.error().code == core::Errc::conflict &&
+      ++writes_.front().conflicts < kEnrollmentConflictsMax)
+    return write_next();
+  const auto done = std::move(writes_.front().done);
+  writes_.pop_front();
+  if (!writes_.empty()) lent_.loop.defer(lifetime_.guard([this] { write_next(); }));
+  done(status);
+}
+
+void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t uses,
+                            net::uv::Done<NewTicket> done) {
+  if (!signs()) return done(kNoAuthority);
+  core::server::TicketText text{
+      role, fingerprint_, net::secure::random_bytes(core::server::kTicketSecretBytes), {address_}};
+  for (const auto& member : core::server::members_of(*lent_.driver.view()))
+    if (member.role == MemberRole::server && !member.removed && member.address != address_ &&
+        text.servers.size() < kServersInTicket)
+      text.servers.push_back(member.address);
+  const auto now = lent_.loop.wall();
+  const auto expires = now + ttl;
+  const NewTicket made{core::server::new_ticket(core::hex(text.secret), role,
+                                                {expires.ns - expires.ns % std::nano::den}, uses),
+                       core::server::format_ticket(text)};
+  write([ticket = made.ticket, now](const auto& view) { return core::server::adding(view, ticket, now); },
+        [made, done = std::move(done)](const core::Status& status) {
+          status.ok() ? done(made) : done(status.error());
+        });
+}
+
+void Authority::revoke_ticket(const std::string& id, net::uv::Done<core::Unit> done) {
+  write(
+      [key = core::server::ticket_key(id)](const auto& view) -> core::Result<core::model::RecordsChanged> {
+        if (!view.record(key)) return core::Error{core::Errc::not_found, "ticket not found"};
+        return core::model::RecordsChanged{.only_if = {}, .records = {}, .removed = {key}};
+      },
+      std::move(done));
+}
+
+void Authority::remove(const std::string& member, net::uv::Done<core::Unit> done) {
+  write([member](const auto& view) { return core::server::removing(view, member); }, std::move(done));
+}
+
+core::Result<ClusterMember> Authority::member_for(const core::server::AskCertificate& ask) const {
+  if (!signs()) return kNoAuthority;
+  ClusterMember out{
+      .id = {}, .name = ask.name, .address = ask.address, .expires = {lent_.loop.wall() + life_}};
+  TRY(out.id, net::tls::key_id(ask.public_key));
+  TRY(const auto address, core::parse_host_port(ask.address, 0));
+  if (!net::uv::is_ip(address.host)) TRY(core::server::check_member_name(address.host));
+  return out;
+}
+
+core::Result<std::string> Authority::certify(const ClusterMember& member, const std::string& key) const {
+  TRY(const auto address, core::parse_host_port(member.address, 0));
+  return net::tls::certify_member({.public_key = key,
+                                   .region = region_,
+                                   .member = core::server::member_name(member.id, region_),
+                                   .server = member.role == MemberRole::server,
+                                   .ip = address.host,
+                                   .life = life_},
+                                  own_);
+}
+
+core::Result<core::server::Admission> Authority::admission(const ClusterMember& member,
+                                                           const std::string& key) const {
+  core::server::Admission out;
+  out.name = member.name;
+  TRY(out.certificate, certify(member, key));
+  if (member.role == MemberRole::server) out.secrets = secrets();
+  lent_.gossip.members().for_each([&](const core::gossip::Member& other) {
+    const auto server = server_in(other);
+    if (!server || server->region != region_ || !other.lives()) return;
+    out.rpc.push_back(server->rpc_address());
+    if (out.secrets) out.gossip.push_back(to_string(other.endpoint));
+  });
+  LOG(log_, info, "admitted a machine", {"name", member.name}, {"role", core::to_word(member.role)},
+      {"address", member.address});
+  return out;
+}
+
+// Anybody can ask, so only a request with a good ticket gets a place among the writes.
+void Authority::admit(const core::server::AskCertificate& ask, const std::string& from,
+                      net::uv::Done<core::server::Admission> done) {
+  const auto wish = member_for(ask);
+  if (!wish.ok()) return done(wish.error());
+  const auto member = std::make_shared<ClusterMember>();
+  const auto decide = [this, member, wish = *wish, from, secret = ask.secret](
+                          const core::model::StateView& view) -> core::Result<core::model::RecordsChanged> {
+    TRY(auto admitted, core::server::admit(view, secret, wish, from, lent_.loop.wall()));
+    *member = std::move(admitted.member);
+    return std::move(admitted.change);
+  };
+  current([=, this, key = ask.public_key](const core::Result<CurrentState>& state) {
+    if (const auto tried = state.ok() ? decide(**state) : state.error(); !tried.ok())
+      return done(tried.error());
+    write(decide, [=, this](const core::Status& status) {
+      done(status.ok() ? admission(*member, key) : status.error());
+    });
+  });
+}
+
+void Authority::renew(const core::server::AskCertificate& ask, MemberRole role,
+                      net::uv::Done<std::string> done) {
+  auto member = member_for(ask);
+  if (!member.ok()) return done(member.error());
+  member->role = role;
+  write([member = *member](const auto& view) { return core::server::renewing(view, member); },
+        [this, member = *member, key = ask.public_key, done = std::move(done)](const core::Status& status) {
+          done(status.ok() ? certify(member, key) : status.error());
+        });
+}
+
+// Servers sign their own certificates, so whoever asks over RPC gets a client's.
+void Authority::renew_for_peer(const net::rpc::Inbound& inbound) {
+  const auto ask = core::from_json<core::server::AskCertificate>(inbound.body);
+  const auto id = ask.ok() ? net::tls::key_id(ask->public_key) : ask.error();
+  if (!id.ok()) return inbound.reply.fail(id.error());
+  if (*id != core::server::member_in(inbound.peer.names, region_))
+    return inbound.reply.fail(
+        {core::Errc::denied, "only a certificate from `nomad cluster join` is renewed, for its own key"});
+  renew(*ask, MemberRole::client, [reply = inbound.reply](const core::Result<std::string>& certificate) {
+    certificate.ok() ? reply.ok(*certificate) : reply.fail(certificate.error());
+  });
+}
+
+}  // namespace agent::server

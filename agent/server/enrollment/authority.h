@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MPL-2.0
+// The cluster's certificate authority on a server with `tls.ca_key_file`: issues join tickets, admits
+// machines, renews their certificates and removes them.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "agent/config/config.h"
+#include "agent/server/cluster/gossip_host.h"
+#include "agent/server/forwarder.h"
+#include "agent/server/queries/queries.h"
+#include "agent/server/server_driver.h"
+#include "core/server/cluster/enrollment.h"
+#include "net/rpc/dispatcher.h"
+#include "net/tls/certificates.h"
+#include "net/uv/lifetime.h"
+
+namespace agent::server {
+
+class Authority {
+ public:
+  struct Lent {  // outlive it
+    net::uv::Loop& loop;
+    ServerDriver& driver;
+    Forwarder& forwarder;
+    Queries& queries;
+    GossipHost& gossip;
+  };
+  // Errors name the file. Without `tls.ca_key_file` it only lists and removes.
+  static core::Result<std::unique_ptr<Authority>> open(Lent lent, const config::Config& config,
+                                                       core::Logger logger);
+
+  bool signs() const { return !own_.key.empty(); }
+  const std::string& certificate() const { return own_.certificate; }
+  // What another server needs.
+  core::server::ServerSecrets secrets() const;
+  bool knows(const std::string& member) const;
+
+  struct NewTicket {
+    core::server::JoinTicket ticket;
+    std::string text;
+  };
+  void make_ticket(core::server::MemberRole role, core::Duration ttl, std::uint64_t uses,
+                   net::uv::Done<NewTicket> done);
+  void revoke_ticket(const std::string& id, net::uv::Done<core::Unit> done);
+  // `from`: the IP address of the request.
+  void admit(const core::server::AskCertificate& ask, const std::string& from,
+             net::uv::Done<core::server::Admission> done);
+  // REQUIRES: the asker has proved that it holds the key, and a certificate of this role for it.
+  void renew(const core::server::AskCertificate& ask, core::server::MemberRole role,
+             net::uv::Done<std::string> done);
+  void renew_for_peer(const net::rpc::Inbound& inbound);
+  void remove(const std::string& member, net::uv::Done<core::Unit> done);
+  // The state with all writes that were acknowledged before the call.
+  void current(net::uv::Done<std::shared_ptr<const core::model::StateView>> done);
+
+ private:
+  using Decide = std::function<core::Result<core::model::RecordsChanged>(const core::model::StateView&)>;
+  struct Write {
+    Decide decide;
+    net::uv::Done<core::Unit> done;
+    int conflicts = 0;
+  };
+
+  Authority(Lent lent, const config::Config& config, core::Logger logger);
+  // One at a time, so that machines that share a ticket do not overrule each other's count of its uses.
+  void write(Decide decide, net::uv::Done<core::Unit> done);
+  void write_next();
+  void written(const core::Status& status);
+  core::Result<core::server::ClusterMember> member_for(const core::server::AskCertificate& ask) const;
+  core::Result<std::string> certify(const core::server::ClusterMember& member, const std::string& key) const;
+  core::Result<core::server::Admission> admission(const core::server::ClusterMember& member,
+                                                  const std::string& key) const;
+
+  Lent lent_;
+  std::string region_, address_;
+  core::Duration life_;
+  std::optional<core::server::BackupPlan> backups_;
+  core::Logger log_;
+  net::tls::Certificate own_;
+  core::Bytes fingerprint_;
+  std::deque<Write> writes_;
+  net::uv::Lifetime lifetime_;
+};
+
+}  // namespace agent::server

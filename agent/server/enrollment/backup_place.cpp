@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/enrollment/backup_place.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "core/base/digests/digest.h"
+#include "core/base/digests/digest_stream.h"
+#include "core/base/limits.h"
+#include "core/base/text/ascii.h"
+#include "net/http/s3.h"
+#include "net/http/target.h"
+#include "net/http/transfer.h"
+#include "net/uv/loop.h"
+
+namespace agent::server {
+namespace {
+
+core::Result<core::Bytes> backup_piece(store::File& file, std::uint64_t size, std::uint64_t at) {
+  return file.read_exactly(at, std::min<std::uint64_t>(core::limits::kMiB, size - at));
+}
+
+core::Status check_read_back(core::Sha256& read, const SavedState& state, const std::string& where) {
+  if (read.take() == state.sha256) return core::ok_status();
+  return core::Error{core::Errc::corrupt, where + ": what is read back differs from what was written"};
+}
+
+class BackupDirectory final : public BackupPlace {
+ public:
+  BackupDirectory(store::Env& env, std::string path) : env_(env), path_(std::move(path)) {}
+
+  core::Result<std::string> put(const std::string& name, const SavedState& state) override {
+    // One name for each cluster, so that crashes leave one file at most.
+    const auto unfinished = path_ + "/." + name.substr(0, name.rfind('-')) + ".unfinished";
+    TRY(env_.make_directories(path_));
+    if (const auto copied = copy(state, unfinished); !copied.ok()) {
+      (void)env_.remove(unfinished);
+      return copied.error();
+    }
+    TRY(env_.rename(unfinished, path_ + "/" + name));
+    TRY(env_.sync_directory(path_));
+    return path_ + "/" + name;
+  }
+  core::Result<std::vector<std::string>> list(const std::string&) override { return env_.list(path_); }
+  core::Status remove(const std::string& name) override { return env_.remove(path_ + "/" + name); }
+
+ private:
+  core::Status copy(const SavedState& state, const std::string& path) {
+    TRY(auto file, env_.open(path, store::Open::replace));
+    for (std::uint64_t at = 0; at < state.bytes; at += core::limits::kMiB) {
+      TRY(const auto piece, backup_piece(*state.file, state.bytes, at));
+      TRY(file->write_at(at, piece));
+    }
+    TRY(file->sync());
+    TRY(file->close());
+    TRY(file, env_.open(path, store::Open::read));
+    core::Sha256 read;
+    for (std::uint64_t at = 0; at < state.bytes; at += core::limits::kMiB) {
+      TRY(const auto piece, backup_piece(*file, state.bytes, at));
+      read.add(piece);
+    }
+    return check_read_back(read, state, path);
+  }
+
+  store::Env& env_;
+  std::string path_;
+};
+
+std::string or_variable(const std::string& given, const char* variable) {
+  const char* value = ::getenv(variable);
+  return !given.empty() || value == nullptr ? given : value;
+}
+
+// The texts of all elements of that name in one of S3's answers.
+std::vector<std::string> xml_elements(std::string_view xml, const std::string& name) {
+  std::vector<std::string> out;
+  for (std::size_t at = 0; (at = xml.find("<" + name + ">", at)) != xml.npos;) {
+    at += name.size() + 2;
+    out.emplace_back(xml.substr(at, xml.find('<', at) - at));
+  }
+  return out;
+}
+
+class BackupBucket final : public BackupPlace {
+ public:
+  explicit BackupBucket(const core::server::BackupPlan& plan)
+      : keys_{or_variable(plan.s3_region, "AWS_REGION"), or_variable(plan.s3_access_key, "AWS_ACCESS_KEY_ID"),
+              or_variable(plan.s3_secret_key, "AWS_SECRET_ACCESS_KEY")},
+        token_(plan.s3_access_key.empty() ? or_variable("", "AWS_SESSION_TOKEN") : "") {
+    if (keys_.region.empty()) keys_.region = "us-east-1";
+    const auto place = core::ascii::trim(std::string_view(plan.path).substr(5), "/");
+    bucket_ = place.substr(0, place.find('/'));
+    if (place.size() > bucket_.size()) folder_ = std::string(place.substr(bucket_.size() + 1)) + "/";
+    url_ = (plan.s3_endpoint.empty() ? "https://s3." + keys_.region + ".amazonaws.com"
+                                     : std::string(core::ascii::trim(plan.s3_endpoint, "/"))) +
+           "/" + bucket_;
+  }
+
+  core::Result<std::string> put(const std::string& name, const SavedState& state) override {
+    TRY(send(net::http::Method::put, object(name), {}, &state));
+    core::Sha256 read;
+    TRY(send(net::http::Method::get, object(name), [&](core::ByteView piece) { read.add(piece); }));
+    const auto where = "s3://" + bucket_ + "/" + folder_ + name;
+    TRY(check_read_back(read, state, where));
+    return where;
+  }
+  // The first thousand, which are the oldest.
+  core::Result<std::vector<std::string>> list(const std::string& prefix) override {
+    std::string xml;
+    TRY(send(net::http::Method::get, "?list-type=2&prefix=" + net::http::percent_encode(folder_ + prefix),
+             [&](core::ByteView piece) { xml.append(piece); }));
+    auto names = xml_elements(xml, "Key");
+    for (auto& name : names) name.erase(0, name.rfind('/') + 1);
+    return names;
+  }
+  core::Status remove(const std::string& name) override {
+    return send(net::http::Method::delete_, object(name));
+  }
+
+ private:
+  std::string object(const std::string& name) const {
+    return "/" + net::http::percent_encode(folder_ + name, true);
+  }
+
+  core::Status send(net::http::Method method, const std::string& rest,
+                    const std::function<void(core::ByteView)>& take = {},
+                    const SavedState* body = nullptr) const {
+    if (keys_.id.empty() || keys_.secret.empty())
+      return core::invalid(
+          "S3 needs s3_access_key and s3_secret_key, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+    TRY(const auto where, net::http::parse_location(url_ + rest));
+    auto request = net::http::request_for(where, method);
+    if (where.url.https) {
+      TRY(request.tls, net::tls::Context::of_client({}));
+    }
+    if (body != nullptr) {
+      request.more_bytes = body->bytes;
+      // After a failed read the body is short, which ends the request.
+      request.more = [body, at = std::uint64_t{0}]() mutable {
+        auto piece = backup_piece(*body->file, body->bytes, std::exchange(at, at + core::limits::kMiB));
+        return piece.ok() ? std::move(*piece) : core::Bytes();
+      };
+    }
+    if (!token_.empty()) request.headers.set("x-amz-security-token", token_);
+    net::http::sign_for_s3(request, keys_, body != nullptr ? body->sha256 : core::sha256(""),
+                           net::uv::Loop().wall());
+    const auto response =
+        net::http::transfer(where.url, std::move(request), [&](const auto&, core::ByteView piece) {
+          if (take) take(piece);
+          return core::ok_status();
+        });
+    if (!response.ok()) return core::within(url_, response.error());
+    if (response->status / 100 == 2) return core::ok_status();
+    const auto said = xml_elements(response->body.text(), "Message");
+    return core::Error{core::Errc::rejected, url_ + " answers " + std::to_string(response->status) +
+                                                 (said.empty() ? "" : ": " + said.front().substr(0, 200))};
+  }
+
+  net::http::S3Keys keys_;
+  std::string token_, bucket_, folder_, url_;
+};
+
+}  // namespace
+
+std::unique_ptr<BackupPlace> backup_place(store::Env& env, core::server::BackupPlan plan) {
+  if (plan.path.starts_with("s3://")) return std::make_unique<BackupBucket>(plan);
+  return std::make_unique<BackupDirectory>(env, std::move(plan.path));
+}
+
+}  // namespace agent::server

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: MPL-2.0
+// `context list`, `use`, `set` and `delete`.
+#include "cli/call.h"
+#include "cli/contexts.h"
+#include "core/base/text/ascii.h"
+#include "core/server/cluster/enrollment.h"
+#include "net/tls/certificates.h"
+
+namespace cli::enroll {
+namespace {
+
+core::Error no_context(const std::string& name) {
+  return {core::Errc::not_found,
+          "No context is called " + core::quoted(name) + "; `nomad context list` shows them"};
+}
+
+void warn_of_variables(const Call& call) {
+  for (const char* name : {"NOMAD_ADDR", "NOMAD_TOKEN", "NOMAD_CONTEXT"})
+    if (!call.context.env(name).empty())
+      call.err(std::string("Warning: $") + name + " is set, and wins over the context");
+}
+
+core::Result<int> list_contexts(Call& call) {
+  TRY(const auto contexts, read_contexts(contexts_path(call.context)));
+  std::vector<Row> rows{{"Name", "Current", "Address", "Namespace", "Token"}};
+  for (const auto& [name, context] : contexts.all)
+    rows.push_back({name, name == contexts.current ? "true" : "false", context.address, context.ns,
+                    context.token.empty()     ? ""
+                    : call.has("show-tokens") ? context.token
+                                              : "stored"});
+  call.out(contexts.all.empty() ? "No contexts" : call.table(std::move(rows)));
+  return 0;
+}
+
+core::Result<int> use_context(Call& call) {
+  const auto path = contexts_path(call.context);
+  TRY(auto contexts, read_contexts(path));
+  if (!call.words.empty() && !contexts.all.contains(call.word(0))) return no_context(call.word(0));
+  contexts.current = call.word(0);
+  TRY(write_contexts(path, contexts));
+  call.out(call.words.empty() ? "No context is in use"
+                              : "Commands now ask " + contexts.all[contexts.current].address);
+  warn_of_variables(call);
+  return 0;
+}
+
+core::Result<int> set_context(Call& call) {
+  const auto path = contexts_path(call.context);
+  TRY(auto contexts, read_contexts(path));
+  const auto name = call.words.empty() ? contexts.current : call.word(0);
+  if (name.empty()) return call.misused("No context is in use: name one");
+  TRY(core::server::check_member_name(name));
+  auto& context = contexts.all[name];
+  if (call.has("address")) context.address = call.text("address");
+  if (call.has("namespace")) context.ns = call.text("namespace");
+  if (call.has("region")) context.region = call.text("region");
+  if (call.has("token"))
+    context.token = core::ascii::trim(call.text("token") == "-" ? call.context.ui.ask("").value_or("")
+                                                                : call.text("token"));
+  if (call.has("ca-cert")) {
+    TRY(context.authority, net::tls::read_pem(call.text("ca-cert")));
+    if (const auto read = net::tls::read_certificate(context.authority); !read.ok())
+      return core::within(call.text("ca-cert"), read.error());
+  }
+  if (context.address.empty()) return call.misused("A new context needs -address");
+  TRY(Api::direct(context.address, "", {.ca_pem = context.authority}));
+  if (contexts.current.empty()) contexts.current = name;
+  TRY(write_contexts(path, contexts));
+  return call.out("Stored context " + name), 0;
+}
+
+core::Result<int> delete_context(Call& call) {
+  const auto path = contexts_path(call.context);
+  TRY(auto contexts, read_contexts(path));
+  if (contexts.all.erase(call.word(0)) == 0) return no_context(call.word(0));
+  if (contexts.current == call.word(0)) contexts.current.clear();
+  TRY(write_contexts(path, contexts));
+  return call.out("Deleted context " + call.word(0)), 0;
+}
+
+}  // namespace
+}  // namespace cli::enroll
+
+namespace cli {
+
+Commands context_commands() {
+  return {{{"context delete", "Forgets a cluster and its token", {"name"}, {}, {}, {}, {}, Asks::no_agent},
+           enroll::delete_context},
+          {{"context list",
+            "Lists the stored clusters",
+            {},
+            {flag("show-tokens", "Print the tokens too.")},
+            {},
+            {},
+            {},
+            Asks::no_agent},
+           enroll::list_contexts},
+          {{"context set",
+            "Stores a cluster, or changes the current one",
+            {"[name]"},
+            {option("address", "url", "The agent to ask."),
+             option("ca-cert", "file", "The CA certificate that verifies it."),
+             option("token", "secret", "The ACL token; \"-\" reads it from standard input."),
+             option("namespace", "name", "The namespace to work in."),
+             option("region", "name", "The region to ask.")},
+            "Contexts are kept in ~/.config/nomad/contexts.json. Flags and NOMAD_ variables win over them, "
+            "and a context's "
+            "token is never sent to another address than its own.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::set_context},
+          {{"context use",
+            "Chooses the cluster that commands ask",
+            {"[name]"},
+            {},
+            "Without a name, commands ask the agent on this machine again. $NOMAD_CONTEXT chooses for one "
+            "command.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::use_context}};
+}
+
+}  // namespace cli

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: MPL-2.0
+// `doctor`: asks the agents for their facts, and prints what core/server/cluster/diagnosis.h finds in them.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "agent/run.h"
+#include "cli/call.h"
+#include "cli/cluster/requests.h"
+#include "cli/text/plain_text.h"
+#include "core/server/cluster/diagnosis.h"
+
+namespace cli::enroll {
+namespace {
+
+using core::server::Finding;
+using core::server::Verdict;
+
+constexpr core::Duration kDoctorPatience = std::chrono::seconds(10);
+constexpr std::int64_t kNodesAsked = 100;
+
+struct Report {
+  Verdict verdict = Verdict::ok;
+  std::vector<Finding> findings;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Verdict", &Report::verdict);
+    visit("Findings", &Report::findings);
+  }
+};
+
+class Examination {
+ public:
+  explicit Examination(const Call& call) : call_(call), api_(call.api) { api_.use_timeout(kDoctorPatience); }
+
+  std::vector<Finding> run() {
+    if (const auto asked = ask({}); !asked.ok()) {
+      auto out = core::server::examine_machine(agent::machine_facts());
+      out.insert(out.begin(),
+                 {"agent", Verdict::failure, asked.error().detail,
+                  asked.error().code == core::Errc::unavailable
+                      ? "Start the agent, or set one up: nomad cluster init"
+                      : "The agent must be of this release, and the token must be able to read agents."});
+      return out;
+    }
+    ask_servers();
+    ask_nodes();
+    if (const auto backup = decoded<core::server::BackupStatus>(api_.get("/v1/cluster/backup")); backup.ok())
+      facts_.backup = *backup;
+    else
+      unknown("backup", "the backups", backup.error());
+    facts_.now = call_.context.now();
+    for (auto& finding : core::server::examine_cluster(facts_)) findings_.push_back(std::move(finding));
+    std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::verdict);
+    return findings_;
+  }
+
+ private:
+  core::Status ask(Api::Parameters whom) {
+    const auto asked = call_.context.now();
+    TRY(const auto reply, api_.get("/v1/agent/diagnosis", std::move(whom)));
+    TRY(auto facts, call_.shown<core::server::AgentFacts>("the agent's answer", reply.body.root()));
+    facts_.agents.push_back({std::move(facts), asked, call_.context.now()});
+    return core::ok_status();
+  }
+
+  void ask_once(const std::string& name, const char* parameter, const std::string& id) {
+    if (std::ranges::any_of(facts_.agents, [&](const auto& agent) { return agent.facts.name == name; }))
+      return;
+    const auto asked = ask({{parameter, id}});
+    if (asked.ok()) return;
+    if (asked.error().code != core::Errc::not_found) return unknown("agent", name, asked.error());
+    findings_.push_back({"releases", Verdict::warning, name + " runs an earlier release",
+                         "Finish the upgrade, servers first."});
+  }
+
+  void unknown(const char* check, const std::string& what, const core::Error& error) {
+    findings_.push_back({check, Verdict::warning, "cannot check " + what + ": " + error.detail});
+  }
+
+  void ask_servers() {
+    const auto servers = server_health(api_);
+    if (!servers.ok())
+      return findings_.push_back(
+          {"servers", Verdict::failure, servers.error().detail,
+           "More than half of the servers must run, and the token needs operator:read."});
+    for (const auto& server : *servers) {
+      facts_.voters += server.voter ? 1 : 0;
+      if (server.healthy)
+        ask_once(server.name, "server_id", server.id);
+      else
+        facts_.unhealthy_servers.push_back(server.name);
+    }
+  }
+
+  void ask_nodes() {
+    const auto nodes = decoded<std::vector<NodeStub>>(api_.get("/v1/nodes"));
+    if (!nodes.ok()) return unknown("nodes", "the nodes", nodes.error());
+    const auto most = call_.number("nodes", kNodesAsked);
+    std::int64_t up = 0;
+    for (const auto& node : *nodes) {
+      if (node.status == "down" || node.status == "disconnected")
+        facts_.down_nodes.push_back(node.name);
+      else if (++up <= most)
+        ask_once(node.name, "node_id", node.id);
+    }
+    if (facts_.down_nodes.empty() || up > most)
+      findings_.push_back({"nodes", Verdict::ok,
+                           fmt::format("{} up, {} checked", up, std::clamp<std::int64_t>(most, 0, up))});
+  }
+
+  const Call& call_;
+  Api api_;
+  core::server::ClusterFacts facts_;
+  std::vector<Finding> findings_;
+};
+
+core::Result<int> doctor(Call& call) {
+  Report report{.findings = Examination(call).run()};
+  for (const auto& finding : report.findings) report.verdict = std::max(report.verdict, finding.verdict);
+  if (call.has("json")) {
+    TRY(const auto json, core::json::parse(core::to_json(report)));
+    TRY(call.show_json(json.root()));
+  } else {
+    std::vector<Row> rows{{"Verdict", "Check", "Finding"}};
+    for (const auto& finding : report.findings) {
+      rows.push_back({std::string(core::to_word(finding.verdict)), finding.check, plain_word(finding.text)});
+      if (!finding.advice.empty()) rows.push_back({"", "", "-> " + plain_word(finding.advice)});
+    }
+    call.out(call.table(std::move(rows), {}, ""));
+  }
+  return static_cast<int>(report.verdict);
+}
+
+}  // namespace
+}  // namespace cli::enroll
+
+namespace cli {
+
+Commands doctor_commands() {
+  return {
+      {{"doctor",
+        "Checks the machines and the cluster, and says what to do",
+        {},
+        {number("nodes", "Check so many clients at most; else 100."),
+         flag("json", "Print the findings as JSON.")},
+        "Checks control groups, missing packages, the TCP ports between servers, clocks, disks, the number "
+        "of servers, "
+        "releases, open RPC or HTTP, certificates and backups. Without an agent it checks this machine.\n\n"
+        "Ends with 0 if all is well, 1 for warnings, 2 for failures, and 3 if it was called wrongly."},
+       enroll::doctor,
+       3}};
+}
+
+}  // namespace cli

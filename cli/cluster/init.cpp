@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MPL-2.0
+// `cluster init`: the first machine of a cluster, new or from a backup.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "cli/cluster/requests.h"
+#include "cli/cluster/restore.h"
+#include "cli/contexts.h"
+#include "net/secure/keys.h"
+#include "net/tls/member_certificate.h"
+
+namespace cli::enroll {
+namespace {
+
+using core::server::MemberRole;
+
+constexpr int kAuthorityDays = 30 * 365;  // nothing replaces it by itself
+constexpr const char* kOwnPorts = "A firewall may block this machine's own ports.";
+
+core::Status choose_backups(const Call& call, core::server::ServerSecrets& secrets) {
+  if (!secrets.backups) secrets.backups = {.every = std::chrono::hours(1), .keep = 24, .path = "backups"};
+  if (!call.has("backup-to")) return core::ok_status();
+  auto& plan = *secrets.backups;
+  plan = {.every = plan.every, .keep = plan.keep, .path = call.text("backup-to")};
+  if (!plan.path.starts_with("s3://"))
+    return plan.path.starts_with('/') ? core::ok_status()
+                                      : call.misused("-backup-to must begin with / or s3://");
+  plan.s3_endpoint = call.context.env("AWS_ENDPOINT_URL");
+  plan.s3_region = call.context.env("AWS_REGION");
+  plan.s3_access_key = call.context.env("AWS_ACCESS_KEY_ID");
+  plan.s3_secret_key = call.context.env("AWS_SECRET_ACCESS_KEY");
+  if (!plan.s3_access_key.empty() && !plan.s3_secret_key.empty()) return core::ok_status();
+  return call.misused("Backups to S3 need $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY");
+}
+
+// A backup of a cluster that was configured by hand has neither an authority nor, perhaps, a key of gossip.
+core::Status make_keys(const Call& call, core::server::RecoveryKit kit, Machine& machine) {
+  if (kit.secrets.authority_key.empty()) {
+    TRY(auto made, net::tls::make_authority({.name = "", .days = kAuthorityDays}));
+    kit.authority = std::move(made.certificate);
+    kit.secrets.authority_key = std::move(made.key);
+  }
+  if (kit.secrets.gossip_keys.empty()) kit.secrets.gossip_keys = {net::secure::generate_key()};
+  TRY(choose_backups(call, kit.secrets));
+  machine.authority = kit.authority;
+  machine.server = kit.secrets;
+  machine.key = net::tls::make_key();
+  TRY(const auto public_key, net::tls::public_key_of(machine.key));
+  TRY(const auto id, net::tls::key_id(public_key));
+  TRY(machine.certificate,
+      net::tls::certify_member(
+          {public_key, machine.region, core::server::member_name(id, machine.region), true, machine.ip},
+          {kit.authority, kit.secrets.authority_key}));
+  return core::ok_status();
+}
+
+// A restored cluster has had its first token. The index in the refusal allows another.
+core::Status make_first_token(const Machine& machine, const Installation& installation,
+                              const std::string& token) {
+  constexpr std::string_view kIndex = "reset index: ";
+  TRY(const auto api, own_api(machine, ""));
+  const auto bootstrap = [&] {
+    return api.put("/v1/acl/bootstrap", fmt::format(R"({{"BootstrapSecret":"{}"}})", token));
+  };
+  auto made = bootstrap();
+  if (const auto at = made.ok() ? std::string::npos : made.error().detail.find(kIndex);
+      at != std::string::npos) {
+    const auto reset = installation.server_file("acl-bootstrap-reset");
+    TRY(write_whole(reset, made.error().detail.substr(at + kIndex.size()), 0600));
+    made = bootstrap();
+    ::unlink(reset.c_str());
+  }
+  return made.ok() ? core::ok_status() : core::within("Error making the first token", made.error());
+}
+
+core::Status print_tickets(const Call& call, const Api& api) {
+  TRY(const auto server, issue_ticket(api, MemberRole::server, "", 0));
+  TRY(const auto client, issue_ticket(api, MemberRole::client, "", 0));
+  call.out("\nAdd two more servers within an hour, so that one may fail:\n\n    " + server.command() +
+           "\n\nAdd machines that only run tasks, within a day:\n\n    " + client.command() +
+           "\n\n`nomad cluster ticket` makes new tickets.");
+  return core::ok_status();
+}
+
+core::Result<int> init_again(Call& call, Installation& installation) {
+  if (call.has("restore"))
+    return core::invalid("This machine is set up already, in " + installation.configuration() +
+                         ". A running cluster takes a backup with `nomad operator snapshot restore`.");
+  TRY(const auto code, installation.resume());
+  if (!call.has("foreground")) call.say("`nomad cluster ticket` prints the command for another machine.");
+  return code;
+}
+
+core::Status found_cluster(const Call& call, Installation& installation, Machine& machine,
+                           const Backup* backup) {
+  const auto token = net::secure::random_uuid();
+  const auto reserved = installation.server_file("acl-bootstrap-digest");
+  machine.founds = true;
+  TRY(installation.write(machine));
+  TRY(write_whole(reserved, net::secure::secret_digest(token), 0600));
+  if (backup != nullptr && !backup->kit.wrapping_keys.empty())
+    TRY(write_whole(installation.server_file("secrets.keyring"), core::to_json(backup->kit.wrapping_keys),
+                    0600));
+  TRY(installation.start(machine, kOwnPorts));
+  // With an empty disk it would else begin a second cluster, whose first token anybody could take.
+  machine.founds = false;
+  TRY(installation.write_configuration(machine));
+  TRY(make_first_token(machine, installation, token));
+  TRY(const auto api, own_api(machine, token));
+  std::string recovery_key;
+  if (backup != nullptr) {
+    TRY(upload_backup(api, *backup));
+    TRY(make_first_token(machine, installation, token));
+    TRY(api.put("/v1/agent/reload", ""));  // makes the server list itself among the restored members
+  } else {
+    TRY(api.get("/.well-known/jwks.json"));  // makes the key of variables, so that every snapshot has it
+    TRY(recovery_key, new_recovery_key(api));
+  }
+  TRY(store_context(call, machine, machine.address(), token));
+  ::unlink(reserved.c_str());
+  TRY(installation.commit());
+  call.say(fmt::format(
+      "The cluster runs at https://{}. Its address and management token are in {}: try `nomad status`.",
+      machine.address(), contexts_path(call.context)));
+  if (backup == nullptr)
+    call.out(
+        "\nOnly this recovery key opens the cluster's backups. It is not shown again: keep it elsewhere.\n\n "
+        "   " +
+        recovery_key);
+  else
+    TRY(recall_clients(call, api, *backup, machine));
+  return print_tickets(call, api);
+}
+
+core::Result<int> init_cluster(Call& call) {
+  Installation installation(call);
+  if (installation.complete()) return init_again(call, installation);
+  std::optional<Backup> backup;
+  if (call.has("restore")) {
+    TRY(backup, open_backup(call, call.text("restore")));
+  }
+  TRY(installation.begin());
+  TRY(auto machine, choose_machine(call, true, ""));
+  machine.region = backup ? backup->region : call.has("region") ? call.text("region") : "global";
+  if (call.has("region") && machine.region != call.text("region"))
+    return call.misused("The backup is of the region " + machine.region);
+  TRY(core::server::check_member_name(machine.region));
+  TRY(make_keys(call, backup ? backup->kit : core::server::RecoveryKit{}, machine));
+  if (backup && backup->kit.authority != machine.authority)
+    call.err(
+        "Warning: the backup's cluster had no certificate authority of its own, so its clients must join "
+        "anew");
+  TRY(found_cluster(call, installation, machine, backup ? &*backup : nullptr));
+  return installation.follow();
+}
+
+}  // namespace
+}  // namespace cli::enroll
+
+namespace cli {
+
+Commands cluster_init_commands() {
+  return {
+      {{"cluster init",
+        "Makes this machine the first of a secured cluster",
+        {},
+        enroll::with_machine_flags(
+            {option("region", "name", "The cluster's region; else global."),
+             option("backup-to", "place",
+                    "A directory that all servers have, or s3://bucket/prefix with the keys, region and "
+                    "endpoint of "
+                    "the AWS_ variables. Else each server's own disk."),
+             option(
+                 "restore", "file",
+                 "Bring back the cluster of this backup, with the recovery key from $NOMAD_RECOVERY_KEY or "
+                 "standard input.")}),
+        "Makes a certificate authority, keys and the first token, writes a configuration, starts the agent "
+        "as server "
+        "and client, stores a context for you, and prints the commands for the other machines. If it fails, "
+        "nothing "
+        "is left; run again, it only starts the agent.",
+        {},
+        {},
+        Asks::no_agent},
+       enroll::init_cluster}};
+}
+
+}  // namespace cli

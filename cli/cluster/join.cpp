@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: MPL-2.0
+// `cluster join`: checks a server against the ticket's fingerprint, and only then shows it the secret.
+#include <fmt/format.h>
+
+#include "cli/cluster/installation.h"
+#include "cli/cluster/requests.h"
+#include "cli/text/plain_text.h"
+#include "core/base/digests/digest.h"
+#include "core/base/text/ascii.h"
+#include "net/tls/certificates.h"
+#include "net/uv/addresses/dial.h"
+
+namespace cli::enroll {
+namespace {
+
+using core::server::ClusterInfo;
+using core::server::TicketText;
+
+constexpr core::Duration kDialPatience = std::chrono::seconds(3), kAnswerPatience = std::chrono::seconds(30);
+constexpr core::Duration kClocksMayDiffer = std::chrono::minutes(1);
+
+struct Contact {
+  core::HostPort server;
+  ClusterInfo info;
+  Api api;  // accepts only a server of the ticket's cluster
+};
+
+core::Status check_port(const std::string& host, std::uint64_t port, const char* what) {
+  const core::HostPort server{host, static_cast<std::uint16_t>(port)};
+  net::uv::Loop loop;
+  auto status = core::ok_status();
+  const net::uv::Dial dial(loop, server, kDialPatience, [&](const core::Result<net::uv::Stream>& stream) {
+    if (!stream.ok()) status = stream.error();
+    loop.stop();
+  });
+  loop.run();
+  if (status.ok()) return status;
+  return core::Error{
+      core::Errc::unavailable,
+      fmt::format("The {} port {} is closed: {}. Is the server running, and does a firewall let this "
+                  "machine in?",
+                  what, core::join_host_port(host, server.port), status.error().detail)};
+}
+
+core::Status check_clock(const Call& call, const std::string& server, core::WallTime theirs) {
+  const auto ahead = std::chrono::round<std::chrono::seconds>(call.context.now() - theirs);
+  if (std::chrono::abs(ahead) <= kClocksMayDiffer) return core::ok_status();
+  return core::invalid(fmt::format(
+      "This machine's clock is {} {} that of {}. Set both: timedatectl set-ntp true",
+      core::format_duration(std::chrono::abs(ahead)), ahead.count() > 0 ? "ahead of" : "behind", server));
+}
+
+bool has_fingerprint(const std::string& authority, const TicketText& ticket) {
+  const auto facts = net::tls::read_certificate(authority);
+  return facts.ok() && facts->fingerprint == ticket.fingerprint;
+}
+
+core::Result<Contact> contact(const Call& call, const TicketText& ticket, const std::string& address) {
+  Contact out;
+  TRY(out.server, core::parse_host_port(address, 0));
+  TRY(check_port(out.server.host, out.server.port, "HTTP"));
+  TRY(auto unverified, Api::direct("https://" + address, "", {.skip_verify = true}));
+  unverified.use_timeout(kAnswerPatience);
+  TRY(const auto said, decoded<ClusterInfo>(unverified.get("/v1/cluster")));
+  if (!has_fingerprint(said.authority, ticket))
+    return core::Error{core::Errc::denied, address + " is no server of the cluster that issued the ticket"};
+  TRY(check_clock(call, address, said.time.at));
+  // Only the certificate that has the fingerprint is trusted, not whatever follows it in the text.
+  TRY(const auto authority, net::tls::read_certificate(said.authority));
+  TRY(out.api, Api::direct("https://" + address, "",
+                           {.names = {"server." + said.region + ".nomad"}, .ca_pem = authority.pem}));
+  out.api.use_timeout(kAnswerPatience);
+  TRY(out.info, decoded<ClusterInfo>(out.api.get("/v1/cluster")));
+  TRY(check_port(out.server.host, out.info.rpc_port, "RPC"));
+  if (ticket.role == core::server::MemberRole::server)
+    TRY(check_port(out.server.host, out.info.gossip_port, "gossip"));
+  return out;
+}
+
+core::Result<Contact> contact_any(const Call& call, const TicketText& ticket) {
+  std::string causes;
+  for (const auto& address : ticket.servers) {
+    auto found = contact(call, ticket, address);
+    if (found.ok()) return found;
+    causes += (causes.empty() ? "" : "\n") + plain_word(found.error().detail);
+  }
+  return core::Error{core::Errc::unavailable, causes};
+}
+
+core::Status be_admitted(const Contact& server, const TicketText& ticket, Machine& machine) {
+  machine.key = net::tls::make_key();
+  TRY(const auto public_key, net::tls::public_key_of(machine.key));
+  const core::server::AskCertificate ask{core::hex(ticket.secret), machine.name, machine.address(),
+                                         public_key};
+  TRY(const auto answer, server.api.raw(net::http::Method::put, "/v1/cluster/join", core::to_json(ask), {}));
+  if (answer.status != 200)
+    return core::Error{core::Errc::denied,
+                       "The cluster refuses: " + answer.body.text() +
+                           (answer.status == 403 ? ". `nomad cluster ticket` makes a new one." : "")};
+  TRY(auto admission, core::from_json<core::server::Admission>(answer.body.text()));
+  if (admission.secrets.has_value() != (ticket.role == core::server::MemberRole::server))
+    return core::invalid("The ticket was changed: it is for another role than it says");
+  machine.name = std::move(admission.name);
+  machine.region = server.info.region;
+  machine.authority = server.info.authority;
+  machine.certificate = std::move(admission.certificate);
+  machine.server = std::move(admission.secrets);
+  machine.rpc = std::move(admission.rpc);
+  machine.gossip = std::move(admission.gossip);
+  return core::ok_status();
+}
+
+core::Result<int> join_cluster(Call& call) {
+  const auto typed = call.word(0) == "-" ? call.context.ui.ask("").value_or("") : call.word(0);
+  TRY(const auto ticket, core::server::parse_ticket(core::ascii::trim(typed)));
+  const bool server = ticket.role == core::server::MemberRole::server;
+  if (server != call.has("server"))
+    return call.misused(
+        server ? "This ticket makes a server: add -server"
+               : "This ticket is for clients; `nomad cluster ticket -server` makes one for servers");
+  Installation installation(call);
+  if (installation.complete()) {
+    TRY(const auto authority, installation.authority());
+    if (has_fingerprint(authority, ticket)) return installation.resume();
+    return core::invalid("This machine belongs to another cluster: see " + installation.configuration());
+  }
+  TRY(installation.begin());
+  TRY(const auto found, contact_any(call, ticket));
+  TRY(auto machine, choose_machine(call, server, found.server.host));
+  TRY(be_admitted(found, ticket, machine));
+  TRY(installation.write(machine));
+  TRY(installation.start(
+      machine, server ? fmt::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",
+                                    machine.ip, machine.port + 1, machine.port + 2)
+                      : "The servers may have no leader."));
+  TRY(installation.commit());
+  const auto address =
+      server ? machine.address() : core::join_host_port(found.server.host, found.server.port);
+  if (const auto stored = store_context(call, machine, address, ""); !stored.ok())
+    call.err("Warning: no context was stored: " + stored.error().detail);
+  call.say(fmt::format(
+      "{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set -token <token>",
+      machine.name, core::to_word(ticket.role), machine.ip));
+  return installation.follow();
+}
+
+}  // namespace
+}  // namespace cli::enroll
+
+namespace cli {
+
+Commands cluster_join_commands() {
+  return {{{"cluster join",
+            "Adds this machine to a cluster",
+            {"ticket"},
+            enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
+            "Verifies the cluster by the ticket, gets a certificate for a key that stays on this machine, "
+            "writes a "
+            "configuration and starts the agent. \"-\" reads the ticket from standard input. If it fails, "
+            "nothing is left; "
+            "run again, it only starts the agent.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::join_cluster}};
+}
+
+}  // namespace cli

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/cluster/launcher.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <filesystem>
+#include <utility>
+
+#include "agent/run.h"
+#include "cli/contexts.h"
+#include "core/base/text/ascii.h"
+#include "net/tls/certificates.h"
+
+namespace cli::enroll {
+namespace {
+
+constexpr int kLogPipeBytes = 1 << 20, kChildLookMs = 100;
+constexpr std::size_t kLastLines = 8;
+constexpr std::string_view kOwnUnitMark = "# Written by `nomad cluster`.\n";
+constexpr const char* kUnitPath = "/etc/systemd/system/nomad.service";
+constexpr const char* kDropInPath = "/etc/systemd/system/nomad.service.d/cluster.conf";
+
+volatile std::sig_atomic_t caught_signal = 0;
+
+std::string own_program() {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/exe", ignored);
+}
+
+// A process in a group of its own, so that a terminal's signal reaches it only through this one.
+class ChildProcess {
+ public:
+  explicit ChildProcess(const std::vector<std::string>& command) {
+    std::vector<char*> words;
+    for (const auto& word : command) words.push_back(const_cast<char*>(word.c_str()));
+    words.push_back(nullptr);
+    std::array<int, 2> pipe{};
+    if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return;
+    ::fcntl(pipe[0], F_SETPIPE_SZ, kLogPipeBytes);
+    pid_ = ::fork();
+    if (pid_ == 0) {
+      ::setpgid(0, 0);
+      ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+      ::dup2(pipe[1], STDOUT_FILENO);
+      ::dup2(pipe[1], STDERR_FILENO);
+      ::execvp(words[0], words.data());
+      ::_exit(127);
+    }
+    ::close(pipe[1]);
+    output_ = pipe[0];
+  }
+  ChildProcess(const ChildProcess&) = delete;
+  ~ChildProcess() { ::close(output_); }
+
+  bool runs() {
+    if (int status = 0; pid_ > 0 && ::waitpid(pid_, &status, WNOHANG) == pid_) {
+      pid_ = -1;
+      code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+    }
+    return pid_ > 0;
+  }
+  void signal(int number) {
+    if (runs()) ::kill(pid_, number);
+  }
+  // What it has written since the last call, waiting so long for the first byte.
+  std::string read(int milliseconds) {
+    std::string out;
+    std::array<char, 4096> piece{};
+    for (pollfd ready{output_, POLLIN, 0}; ::poll(&ready, 1, out.empty() ? milliseconds : 0) == 1;) {
+      const auto size = ::read(output_, piece.data(), piece.size());
+      if (size <= 0) break;
+      out.append(piece.data(), static_cast<std::size_t>(size));
+    }
+    return out;
+  }
+  std::string wait() {
+    std::string out;
+    while (runs()) out += read(kChildLookMs);
+    return out + read(0);
+  }
+  int code() const { return code_; }
+
+ private:
+  pid_t pid_ = -1;
+  int output_ = -1, code_ = 127;
+};
+
+core::Result<std::string> run_program(const std::vector<std::string>& command) {
+  ChildProcess child(command);
+  std::string said(core::ascii::trim(child.wait()));
+  if (child.code() == 0) return said;
+  return core::Error{core::Errc::io, command[0] + " " + command[1] + ": " + said};
+}
+
+class Foreground final : public Launcher {
+ public:
+  Foreground(const Call& call, std::string configuration)
+      : call_(call), configuration_(std::move(configuration)) {}
+
+  core::Status check() override { return core::ok_status(); }
+  core::Status start() override {
+    agent_.emplace(std::vector<std::string>{own_program(), "agent", "-config", configuration_});
+    return core::ok_status();
+  }
+  bool runs() override { return agent_ && agent_->runs(); }
+  std::string last_words() override {
+    const auto log = agent_ ? agent_->read(0) : "";
+    const auto lines = core::ascii::fields(log, "\n");
+    std::string out;
+    for (const auto line : std::span(lines).last(std::min(kLastLines, lines.size())))
+      out.append(line).append("\n");
+    return out;
+  }
+  void undo() override {
+    if (!agent_) return;
+    agent_->signal(SIGKILL);
+    agent_->wait();
+  }
+  core::Status keep() override { return core::ok_status(); }
+  int follow() override {
+    agent_->read(0);  // the log of the start would push the instructions off the screen
+    for (bool more = true; more;) {
+      more = agent_->runs();
+      if (const int number = caught_signal; number != 0) {
+        caught_signal = 0;
+        agent_->signal(number);
+      }
+      call_.context.ui.raw_err(agent_->read(more ? kChildLookMs : 0));
+    }
+    return agent_->code();
+  }
+
+ private:
+  const Call& call_;
+  std::string configuration_;
+  std::optional<ChildProcess> agent_;
+};
+
+class Service final : public Launcher {
+ public:
+  explicit Service(std::string configuration) : configuration_(std::move(configuration)) {}
+
+  core::Status check() override {
+    if (::access("/run/systemd/system", F_OK) != 0)
+      return core::invalid(
+          "This machine does not run systemd. Add -foreground, and have its service manager run that.");
+    if (::geteuid() != 0) return core::invalid("A service needs root: use sudo, or -foreground with -dir.");
+    if ((own_program() + configuration_).find_first_of(" \t\n\"'\\%$;") != std::string::npos)
+      return core::invalid("A service needs paths without spaces and quotes: " + own_program() + ", " +
+                           configuration_);
+    if (runs()) return core::invalid("The service nomad runs already. Stop it first: systemctl stop nomad");
+    return core::ok_status();
+  }
+  core::Status start() override {
+    const auto command = own_program() + " agent -config " + configuration_;
+    TRY(const auto unit, run_program({"systemctl", "show", "-p", "LoadState", "-p", "ExecStart", "nomad"}));
+    if (unit.find("LoadState=not-found") != std::string::npos) {
+      TRY(write_whole(kUnitPath, std::string(kOwnUnitMark) + unit_text(command), 0644));
+    } else if (unit.find("argv[]=" + command + " ;") == std::string::npos) {
+      std::error_code told_below;
+      std::filesystem::create_directories(std::filesystem::path(kDropInPath).parent_path(), told_below);
+      TRY(write_whole(kDropInPath,
+                      std::string(kOwnUnitMark) + "[Service]\nExecStart=\nExecStart=" + command + "\n",
+                      0644));
+    }
+    TRY(run_program({"systemctl", "daemon-reload"}));
+    TRY(run_program({"systemctl", "start", "nomad"}));
+    return core::ok_status();
+  }
+  bool runs() override { return run_program({"systemctl", "is-active", "nomad"}).ok(); }
+  std::string last_words() override {
+    const auto log =
+        run_program({"journalctl", "-u", "nomad", "-o", "cat", "-n", std::to_string(2 * kLastLines)});
+    return log.ok() ? *log : "";
+  }
+  void undo() override {
+    (void)run_program({"systemctl", "disable", "--now", "nomad"});
+    (void)run_program({"systemctl", "reset-failed", "nomad"});
+    for (const char* path : {kUnitPath, kDropInPath})
+      if (const auto text = net::tls::read_pem(path); text.ok() && text->starts_with(kOwnUnitMark))
+        ::unlink(path);
+    ::rmdir(std::filesystem::path(kDropInPath).parent_path().c_str());
+    (void)run_program({"systemctl", "daemon-reload"});
+  }
+  core::Status keep() override {
+    TRY(run_program({"systemctl", "enable", "nomad"}));
+    return core::ok_status();
+  }
+  int follow() override { return 0; }
+
+ private:
+  // The package's, without the lines about files that only the package has.
+  static std::string unit_text(const std::string& command) {
+    std::string out;
+    for (const auto line : core::ascii::split(agent::packaged_unit(), '\n')) {
+      if (line.starts_with("ExecStart=")) out += "ExecStart=" + command + "\n";
+      if (line.find('@') == line.npos && !line.starts_with('#')) out.append(line).append("\n");
+    }
+    return out;
+  }
+
+  std::string configuration_;
+};
+
+}  // namespace
+
+std::unique_ptr<Launcher> make_launcher(const Call& call, const std::string& configuration) {
+  if (call.has("foreground")) return std::make_unique<Foreground>(call, configuration);
+  return std::make_unique<Service>(configuration);
+}
+
+void catch_signals() {
+  struct sigaction action {};
+  action.sa_handler = [](int number) { caught_signal = number; };
+  action.sa_flags = SA_RESTART;
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) ::sigaction(number, &action, nullptr);
+}
+
+bool interrupted() { return caught_signal != 0; }
+
+}  // namespace cli::enroll

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MPL-2.0
+// Starts the agent of a machine that is being set up: as a systemd service, or as a child of this command.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "cli/call.h"
+
+namespace cli::enroll {
+
+class Launcher {
+ public:
+  virtual ~Launcher() = default;
+  // Whether an agent could be started this way. Changes nothing.
+  virtual core::Status check() = 0;
+  virtual core::Status start() = 0;
+  virtual bool runs() = 0;
+  // The end of the agent's log.
+  virtual std::string last_words() = 0;
+  // Stops the agent, and removes what start() has written.
+  virtual void undo() = 0;
+  // Makes the start permanent.
+  virtual core::Status keep() = 0;
+  // The command's exit code; in the foreground the agent's, once that has ended.
+  virtual int follow() = 0;
+};
+
+// `call` outlives it.
+std::unique_ptr<Launcher> make_launcher(const Call& call, const std::string& configuration);
+
+// From now on SIGINT, SIGTERM and SIGHUP do not end this process: they are noted, and follow() passes them
+// on.
+void catch_signals();
+bool interrupted();
+
+}  // namespace cli::enroll

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MPL-2.0
+// `cluster remove`: drains a machine, takes its vote, and revokes its certificate.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cli/call.h"
+#include "cli/cluster/requests.h"
+#include "cli/common/pause.h"
+#include "cli/contexts.h"
+
+namespace cli::enroll {
+namespace {
+
+constexpr core::Duration kRemovalLook = std::chrono::milliseconds(200);
+
+struct Traces {  // of a machine in the cluster
+  std::vector<core::server::ClusterMember> certificates;
+  std::vector<NodeStub> nodes;
+  std::vector<ServerHealth> servers, other_voters;  // the latter only if they are healthy
+  std::size_t voters = 0;
+  std::string other_server;  // HTTP address
+};
+
+core::Result<Traces> traces_of(const Api& api, const std::string& name) {
+  Traces out;
+  TRY(const auto servers, server_health(api));
+  for (const auto& server : servers) {
+    if (server.name == name) out.servers.push_back(server);
+    if (server.name == name || !server.voter) continue;
+    ++out.voters;
+    if (server.healthy) out.other_voters.push_back(server);
+  }
+  TRY(const auto members, cluster_members(api));
+  for (const auto& member : members) {
+    if (member.name == name) out.certificates.push_back(member);
+    if (std::ranges::count(out.other_voters, member.name, &ServerHealth::name) != 0)
+      out.other_server = member.address;
+  }
+  TRY(out.nodes, decoded<std::vector<NodeStub>>(api.get("/v1/nodes")));
+  std::erase_if(out.nodes, [&](const NodeStub& node) { return node.name != name; });
+  return out;
+}
+
+core::Status drain_node(const Call& call, const NodeStub& node, core::Duration deadline) {
+  const auto path = "/v1/node/" + node.id;
+  call.say("Draining " + node.name + "...");
+  TRY(call.api.put(path + "/drain", fmt::format(R"({{"DrainSpec":{{"Deadline":{}}}}})",
+                                                deadline.count() > 0 ? deadline.count() : -1)));
+  for (;; pause_for(kRemovalLook)) {
+    TRY(const auto now, decoded<NodeStub>(call.api.get(path)));
+    TRY(const auto running,
+        call.api.get(path + "/allocations",
+                     {{"filter", R"(ClientStatus == "running" or ClientStatus == "pending")"}}));
+    if (now.status != "ready" || running.body.root().is_null() || running.body.root().size() == 0)
+      return core::ok_status();
+  }
+}
+
+// The rest of this command, and later ones, ask a server that stays.
+core::Status ask_another(Call& call, const Traces& traces) {
+  const auto leaves = [&](const std::string& address) {
+    return std::ranges::any_of(traces.certificates,
+                               [&](const auto& member) { return address == "https://" + member.address; });
+  };
+  if (traces.other_server.empty() || !leaves(call.api.address())) return core::ok_status();
+  call.api = call.api.at("https://" + traces.other_server);
+  const auto path = contexts_path(call.context);
+  TRY(auto contexts, read_contexts(path));
+  bool changed = false;
+  for (auto& [name, context] : contexts.all)
+    if (leaves(context.address)) context.address = call.api.address(), changed = true;
+  return changed ? write_contexts(path, contexts) : core::ok_status();
+}
+
+core::Status take_vote(const Call& call, const ServerHealth& server, const Traces& traces) {
+  if (server.leader)
+    TRY(call.api.put("/v1/operator/raft/transfer-leadership", "", {{"id", traces.other_voters.front().id}}));
+  TRY(call.api.remove("/v1/operator/raft/peer", {{"id", server.id}}));
+  return core::ok_status();
+}
+
+core::Status remove_traces(Call& call, const std::string& name, core::Duration deadline) {
+  TRY(const auto traces, traces_of(call.api, name));
+  if (traces.certificates.empty() && traces.nodes.empty() && traces.servers.empty())
+    return core::Error{core::Errc::not_found, "no machine has this name"};
+  if (!traces.servers.empty() && traces.other_voters.size() * 2 <= traces.voters)
+    return core::Error{core::Errc::rejected, "no majority of healthy servers would be left"};
+  TRY(ask_another(call, traces));
+  for (const auto& node : traces.nodes)
+    if (node.status == "ready") TRY(drain_node(call, node, deadline));
+  // The vote goes first: without its certificate, one of two voters could not commit its own removal.
+  for (const auto& server : traces.servers) TRY(take_vote(call, server, traces));
+  for (const auto& member : traces.certificates) TRY(call.api.remove("/v1/cluster/member/" + member.id));
+  // A server that runs asks to be added again until it is refused.
+  if (!traces.servers.empty()) {
+    pause_for(std::chrono::milliseconds(1500));
+    TRY(const auto later, traces_of(call.api, name));
+    for (const auto& server : later.servers) (void)take_vote(call, server, later);
+  }
+  for (const auto& node : traces.nodes) TRY(call.api.put("/v1/node/" + node.id + "/purge", ""));
+  call.say(
+      traces.certificates.empty()
+          ? name + " is removed. It did not join with a ticket, so it comes back unless its agent is stopped."
+          : name +
+                " is removed, and its certificate is refused. Stop its agent: systemctl disable --now nomad");
+  if (std::ranges::count(traces.certificates, core::server::MemberRole::server,
+                         &core::server::ClusterMember::role) != 0)
+    call.say("As a server it has held all keys of the cluster: wipe its disk.");
+  return core::ok_status();
+}
+
+core::Result<int> remove_machine(Call& call) {
+  const auto deadline = core::parse_duration(call.has("deadline") ? call.text("deadline") : "1h");
+  if (!deadline.ok()) return call.misused("-deadline must be a duration, like 10m");
+  const auto removed = remove_traces(call, call.word(0), *deadline);
+  if (!removed.ok()) return core::within("Error removing " + call.word(0), removed.error());
+  return 0;
+}
+
+}  // namespace
+}  // namespace cli::enroll
+
+namespace cli {
+
+Commands cluster_remove_commands() {
+  return {
+      {{"cluster remove",
+        "Takes a machine out of the cluster",
+        {"name"},
+        {option("deadline", "duration", "Stop the tasks that have not moved by then; else 1h. 0: at once.")},
+        "Moves the machine's work away, takes a server's vote, and makes the servers refuse its certificate. "
+        "It is "
+        "refused if the other servers would have no majority."},
+       enroll::remove_machine}};
+}
+
+}  // namespace cli

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+// `cluster init -restore`: the keys in a backup, and the steps that bring its cluster back on a new server.
+#pragma once
+
+#include <string>
+
+#include "cli/cluster/installation.h"
+
+namespace cli::enroll {
+
+struct Backup {
+  std::string path, region;
+  std::uint64_t bytes = 0;
+  core::server::RecoveryKit kit;
+  std::vector<core::server::ClusterMember> members;
+};
+// Checks the file, and opens its keys with the recovery key from the environment or the user.
+core::Result<Backup> open_backup(const Call& call, const std::string& path);
+core::Status upload_backup(const Api& api, const Backup& backup);
+// Revokes the lost servers, so that none can come back and split the cluster, and tells the clients where the
+// new one is. REQUIRES: the agent runs with the backup's state.
+core::Status recall_clients(const Call& call, const Api& api, const Backup& backup, const Machine& machine);
+
+}  // namespace cli::enroll

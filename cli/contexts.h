@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MPL-2.0
+// The clusters that a user has stored: address, authority and token of each, and which one commands ask. The
+// file is nomad/contexts.json in $XDG_CONFIG_HOME or ~/.config.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "cli/command.h"
+#include "core/base/fields.h"
+
+namespace cli {
+
+struct StoredContext {
+  std::string address, authority, token, ns, region;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Address", &StoredContext::address);
+    visit("Authority", &StoredContext::authority);
+    visit("Token", &StoredContext::token);
+    visit("Namespace", &StoredContext::ns);
+    visit("Region", &StoredContext::region);
+  }
+};
+
+struct StoredContexts {
+  std::string current;  // empty: none
+  std::map<std::string, StoredContext> all;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Current", &StoredContexts::current);
+    visit("Contexts", &StoredContexts::all);
+  }
+};
+
+// Empty if the user has no home.
+std::string contexts_path(const Context& context);
+// A file that is missing, or is another user's, has none.
+core::Result<StoredContexts> read_contexts(const std::string& path);
+// Only the owner can read the file.
+core::Status write_contexts(const std::string& path, const StoredContexts& contexts);
+// That of $NOMAD_CONTEXT, else the current one.
+core::Result<std::optional<StoredContext>> chosen_context(const Context& context);
+
+// Replaces a file or makes it, durably and with this mode whatever the umask.
+core::Status write_whole(const std::string& path, std::string_view text, mode_t mode);
+
+}  // namespace cli

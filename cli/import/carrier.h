@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MPL-2.0
+// Compares the objects of two clusters, and writes those that differ.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/api.h"
+
+namespace cli::takeover {
+
+// A JSON object: its members as JSON text.
+class Object {
+ public:
+  Object() = default;
+  explicit Object(core::json::Value value);
+
+  // The member if it is a string, else its JSON; empty if it is missing or null.
+  std::string text(const std::string& name) const;
+  Object object(const std::string& name) const;
+  std::vector<Object> list(const std::string& name) const;
+  void set(const std::string& name, std::string json) { members_[name] = std::move(json); }
+  void erase(const std::string& name) { members_.erase(name); }
+  // `names` are separated by spaces.
+  Object only(std::string_view names) const;
+  std::string json() const;
+  // Whatever the order of members, and however each side spells an empty value.
+  bool says_the_same(const Object& other) const;
+
+ private:
+  std::map<std::string, std::string> members_;
+};
+
+enum class Outcome { carried, updated, same, left_out, waits, refused };
+
+struct Item {
+  std::string kind, name;
+  Outcome outcome = Outcome::carried;
+  std::string note = {};
+};
+
+// An object of the source as it is to be here.
+struct Wanted {
+  std::string kind, name;
+  Object object;
+  std::optional<Object> present;  // the same members of what is here
+  std::string path;
+  Api::Parameters parameters = {};
+  std::string body = {};  // empty: the object
+  std::string note = {};  // what is not carried as it is
+};
+
+class Carrier {
+ public:
+  // With `dry`, nothing is written.
+  Carrier(Api source, Api target, bool dry)
+      : source_(std::move(source)), target_(std::move(target)), dry_(dry) {}
+
+  // All pages of a list; empty if the source has no such route, or has ACLs turned off.
+  core::Result<std::vector<Object>> list_there(const std::string& path,
+                                               Api::Parameters parameters = {}) const;
+  core::Result<std::vector<Object>> list_here(const std::string& path, Api::Parameters parameters = {}) const;
+  // Unset: there is none.
+  core::Result<std::optional<Object>> there(const std::string& path, Api::Parameters parameters = {}) const;
+  core::Result<std::optional<Object>> here(const std::string& path, Api::Parameters parameters = {}) const;
+
+  // A refusal becomes an item. Only a cluster that does not answer is an error.
+  core::Status carry(const Wanted& wanted);
+  void note(Item item) { items_.push_back(std::move(item)); }
+
+  const Api& target() const { return target_; }
+  bool dry() const { return dry_; }
+  const std::vector<Item>& items() const { return items_; }
+
+ private:
+  Api source_, target_;
+  bool dry_;
+  std::vector<Item> items_;
+};
+
+// In the order in which they depend on each other.
+core::Status carry_settings(Carrier& carrier);
+core::Status carry_volumes(Carrier& carrier);
+
+struct JobChoice {
+  std::string ns;
+  std::vector<std::string> start;  // ids
+  bool overlap = false;            // they may start while they run in the source
+};
+core::Status carry_jobs(Carrier& carrier, const JobChoice& choice);
+
+}  // namespace cli::takeover

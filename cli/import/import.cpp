@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: MPL-2.0
+// `operator import`.
+#include <fmt/format.h>
+
+#include <fmt/ranges.h>
+#include <algorithm>
+#include <array>
+
+#include "agent/run.h"
+#include "cli/call.h"
+#include "cli/import/carrier.h"
+#include "cli/text/plain_text.h"
+#include "core/base/text/ascii.h"
+
+namespace cli::takeover {
+namespace {
+
+std::string one_line(const std::string& text) {
+  return plain_word(fmt::format("{}", fmt::join(core::ascii::fields(text), " ")));
+}
+
+// Returns whether the files would be refused.
+bool print_configuration(const Call& call) {
+  const auto notes = agent::check_configuration(call.all("config"));
+  if (!notes.ok())
+    return call.out("\nAn agent would refuse the configuration:\n" + notes.error().detail), true;
+  call.out(notes->empty() ? "\nAn agent would take the configuration as it is."
+                          : "\nAn agent would take the configuration, but:");
+  for (const auto& note : *notes) call.say("* " + note);
+  return false;
+}
+
+// Returns whether something was refused.
+bool print_items(const Call& call, const Carrier& carrier) {
+  const std::array<std::string, 6> words{carrier.dry() ? "to carry" : "carried",
+                                         carrier.dry() ? "to update" : "updated",
+                                         "same",
+                                         "left out",
+                                         "waits",
+                                         "refused"};
+  std::array<std::size_t, 6> counts{};
+  std::vector<Row> rows{{"Kind", "Name", "Outcome", "Note"}};
+  for (const auto& item : carrier.items()) {
+    const auto outcome = static_cast<std::size_t>(item.outcome);
+    ++counts[outcome];
+    if (item.outcome != Outcome::same || call.has("verbose"))
+      rows.push_back({item.kind, one_line(item.name), words[outcome], one_line(item.note)});
+  }
+  std::vector<std::string> sums;
+  for (std::size_t i = 0; i < words.size(); ++i) sums.push_back(fmt::format("{} {}", counts[i], words[i]));
+  if (rows.size() > 1) call.out(call.table(std::move(rows), {}, "") + "\n");
+  call.out(fmt::format("{}", fmt::join(sums, ", ")));
+  return counts.back() != 0;
+}
+
+core::Result<Api> source_api(const Call& call) {
+  net::tls::ClientOptions tls{.ca_file = call.text("from-ca-cert"),
+                              .cert_file = call.text("from-client-cert"),
+                              .key_file = call.text("from-client-key")};
+  if (call.has("from-tls-server-name")) tls.names = {call.text("from-tls-server-name")};
+  TRY(auto api,
+      Api::direct(call.text("from"),
+                  call.has("from-token") ? call.text("from-token") : call.context.env("NOMAD_FROM_TOKEN"),
+                  std::move(tls)));
+  // With a lesser token, lists would be silently incomplete.
+  const auto tokens = api.get("/v1/acl/tokens", {{"per_page", "1"}});
+  if (tokens.ok() || tokens.error().detail.ends_with("(ACL support disabled)")) return api;
+  return core::within(tokens.error().code == core::Errc::unavailable
+                          ? "Error reading the source"
+                          : "The source needs a management token, in -from-token or $NOMAD_FROM_TOKEN",
+                      tokens.error());
+}
+
+core::Result<int> import_cluster(Call& call) {
+  if (!call.has("from")) return call.misused("-from must name an agent of the cluster to read");
+  if (call.text("from") == call.api.address())
+    return call.misused("-from is the cluster that would be written to");
+  if (call.has("overlap") && !call.has("start")) return call.misused("-overlap needs -start");
+  TRY(auto source, source_api(call));
+  auto target = call.api;
+  target.use_namespace("");
+  Carrier carrier(std::move(source), std::move(target), call.has("plan"));
+  const auto carry_all = [&]() -> core::Status {
+    TRY(carry_settings(carrier));
+    TRY(carry_volumes(carrier));
+    return carry_jobs(carrier, {call.api.name_space(), call.all("start"), call.has("overlap")});
+  };
+  const auto carried = carry_all();
+  bool refused = print_items(call, carrier);
+  if (!carried.ok()) return core::within("The import is incomplete, and can be repeated", carried.error());
+  if (call.has("config")) refused = print_configuration(call) || refused;
+  return refused ? 2 : 0;
+}
+
+}  // namespace
+}  // namespace cli::takeover
+
+namespace cli {
+
+Commands operator_import_commands() {
+  return {{{"operator import",
+            "Carries a running Nomad cluster's objects over",
+            {},
+            {option("from", "url", "An agent of the cluster to read."),
+             option("from-token", "secret", "A management token of it; else $NOMAD_FROM_TOKEN."),
+             option("from-ca-cert", "file", "The CA certificate that verifies that agent."),
+             option("from-client-cert", "file", "The certificate to show to it."),
+             option("from-client-key", "file", "Its key."),
+             option("from-tls-server-name", "name", "The name in that agent's certificate."),
+             flag("plan", "Write nothing: list what would happen."),
+             option("config", "path",
+                    "Also say what an agent would refuse or ignore of this configuration; may be repeated."),
+             option("start", "job", "Start this job of -namespace here; may be repeated."),
+             flag("overlap", "Start it although it still runs in the source."),
+             flag("verbose", "List unchanged objects too.")},
+            "Reads namespaces, node pools, policies, roles, tokens, auth methods, binding rules, variables, "
+            "scheduler "
+            "settings, volumes and jobs, and writes those that differ here. It changes nothing in the "
+            "source, deletes nothing "
+            "here, and can be repeated. Jobs arrive stopped, and finished batch jobs not at all.\n\n"
+            "Ends with 2 if something was refused."},
+           takeover::import_cluster}};
+}
+
+}  // namespace cli

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: MPL-2.0
+// Carries jobs, which arrive stopped, and starts those that the operator names.
+#include <algorithm>
+
+#include "cli/import/carrier.h"
+#include "core/base/text/integer.h"
+#include "core/model/job/job.h"
+
+namespace cli::takeover {
+namespace {
+
+// What the servers set, and a region that need not be this cluster's.
+Object submitted_form(Object job) {
+  for (const auto* member :
+       {"Region", "Stop", "Status", "StatusDescription", "Stable", "Version", "VersionTag", "SubmitTime",
+        "CreateIndex", "ModifyIndex", "JobModifyIndex", "NomadTokenID"})
+    job.erase(member);
+  return job;
+}
+
+core::Result<core::model::Job> canonical_job(const Object& job) {
+  TRY(const auto document, core::json::parse(submitted_form(job).json(), {.bytes = 64 * core::limits::kMiB}));
+  TRY(auto out, core::model::job_from_api(document.root()));
+  core::model::canonicalize(out, "global");
+  return out;
+}
+
+bool same_job(const Object& a, const Object& b) {
+  const auto one = canonical_job(a), other = canonical_job(b);
+  return one.ok() && other.ok() && core::model::same_spec(*one, *other);
+}
+
+class JobImport {
+ public:
+  JobImport(Carrier& carrier, Object source, bool starts, bool overlap)
+      : carrier_(carrier), source_(std::move(source)), starts_(starts), overlap_(overlap) {}
+
+  core::Status run() {
+    if (has_finished())
+      return tell(starts_ ? Outcome::refused : Outcome::left_out, "it is a batch job that has finished");
+    TRY(const auto present, carrier_.here(path(), where()));
+    // Stopping makes a version, so only a job that has never run here is stopped at version 0.
+    if (present && (present->text("Stop") != "true" || (present->text("Version") != "0" && !starts_)))
+      return tell(same_job(source_, *present) ? Outcome::same : Outcome::left_out,
+                  "it has been started here");
+    TRY(const auto obstacle, starts_ && !overlap_ ? still_runs() : std::string());
+    if (!obstacle.empty()) return tell(Outcome::refused, obstacle);
+    if (present && !starts_ && same_job(source_, *present)) return tell(Outcome::same, "");
+    return write(present);
+  }
+
+ private:
+  std::string path() const { return "/v1/job/" + path_id(source_.text("ID")); }
+  std::string name() const { return source_.text("Namespace") + "/" + source_.text("ID"); }
+  Api::Parameters where() const { return {{"namespace", source_.text("Namespace")}}; }
+  bool starts_others() const {
+    return !source_.text("Periodic").empty() || !source_.text("ParameterizedJob").empty();
+  }
+  bool has_finished() const {
+    return source_.text("Type").ends_with("batch") && source_.text("Status") == "dead" && !starts_others();
+  }
+  core::Status tell(Outcome outcome, std::string note) {
+    carrier_.note({"job", name(), outcome, std::move(note)});
+    return core::ok_status();
+  }
+
+  // Empty if nothing of it runs in the source, or can begin to.
+  core::Result<std::string> still_runs() const {
+    if (source_.text("Stop") != "true")
+      return std::string("it is not stopped in the source: stop it there, or add -overlap");
+    TRY(const auto allocs, carrier_.list_there(path() + "/allocations", where()));
+    for (const auto& alloc : allocs)
+      if (const auto status = alloc.text("ClientStatus"); status != "complete" && status != "failed")
+        return "its allocation " + alloc.text("ID").substr(0, kShortId) + " is " + status +
+               " in the source: wait, or add -overlap";
+    if (!starts_others()) return std::string();
+    TRY(const auto jobs,
+        carrier_.list_there("/v1/jobs", {where().front(), {"prefix", source_.text("ID") + "/"}}));
+    for (const auto& child : jobs)
+      if (child.text("ParentID") == source_.text("ID") && child.text("Status") != "dead")
+        return child.text("ID") + " still runs in the source: wait, or add -overlap";
+    return std::string();
+  }
+
+  // Stopping a job makes a version without a text; the one before has it.
+  core::Result<std::optional<Object>> submission() const {
+    auto version = core::parse_integer<std::uint64_t>(source_.text("Version")).value_or(0);
+    TRY(auto text,
+        carrier_.there(path() + "/submission", {where().front(), {"version", std::to_string(version)}}));
+    if (text || version == 0 || source_.text("Stop") != "true") return text;
+    return carrier_.there(path() + "/submission",
+                          {where().front(), {"version", std::to_string(version - 1)}});
+  }
+
+  core::Status write(const std::optional<Object>& present) {
+    Object body;
+    body.set("Job", submitted_form(source_).json());
+    const auto checked = carrier_.target().put("/v1/validate/job", body.json(), where());
+    if (!checked.ok())
+      return checked.error().code == core::Errc::unavailable ? checked.error()
+                                                             : tell(Outcome::refused, checked.error().detail);
+    const Object verdict(checked->body.root());
+    if (!verdict.text("Error").empty()) return tell(Outcome::refused, verdict.text("Error"));
+    TRY(const auto text, submission());
+    if (text) body.set("Submission", text->only("Source Format VariableFlags Variables").json());
+    if (!starts_) body.set("Stopped", "true");
+    if (present && !starts_ && !carrier_.dry())
+      TRY(carrier_.target().remove(path(), {where().front(), {"purge", "true"}}));
+    std::string note = starts_ ? "started" : "stopped";
+    if (!text) note += "; without source text";
+    if (!verdict.text("Warnings").empty()) note += "; " + verdict.text("Warnings");
+    return carrier_.carry({"job",
+                           name(),
+                           body,
+                           present ? std::optional(Object()) : std::nullopt,
+                           "/v1/jobs",
+                           where(),
+                           {},
+                           note});
+  }
+
+  Carrier& carrier_;
+  Object source_;
+  bool starts_, overlap_;
+};
+
+}  // namespace
+
+core::Status carry_jobs(Carrier& carrier, const JobChoice& choice) {
+  auto unknown = choice.start;
+  TRY(const auto all, carrier.list_there("/v1/jobs", {{"namespace", "*"}}));
+  for (const auto& stub : all) {
+    if (!stub.text("ParentID").empty()) continue;  // a run of a periodic or parameterized job
+    const bool starts = stub.text("Namespace") == choice.ns && std::erase(unknown, stub.text("ID")) != 0;
+    TRY(auto job,
+        carrier.there("/v1/job/" + path_id(stub.text("ID")), {{"namespace", stub.text("Namespace")}}));
+    if (job) TRY(JobImport(carrier, std::move(*job), starts, choice.overlap).run());
+  }
+  for (const auto& id : unknown)
+    carrier.note({"job", choice.ns + "/" + id, Outcome::refused,
+                  "the source has no such job; `nomad job start` starts one that is here"});
+  return core::ok_status();
+}
+
+}  // namespace cli::takeover

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MPL-2.0
+// Scheduled backups: what the state remembers of them, when the next is due, and which may be deleted.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/fields.h"
+#include "core/base/time.h"
+#include "core/model/record.h"
+
+namespace core::server {
+
+inline const model::RecordKey kBackupRecord{model::RecordKind::cluster, "backup"};
+inline const model::RecordKey kRecoveryRecord{model::RecordKind::cluster, "recovery"};
+
+inline model::Record cluster_record(const model::RecordKey& key, std::string json) {
+  return {
+      .kind = key.kind, .name = key.name, .doc = {std::move(json)}, .create_index = {}, .modify_index = {}};
+}
+
+// The block `snapshot_schedule`.
+struct BackupPlan {
+  Duration every{};
+  std::int64_t keep = 0;
+  std::string path;  // a directory, which may be relative to data_dir, or s3://bucket/prefix
+  std::string s3_endpoint = {}, s3_region = {}, s3_access_key = {}, s3_secret_key = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Every", &BackupPlan::every);
+    visit("Keep", &BackupPlan::keep);
+    visit("Path", &BackupPlan::path);
+    visit("S3Endpoint", &BackupPlan::s3_endpoint);
+    visit("S3Region", &BackupPlan::s3_region);
+    visit("S3AccessKey", &BackupPlan::s3_access_key);
+    visit("S3SecretKey", &BackupPlan::s3_secret_key);
+  }
+};
+
+struct BackupStatus {
+  Duration every{};  // 0: the server that answers has no schedule
+  Timestamp saved;   // the newest good backup, and the following four
+  std::string where, server;
+  std::uint64_t bytes = 0;
+  bool has_keys = false;
+  Timestamp attempted;
+  std::string error;  // of that attempt
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Every", &BackupStatus::every);
+    visit("Saved", &BackupStatus::saved);
+    visit("Where", &BackupStatus::where);
+    visit("Server", &BackupStatus::server);
+    visit("Bytes", &BackupStatus::bytes);
+    visit("HasKeys", &BackupStatus::has_keys);
+    visit("Attempted", &BackupStatus::attempted);
+    visit("Error", &BackupStatus::error);
+  }
+};
+
+struct RecoveryRecord {  // both in base64
+  std::string public_key;
+  std::string sealed;  // a RecoveryKit (enrollment.h)
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("PublicKey", &RecoveryRecord::public_key);
+    visit("Sealed", &RecoveryRecord::sealed);
+  }
+};
+
+// The first backup of a cluster, and another attempt after a failure, come within a minute. `since`: when
+// this server began to lead.
+bool backup_due(const BackupStatus& last, Duration every, WallTime since, WallTime now);
+// Whether two backups in a row are missing.
+bool backup_overdue(const BackupStatus& status, WallTime now);
+
+// Names sort by time. Clusters that share a place do not delete each other's backups.
+std::string backup_prefix(std::string_view cluster_id);
+std::string backup_name(std::string_view cluster_id, WallTime at);
+// Of the files in a place, this cluster's backups beyond the newest `keep`; never `newest`, whatever the
+// clocks have said.
+std::vector<std::string> surplus_backups(std::vector<std::string> names, std::string_view cluster_id,
+                                         std::string_view newest, std::int64_t keep);
+
+}  // namespace core::server

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/cluster/diagnosis.h"
+
+#include <fmt/format.h>
+
+#include <fmt/ranges.h>
+#include <algorithm>
+#include <map>
+
+namespace core::server {
+namespace {
+
+using Findings = std::vector<Finding>;
+
+constexpr std::uint64_t kDiskMiB = 1 << 20;
+constexpr Duration kCertificateNotice = std::chrono::hours(30 * 24);
+// Locks and schedules feel seconds; tokens and new certificates are refused after a minute or more.
+constexpr Duration kSkewNoticed = std::chrono::seconds(2), kSkewHarmful = std::chrono::minutes(1);
+
+std::string in_seconds(Duration d) { return format_duration(std::chrono::round<std::chrono::seconds>(d)); }
+
+void examine_disk(const AgentFacts& facts, Findings& out) {
+  const auto free = facts.disk_free_bytes;
+  // A large disk is not short of space at 90 %.
+  if (facts.disk_bytes == 0 || free >= std::min(facts.disk_bytes / 10, 20 * 1024 * kDiskMiB)) return;
+  out.push_back({"disk", free < 256 * kDiskMiB ? Verdict::failure : Verdict::warning,
+                 fmt::format("{}: {} has {} of {} MiB free", facts.name, facts.directory, free / kDiskMiB,
+                             facts.disk_bytes / kDiskMiB),
+                 "Free space there; `nomad system gc` deletes what finished jobs have left."});
+}
+
+void examine_certificate(const AgentFacts& facts, Findings& out) {
+  const auto end = facts.certificate_expires.at;
+  const auto left = end - facts.time.at, life = end - facts.certificate_issued.at;
+  if (!end.set() || left > (facts.renews ? life / 3 : kCertificateNotice)) return;
+  out.push_back({"certificates", left < life / 50 ? Verdict::failure : Verdict::warning,
+                 fmt::format("{}: its certificate ends at {}", facts.name, format_rfc3339(end)),
+                 facts.renews ? "It should have been renewed: the agent's log says why it was not."
+                              : "Replace tls.cert_file, and reload the agent."});
+}
+
+void examine_clocks(const ClusterFacts& cluster, Findings& out) {
+  for (const auto& [facts, asked, answered] : cluster.agents) {
+    const auto ahead = facts.time.at - answered, behind = asked - facts.time.at;
+    const auto skew = std::max(ahead, behind);
+    if (skew < kSkewNoticed) continue;
+    out.push_back({"clocks", skew < kSkewHarmful ? Verdict::warning : Verdict::failure,
+                   fmt::format("{}: its clock is {} {} this machine's", facts.name, in_seconds(skew),
+                               skew == ahead ? "ahead of" : "behind"),
+                   "Run a time service on all machines: timedatectl set-ntp true"});
+  }
+}
+
+void examine_releases(const ClusterFacts& cluster, Findings& out) {
+  std::map<std::string, std::vector<std::string>> names;
+  for (const auto& agent : cluster.agents) names[agent.facts.release].push_back(agent.facts.name);
+  if (names.size() < 2) return;
+  std::vector<std::string> parts;
+  for (const auto& [release, agents] : names)
+    parts.push_back(fmt::format("{} on {}", release, fmt::join(agents, ", ")));
+  out.push_back({"releases", Verdict::warning, fmt::format("{}", fmt::join(parts, "; ")),
+                 "Finish the upgrade, servers first."});
+}
+
+void examine_members(const ClusterFacts& cluster, Findings& out) {
+  if (cluster.voters != 0 && cluster.voters % 2 == 0)
+    out.push_back({"servers", Verdict::warning,
+                   fmt::format("{} servers vote, and survive no more failures than {} would", cluster.voters,
+                               cluster.voters - 1),
+                   "Add one: nomad cluster ticket -server"});
+  for (const auto& name : cluster.unhealthy_servers)
+    out.push_back({"servers", Verdict::failure, name + " is not in contact with the leader",
+                   "Start its agent, or take it out: nomad cluster remove " + name});
+  if (!cluster.down_nodes.empty())
+    out.push_back({"nodes", Verdict::warning,
+                   fmt::format("no heartbeats from {}", fmt::join(cluster.down_nodes, ", ")),
+                   "Start their agents, or take them out: nomad cluster remove <name>"});
+}
+
+Finding examine_backup(const BackupStatus& backup, WallTime now) {
+  const auto age = in_seconds(now - backup.saved.at);
+  if (backup.every.count() == 0)
+    return {"backup", Verdict::warning, "no backups are scheduled",
+            "Add a snapshot_schedule block to the configuration of all servers."};
+  if (!backup.error.empty())
+    return {"backup", Verdict::failure,
+            "the last backup failed: " + backup.error +
+                (backup.saved.at.set() ? "; the newest good one is " + age + " old" : "; there is none"),
+            "Remove the cause, and try again: nomad cluster backup -now"};
+  if (!backup.saved.at.set()) return {"backup", Verdict::ok, "the first backup is due within a minute"};
+  if (backup_overdue(backup, now))
+    return {"backup", Verdict::failure, "the newest backup is " + age + " old",
+            "Check that all servers have a snapshot_schedule block."};
+  if (!backup.has_keys)
+    return {"backup", Verdict::warning, "backups lack the keys of variables",
+            "Make a key that seals them into each backup: nomad cluster recovery-key"};
+  return {"backup", Verdict::ok,
+          fmt::format("{} old: {}{}", age, backup.where.starts_with('/') ? backup.server + ":" : "",
+                      backup.where)};
+}
+
+}  // namespace
+
+Findings examine_machine(const AgentFacts& facts) {
+  Findings out;
+  const auto here = facts.name + ": ";
+  if (!facts.cgroups.empty())
+    out.push_back(
+        {"cgroups", Verdict::warning, here + facts.cgroups,
+         "Run the agent as root on a system with cgroup v2, so that tasks are limited and isolated."});
+  if (!facts.packages.empty())
+    out.push_back({"packages", Verdict::warning,
+                   here + "bridge networks or Git artifacts need programs that are missing",
+                   fmt::format("apt install {}", fmt::join(facts.packages, " "))});
+  for (const auto& port : facts.closed_ports)
+    out.push_back({"ports", Verdict::failure, facts.name + " does not reach " + port,
+                   "Between servers, open the RPC port for TCP and the gossip port for TCP and UDP."});
+  if (!facts.open_rpc.empty())
+    out.push_back({"security", Verdict::failure, here + facts.open_rpc, "Set a key, or turn on tls.rpc."});
+  if (!facts.open_http.empty())
+    out.push_back({"security", Verdict::failure, here + facts.open_http, "Turn on acl and tls.http."});
+  examine_disk(facts, out);
+  examine_certificate(facts, out);
+  return out;
+}
+
+Findings examine_cluster(const ClusterFacts& cluster) {
+  Findings out;
+  for (const auto& agent : cluster.agents)
+    for (auto& finding : examine_machine(agent.facts)) out.push_back(std::move(finding));
+  examine_clocks(cluster, out);
+  examine_releases(cluster, out);
+  examine_members(cluster, out);
+  if (cluster.backup) out.push_back(examine_backup(*cluster.backup, cluster.now));
+  const auto passes = [&](const char* check, std::string text) {
+    if (std::ranges::find(out, check, &Finding::check) == out.end())
+      out.push_back({check, Verdict::ok, std::move(text)});
+  };
+  if (cluster.voters != 0)
+    passes("servers", fmt::format("{} voting; {} may fail", cluster.voters, (cluster.voters - 1) / 2));
+  if (std::ranges::any_of(cluster.agents, [](const AskedAgent& agent) { return agent.facts.client; })) {
+    passes("cgroups", "tasks get their limits");
+    passes("packages", "CNI plugins, iptables and git are there");
+  }
+  if (cluster.voters > 1) passes("ports", "the servers reach each other");
+  if (!cluster.agents.empty()) passes("releases", cluster.agents.front().facts.release);
+  passes("security", "neither RPC nor HTTP is open to strangers");
+  passes("certificates", "none is near its end");
+  passes("clocks", "they agree");
+  passes("disk", "there is space");
+  std::ranges::stable_sort(out, std::ranges::greater(), &Finding::verdict);
+  return out;
+}
+
+}  // namespace core::server
