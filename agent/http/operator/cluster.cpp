@@ -50,7 +50,7 @@ struct ServerHint {
   }
 };
 
-auto answering(const Call& call) {
+auto answer_with_result(const Call& call) {
   return [call]<class T>(const core::Result<T>& result) {
     if (!result.ok()) return call.fail(result.error());
     if constexpr (std::is_same_v<T, core::Unit>)
@@ -77,18 +77,18 @@ void cluster_info(const Call& call) { call.ok(core::to_json(call.api().self.clus
 core::Status join_cluster(const Call& call) {
   if (call.api().authority == nullptr) return core::invalid("only servers admit machines");
   TRY(const auto ask, body_as<cs::AskCertificate>(call));
-  call.api().authority->admit(ask, call.request().peer.ip, answering(call));
+  call.api().authority->admit(ask, call.request().peer.ip, answer_with_result(call));
   return core::ok_status();
 }
 
 // The client believes nothing: it only tries the sender's own address, where a certificate decides.
 core::Status hint_at_server(const Call& call) {
+  TRY(const auto body, body_as<ServerHint>(call));
   const auto& hint = call.api().self.server_hint;
   if (!hint)
     return core::Error{
         core::Errc::unsupported,
         "this agent is no client that has client.remember_servers and verifies its servers' names"};
-  TRY(const auto body, body_as<ServerHint>(call));
   if (body.port == 0 || body.port > 65535) return core::invalid("RPCPort must be from 1 to 65535");
   hint(core::join_host_port(call.request().peer.ip, static_cast<std::uint16_t>(body.port)));
   call.ok("{}");
@@ -111,7 +111,9 @@ core::Status make_ticket(const Call& call) {
   return core::ok_status();
 }
 
-void revoke_ticket(const Call& call) { call.api().authority->revoke_ticket(call.id(), answering(call)); }
+void revoke_ticket(const Call& call) {
+  call.api().authority->revoke_ticket(call.id(), answer_with_result(call));
+}
 
 void list_cluster_members(const Call& call) {
   answer_from_state(call, [](const core::model::StateView& view) {
@@ -122,22 +124,24 @@ void list_cluster_members(const Call& call) {
   });
 }
 
-void remove_cluster_member(const Call& call) { call.api().authority->remove(call.id(), answering(call)); }
+void remove_cluster_member(const Call& call) {
+  call.api().authority->remove(call.id(), answer_with_result(call));
+}
 
 void backup_status(const Call& call) {
   answer_from_state(call, [&backups = *call.api().backups](const auto&) { return backups.status(); });
 }
 
-void make_backup(const Call& call) { call.api().backups->save(answering(call)); }
+void make_backup(const Call& call) { call.api().backups->save(answer_with_result(call)); }
 
 core::Status set_recovery_key(const Call& call) {
   TRY(const auto body, body_as<RecoveryKeyBody>(call));
-  call.api().backups->seal_for(body.public_key, answering(call));
+  call.api().backups->seal_for(body.public_key, answer_with_result(call));
   return core::ok_status();
 }
 
 void agent_diagnosis(const Call& call) {
-  if (!asks_another(call)) call.api().self.diagnose(answering(call));
+  if (!asks_another(call)) call.api().self.diagnose(answer_with_result(call));
 }
 
 }  // namespace agent::http
