@@ -16,7 +16,7 @@ namespace cli {
 std::string contexts_path(const Context& context) {
   if (const auto base = context.env("XDG_CONFIG_HOME"); !base.empty()) return base + "/nomad/contexts.json";
   const auto home = context.env("HOME");
-  return home.empty() ? "" : home + "/.config/nomad/contexts.json";
+  return home.empty() ? "" : home + kContextsInHome;
 }
 
 core::Result<StoredContexts> read_contexts(const std::string& path) {

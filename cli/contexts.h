@@ -34,6 +34,7 @@ struct StoredContexts {
   }
 };
 
+inline constexpr const char* kContextsInHome = "/.config/nomad/contexts.json";
 // Empty if the user has no home.
 std::string contexts_path(const Context& context);
 // A file that is missing, or is another user's, has none.

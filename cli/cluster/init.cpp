@@ -123,7 +123,7 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
   TRY(installation.commit());
   call.say(fmt::format(
       "The cluster runs at https://{}. Its address and management token are in {}: try `nomad status`.",
-      machine.address(), contexts_path(call.context)));
+      machine.address(), own_contexts(call)));
   if (backup == nullptr)
     call.out(
         "\nOnly this recovery key opens the cluster's backups. It is not shown again: keep it elsewhere.\n\n "

@@ -228,17 +228,27 @@ core::Result<std::string> context_name(const std::string& authority) {
   return "cluster-" + core::hex(facts.fingerprint.substr(0, 3));
 }
 
+// cloud-init sets no $HOME, and `sudo -E` keeps its caller's.
+std::string own_contexts(const Call& call) {
+  const auto path = contexts_path(call.context);
+  const auto* caller = ::getpwnam(call.context.env("SUDO_USER").c_str());
+  if (!path.empty() && (caller == nullptr || !path.starts_with(std::string(caller->pw_dir) + "/")))
+    return path;
+  const auto* user = ::getpwuid(::geteuid());
+  return user == nullptr ? path : user->pw_dir + std::string(kContextsInHome);
+}
+
 core::Status store_context(const Call& call, const Machine& machine, const std::string& address,
                            const std::string& token) {
   TRY(const auto name, context_name(machine.authority));
   const StoredContext context{"https://" + address, machine.authority, token, "", ""};
-  TRY(add_context(contexts_path(call.context), name, context));
+  TRY(add_context(own_contexts(call), name, context));
   const auto* user = ::geteuid() == 0 ? ::getpwnam(call.context.env("SUDO_USER").c_str()) : nullptr;
   if (user == nullptr || user->pw_uid == 0) return core::ok_status();
   // With the user's own rights, since the user decides where that path leads.
   const auto group = ::getegid();
   auto stored = ::setegid(user->pw_gid) == 0 && ::seteuid(user->pw_uid) == 0
-                    ? add_context(std::string(user->pw_dir) + "/.config/nomad/contexts.json", name, context)
+                    ? add_context(user->pw_dir + std::string(kContextsInHome), name, context)
                     : core::invalid("cannot become that user");
   if (::seteuid(0) != 0 || ::setegid(group) != 0) PANIC("cannot become root again");
   if (!stored.ok()) call.err("Warning: only root has the context: " + stored.error().detail);

@@ -35,6 +35,8 @@ std::string configuration_text(const Machine& machine, const std::string& data_d
 
 // The name under which the user's context for the cluster of this authority is stored.
 core::Result<std::string> context_name(const std::string& authority);
+// The file in which it is stored.
+std::string own_contexts(const Call& call);
 // Stores it as the current one, also for the user who called sudo. An empty token keeps a stored one.
 core::Status store_context(const Call& call, const Machine& machine, const std::string& address,
                            const std::string& token);

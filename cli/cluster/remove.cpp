@@ -13,6 +13,7 @@ namespace cli::enroll {
 namespace {
 
 constexpr core::Duration kRemovalLook = std::chrono::milliseconds(200);
+constexpr core::Duration kRevokedWithin = std::chrono::milliseconds(1500);  // servers look once a second
 
 struct Traces {  // of a machine in the cluster
   std::vector<core::server::ClusterMember> certificates;
@@ -34,7 +35,9 @@ core::Result<Traces> traces_of(const Api& api, const std::string& name) {
   TRY(const auto members, cluster_members(api));
   for (const auto& member : members) {
     if (member.name == name) out.certificates.push_back(member);
-    if (std::ranges::count(out.other_voters, member.name, &ServerHealth::name) != 0)
+    // The token is sent there, and a client chooses its own name.
+    if (member.role == core::server::MemberRole::server &&
+        std::ranges::count(out.other_voters, member.name, &ServerHealth::name) != 0)
       out.other_server = member.address;
   }
   TRY(out.nodes, decoded<std::vector<NodeStub>>(api.get("/v1/nodes")));
@@ -94,7 +97,7 @@ core::Status remove_traces(Call& call, const std::string& name, core::Duration d
   for (const auto& member : traces.certificates) TRY(call.api.remove("/v1/cluster/member/" + member.id));
   // A server that runs asks to be added again until it is refused.
   if (!traces.servers.empty()) {
-    pause_for(std::chrono::milliseconds(1500));
+    pause_for(kRevokedWithin);
     TRY(const auto later, traces_of(call.api, name));
     for (const auto& server : later.servers) (void)take_vote(call, server, later);
   }

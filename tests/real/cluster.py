@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import signal
 import time
 from typing import Any
 
@@ -125,6 +126,18 @@ def refusals(results: Results) -> None:
         one.ok(f'iptables -A INPUT -i eth0 -p tcp --dport {port} -j REJECT')
         refused(two, join, f'{name} port 10.8.0.1:{port} is closed')
         one.ok('iptables -F')
+    two.ok('iptables -A INPUT -i eth0 -p tcp --dport 4647 -j DROP')
+    for number in (signal.SIGINT, signal.SIGKILL):
+        stuck = host.start('two', *two.words('exec ' + join_command(printed, 'server').replace('join', 'join -foreground -name stuck', 1)))
+        host.until('its agent runs', lambda: two.run('curl -sk https://localhost:4646/v1/cluster')[0] == 0)
+        stuck.send_signal(number)
+        stuck.wait()
+        results.equal(f'whether files are left after {number.name}', bool(two.files()), number == signal.SIGKILL)
+    host.until('its agent has ended', lambda: two.run('curl -sk https://localhost:4646/v1/cluster')[0] != 0)
+    two.ok('iptables -F')
+    two.run('nomad cluster init -foreground -port 0')
+    results.equal('the files after the next command', two.ok('find /etc/nomad.d /var/lib/nomad -type f 2>/dev/null || true'), '')
+    one.ok('nomad cluster remove stuck')
     short = one.ok('nomad cluster ticket -ttl 1s')
     host.until('it has expired', lambda: ' ago' in one.ok('nomad cluster ticket -list'))
     refused(two, short, 'expired')
@@ -146,6 +159,9 @@ def refusals(results: Results) -> None:
     for path in ('jobs', 'cluster/tickets', 'cluster/members', 'agent/diagnosis'):
         results.equal(f'the answer to /v1/{path}', other.ok(f'curl -sk https://{one.ip}:4646/v1/{path}').strip(), 'Permission denied')
     results.check('already done' in other.ok(f'curl -sk -X PUT https://{one.ip}:4646/v1/acl/bootstrap'), 'a stranger bootstraps')
+    other.ok('mkdir -p new/server; echo 00 >new/server/acl-bootstrap-digest; echo "ports { http = 8646, rpc = 8647, serf = 8648 }" >new.hcl')
+    host.start('new', *other.words(f'exec nomad agent -server -bootstrap-expect 1 -acl-enabled -bind {other.ip} -data-dir $PWD/new -config new.hcl'))
+    host.until('a cluster that is being set up keeps its first token', lambda: host.http(f'http://{other.ip}:8646/v1/acl/bootstrap', b'')[0] == 403)
     other.write('stranger.hcl', 'ports { http = 7646 }\nclient { options = { "driver.allowlist" = "raw_exec" } }')
     stranger = host.start('stranger', *other.words(f'exec nomad agent -client -data-dir $PWD/s -servers {one.ip} -config stranger.hcl'))
     host.until('a stranger is refused', lambda: 'RPC without TLS is refused' in (host.WORK / 'one.log').read_text())

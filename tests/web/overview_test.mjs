@@ -34,6 +34,13 @@ export default {
     await tab.shows(`Node ${full.Name}\tdisk short\tIts disk is 97 % full: 300 MB are left.`);
   },
 
+  async 'the overview tells of backups that are missing'({tab, url}) {
+    const backup = {Every: 3600e9, Saved: new Date(Date.now() - 4 * 3600e3).toISOString()};
+    await tab.pretend('/v1/cluster/backup', backup);
+    await tab.open(`${url}/ui/`);
+    await tab.shows('Backups\tfailed\tTwo in a row are missing. The newest is from 4h');
+  },
+
   async 'the map shows what allocations have reserved of a node, and follows'({tab, url, agent}) {
     await tab.open(`${url}/ui/`);
     const memory = 'document.querySelector(".map [aria-label=Memory]").value';

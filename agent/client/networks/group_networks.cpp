@@ -68,8 +68,10 @@ bool has_containers(const core::model::Allocation& alloc) {
 Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args) {
   args.insert(args.begin(), {program, "-w", "10"});
   const char* path = ::getenv("PATH");
-  return run_program(
+  auto end = run_program(
       args, {std::string("PATH=") + (path == nullptr ? "" : path) + ":/usr/sbin:/sbin:/usr/bin:/bin"});
+  if (end.ok() || end.error().code != Errc::not_found) return end;
+  return Error{Errc::unsupported, std::string("this node lacks ") + program + " (Debian package iptables)"};
 }
 
 }  // namespace

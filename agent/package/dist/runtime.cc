@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 // Linked only into the program of `make dist`: fmt's compiled part, time zones for hosts without tzdata, and
-// the functions that the static C++ runtime would need from a glibc newer than 2.34.
+// the functions that glibc has only after 2.34.
 #include <absl/time/internal/cctz/include/cctz/zone_info_source.h>
 #include <dlfcn.h>
 #include <fmt/format-inl.h>
 #include <link.h>
 #include <sys/random.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -78,6 +80,19 @@ extern "C" std::uint32_t arc4random() noexcept {
   std::uint32_t out = 0;
   arc4random_buf(&out, sizeof out);
   return out;
+}
+
+extern "C" int open_tree(int directory, const char* path, unsigned flags) noexcept {
+  return static_cast<int>(::syscall(SYS_open_tree, directory, path, flags));
+}
+
+extern "C" int move_mount(int from, const char* from_path, int to, const char* to_path, unsigned flags) noexcept {
+  return static_cast<int>(::syscall(SYS_move_mount, from, from_path, to, to_path, flags));
+}
+
+extern "C" int mount_setattr(int directory, const char* path, unsigned flags, void* attributes,
+                             std::size_t size) noexcept {
+  return static_cast<int>(::syscall(SYS_mount_setattr, directory, path, flags, attributes, size));
 }
 
 // libgcc asks for the unwind tables of the object that has an address.
