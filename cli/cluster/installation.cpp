@@ -55,8 +55,9 @@ Installation::Installation(const Call& call)
     : call_(call), settings_("/etc/nomad.d"), data_("/var/lib/nomad") {
   if (call.has("dir")) {
     std::error_code ignored;
-    settings_ = (fs::absolute(call.text("dir"), ignored) / "x").lexically_normal().parent_path();
-    data_ = settings_ / "data";
+    const auto directory = fs::absolute(call.text("dir"), ignored).lexically_normal();
+    settings_ = directory / "config";  // of its own, since the agent reads every .hcl file in it
+    data_ = directory / "data";
   }
   launcher_ = make_launcher(call, settings_);
   lock_ = lock_directory(settings_);

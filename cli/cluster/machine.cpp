@@ -135,7 +135,8 @@ std::vector<Flag> with_machine_flags(std::vector<Flag> others) {
        option("dc", "name", "Its datacenter; else dc1."),
        number("port", "The HTTP port; a server takes the next two as well. Else 4646."),
        flag("no-client", "A server that runs no tasks."),
-       option("dir", "path", "Put all files there, instead of into /etc/nomad.d and /var/lib/nomad."),
+       option("dir", "path",
+              "Put all files into config/ and data/ there, instead of into /etc/nomad.d and /var/lib/nomad."),
        flag("foreground", "Run the agent until it is interrupted, instead of starting a systemd service.")});
   return others;
 }

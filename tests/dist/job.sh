@@ -7,7 +7,7 @@ export HOME="$1" PATH=/usr/bin:/bin:/sbin
 prints() {
   text=$1
   shift
-  for _ in $(seq 240); do
+  for _ in $(seq 120); do
     "$@" 2>&1 | grep -q "$text" && return
     sleep 0.5
   done
@@ -21,7 +21,7 @@ mkdir -p "$1/www" && cd "$1" || exit 1
 /busybox ip link set lo up
 echo "on $(uname -m)" >word && tar -czf www/word.tar.gz word
 /busybox httpd -p 127.0.0.1:8000 -h www
-[ -e cluster.hcl ] && moved=yes || moved=no
+[ -e config/cluster.hcl ] && moved=yes || moved=no
 nomad cluster init -foreground -dir "$1" -name bare -advertise 127.0.0.1 >agent.log 2>&1 &
 agent=$!
 prints 'new tickets\|been started' cat agent.log
@@ -43,7 +43,7 @@ job "fetch" {
     }
     config {
       command = "/bin/sh"
-      args    = ["-c", "echo $(cat /local/secret /local/word) as $(id -u)"]
+      args    = ["-c", "echo $(cat /local/secret) $(cat /local/word) as $(id -u)"]
     }
   }
 }

@@ -7,7 +7,7 @@ if [ "$(id -u) $(uname -m)" != "0 x86_64" ]; then
   printf 'skipped: trying the release needs root on x86-64\n0 passed, 0 failed\n'
   exit 0
 fi
-tests/deps.sh mmdebstrap lintian qemu-system-arm qemu-user podman crun || exit 1
+tests/deps.sh mmdebstrap lintian qemu-system-arm qemu-user podman runc || exit 1
 work=$PWD/build/dist-test
 mkdir -p "$work"
 passed=0
@@ -50,7 +50,7 @@ bare() {
     rm -rf "$root/usr/share/zoneinfo" || return
   # shellcheck disable=SC2016 # for the inner shell
   inside sh -ec 'mount --bind "$0" "$0"; cd "$0"; mount -t proc proc proc; mount --rbind /sys sys; mount --rbind /dev dev
-    mkdir old; pivot_root . old; umount -l /old; dpkg -i /*.deb; sh /job.sh /cluster' "$root"
+    mkdir old; pivot_root . old; /busybox umount -l /old; dpkg -i /*.deb; sh /job.sh /cluster' "$root"
 }
 check "a job runs on bare Debian 12" bare bookworm
 check "a job runs on bare Debian 13" bare trixie
@@ -58,7 +58,7 @@ check "a job runs on bare Debian 13" bare trixie
 image() {
   podman=(podman --root "$work/podman" --runroot "$work/podman-run" --storage-driver vfs --cgroup-manager cgroupfs)
   "${podman[@]}" pull "oci-archive:$dist/nomad-linux-amd64.oci.tar" >"$work/image" &&
-    "${podman[@]}" run --rm --network none --cgroups disabled --runtime crun --ulimit host "$(tail -n 1 "$work/image")" version | grep Release
+    "${podman[@]}" run --rm --network none --runtime runc --ulimit nofile=1024 --ulimit nproc=1024 "$(tail -n 1 "$work/image")" version | grep Release
 }
 check "the image runs" image
 

@@ -19,7 +19,7 @@ constexpr WallTime kNow{1'800'000'000'000'000'000};
 
 struct Cluster {
   void put(core::model::Record record) {
-    state.apply({core::model::RecordChanged{stored_record(std::move(record))}});
+    state.apply({{index, core::model::RecordChanged{stored_record(std::move(record))}}});
   }
   void write(const core::model::RecordsChanged& change) {
     for (auto record : change.records) {
