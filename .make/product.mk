@@ -50,11 +50,12 @@ $(OUT)/cli/commit.o: $(OUT)/cli/commit.cpp | $(DEPS)
 
 # The web pages: bundled with Mithril, compressed, and linked as data.
 UI := $(OUT)/agent/ui
+NODE := /usr/share/nodejs
 $(OUT)/libagent.a: $(UI)/files.o
 $(UI)/files.o: $(shell find agent/ui -type f ! -name '*.md') | $(DEPS)
 	@mkdir -p $(@D)
 	@echo "  $(step)$(VARIANT) agent/ui"
-	$(Q)NODE_PATH=/usr/lib/nodejs:/usr/share/nodejs esbuild \
+	$(Q)NODE_PATH=/usr/lib/nodejs:$(NODE):$(NODE)/xterm/lib:$(NODE)/xterm/css esbuild \
 	  agent/ui/app.js agent/ui/app.css --bundle --minify --target=es2020 \
 	  --log-level=warning --outdir=$(UI)
 	@cp agent/ui/index.html agent/ui/icon.svg $(UI)

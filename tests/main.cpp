@@ -12,7 +12,8 @@
 namespace {
 
 struct Counter : Catch::TestEventListenerBase {
-  using TestEventListenerBase::TestEventListenerBase;
+  using Base = Catch::TestEventListenerBase;
+  using Base::Base;
 #if CATCH_VERSION_MAJOR >= 3
   void assertionEnded(const Catch::AssertionStats& stats) override { note(stats); }
   static const std::string& name_of(const Catch::TestCaseStats& stats) { return stats.testInfo->name; }

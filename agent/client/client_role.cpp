@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 #include <set>
 #include <utility>
 
@@ -32,6 +31,7 @@
 #include "agent/client/strays.h"
 #include "agent/config/keys.h"
 #include "agent/discovery/consul_options.h"
+#include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/base/version.h"
 #include "core/model/node/advertised.h"
@@ -296,9 +296,14 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
 }
 
 void ClientRole::remember_servers(const std::string& path) {
+  const auto read = [&]() -> core::Result<core::Bytes> {
+    TRY(const auto file, env_.open(path, store::Open::read));
+    TRY(const auto size, file->size());
+    return file->read_exactly(0, size);
+  };
   std::vector<std::string> known;
-  std::ifstream file(path);
-  for (std::string address; file >> address;) known.push_back(address);
+  if (const auto text = read(); text.ok())
+    for (const auto address : core::ascii::fields(*text)) known.emplace_back(address);
   link_->remember(known, [this, path, known](const std::vector<std::string>& servers) mutable {
     if (std::exchange(known, servers) == servers) return;
     std::string text;

@@ -34,7 +34,12 @@ class Session {
     this.terminal.open(dom);
     this.terminal.focus();
     dom.scrollIntoView({block: 'nearest'});
-    this.terminal.on('data', (text) => this.send({stdin: {data: toBase64(text)}}));
+    // Debian 12 has xterm.js 3, and Debian 13 has 5.
+    const typed = (text) => this.send({stdin: {data: toBase64(text)}});
+    if (this.terminal.onData)
+      this.terminal.onData(typed);
+    else
+      this.terminal.on('data', typed);
     this.ended = ended;
     const place = address`/v1/client/allocation/${alloc}/exec?task=${task}&command=${JSON.stringify(words)}`;
     this.socket =
@@ -75,7 +80,10 @@ class Session {
     clearInterval(this.beat);
     this.fit.disconnect();
     this.socket.close();
-    this.terminal.setOption('disableStdin', true);
+    if (this.terminal.setOption)
+      this.terminal.setOption('disableStdin', true);
+    else
+      this.terminal.options.disableStdin = true;
     this.ended(why);
   }
   stop() {

@@ -155,3 +155,12 @@ inline Status ok_status() { return Unit{}; }
   auto name = (__VA_ARGS__);                      \
   if (!name.ok()) return std::move(name).error(); \
   declaration = std::move(name).value()
+
+// Here <chrono> declares std::quoted, which argument-dependent lookup would prefer to core::quoted.
+#if _GLIBCXX_RELEASE >= 13
+namespace core {
+inline std::string quoted(const std::string& text) { return quoted(std::string_view(text)); }
+inline std::string quoted(std::string& text) { return quoted(std::string_view(text)); }
+inline std::string quoted(const char* text) { return quoted(std::string_view(text)); }
+}  // namespace core
+#endif

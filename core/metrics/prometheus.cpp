@@ -28,7 +28,7 @@ std::string word(std::string_view name) {
   return out;
 }
 
-std::string quoted(std::string_view value) {
+std::string quoted_value(std::string_view value) {
   std::string out = "\"";
   for (const char c : value) {
     if (c == '\\' || c == '"') out += '\\';
@@ -45,7 +45,7 @@ std::string braced(Labels labels) {
   std::sort(labels.begin(), labels.end(), [](const Label& a, const Label& b) { return a.name < b.name; });
   std::string out;
   for (const auto& label : labels)
-    out += (out.empty() ? "{" : ",") + word(label.name) + '=' + quoted(label.value);
+    out += (out.empty() ? "{" : ",") + word(label.name) + '=' + quoted_value(label.value);
   return out + '}';
 }
 

@@ -86,14 +86,17 @@ const canaries = (deployments) =>
 
 function backups(backup) {
   if (!backup?.Every) return [];
-  const newest = backup.Saved ? ['The newest is from ', when(Date.parse(backup.Saved) * 1e6), '.'] : 'There is none.';
+  const newest =
+      backup.Saved ? ['The newest is from ', when(Date.parse(backup.Saved) * 1e6), '.'] : 'There is none.';
   const row = (why) => [{key: 'backup', what: 'Backups', state: 'failed', why: [why, newest]}];
   if (backup.Error) return row(`${backup.Error}. `);
-  const overdue = backup.Saved && Date.now() - Date.parse(backup.Saved) > 2 * backup.Every / 1e6 + kBackupGraceMs;
+  const overdue =
+      backup.Saved && Date.now() - Date.parse(backup.Saved) > 2 * backup.Every / 1e6 + kBackupGraceMs;
   return overdue ? row('Two in a row are missing. ') : [];
 }
 
-export function troubles({jobs, nodes = [], blocked = [], deployments = [], failed = []}, {health, backup}, disks) {
+export function troubles(
+    {jobs, nodes = [], blocked = [], deployments = [], failed = []}, {health, backup}, disks) {
   return [
     servers(health), backups(backup), silent(nodes, 'down'), silent(nodes, 'disconnected'), waiting(blocked),
     ended(failed, jobs), cramped(nodes, disks), canaries(deployments)

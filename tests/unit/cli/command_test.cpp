@@ -110,8 +110,9 @@ TEST_CASE("every command refuses flags that it does not have, and names the near
     CAPTURE(spelling.name);
     auto words = words_of(spelling.name);
     words.emplace_back("-no-such-flag");
+    const auto name = spelling.command->spec.name;
     Shell shell;
-    CHECK(shell.run(words) == (spelling.command->spec.name == "job plan" ? 255 : 1));
+    CHECK(shell.run(words) == (name == "job plan" ? 255 : name == "doctor" ? 3 : 1));
     CHECK(shell.ui.errors.starts_with("flag provided but not defined: -no-such-flag\n"));
     CHECK(shell.ui.shown.empty());
   }

@@ -82,7 +82,7 @@ TEST_CASE("a key that this release has not is told from a spelling mistake", "[j
 }
 
 TEST_CASE("a key without effect is warned of with its line", "[jobspec][written]") {
-  CHECK(read(with_task("consul {\n cluster = \"x\"\n}")).warnings.size() == 1);
+  CHECK(read(with_task("logs {\n enabled = false\n}")).warnings.size() == 1);
 }
 
 TEST_CASE("keys of the first releases that never had an effect are named with their line", "[jobspec]") {

@@ -208,11 +208,9 @@ const std::set<std::string> kObeyedOfService = {"Name",
                                                 "Checks.OnUpdate",
                                                 "Checks.CheckRestart"};
 // consul_messages.cpp
-const std::set<std::string> kObeyedInConsul = {"TaggedAddresses",
-                                               "Weights.Passing",
-                                               "Weights.Warning",
-                                               "EnableTagOverride",
-                                               "Checks.FailuresBeforeWarning",
+const std::set<std::string> kObeyedInConsul = {"TaggedAddresses",   "Identity.Audience",
+                                               "Weights.Passing",   "Weights.Warning",
+                                               "EnableTagOverride", "Checks.FailuresBeforeWarning",
                                                "Checks.Notes"};
 // probe.cpp and consul_messages.cpp, by the type of the check.
 const std::map<std::string, std::set<std::string>> kObeyedOfCheck = {

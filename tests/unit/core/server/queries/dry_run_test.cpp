@@ -109,7 +109,7 @@ TEST_CASE("a plan tells what would be preempted", "[server][plan]") {
   const Planned plan(view, urgent.build());
   const auto preempted = plan.member({"Annotations", "PreemptedAllocs"});
   REQUIRE(preempted.size() == 1);
-  CHECK(preempted.element(0).find("ID").value.text() == quoted(running->id.text));
+  CHECK(preempted.element(0).find("ID").value.text() == core::quoted(running->id.text));
   CHECK(preempted.element(0).find("DesiredStatus").value.text() == quoted("evict"));
   CHECK(plan.member({"Annotations", "DesiredTGUpdates", "api", "Preemptions"}).text() == "1");
 }
