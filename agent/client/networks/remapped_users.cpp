@@ -75,7 +75,8 @@ core::Status unshare_network_for(const IdMaps& maps) {
   const auto owner =
       static_cast<pid_t>(::syscall(SYS_clone, CLONE_NEWUSER | CLONE_NEWNET | SIGCHLD, 0, 0, 0, 0));
   if (owner < 0) return posix::failure("create a user namespace");
-  while (owner == 0) ::pause();
+  if (owner == 0)
+    for (;;) ::pause();
   auto entered = map_and_enter(owner, maps);
   ::kill(owner, SIGKILL);
   ::waitpid(owner, nullptr, 0);
