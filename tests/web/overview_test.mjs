@@ -38,7 +38,7 @@ export default {
     const backup = {Every: 3600e9, Saved: new Date(Date.now() - 4 * 3600e3).toISOString()};
     await tab.pretend('/v1/cluster/backup', backup);
     await tab.open(`${url}/ui/`);
-    await tab.shows('Backups\tfailed\tTwo in a row are missing. The newest is from 4h');
+    await tab.shows('Backups\tfailed\tTwo in a row are missing. The newest is from 4 h ago.');
   },
 
   async 'the map shows what allocations have reserved of a node, and follows'({tab, url, agent}) {
