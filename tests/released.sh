@@ -7,6 +7,7 @@ commit=$1
 program=$2
 kept=${XDG_CACHE_HOME:-$HOME/.cache}/nomad-cpp/$commit-$(uname -m)
 if ! "$kept" version >/dev/null 2>&1; then
+  grep -q '^VERSION_ID="12"' /etc/os-release || exit 0 # it builds only there
   git cat-file -e "$commit^{commit}" 2>/dev/null || exit 0
   echo "building release $commit for the tests of upgrades"
   source=$(mktemp -d)
