@@ -11,7 +11,7 @@ if grep -q '^VERSION_ID="12"' /etc/os-release; then
   packages="$packages node-llhttp"
   faster="libmimalloc2.0"
 else
-  packages="$packages libllhttp-dev libcatch2-dev"
+  packages="$packages libllhttp-dev libcatch2-dev tzdata-legacy"
   faster=""
 fi
 
