@@ -4,7 +4,7 @@
 # servers faster is installed too where that is possible. Arguments: more packages.
 set -eu
 packages="g++ make libuv1-dev libsqlitecpp-dev libsqlite3-dev sqlite3 rapidjson-dev libsodium-dev libre2-dev libyaml-dev libcrypt-dev libabsl-dev catch2 libwslay-dev libnghttp2-dev libssl-dev zlib1g-dev
-  libspdlog-dev libfmt-dev ccache curl iproute2 busybox-static procps python3
+  libspdlog-dev libfmt-dev ccache curl iproute2 busybox-static mount procps python3
   libarchive-dev git containernetworking-plugins iptables
   esbuild node-mithril node-xterm"
 if grep -q '^VERSION_ID="12"' /etc/os-release; then

@@ -27,7 +27,7 @@ unit_name = $(OUT)/test-$(subst /,-,$(1))
 define unit_program
 $(call unit_name,$(1)): $(CATCH) $(call objects,tests/unit/$(1)) $(SUPPORT) \
   $(call libs,$(USES_$(2)))
-	$$(call link,$(if $(filter core support,$(2)),$(CORE_LIBS),$(LIBS)))
+	$$(call link,$$($(if $(filter core support,$(2)),CORE_LIBS,LIBS)))
 endef
 $(foreach folder,$(sort $(UNIT_PARTS) $(ONLY)),$(eval \
   $(call unit_program,$(folder),$(firstword $(subst /, ,$(folder))))))

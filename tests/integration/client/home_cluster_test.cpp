@@ -90,9 +90,9 @@ TEST_CASE("a client leaves its tasks alone until its cluster is restored into ne
   own.start();
   client.start();
   REQUIRE(ready(own));
-  REQUIRE(own.put("/v1/jobs", api_job("stays", "sleep 600")).status == 200);
-  REQUIRE(await([&] { return client_status(own, "stays") == "running" && task_pid("stays-marker") != 0; }));
-  const auto task = task_pid("stays-marker");
+  REQUIRE(own.put("/v1/jobs", api_job("lasts", "sleep 600")).status == 200);
+  REQUIRE(await([&] { return client_status(own, "lasts") == "running" && task_pid("lasts-marker") != 0; }));
+  const auto task = task_pid("lasts-marker");
   REQUIRE(own.cli({"operator", "snapshot", "save", backup}).code == 0);
   end(own);
 
@@ -108,11 +108,11 @@ TEST_CASE("a client leaves its tasks alone until its cluster is restored into ne
   second.start();
   REQUIRE(client.says("a server of another cluster is refused"));
   if (newcomer) REQUIRE(ready(first));
-  CHECK(task_pid("stays-marker") == task);
+  CHECK(task_pid("lasts-marker") == task);
 
   REQUIRE(first.cli({"operator", "snapshot", "restore", backup}).code == 0);
-  CHECK(await([&] { return client.get("/v1/job/stays").status == 200; }, std::chrono::seconds(40)));
-  CHECK(task_pid("stays-marker") == task);
+  CHECK(await([&] { return client.get("/v1/job/lasts").status == 200; }, std::chrono::seconds(40)));
+  CHECK(task_pid("lasts-marker") == task);
   ::kill(task, SIGKILL);
 }
 
