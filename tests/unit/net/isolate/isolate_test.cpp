@@ -7,6 +7,8 @@
 #include <catch2/catch.hpp>
 
 #include <csignal>
+#include <cstdio>
+#include <cstdlib>
 
 #include "net/isolate/pool.h"
 #include "tests/support/test_loop.h"
@@ -31,6 +33,13 @@ Output quick(const Service&) { return std::string("done"); }
 core::Error error_of(const Output& output) {
   REQUIRE(!output.ok());
   return output.error();
+}
+
+// qemu-user ignores limits of memory, runs vfork as fork, and adds its own words to a crash.
+bool emulated() {
+  if (std::getenv("EMULATOR") == nullptr) return false;
+  std::puts("skipped: an emulator does not keep the limits of child processes");
+  return true;
 }
 
 }  // namespace
@@ -59,6 +68,7 @@ TEST_CASE("a child has no descriptors of its parent, which reads for it", "[isol
 }
 
 TEST_CASE("each limit ends a computation that never looks at it", "[isolate]") {
+  if (emulated()) return;
   auto limits = roomy();
   SECTION("processor time") {
     limits.processor_time = 10ms;
@@ -85,6 +95,7 @@ TEST_CASE("each limit ends a computation that never looks at it", "[isolate]") {
 }
 
 TEST_CASE("a child that crashes or cannot start is an error of its computation", "[isolate]") {
+  if (emulated()) return;
   const auto crash = [](const Service&) -> Output { return std::to_string(::raise(SIGSEGV)); };
   CHECK(error_of(run_forked(roomy(), crash)).detail == "the process for the work ended with signal 11");
   CHECK_THAT(error_of(run_spawned(roomy(), "/no/such/program", "f", {})).detail,
