@@ -9,7 +9,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "net/tls/certificates.h"
+#include "cli/common/job_file.h"
 
 namespace cli {
 
@@ -21,7 +21,7 @@ std::string contexts_path(const Context& context) {
 
 core::Result<StoredContexts> read_contexts(const std::string& path) {
   if (::faccessat(AT_FDCWD, path.c_str(), R_OK, AT_EACCESS) != 0) return StoredContexts{};
-  TRY(const auto text, net::tls::read_pem(path));
+  TRY(const auto text, read_file(path));
   auto contexts = core::from_json<StoredContexts>(text);
   return contexts.ok() ? contexts : core::within(path, contexts.error());
 }

@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "agent/run.h"
+#include "cli/common/job_file.h"
 #include "cli/common/pause.h"
 #include "cli/contexts.h"
 #include "net/tls/certificates.h"
@@ -108,7 +109,7 @@ core::Status Installation::check_unused() const {
                            " belongs to an earlier agent. Move it away, or choose another place with -dir.");
   for (const auto& path : entries_of(settings_)) {
     if (path.extension() != ".hcl" && path.extension() != ".json") continue;
-    const auto text = net::tls::read_pem(path);
+    const auto text = read_file(path);
     if (path.filename() != "nomad.hcl" || !text.ok() || *text != agent::packaged_configuration())
       return core::invalid(path.string() +
                            " would be read together with the new configuration. Move it away, and put back "

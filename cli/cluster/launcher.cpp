@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "agent/run.h"
+#include "cli/common/job_file.h"
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
-#include "net/tls/certificates.h"
 
 namespace cli::enroll {
 namespace {
@@ -183,8 +183,7 @@ class Service final : public Launcher {
     (void)run_program({"systemctl", "disable", "--now", "nomad"});
     (void)run_program({"systemctl", "reset-failed", "nomad"});
     for (const char* path : {kUnitPath, kDropInPath})
-      if (const auto text = net::tls::read_pem(path); text.ok() && text->starts_with(kOwnUnitMark))
-        ::unlink(path);
+      if (const auto text = read_file(path); text.ok() && text->starts_with(kOwnUnitMark)) ::unlink(path);
     ::rmdir(std::filesystem::path(kDropInPath).parent_path().c_str());
     (void)run_program({"systemctl", "daemon-reload"});
   }
