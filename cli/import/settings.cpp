@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/import/carrier.h"
+#include "core/base/id.h"
 #include "core/base/text/integer.h"
 #include "net/uv/loop.h"
 
@@ -96,6 +97,10 @@ core::Status carry_tokens(Carrier& carrier) {
     TRY(const auto source, carrier.there(path));
     TRY(const auto present, carrier.here(path));
     if (!source) continue;
+    if (!present && !core::is_uuid(source->text("SecretID"))) {
+      carrier.note({"token", name, Outcome::left_out, "the source does not show its secret"});
+      continue;
+    }
     auto body = essential(*source);
     if (!present)
       for (const auto* member : {"SecretID", "ExpirationTime"})

@@ -168,6 +168,11 @@ def refusals(results: Results) -> None:
     stranger.terminate()
     results.equal('the nodes', sorted(node['Name'] for node in one.get('/v1/nodes')), ['one', 'one-2'])
 
+    # One of these clusters can be imported too. It shows the secret of its first token only to that token.
+    second = json.loads(other.ok('nomad var put -out none kept word=hush >/dev/null; nomad acl token create -type management -json'))['SecretID']
+    carried = one.ok(f'nomad operator import -from https://{other.ip}:4646 -from-token {second} -from-ca-cert {other.home}/etc/nomad.d/tls/ca.pem')
+    results.check('does not show its secret' in carried and 'hush' in one.ok(f'NOMAD_TOKEN={second} nomad var get kept'), carried)
+
     # The stored token goes only to the context's address.
     results.check('certificate' in one.run(f'NOMAD_ADDR=https://{other.ip}:4646 nomad status')[1], 'the context was used for another address')
     one.ok(f'nomad context set -address https://{other.ip}:4646 -ca-cert {other.home}/etc/nomad.d/tls/ca.pem -token {other.token()} other')
