@@ -247,7 +247,12 @@ void ServerDriver::finish(const core::raft::Outcome& operation) {
 
 // step() is not reentrant: inputs that arrive while its output is carried out are queued.
 void ServerDriver::feed(core::server::Input input) {
-  inputs_.push_back(std::move(input));
+  // The caller of a watch has read view() as it is now. Behind a batch that waits here to be applied, the
+  // watch would miss that batch's changes.
+  if (std::holds_alternative<core::server::WatchAsked>(input))
+    inputs_.push_front(std::move(input));
+  else
+    inputs_.push_back(std::move(input));
   if (stepping_) return;
   stepping_ = true;
   while (!inputs_.empty()) {

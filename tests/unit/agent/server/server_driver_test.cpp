@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 #include <cstdlib>
 #include <filesystem>
+#include <future>
 
 #include "store/env_posix.h"
 
@@ -62,13 +63,16 @@ class Alone {
   }
   ~Alone() { driver.reset(); }
 
-  core::Result<Answer> submit(core::server::Command command) {
+  // `meanwhile` is called before the loop runs.
+  core::Result<Answer> submit(
+      core::server::Command command, const std::function<void()>& meanwhile = [] {}) {
     std::optional<core::Result<Answer>> answer;
     driver->submit(std::move(command), {}, [&](core::Result<Answer> a) {
       answer = std::move(a);
       loop_.stop();
     });
     give_up_.arm(loop_.now() + 10s);
+    meanwhile();
     loop_.run();
     REQUIRE(answer.has_value());
     return *answer;
@@ -140,4 +144,33 @@ TEST_CASE("two servers cannot have one directory", "[server]") {
   const auto second = agent::server::recover(env, directory.path, 1 << 20, rng, {});
   REQUIRE(!second.ok());
   CHECK(second.error().code == core::Errc::in_use);
+}
+
+TEST_CASE("a watch that begins between the commit of an entry and its application sees the change",
+          "[server]") {
+  Directory directory;
+  Alone server(directory.path);
+  auto& driver = *server.driver;
+  // Whether the first watch expires in the very step that commits is up to the loop, hence the rounds.
+  for (int round = 0; round < 20; ++round) {
+    const core::model::JobKey key{"default", {"job" + std::to_string(round)}};
+    const core::server::WatchKey watched{core::server::Topic::job, core::server::watch_id(key)};
+    bool seen = false;
+    const auto watch_again = [&] {
+      seen = driver.view()->job(key) != nullptr;
+      if (!seen) driver.watch(watched, 1h, [&] { seen = true; });
+    };
+    const auto expire_with_commit = [&] {
+      const auto saved = std::make_shared<std::promise<void>>();
+      driver.on_log_thread([saved] { return saved->set_value(), core::ok_status(); },
+                           [](const core::Status&) {});
+      saved->get_future().wait();
+      driver.watch(watched, 1ns, watch_again);
+    };
+    REQUIRE(server
+                .submit(core::server::RegisterJob{.job = job(key.id.text), .job_modify_index = {}},
+                        expire_with_commit)
+                .ok());
+    REQUIRE(seen);
+  }
 }
