@@ -211,8 +211,9 @@ Images::Found Images::found(const std::string& id, const Wanted& wanted, bool fe
 void Images::finish(const std::string& key, const Result<Found>& result) {
   const auto over = std::make_shared<decltype(pulls_)::node_type>(pulls_.extract(key));
   loop_.defer([over] {});  // it may be executing this callback
-  const auto& pull = over->mapped();
-  for (const auto& waiter : std::exchange(over->mapped().waiters, {})) {
+  auto& pull = over->mapped();
+  if (pull.watch) pull.watch->disarm();
+  for (const auto& waiter : std::exchange(pull.waiters, {})) {
     if (result.ok())
       waiter.done(result);
     else
