@@ -38,6 +38,15 @@ std::string system_path(const std::string& path) {
   return real.ok() ? *real : path;
 }
 
+// If the task's /etc has no such file, it is mounted as a volume is, for which a mount point is made.
+Bind file_in_etc(const std::string& from, const std::string& name,
+                 const std::map<std::string, std::string>& shown) {
+  for (const auto& [directory, to] : shown)
+    if (to == "/etc" && !paths::find({directory, name}, paths::Links::last).ok())
+      return {.from = system_path(from), .to = "/etc/" + name, .read_only = true, .exact = true};
+  return {from, system_path("/etc/" + name), true};
+}
+
 // Adds mounts that cover `file` wherever the directories of the host show it.
 void cover(const std::string& file, const std::map<std::string, std::string>& shown, std::vector<Bind>& out) {
   const auto real = paths::exact_path({file, ""});
@@ -110,9 +119,9 @@ Result<Isolation> Exec::isolation_of(const TaskSpec& spec) const {
   isolation.binds.push_back(
       {.from = shared, .to = "/alloc", .read_only = false, .exact = true, .devices = false});
   if (!spec.network.resolver_file.empty())
-    isolation.binds.push_back({spec.network.resolver_file, system_path("/etc/resolv.conf"), true});
+    isolation.binds.push_back(file_in_etc(spec.network.resolver_file, "resolv.conf", options_.chroot_env));
   if (!spec.network.hosts_file.empty())
-    isolation.binds.push_back({spec.network.hosts_file, "/etc/hosts", true});
+    isolation.binds.push_back(file_in_etc(spec.network.hosts_file, "hosts", options_.chroot_env));
   for (const auto& volume : spec.volumes) {
     const auto from = paths::exact_path(volume.place(), paths::Links::follow);
     if (!from.ok()) return core::within("volume at " + volume.to, from.error());
