@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "agent/acl_probe.h"
+#include "agent/client/networks/cni_list.h"
+#include "agent/client/networks/task_dns.h"
 #include "agent/config/audit.h"
 #include "agent/diagnosis.h"
 #include "agent/http/audit.h"
@@ -101,14 +103,26 @@ void Agent::warn_of(const config::Tls& tls) {
 void Agent::set_gauges() {
   if (server_) server_->set_gauges();
   if (client_) client_->set_gauges(streams_->worker);
+  if (const auto end = certificate().certificate_expires.at; end.set())
+    telemetry_.registry()
+        .gauge("nomad.agent.tls.cert.expiration_seconds")
+        .set(std::chrono::duration<double>(end - loop_.wall()).count());
+}
+
+// The file is read again from time to time, since renewals and operators replace it.
+const core::server::AgentFacts& Agent::certificate() {
+  if (loop_.now() < certificate_until_) return certificate_;
+  certificate_until_ = loop_.now() + std::chrono::seconds(10);
+  return certificate_ = certificate_facts(config_);
 }
 
 core::Status Agent::start_roles(std::function<void(const core::Error&)> on_failed) {
   if (config_.client.enabled)
     for (const auto& path : {config_.data_dir, config_.client.alloc_dir}) make_passable(path);
   if (config_.server.enabled) {
-    auto started = server::ServerRole::start(loop_, config_, telemetry_.registry(),
-                                             {.on_failed = on_failed, .tls = rpc_tls_}, log_);
+    auto started = server::ServerRole::start(
+        loop_, config_, telemetry_.registry(),
+        {.on_failed = on_failed, .tls = rpc_tls_, .own_certificate = [this] { return certificate(); }}, log_);
     if (!started.ok()) return core::within("server setup failed", std::move(started).error());
     server_ = std::move(*started);
   } else {
@@ -195,6 +209,7 @@ core::Status Agent::start_http() {
     api_->history = &server_->history();
     api_->authority = &server_->authority();
     api_->backups = &server_->backups();
+    api_->alerts = &server_->alerts();
   }
   for (const auto& [name, value] : config_.http_api_response_headers) api_->extra_headers.add(name, value);
   router_ = std::make_unique<net::http::Router>(http::routes(*api_));
@@ -264,10 +279,24 @@ void Agent::start_task_api(net::http::ServerOptions options) {
 
 core::Status Agent::start_dns() {
   if (!config_.dns.enabled) return core::ok_status();
+  const auto bridge = config_.client.bridge_network_name.empty() ? client::BridgeOptions().name
+                                                                 : config_.client.bridge_network_name;
   auto started = dns::DnsRole::start(loop_, config_.dns, server_ ? server_->gateway() : client_->gateway(),
-                                     core::Rng(net::secure::random_seed()));
+                                     core::Rng(net::secure::random_seed()),
+                                     {client::node_name_servers, [bridge](const std::string& ip) {
+                                        return client::is_task_address(ip, bridge);
+                                      }});
   if (!started.ok()) return core::within("failed to start DNS listener", std::move(started).error());
   dns_ = std::move(*started);
+  if (!client_ || !config_.dns.tasks.value_or(true) || !config_.dns.forward.value_or(true))
+    return core::ok_status();
+  auto served = client::add_task_dns_address();
+  if (served.ok()) served = dns_->serve_tasks({client::kTaskDnsAddress, 53});
+  if (served.ok())
+    client_->use_name_servers(client::task_name_servers);
+  else
+    LOG(log_, warn, "containers and bridge groups cannot use this agent's DNS server",
+        {"error", served.error()});
   return core::ok_status();
 }
 

@@ -81,6 +81,7 @@ class Agent {
   void moved(const config::Addresses& advertise);
   void offer_rendezvous(http::Self& self);
   void set_gauges();
+  const core::server::AgentFacts& certificate();
   http::Self self();
   core::Index acl_reset() const;
   std::string stats_json() const;
@@ -113,6 +114,8 @@ class Agent {
   std::unique_ptr<discovery::DiscoveryRole> discovery_;  // after the halves, since it calls them
   std::unique_ptr<Renewal> renewal_;
   Whereabouts whereabouts_;
+  core::server::AgentFacts certificate_;
+  core::Instant certificate_until_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -50,9 +50,21 @@ std::string cgroup_fault() {
 
 }  // namespace
 
-core::server::AgentFacts facts_of(const config::Config& config) {
+core::server::AgentFacts certificate_facts(const config::Config& config) {
   core::server::AgentFacts out;
   out.name = config.node_name;
+  if (!config.tls.http && !config.tls.rpc) return out;
+  const auto pem = net::tls::read_pem(config.tls.cert_file);
+  if (const auto certificate = pem.ok() ? net::tls::read_certificate(*pem) : pem.error(); certificate.ok()) {
+    out.certificate_issued = {certificate->issued};
+    out.certificate_expires = {certificate->not_after};
+    out.renews = config.tls.auto_renew;
+  }
+  return out;
+}
+
+core::server::AgentFacts facts_of(const config::Config& config) {
+  auto out = certificate_facts(config);
   out.release = core::kOwnVersion;
   out.server = config.server.enabled;
   out.client = config.client.enabled;
@@ -66,13 +78,6 @@ core::server::AgentFacts facts_of(const config::Config& config) {
   if (out.client) {
     out.cgroups = cgroup_fault();
     out.packages = missing_packages(config.client.cni_path);
-  }
-  if (!config.tls.http && !config.tls.rpc) return out;
-  const auto pem = net::tls::read_pem(config.tls.cert_file);
-  if (const auto certificate = pem.ok() ? net::tls::read_certificate(*pem) : pem.error(); certificate.ok()) {
-    out.certificate_issued = {certificate->issued};
-    out.certificate_expires = {certificate->not_after};
-    out.renews = config.tls.auto_renew;
   }
   return out;
 }

@@ -14,6 +14,8 @@ namespace agent {
 
 // Without the time and the ports. Reads files.
 core::server::AgentFacts facts_of(const config::Config& config);
+// Only those about its certificate.
+core::server::AgentFacts certificate_facts(const config::Config& config);
 
 struct ServerPort {
   std::string server, address;

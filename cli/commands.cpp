@@ -18,6 +18,8 @@ Commands alloc_control_commands();
 Commands alloc_exec_commands();
 Commands alloc_fs_commands();
 Commands alloc_logs_commands();
+Commands alert_commands();
+Commands job_logs_commands();
 Commands cluster_init_commands();
 Commands cluster_join_commands();
 Commands cluster_member_commands();
@@ -86,6 +88,8 @@ const Commands& commands() {
                              alloc_exec_commands,
                              alloc_fs_commands,
                              alloc_logs_commands,
+                             alert_commands,
+                             job_logs_commands,
                              cluster_init_commands,
                              cluster_join_commands,
                              cluster_member_commands,

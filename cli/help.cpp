@@ -18,6 +18,7 @@ struct Group {
   std::string_view word, synopsis;
 };
 constexpr std::array kGroups{Group{"acl", "Access control: tokens, roles, policies and logins"},
+                             Group{"alert", "Lists, tests and silences alerts"},
                              Group{"alloc", "Shows allocations, their files and logs, and stops them"},
                              Group{"cluster", "Sets up a secured cluster, and adds and removes machines"},
                              Group{"config", "Checks configurations"},

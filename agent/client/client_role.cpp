@@ -26,6 +26,7 @@
 #include "agent/client/fingerprint/node_ports.h"
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/orphans.h"
+#include "agent/client/prefetcher.h"
 #include "agent/client/services/proxy_setup.h"
 #include "agent/client/state/record_store.h"
 #include "agent/client/strays.h"
@@ -357,7 +358,10 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
   options.steps.push_back(sockets_->step());
   options.steps.push_back(hooks_->step(hooks::Stage::tokens));
   options.steps.push_back(hooks_->step(hooks::Stage::secrets));
-  for (auto& step : make_steps(config)) options.steps.push_back(std::move(step));
+  const auto fetching = make_steps(config);
+  options.steps.insert(options.steps.end(), fetching.begin(), fetching.end());
+  options.fetch_artifacts = fetching.front();
+  options.read_job = job_reader(*gateway_, options.node);
   options.steps.push_back(hooks_->step(hooks::Stage::templates));
   csi_ = std::make_unique<csi::CsiRole>(loop_, config.client.state_dir + "/csi", *link_, logger);
   options.steps.push_back(csi_->step());
@@ -399,10 +403,10 @@ void ClientRole::follow_consul_tokens() {
 
 void ClientRole::make_gauges(const config::Config& config, core::metrics::Registry& metrics) {
   const auto& node = driver_->node();
-  gauges_ = std::make_unique<NodeGauges>(metrics, node);
+  gauges_ = std::make_unique<NodeGauges>(loop_, metrics,
+                                         config.telemetry.publish_node_metrics ? gateway_.get() : nullptr);
   if (config.telemetry.publish_node_metrics)
-    host_gauges_ = std::make_unique<HostGauges>(metrics, node_labels(node), driver_->slow_worker(),
-                                                config.client.alloc_dir);
+    host_gauges_ = std::make_unique<HostGauges>(metrics, driver_->slow_worker(), config.client.alloc_dir);
   const auto mhz = node.attributes.find("cpu.frequency").value_or("0");
   if (!config.telemetry.publish_allocation_metrics) return;
   use_.publish(TaskGauges(metrics, node_labels(node), core::parse_integer<std::uint32_t>(mhz).value_or(0)));
@@ -411,7 +415,7 @@ void ClientRole::make_gauges(const config::Config& config, core::metrics::Regist
 
 void ClientRole::set_gauges(net::uv::Worker& files) {
   gauges_->set(driver_->node(), driver_->runners());
-  if (host_gauges_) host_gauges_->set();
+  if (host_gauges_) host_gauges_->set(gauges_->labels(driver_->node()));
   use_.read(*driver_, files);
   if (task_counters_) count_tasks();
 }

@@ -90,6 +90,10 @@ class ClientRole {
   std::map<std::string, std::string> stats() const;
   // Called once per collection interval. The resource use of tasks is read on `files`.
   void set_gauges(net::uv::Worker& files);
+  // For the resolv.conf of containers and bridge groups that start from now on.
+  void use_name_servers(NetworkManager::NameServers servers) {
+    driver_->use_name_servers(std::move(servers));
+  }
   // Stops and removes everything that runs here.
   void destroy_all(std::function<void()> done);
   // Updates the addresses that this agent advertises.

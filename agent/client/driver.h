@@ -62,6 +62,8 @@ struct TaskNetwork {
   std::string interface = {}, ipv6 = {};  // in the group's namespace
   std::string gateway = {};               // the node's address, as seen from there
   std::string remapped_root = {};         // "UID.GID" of root in containers, if the engine has userns-remap
+  // The servers for a bridge that names none, if the agent answers its tasks (networks/task_dns.h).
+  std::vector<std::string> cluster_dns = {};
 };
 
 struct TaskSpec {
@@ -76,7 +78,16 @@ struct TaskSpec {
   std::vector<TaskVolume> volumes = {};
   TaskNetwork network = {};
   std::string cores = {};  // cores that the task may use, "0-3"; empty: all
+  // The task does not start: what it needs is fetched, while the allocation's older version still runs.
+  bool prefetching = false;
+  std::string previous_control = {};  // of the task that it replaces, if that was on this node
 };
+
+// Whether a text of a task, with `replaced` as its value, would be the same for another allocation.
+inline bool is_known_beforehand(std::string_view written, std::string_view replaced) {
+  const auto has = [&](const char* part) { return written.find(part) != written.npos; };
+  return replaced.find("${") == replaced.npos && !has("ALLOC_ID") && !has("NOMAD_ADDR") && !has("_PORT");
+}
 
 // Resource use of a task, as totals. The caller computes rates.
 struct TaskUse {
@@ -162,6 +173,21 @@ class RunningTask {
   static constexpr const char* kNoCommands = "the task's driver runs no commands inside its tasks";
 };
 
+// A setup step that is running. Destroying the object cancels it.
+class SetupStep {
+ public:
+  virtual ~SetupStep() = default;
+};
+struct SetupFailure {
+  core::Error error;
+  bool recoverable = false;                          // a retry may succeed
+  std::optional<core::model::TaskEvent> event = {};  // shown to the user; unset: a driver failure
+};
+struct SetupOutlets {
+  std::function<void(std::string type, std::string text)>
+      tell;                                               // reports progress to the user, as a task event
+  std::function<void(std::optional<SetupFailure>)> done;  // called once, last; never before MakeStep returns
+};
 using Tell = std::function<void(core::client::Input)>;
 
 class Driver {
@@ -180,6 +206,8 @@ class Driver {
   // Called once when the node exists, before the loop runs. A driver whose fingerprint may change calls
   // `changed` then.
   virtual void begin(const core::NodeId&, std::function<void()> /*changed*/) {}
+  // Fetches the task's image. Null if there is nothing to fetch.
+  virtual std::unique_ptr<SetupStep> prefetch(TaskSpec, SetupOutlets) { return nullptr; }
   // Reports TaskStarted and later TaskExited, or TaskStartFailed.
   virtual std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) = 0;
   // Reports TaskAttached and later TaskExited, or one of TaskExited, TaskNeverStarted and TaskLost.

@@ -37,6 +37,10 @@ class LocalNode {
   virtual void change_meta(MetaChanges changes, net::uv::Done<NodeMeta> done) = 0;
   // Null if the allocation is not on this node, or no longer.
   virtual core::model::AllocPtr alloc(const core::AllocId& id) const = 0;
+  // The allocations of the job and of its children, each with whether all its tasks are dead.
+  virtual std::vector<std::pair<core::model::AllocPtr, bool>> allocs_of(const core::model::JobKey&) const {
+    return {};
+  }
   // Current states of the allocation's tasks; the servers may have older ones.
   virtual core::model::TaskStates task_states(const core::AllocId& id) const = 0;
   virtual AllocDir directory(const core::AllocId& id) const = 0;

@@ -46,7 +46,8 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
       networks_(loop, options_.networks, log_),
       cores_(options_.cores),
       setup_(
-          loop, [this](AllocSetup::Output& out) { carry_out(out); }, log_) {
+          loop, [this](AllocSetup::Output& out) { carry_out(out); }, log_),
+      prefetcher_(loop, prefetch_parts()) {
   for (auto& driver : drivers) {
     const std::string name(driver->name());
     drivers_.emplace(name, std::move(driver));
@@ -303,6 +304,9 @@ void NodeDriver::on(cc::StartTask& action) {
                                     .invalid = false,
                                     .recoverable = false});
   spec.volumes = std::move(*volumes);
+  if (driver->has_own_image()) spec.network.cluster_dns = networks_.cluster_dns();
+  if (alloc(*action.alloc->previous_allocation))
+    spec.previous_control = directory(*action.alloc->previous_allocation).dirs_of(action.task.task).control;
   tasks_[action.task] = std::make_unique<TaskStart>(
       loop_, options_.steps, *driver, std::move(spec),
       lifetime_.guard([this](cc::Input input) { told_by_task(std::move(input)); }));

@@ -24,6 +24,7 @@
 #include "agent/client/local_node.h"
 #include "agent/client/migration.h"
 #include "agent/client/networks/network_manager.h"
+#include "agent/client/prefetcher.h"
 #include "agent/client/state/save_queue.h"
 #include "agent/client/task_start.h"
 #include "agent/client/templates/hook_env.h"
@@ -55,7 +56,9 @@ class NodeDriver final : public LocalNode {
     AllocVolumes* volumes = nullptr;                     // must outlive the driver; null: no volumes
     std::function<net::tls::ContextPtr()> other_agents = {};  // for requests to those that speak https
     bool remote_commands = true;                              // users may run commands in tasks
-    std::vector<MakeStep> steps = {};                   // run in this order before a driver starts a task
+    std::vector<MakeStep> steps = {};  // run in this order before a driver starts a task
+    MakeStep fetch_artifacts = {};     // one of them; this and the next are for prefetching
+    Prefetcher::ReadJob read_job = {};
     std::function<void(const core::Error&)> on_failed;  // called when the client cannot continue
   };
 
@@ -79,6 +82,9 @@ class NodeDriver final : public LocalNode {
   using AllocFollower =
       std::function<void(const core::AllocId& alloc, const core::client::AllocRunner* runner)>;
   void follow_allocs(AllocFollower follower) { alloc_followers_.push_back(std::move(follower)); }
+  void use_name_servers(NetworkManager::NameServers servers) {
+    networks_.use_name_servers(std::move(servers));
+  }
   // Sets the source of check results.
   void know_checks(std::function<core::model::CheckResults(const core::AllocId&)> checks) {
     checks_ = std::move(checks);
@@ -104,6 +110,8 @@ class NodeDriver final : public LocalNode {
   const NodeMeta& meta() const override { return options_.meta; }
   void change_meta(MetaChanges changes, net::uv::Done<NodeMeta> done) override;
   core::model::AllocPtr alloc(const core::AllocId& id) const override;
+  std::vector<std::pair<core::model::AllocPtr, bool>> allocs_of(
+      const core::model::JobKey& job) const override;
   core::model::TaskStates task_states(const core::AllocId& id) const override;
   AllocDir directory(const core::AllocId& id) const override;
   std::map<std::string, ReadUse> use(const core::AllocId& id) const override;
@@ -143,6 +151,7 @@ class NodeDriver final : public LocalNode {
   void on(core::client::KillTask& action);
   void on(core::client::SignalTask& action);
   void on(core::client::Report& action);
+  void on(core::client::Prefetch& action) { prefetcher_.begin(action); }
   void on(core::client::MeasureDisk& action);
   void carry_out(AllocSetup::Output& out);
   void set_up(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done);
@@ -153,6 +162,7 @@ class NodeDriver final : public LocalNode {
   // For the task's own processes: an isolated one has the variables of its user.
   core::client::TaskEnv process_env(const core::model::AllocPtr& alloc, const std::string& task);
   TaskSpec spec(const core::client::TaskId& id, std::uint64_t run, const core::model::AllocPtr& alloc);
+  Prefetcher::Parts prefetch_parts();
   Driver* driver_of(const core::model::AllocPtr& alloc, const std::string& task);
   void told_by_task(core::client::Input input);
   void tell_exit(core::client::TaskExited exited);
@@ -188,6 +198,7 @@ class NodeDriver final : public LocalNode {
   CoreShares cores_;
   std::map<core::AllocId, std::unique_ptr<Migration>> migrations_;  // by new allocation
   net::uv::StepDriver<AllocSetup> setup_;
+  Prefetcher prefetcher_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -18,7 +18,33 @@ void NodeDriver::on(cc::PrepareAlloc& action) {
   setup_.tell(AllocSetup::Prepare{action, client_.alloc(*action.alloc->previous_allocation) != nullptr});
 }
 
-void NodeDriver::on(cc::ReleaseAlloc& action) { setup_.tell(action); }
+void NodeDriver::on(cc::ReleaseAlloc& action) {
+  prefetcher_.cancel(action.alloc);
+  setup_.tell(action);
+}
+
+// The variables of templates and tokens are those of the old task, so they are left out.
+Prefetcher::Parts NodeDriver::prefetch_parts() {
+  const auto spec_of = [this](const core::model::AllocPtr& alloc, const std::string& task) {
+    auto out = spec({alloc->id, task}, 0, alloc);
+    out.env = base_env(alloc, task);
+    return out;
+  };
+  return {options_.read_job, options_.fetch_artifacts, std::bind_front(&NodeDriver::driver_of, this), spec_of,
+          [this](cc::Input input) { tell_soon(std::move(input)); }};
+}
+
+std::vector<std::pair<core::model::AllocPtr, bool>> NodeDriver::allocs_of(
+    const core::model::JobKey& job) const {
+  std::vector<std::pair<core::model::AllocPtr, bool>> out;
+  for (const auto& [id, runner] : client_.allocs()) {
+    const auto& alloc = runner.alloc();
+    if (alloc->ns == job.ns &&
+        (alloc->job_id == job.id || (alloc->job && alloc->job->parent_id == job.id.text)))
+      out.emplace_back(alloc, runner.done());
+  }
+  return out;
+}
 
 void NodeDriver::carry_out(AllocSetup::Output& out) {
   for (const auto& call : out.calls.started)

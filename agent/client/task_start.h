@@ -14,21 +14,6 @@
 
 namespace agent::client {
 
-// A setup step that is running. Destroying the object cancels it.
-class SetupStep {
- public:
-  virtual ~SetupStep() = default;
-};
-struct SetupFailure {
-  core::Error error;
-  bool recoverable = false;                          // a retry may succeed
-  std::optional<core::model::TaskEvent> event = {};  // shown to the user; unset: a driver failure
-};
-struct SetupOutlets {
-  std::function<void(std::string type, std::string text)>
-      tell;                                               // reports progress to the user, as a task event
-  std::function<void(std::optional<SetupFailure>)> done;  // called once, last; never before MakeStep returns
-};
 // Starts a step. Returns null if the task does not need it. The step may change the TaskSpec that the driver
 // gets.
 using MakeStep = std::function<std::unique_ptr<SetupStep>(TaskSpec& spec, SetupOutlets outlets)>;

@@ -66,6 +66,7 @@ struct Config {
   Tls tls;
   Dns dns;
   std::optional<SnapshotSchedule> snapshot_schedule;
+  std::vector<Alert> alerts;
   Ui ui;
   Autopilot autopilot;
   Limits limits;
@@ -110,6 +111,7 @@ struct Config {
     visit("TLSConfig", &Config::tls);
     visit("DNS", &Config::dns);
     visit("SnapshotSchedule", &Config::snapshot_schedule);
+    visit("Alerts", &Config::alerts);
     visit("UI", &Config::ui);
     visit("HTTPAPIResponseHeaders", &Config::http_api_response_headers);
     visit("Sentinel", &Config::sentinel);

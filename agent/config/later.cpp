@@ -76,7 +76,6 @@ constexpr Later kLater[] = {
     {"vault", "name", "1.7"},
     {"ui", "consul", "1.2"},
     {"ui", "content_security_policy", "1.6"},
-    {"ui", "label", "1.5"},
     {"ui", "show_cli_hints", "1.10"},
     {"ui", "vault", "1.2"},
 };

@@ -75,7 +75,16 @@ void read_blocks(BodyReader& in, Config& out, Texts& notes) {
   in.block("tls", [&](BodyReader& block) { read_tls(block, out.tls); });
   in.block("ui", [&](BodyReader& block) {
     block.attribute("enabled", out.ui.enabled);
+    block.block("label", [&](BodyReader& label) {
+      label.attribute("text", out.ui.label.text);
+      label.attribute("background_color", out.ui.label.background_color);
+      label.attribute("text_color", out.ui.label.text_color);
+    });
     read_later(block, "ui", notes);
+  });
+  in.labelled("alert", [&](const core::hcl::Label& label, BodyReader& block) {
+    out.alerts.emplace_back().name = label.text;
+    read_alert(block, out.alerts.back());
   });
   in.block("snapshot_schedule",
            [&](BodyReader& block) { read_snapshot_schedule(block, out.snapshot_schedule.emplace()); });

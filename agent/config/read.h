@@ -20,6 +20,7 @@ void read_client(core::hcl::BodyReader& in, Client& out, Texts& notes);
 void read_telemetry(core::hcl::BodyReader& in, Telemetry& out);
 void read_acl(core::hcl::BodyReader& in, Acl& out);
 void read_tls(core::hcl::BodyReader& in, Tls& out);
+void read_alert(core::hcl::BodyReader& in, Alert& out);
 void read_snapshot_schedule(core::hcl::BodyReader& in, SnapshotSchedule& out);
 void read_dns(core::hcl::BodyReader& in, Dns& out);
 void read_consul(core::hcl::BodyReader& in, Consul& out);

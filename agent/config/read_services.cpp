@@ -84,11 +84,24 @@ void read_snapshot_schedule(BodyReader& in, SnapshotSchedule& out) {
   in.attribute("s3_secret_key", out.s3_secret_key);
 }
 
+void read_alert(BodyReader& in, Alert& out) {
+  in.attribute("webhook", out.webhook);
+  in.attribute("authorization", out.authorization);
+  in.attribute("format", out.format);
+  in.attribute("ca_file", out.ca_file);
+  in.attribute("namespaces", out.namespaces);
+  in.attribute("kinds", out.kinds);
+  in.attribute("hold", out.hold);
+}
+
 void read_dns(BodyReader& in, Dns& out) {
   in.attribute("enabled", out.enabled);
   in.attribute("address", out.address);
   in.attribute("port", out.port);
   in.attribute("domain", out.domain);
+  in.attribute("forward", out.forward);
+  in.attribute("recursors", out.recursors);
+  in.attribute("tasks", out.tasks);
 }
 
 void refuse_delivery(BodyReader& identity) {

@@ -101,20 +101,57 @@ struct Dns {  // answers questions about the cluster's services
   bool enabled = false;
   std::string address, domain;
   std::int64_t port = 0;
+  Switch forward = {}, tasks = {};  // both on by default
+  Texts recursors = {};             // empty: those of resolv.conf
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Enabled", &Dns::enabled);
     visit("Address", &Dns::address);
     visit("Port", &Dns::port);
     visit("Domain", &Dns::domain);
+    visit("Forward", &Dns::forward);
+    visit("Tasks", &Dns::tasks);
+    visit("Recursors", &Dns::recursors);
   }
 };
 
-struct Ui {  // the web pages
+struct Alert {  // not in Nomad
+  static constexpr bool kMergedByName = true;
+  std::string name;
+  Secret webhook, authorization;
+  std::string format, ca_file;
+  Texts namespaces, kinds;
+  std::optional<core::Duration> hold;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &Alert::name);
+    visit("Webhook", &Alert::webhook);
+    visit("Authorization", &Alert::authorization);
+    visit("Format", &Alert::format);
+    visit("CAFile", &Alert::ca_file);
+    visit("Namespaces", &Alert::namespaces);
+    visit("Kinds", &Alert::kinds);
+    visit("Hold", &Alert::hold);
+  }
+  friend bool operator==(const Alert&, const Alert&) = default;
+};
+
+struct Ui {       // the web pages
+  struct Label {  // tells clusters apart
+    std::string text, background_color, text_color;
+    template <class Visit>
+    static void fields(Visit&& visit) {
+      visit("Text", &Label::text);
+      visit("BackgroundColor", &Label::background_color);
+      visit("TextColor", &Label::text_color);
+    }
+  };
   Switch enabled;
+  Label label = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Enabled", &Ui::enabled);
+    visit("Label", &Ui::label);
   }
 };
 

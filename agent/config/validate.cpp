@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "agent/config/addresses.h"
+#include "agent/config/alerts.h"
 #include "agent/config/atlas.h"
 #include "agent/config/audit.h"
 #include "agent/config/config.h"
@@ -299,6 +300,11 @@ Status check_autopilot(const Autopilot& a) {
 
 Status check_dns(const Dns& d) {
   TRY(check_range("dns.port", static_cast<double>(d.port), 1, 65535));
+  for (const auto& recursor : d.recursors)
+    if (const auto server = net::uv::parse_host_port(recursor, 53);
+        !server.ok() || !net::uv::is_ip(server->host))
+      return broken("dns.recursors: " + core::quoted(recursor) +
+                    " is not an IP address, with or without a port");
   if (!net::uv::is_ip(d.address)) return broken("dns.address: \"" + d.address + "\" is not an IP address");
   const auto fits = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '.';
@@ -388,6 +394,9 @@ Status validate(const Config& c) {
   TRY(check_limits(c.limits));
   TRY(check_autopilot(c.autopilot));
   TRY(check_snapshot_schedule(c));
+  if (!c.alerts.empty() && !c.server.enabled)
+    return broken("alert needs server.enabled: only servers post alerts");
+  for (const auto& alert : c.alerts) TRY(check_alert(alert));
   TRY(check_authority(c));
   return check_tls(c.tls);
 }

@@ -10,7 +10,7 @@
 namespace agent::dns {
 namespace {
 
-using core::model::ServiceRegistration;
+using core::model::CheckedRegistration;
 using core::server::QueryAnswer;
 
 constexpr core::Duration kListWait = std::chrono::minutes(5), kPauseMin = std::chrono::seconds(1),
@@ -38,7 +38,7 @@ core::Result<std::vector<T>> list_in(const core::Result<QueryAnswer>& answer) {
   return out;
 }
 
-bool is_current(const std::vector<ServiceRegistration>& known, const ServiceVersion& version) {
+bool is_current(const std::vector<CheckedRegistration>& known, const ServiceVersion& version) {
   std::uint64_t newest = 0;
   for (const auto& one : known) newest = std::max(newest, one.modify_index.value);
   return known.size() == version.instances && newest == version.modify_index;
@@ -53,17 +53,18 @@ core::server::Query query_of(const ServiceName& name) {
 }
 
 core::Result<Instances> instances_in(const core::Result<QueryAnswer>& answer) {
-  TRY(auto all, list_in<ServiceRegistration>(answer));
+  TRY(auto all, list_in<CheckedRegistration>(answer));
   // The agent keeps a copy of all instances; their ids would take most of its memory.
-  std::vector<ServiceRegistration> out(all.size());
+  std::vector<CheckedRegistration> out(all.size());
   for (std::size_t i = 0; i < all.size(); ++i) {
     out[i].datacenter = std::move(all[i].datacenter);
     out[i].tags = std::move(all[i].tags);
     out[i].address = std::move(all[i].address);
     out[i].port = all[i].port;
+    out[i].failing = all[i].failing;
     out[i].modify_index = all[i].modify_index;
   }
-  return std::make_shared<const std::vector<ServiceRegistration>>(std::move(out));
+  return std::make_shared<const std::vector<CheckedRegistration>>(std::move(out));
 }
 
 CatalogueCopy::CatalogueCopy(net::uv::Loop& loop, Gateway& gateway)

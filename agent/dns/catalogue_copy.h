@@ -20,7 +20,7 @@ namespace agent::dns {
 
 using ServiceName = std::pair<std::string, std::string>;  // namespace, service
 // With only the members that DNS answers need, and the modify index.
-using Instances = std::shared_ptr<const std::vector<core::model::ServiceRegistration>>;
+using Instances = std::shared_ptr<const std::vector<core::model::CheckedRegistration>>;
 
 core::server::Query query_of(const ServiceName& name);
 core::Result<Instances> instances_in(const core::Result<core::server::QueryAnswer>& answer);

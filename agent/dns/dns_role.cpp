@@ -12,7 +12,8 @@ using core::ByteView;
 using core::dns::Code;
 using core::dns::Question;
 
-constexpr std::size_t kStreamRoom = 65535;
+constexpr std::size_t kStreamRoom = 65535, kAskersMax = 4096;
+constexpr core::Duration kMachineCacheTime = std::chrono::seconds(5);
 
 Bytes refusal(const Question& question, Code code, std::size_t room) {
   return core::dns::write_reply(question, {.code = code}, room);
@@ -20,34 +21,83 @@ Bytes refusal(const Question& question, Code code, std::size_t room) {
 
 }  // namespace
 
-DnsRole::DnsRole(net::uv::Loop& loop, const config::Dns& config, Gateway& gateway, core::Rng rng)
-    : zone_(config.domain), rng_(rng), directory_(loop, gateway) {}
+DnsRole::DnsRole(net::uv::Loop& loop, const config::Dns& config, Gateway& gateway, core::Rng rng,
+                 Machine machine)
+    : loop_(loop),
+      config_(config),
+      machine_(std::move(machine)),
+      zone_(config.domain),
+      rng_(rng),
+      directory_(loop, gateway),
+      forwarder_(loop) {}
 
 core::Result<std::unique_ptr<DnsRole>> DnsRole::start(net::uv::Loop& loop, const config::Dns& config,
-                                                      Gateway& gateway, core::Rng rng) {
-  std::unique_ptr<DnsRole> role(new DnsRole(loop, config, gateway, rng));
-  auto* self = role.get();
-  net::uv::Address address{config.address, static_cast<std::uint16_t>(config.port)};
-  TRY(auto udp, net::uv::UdpServer::bind(
-                    loop, address, [self](ByteView message, const net::uv::UdpServer::Route& from) {
-                      self->answer(message, 0, self->lifetime_.guard([self, from](const Bytes& reply) {
-                        self->udp_->reply(from, reply);  // a lost reply is asked for again
-                      }));
-                    }));
-  role->udp_ = std::make_unique<net::uv::UdpServer>(std::move(udp));
-  address.port = role->udp_->local().port;
-  TRY(role->streams_, DnsStreams::listen(loop, address, [self](ByteView message, DnsStreams::Reply reply) {
-        self->answer(message, kStreamRoom, std::move(reply));
-      }));
+                                                      Gateway& gateway, core::Rng rng, Machine machine) {
+  std::unique_ptr<DnsRole> role(new DnsRole(loop, config, gateway, rng, std::move(machine)));
+  TRY(role->listen({config.address, static_cast<std::uint16_t>(config.port)}, false));
   return role;
 }
 
-void DnsRole::answer(ByteView message, std::size_t room, Reply reply) {
+core::Status DnsRole::listen(net::uv::Address address, bool only_own) {
+  auto port = std::make_unique<Port>();
+  const auto on_datagram = [this, only_own, port = port.get()](ByteView message,
+                                                               const net::uv::UdpServer::Route& from) {
+    // A lost reply is asked for again.
+    answer(message, {from.peer_ip(), false, only_own},
+           lifetime_.guard([port, from](const Bytes& reply) { port->udp->reply(from, reply); }));
+  };
+  TRY(auto udp, net::uv::UdpServer::bind(loop_, address, on_datagram));
+  address.port = port->udp.emplace(std::move(udp)).local().port;
+  TRY(port->streams,
+      DnsStreams::listen(loop_, address,
+                         [this, only_own](ByteView message, const std::string& from, Reply reply) {
+                           answer(message, {from, true, only_own}, std::move(reply));
+                         }));
+  ports_.push_back(std::move(port));
+  return core::ok_status();
+}
+
+bool DnsRole::is_own(const std::string& ip) {
+  if (loop_.now() >= askers_until_) {
+    askers_.clear();
+    askers_until_ = loop_.now() + kMachineCacheTime;
+  }
+  if (const auto known = askers_.find(ip); known != askers_.end()) return known->second;
+  const bool own = machine_.is_own && machine_.is_own(ip);
+  if (askers_.size() < kAskersMax) askers_.emplace(ip, own);
+  return own;
+}
+
+const Forwarder::Servers& DnsRole::recursors() {
+  if (loop_.now() < recursors_until_ || !config_.forward.value_or(true)) return recursors_;
+  recursors_until_ = loop_.now() + kMachineCacheTime;
+  recursors_.clear();
+  const auto own = local();
+  for (const auto& text :
+       config_.recursors.empty() && machine_.name_servers ? machine_.name_servers() : config_.recursors) {
+    const auto server =
+        net::uv::is_ip(text) ? net::uv::HostPort{text, 53} : net::uv::parse_host_port(text, 53).value();
+    const bool is_self =
+        server.port == own.port &&
+        (server.host == own.ip || (is_own(server.host) && (own.ip == "0.0.0.0" || own.ip == "::")));
+    if (!is_self) recursors_.push_back({server.host, server.port});
+  }
+  return recursors_;
+}
+
+void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
   const auto question = core::dns::read_question(message);
-  if (!question.ok()) return;
-  if (room == 0) room = question->room;
+  if (!question.ok() || (asker.must_be_own && !is_own(asker.ip))) return;
+  const auto room = asker.over_tcp ? kStreamRoom : question->room;
   if (question->fault != Code::ok) return reply(refusal(*question, question->fault, room));
   const auto meaning = zone_.meaning(question->name);
+  // Strangers get no recursion: an open resolver amplifies attacks.
+  if (std::holds_alternative<core::dns::Outside>(meaning) && is_own(asker.ip) && !recursors().empty())
+    return forwarder_.ask(
+        recursors(), Bytes(message), asker.over_tcp,
+        [question = *question, room, reply = std::move(reply)](core::Result<Bytes> answer) {
+          reply(answer.ok() ? std::move(*answer) : refusal(question, Code::server_failure, room));
+        });
   const auto* service = std::get_if<core::dns::Service>(&meaning);
   if (service == nullptr)
     return reply(core::dns::write_reply(*question, zone_.answer(*question, meaning), room));
@@ -55,7 +105,7 @@ void DnsRole::answer(ByteView message, std::size_t room, Reply reply) {
           [this, question = *question, service = *service, room,
            reply = std::move(reply)](const core::Result<Directory::Instances>& found) {
             if (!found.ok()) return reply(refusal(question, Code::server_failure, room));
-            std::vector<const core::model::ServiceRegistration*> instances;
+            std::vector<const core::model::CheckedRegistration*> instances;
             instances.reserve((*found)->size());
             for (const auto& one : **found) instances.push_back(&one);
             rng_.shuffle(instances);  // so that clients, which try the first one, are spread over all

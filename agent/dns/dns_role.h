@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Answers DNS questions about the cluster's services on one port, over UDP and TCP. A question that is no DNS
-// message gets no answer.
+// Answers DNS questions about the cluster's services, over UDP and TCP, and forwards other questions of this
+// machine and its tasks. A question that is no DNS message gets no answer.
 #pragma once
 
-#include <functional>
-#include <memory>
-
-#include "agent/config/config.h"
+#include "agent/config/services.h"
 #include "agent/dns/directory.h"
 #include "agent/dns/dns_streams.h"
+#include "agent/dns/forwarder.h"
 #include "core/base/rng.h"
 #include "core/dns/zone.h"
 #include "net/uv/udp_server.h"
@@ -17,24 +15,49 @@ namespace agent::dns {
 
 class DnsRole {
  public:
+  // Both are asked again from time to time. Without them nothing is forwarded.
+  struct Machine {
+    std::function<std::vector<std::string>()> name_servers;
+    std::function<bool(const std::string& ip)> is_own;  // the address of this machine or of one of its tasks
+  };
   // Errors as for TcpListener. `gateway` outlives the role.
   static core::Result<std::unique_ptr<DnsRole>> start(net::uv::Loop& loop, const config::Dns& config,
-                                                      Gateway& gateway, core::Rng rng);
-  net::uv::Address local() const { return udp_->local(); }
+                                                      Gateway& gateway, core::Rng rng, Machine machine = {});
+  // Listens there too, and answers only the machine's own addresses.
+  core::Status serve_tasks(const net::uv::Address& address) { return listen(address, true); }
+
+  net::uv::Address local() const { return ports_.front()->udp->local(); }
 
  private:
   using Reply = std::function<void(core::Bytes)>;
-  DnsRole(net::uv::Loop& loop, const config::Dns& config, Gateway& gateway, core::Rng rng);
-  // `room`: bytes that the reply may have; 0: as many as the question says.
-  void answer(core::ByteView message, std::size_t room, Reply reply);
+  struct Port {
+    std::optional<net::uv::UdpServer> udp;
+    std::unique_ptr<DnsStreams> streams;
+  };
+  struct Asker {
+    std::string ip;
+    bool over_tcp = false, must_be_own = false;
+  };
+
+  DnsRole(net::uv::Loop& loop, const config::Dns& config, Gateway& gateway, core::Rng rng, Machine machine);
+  core::Status listen(net::uv::Address address, bool only_own);
+  void answer(core::ByteView message, const Asker& asker, Reply reply);
   void look_up(const core::dns::Service& service, const std::string& name,
                net::uv::Done<Directory::Instances> done);
+  bool is_own(const std::string& ip);
+  const Forwarder::Servers& recursors();
 
+  net::uv::Loop& loop_;
+  config::Dns config_;
+  Machine machine_;
   core::dns::Zone zone_;
   core::Rng rng_;
   Directory directory_;
-  std::unique_ptr<net::uv::UdpServer> udp_;
-  std::unique_ptr<DnsStreams> streams_;
+  Forwarder forwarder_;
+  Forwarder::Servers recursors_;
+  std::map<std::string, bool> askers_;  // what is_own() has said lately
+  core::Instant recursors_until_, askers_until_;
+  std::vector<std::unique_ptr<Port>> ports_;
   net::uv::Lifetime lifetime_;
 };
 

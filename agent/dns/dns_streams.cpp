@@ -12,12 +12,17 @@ namespace {
 constexpr std::size_t kConnectionsMax = 64, kQuestionBytesMax = 4096, kQueuedBytesMax = 256 * 1024;
 constexpr core::Duration kIdle = std::chrono::seconds(10);
 
+}  // namespace
+
 std::size_t length_in(core::ByteView bytes) {
   return static_cast<std::size_t>(static_cast<unsigned char>(bytes[0])) << 8 |
          static_cast<unsigned char>(bytes[1]);
 }
 
-}  // namespace
+core::Bytes with_length(core::ByteView message) {
+  return core::Bytes{static_cast<char>(message.size() >> 8 & 0xff), static_cast<char>(message.size() & 0xff)}
+      .append(message);
+}
 
 struct DnsStreams::Connection {
   Connection(net::uv::Loop& loop, net::uv::Stream stream, std::function<void()> on_idle)
@@ -63,7 +68,7 @@ void DnsStreams::on_bytes(std::uint64_t number, core::ByteView bytes) {
   core::ByteView rest = all;
   while (rest.size() >= 2 && rest.size() - 2 >= length_in(rest)) {
     const auto size = length_in(rest);
-    on_question_(rest.substr(2, size),
+    on_question_(rest.substr(2, size), connection.stream.peer().ip,
                  lifetime_.guard([this, number](const core::Bytes& message) { reply(number, message); }));
     if (!connections_.contains(number)) return;
     rest.remove_prefix(2 + size);
@@ -77,8 +82,7 @@ void DnsStreams::on_bytes(std::uint64_t number, core::ByteView bytes) {
 void DnsStreams::reply(std::uint64_t number, const core::Bytes& message) {
   const auto found = connections_.find(number);
   if (found == connections_.end()) return;
-  core::Bytes framed{static_cast<char>(message.size() >> 8 & 0xff), static_cast<char>(message.size() & 0xff)};
-  found->second->stream.write(framed + message);
+  found->second->stream.write(with_length(message));
 }
 
 }  // namespace agent::dns

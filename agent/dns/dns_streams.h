@@ -15,10 +15,14 @@
 
 namespace agent::dns {
 
+// REQUIRES: there are two bytes.
+std::size_t length_in(core::ByteView bytes);
+core::Bytes with_length(core::ByteView message);
+
 class DnsStreams {
  public:
   using Reply = std::function<void(core::Bytes)>;  // may be called later, or never
-  using OnQuestion = std::function<void(core::ByteView message, Reply reply)>;
+  using OnQuestion = std::function<void(core::ByteView message, const std::string& from, Reply reply)>;
 
   static core::Result<std::unique_ptr<DnsStreams>> listen(net::uv::Loop& loop,
                                                           const net::uv::Address& address,

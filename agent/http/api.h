@@ -29,6 +29,7 @@ namespace agent {
 class History;
 }
 namespace agent::server {
+class Alerts;
 class Authority;
 class Backups;
 }  // namespace agent::server
@@ -143,8 +144,9 @@ struct Api {
   sign_in::SignIn* sign_in = nullptr;      // null: no server here
   net::http::Headers extra_headers;        // http_api_response_headers
   History* history = nullptr;              // null: no server here
-  server::Authority* authority = nullptr;  // this and the next are null if there is no server here
+  server::Authority* authority = nullptr;  // this and the next two are null if there is no server here
   server::Backups* backups = nullptr;
+  server::Alerts* alerts = nullptr;
   ClusterAcl* cluster_acl = nullptr;  // null: only `acl` counts
 
   bool enforces_acl() const { return acl || (cluster_acl != nullptr && cluster_acl->enforced()); }

@@ -20,6 +20,11 @@ core::Status read_own_parameters(const Request& request, [[maybe_unused]] Kind& 
   if constexpr (std::is_same_v<Kind, cs::GetService>) kind.choose = text("choose");
   if constexpr (std::is_same_v<Kind, cs::ListScalingPolicies>) kind.job = text("job");
   if constexpr (std::is_same_v<Kind, cs::ListEvals>) kind.job = text("job"), kind.status = text("status");
+  if constexpr (requires { kind.passing; }) {
+    // As in Consul, the parameter needs no value.
+    TRY(kind.passing, request.query.get("passing") == "" ? core::Result<bool>(true)
+                                                         : bool_parameter(request, "passing", false));
+  }
   if constexpr (requires { kind.all; }) {
     TRY(kind.all, bool_parameter(request, "all", false));
   }

@@ -57,7 +57,11 @@ core::history::Sight sight_of(const Asker& asker) {
   return {.jobs_in = [asker](std::string_view ns) { return may(asker, Right::read_job, ns); },
           .nodes = may(asker, Right::node_read, ""),
           .askers = false,
-          .accessor = asker.identity->accessor};
+          .accessor = asker.identity->accessor,
+          .variables =
+              [asker](const std::string& ns, const std::string& path) {
+                return may_variable(asker, {ns, path}, Right::variables_list);
+              }};
 }
 
 core::Result<History::View> view_of(const Call& call) {

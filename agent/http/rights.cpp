@@ -179,7 +179,7 @@ bool may_listen(const Asker& asker, const Topics& topics) {
   if (topics.all()) return false;
   for (const auto& [topic, keys] : topics.keys) {
     const bool in_namespace = topic == "Job" || topic == "Evaluation" || topic == "Allocation" ||
-                              topic == "Deployment" || topic == "Service";
+                              topic == "Deployment" || topic == "Service" || topic == "JobHealth";
     if (topic == "CSIVolume" &&
         has_capability(asker.identity->rights, bit(Capability::csi_read_volume), topics.ns))
       continue;

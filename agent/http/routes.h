@@ -67,6 +67,20 @@ bool is_parameter(std::string_view name);
 // stays as it is.
 void resolve(const Call& call, core::server::ObjectKind object, std::function<void(const Call&)> then);
 
+// agent/http/jobs/health.cpp
+void job_health(const Call& call);
+core::Status jobs_health(const Call& call);
+
+// agent/http/logs
+core::Status job_logs(const Call& call);
+core::Status node_job_logs(const Call& call);
+
+// agent/http/operator/alerts.cpp
+void list_alerts(const Call& call);
+void test_alert(const Call& call);
+core::Status add_silence(const Call& call);
+void remove_silence(const Call& call);
+
 // agent/http/access/namespaces.cpp
 void list_namespaces(const Call& call);
 void get_namespace(const Call& call);

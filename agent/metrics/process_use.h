@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "core/metrics/registry.h"
 
@@ -15,6 +16,9 @@ struct ProcessMemory {
 };
 // nullopt if /proc does not say.
 std::optional<ProcessMemory> process_memory();
+
+// The series that Prometheus's client libraries have about their process, in its text format.
+std::string process_series();
 
 class ProcessGauges {
  public:

@@ -40,6 +40,7 @@ core::Result<SinkAddress> sink_address(const char* key, const std::string& text)
 Telemetry::Telemetry(net::uv::Loop& loop, const config::Telemetry& config,
                      core::metrics::Registry::Options options)
     : loop_(loop),
+      started_(loop.wall()),
       every_(std::max(config.collection_interval, kCollectAtMostEvery)),
       registry_(std::move(options), loop.wall()),
       process_(registry_),
@@ -96,7 +97,10 @@ std::string Telemetry::json() {
 
 std::string Telemetry::prometheus() {
   registry_.advance(loop_.wall());
-  return core::metrics::to_prometheus(registry_);
+  return core::metrics::to_prometheus(registry_) + process_series() +
+         "# HELP process_start_time_seconds process_start_time_seconds\n# TYPE process_start_time_seconds "
+         "gauge\nprocess_start_time_seconds " +
+         std::to_string(started_.ns / 1'000'000'000) + "\n";
 }
 
 std::string Telemetry::dump() {

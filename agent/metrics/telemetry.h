@@ -42,6 +42,7 @@ class Telemetry {
   bool has_sinks() const { return statsd_ || statsite_; }
 
   net::uv::Loop& loop_;
+  core::WallTime started_;
   core::Duration every_;
   core::metrics::Registry registry_;
   ProcessGauges process_;

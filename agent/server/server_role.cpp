@@ -4,16 +4,19 @@
 #include <utility>
 
 #include "agent/config/keys.h"
+#include "agent/server/alerts/alerts.h"
 #include "agent/server/cluster/gossip_options.h"
 #include "agent/server/cluster/scheduler_types.h"
 #include "agent/server/cluster/server_tags.h"
 #include "agent/server/enrollment/backups.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
+#include "agent/server/metrics/health_gauges.h"
 #include "agent/server/rpc_options.h"
 #include "agent/server/server_options.h"
 #include "core/base/limits.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/server/cluster/troubles.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
@@ -52,6 +55,7 @@ void count(core::gossip::Change change, const Meters& meters) {
 
 ServerRole::ServerRole(net::uv::Loop& loop, core::metrics::Registry& metrics, core::Logger logger)
     : gauges_(metrics),
+      health_gauges_(metrics),
       loop_(loop),
       log_(std::move(logger)),
       patience_(loop, [this] { stopped(); }),
@@ -95,6 +99,7 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   TRY(const auto rpc_keys, config::rpc_keys(config, role->keys_));
   role->credentials_ = server_credentials(rpc_keys);
   role->tls_ = hooks.tls;
+  role->own_certificate_ = std::move(hooks.own_certificate);
   hooks.tls->key_suffices = [self = role.get()](net::rpc::Role peer) { return self->key_suffices(peer); };
   role->follows_keyring_ = config.server.rpc_key.empty();
   role->start_raft(config, std::move(recovered), Meters(metrics), rng, logger, hooks.on_failed);
@@ -112,6 +117,14 @@ core::Status ServerRole::start_enrollment(const config::Config& config, core::me
   backups_ = std::make_unique<Backups>(
       Backups::Lent{loop_, env_, *driver_, *forwarder_, *queries_, *archives_, *wrapping_, *authority_},
       config, metrics, logger.named("backup"));
+  const auto troubles = [this] {
+    auto own = own_certificate_ ? own_certificate_() : core::server::AgentFacts{};
+    own.time = {loop_.wall()};
+    return core::server::cluster_troubles(*driver_->view(), autopilot_->report().health, backups_->status(),
+                                          own);
+  };
+  alerts_ = std::make_unique<Alerts>(Alerts::Lent{loop_, *driver_, *forwarder_, *queries_, troubles}, config,
+                                     core::Rng(net::secure::random_seed()), logger.named("alerts"));
   follow_revocations();
   return core::ok_status();
 }
@@ -323,6 +336,7 @@ void ServerRole::start_keyrings(const config::Config& config, const core::Logger
 
 void ServerRole::reload(const config::Config& fresh) {
   listener_->close_unfit();
+  alerts_->reload(fresh);
   if (replicator_) replicator_->use_token(fresh.acl.replication_token.text);
   const auto* gossip = gossip_->keys();
   const auto keys = config::rpc_keys(fresh, gossip ? std::optional(*gossip) : std::nullopt);
@@ -479,6 +493,8 @@ void ServerRole::set_gauges() {
   gauges_.set(*driver_, loop_.now());
   job_gauges_->set(leads());
   backups_->set_gauges();
+  if (leads()) set_health_gauges(health_gauges_, *driver_->view(), autopilot_->report().health);
+  health_gauges_.sweep();
 }
 
 // Only the leader's workers have work.

@@ -39,6 +39,8 @@
 #include "agent/server/rpc_service.h"
 #include "agent/server/server_driver.h"
 #include "core/base/feature_level.h"
+#include "core/metrics/gauge_set.h"
+#include "core/server/cluster/diagnosis.h"
 #include "core/server/cluster/key_admission.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
@@ -51,6 +53,7 @@ class History;
 namespace agent::server {
 
 struct HistoryOptions;
+class Alerts;
 class Authority;
 class Backups;
 
@@ -60,6 +63,7 @@ class ServerRole {
     std::function<void(const core::Error&)> on_failed;  // this server cannot continue
     // The agent's, not null. The server sets its `key_suffices` and `revoked`.
     std::shared_ptr<net::rpc::Tls> tls;
+    std::function<core::server::AgentFacts()> own_certificate = {};  // for alerts
   };
 
   // Errors name the cause: who uses the directory, what is damaged, which port is in use. `metrics`
@@ -109,6 +113,7 @@ class ServerRole {
   NodeTunnels& tunnels() { return *tunnels_; }
   Authority& authority() { return *authority_; }
   Backups& backups() { return *backups_; }
+  Alerts& alerts() { return *alerts_; }
   core::FeatureLevel level() const;
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
@@ -154,6 +159,8 @@ class ServerRole {
   bool key_suffices(net::rpc::Role role);
 
   ServerGauges gauges_;
+  core::metrics::GaugeSet health_gauges_;
+  std::function<core::server::AgentFacts()> own_certificate_;
   store::PosixEnv env_;
   core::ServerId id_;
   std::string region_;
@@ -198,6 +205,7 @@ class ServerRole {
   std::unique_ptr<Keyrings> keyrings_;
   std::unique_ptr<Authority> authority_;
   std::unique_ptr<Backups> backups_;
+  std::unique_ptr<Alerts> alerts_;
   net::uv::Loop& loop_;
   core::Logger log_;
   std::function<void()> on_stopped_;

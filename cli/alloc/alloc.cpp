@@ -6,10 +6,13 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/common/job_health.h"
 #include "cli/common/monitor.h"
 #include "cli/common/usage.h"
 #include "cli/common/web_page.h"
+#include "core/health/instance.h"
 #include "core/model/alloc/alloc.h"
+#include "core/model/alloc/check.h"
 
 namespace cli {
 namespace {
@@ -154,6 +157,29 @@ void show_scores(const Call& call, const AllocMetric& metric) {
   call.out("\nPlacement Metrics\n" + call.table(rows));
 }
 
+// From the node; if that does not answer, those that the servers know not to pass.
+void show_checks(const Call& call, const Allocation& alloc) {
+  const auto* group = alloc.job->group(alloc.task_group);
+  const auto has_checks = [](const auto& owner) {
+    return std::ranges::any_of(owner.services, [](const auto& service) { return !service.checks.empty(); });
+  };
+  if (group == nullptr || !(has_checks(*group) || std::ranges::any_of(group->tasks, has_checks))) return;
+  std::vector<Row> rows{{"Service", "Task", "Name", "Mode", "Status"}};
+  auto api = call.api;
+  api.use_timeout(std::chrono::seconds(3));
+  const auto reply = api.get("/v1/client/allocation/" + path_id(alloc.id.text) + "/checks");
+  core::model::CheckResults results;
+  if (reply.ok() && decode_shown(reply->body.root(), results).ok())
+    for (const auto& [id, r] : results)
+      rows.push_back({r.service, r.task.empty() ? "(group)" : r.task, r.check, r.mode,
+                      std::string(core::to_word(r.status))});
+  else
+    for (const auto& [name, task] : alloc.task_states.unpack())
+      for (const auto& check : task.checks)
+        rows.push_back({check.service, name, check.check, "", check.pending ? "pending" : "failure"});
+  if (rows.size() > 1) call.out("\nNomad Service Checks:\n" + call.table(std::move(rows)));
+}
+
 void show_modern(const Call& call, const Allocation& alloc) {
   const auto metrics = alloc.metrics.value();
   const bool verbose = call.has("verbose");
@@ -188,8 +214,14 @@ void show_modern(const Call& call, const Allocation& alloc) {
                                {"Exhausted Nodes", count(metrics.nodes_exhausted)},
                                {"Allocation Time", core::format_duration(metrics.allocation_time)},
                                {"Failures", count(metrics.coalesced_failures)}});
+  if (const auto own = core::health::examine(alloc, call.context.now());
+      !alloc.server_terminal() && !own.text.empty())
+    lines.emplace_back("Trouble", own.text);
+  if (const auto health = health_of(call.api, alloc.job_key()))
+    lines.emplace_back("Job Health", health_text(*health));
   call.out(call.key_values(lines));
   show_group_ports(call, alloc);
+  if (!alloc.client_terminal() && !call.looks_back()) show_checks(call, alloc);
   std::map<std::string, TaskUsage> usage;
   if (alloc.client_status == core::model::ClientStatus::running && !call.looks_back()) {
     auto asked = usage_of(call.api, alloc);

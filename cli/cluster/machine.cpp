@@ -64,7 +64,10 @@ core::Result<std::string> only_address(const Call& call) {
 
 core::Status check_free(const Machine& machine, bool server) {
   net::uv::Loop loop;
-  for (int port = machine.port; port <= machine.port + (server ? 2 : 0); ++port) {
+  std::vector<int> ports{machine.port};
+  if (server) ports.insert(ports.end(), {machine.port + 1, machine.port + 2});
+  if (machine.client) ports.push_back(machine.dns_port());
+  for (const int port : ports) {
     const auto listener = net::uv::TcpListener::listen(
         loop, {is_v6(machine.ip) ? "::" : "0.0.0.0", static_cast<std::uint16_t>(port)},
         [](net::uv::Stream) {});
@@ -113,7 +116,9 @@ std::string client_block(const Machine& machine) {
   if (!machine.interface.empty())
     out += "\n  # The ports of tasks are opened on this interface.\n  network_interface = " +
            literal(machine.interface) + "\n";
-  return out + "}\n";
+  return out +
+         "}\n\n# Tasks find each other as <name>.service.nomad.\ndns {\n  enabled = true\n  port    = " +
+         std::to_string(machine.dns_port()) + "\n}\n";
 }
 
 core::Status add_context(const std::string& path, const std::string& name, StoredContext context) {
@@ -133,7 +138,8 @@ std::vector<Flag> with_machine_flags(std::vector<Flag> others) {
       {option("advertise", "ip", "The address at which the other machines reach this one."),
        option("name", "name", "The machine's name; else that of the host."),
        option("dc", "name", "Its datacenter; else dc1."),
-       number("port", "The HTTP port; a server takes the next two as well. Else 4646."),
+       number("port",
+              "The HTTP port; a server takes the next two as well, a client the seventh for DNS. Else 4646."),
        flag("no-client", "A server that runs no tasks."),
        option("dir", "path",
               "Put all files into config/ and data/ there, instead of into /etc/nomad.d and /var/lib/nomad."),
@@ -151,7 +157,7 @@ core::Result<Machine> choose_machine(const Call& call, bool server, const std::s
   out.client = !call.has("no-client");
   if (!out.client && !server) return call.misused("-no-client is for servers");
   const auto port = call.number("port", 4646);
-  if (port < 1 || port > 65533) return call.misused("-port must be from 1 to 65533");
+  if (port < 1 || port > 65528) return call.misused("-port must be from 1 to 65528");
   out.port = static_cast<std::uint16_t>(port);
   out.ip = call.has("advertise") ? call.text("advertise") : toward.empty() ? "" : source_address(toward);
   if (out.ip.empty()) {

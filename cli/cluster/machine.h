@@ -22,6 +22,8 @@ struct Machine {
   std::vector<std::string> rpc, gossip;  // of the other servers
 
   std::string address() const { return core::join_host_port(ip, port); }
+  // 4653. Consul has the default, 8600, and `nomad login` listens on 4649.
+  int dns_port() const { return port + 7; }
 };
 
 // The flags of both commands, after `others`.

@@ -2,6 +2,9 @@
 #include "cli/common/deployment_text.h"
 
 #include <algorithm>
+#include <set>
+
+#include "cli/common/job_health.h"
 
 namespace cli {
 namespace {
@@ -77,6 +80,7 @@ class DeploymentFollower {
         return fail("Error reading deployment: " + decoded.error().detail);
       tell(deployment);
       if (!deployment.active()) return finish(deployment);
+      if (deployment.status == core::model::DeploymentStatus::running) tell_causes(deployment);
     }
   }
 
@@ -106,12 +110,39 @@ class DeploymentFollower {
       say("    When the canaries do well: nomad deployment promote " + shown_id(id_, context_.columns == 0));
   }
 
+  // Each cause once, as soon as it is known. What is merely starting is not told before the end.
+  void tell_causes(const Deployment& deployment) {
+    auto health = health_of(api_, deployment.job_key());
+    if (!health || !needs_attention(health->health)) return;
+    std::erase_if(health->causes,
+                  [&](const auto& cause) { return cause.alloc.empty() || !told_.insert(cause.text).second; });
+    if (health->causes.empty()) return;
+    end_line();
+    say("    Job " + deployment.job_id.text + ": " + health_text(*health));
+    for (const auto& line : cause_lines(api_, deployment.ns, health->causes))
+      context_.ui.out("      " + line);
+  }
+
+  // After an automatic revert the job's health is that of another version, so the allocations are asked.
+  void tell_failure(const Deployment& deployment) {
+    const auto reply = api_.get("/v1/deployment/allocations/" + path_id(id_));
+    std::vector<core::model::Allocation> allocs;
+    if (!reply.ok() || !decode_shown(reply->body.root(), allocs).ok()) return;
+    std::vector<core::health::Cause> causes;
+    for (const auto& alloc : allocs)
+      if (const auto found = core::health::examine(alloc, context_.now());
+          !alloc.is_healthy() && !found.text.empty() && told_.insert(found.text).second)
+        causes.push_back(core::health::cause_of(alloc, found));
+    for (const auto& line : cause_lines(api_, deployment.ns, causes)) context_.ui.out("      " + line);
+  }
+
   int finish(const Deployment& deployment) {
     end_line();
     say("==> Deployment " + shown_ + " finished with status " +
         core::quoted(core::to_word(deployment.status)));
     if (deployment.status == core::model::DeploymentStatus::successful) return 0;
     say("    " + deployment.status_description);
+    if (deployment.status == core::model::DeploymentStatus::failed) tell_failure(deployment);
     return 1;
   }
 
@@ -124,6 +155,7 @@ class DeploymentFollower {
   std::string id_, shown_;
   std::uint64_t index_ = 0;
   std::string progress_, description_ = core::model::deployment::kRunning;
+  std::set<std::string> told_;
   bool open_line_ = false;
 };
 

@@ -17,24 +17,41 @@ core::Result<int> followed(const Call& call, std::string_view failing, const Rep
   return 0;
 }
 
+core::Result<std::vector<core::model::Job>> versions_of(const Call& call, const std::string& id) {
+  constexpr auto kFailing = "Error retrieving job versions";
+  TRY(const auto reply, call.get(kFailing, "/v1/job/" + path_id(id) + "/versions"));
+  return call.shown<std::vector<core::model::Job>>(kFailing, reply.body.root().find("Versions").value);
+}
+
 // The user may name a version by its number or by its tag.
 core::Result<std::uint64_t> version_named(const Call& call, const std::string& id, const std::string& typed) {
   if (const auto number = core::parse_integer<std::uint64_t>(typed)) return *number;
-  constexpr auto kFailing = "Error retrieving job versions";
-  TRY(const auto reply, call.get(kFailing, "/v1/job/" + path_id(id) + "/versions"));
-  TRY(const auto versions,
-      call.shown<std::vector<core::model::Job>>(kFailing, reply.body.root().find("Versions").value));
+  TRY(const auto versions, versions_of(call, id));
   for (const auto& job : versions)
     if (job.version_tag && job.version_tag->name == typed) return job.version;
   return core::Error{core::Errc::not_found, "\"" + typed + "\" is neither a version nor a tag of the job"};
 }
 
+core::Result<std::uint64_t> last_stable_version(const Call& call, const std::string& id) {
+  TRY(const auto versions, versions_of(call, id));
+  std::uint64_t newest = 0;
+  for (const auto& job : versions) newest = std::max(newest, job.version);
+  std::optional<std::uint64_t> found;
+  for (const auto& job : versions)
+    if (job.stable && !job.stop && job.version != newest) found = std::max(found.value_or(0), job.version);
+  if (found) return *found;
+  return core::Error{core::Errc::not_found, "The job has no earlier version that is stable"};
+}
+
 core::Result<int> revert_job(Call& call) {
+  if (call.words.size() < 2 && !call.has("now"))
+    return call.misused("Name a version, or give -now for the last stable one");
   TRY(const auto id, call.resolve("Error retrieving job versions", kJobs));
-  TRY(const auto version, version_named(call, id, call.word(1)));
-  TRY(const auto reply,
-      call.put("Error reverting job", "/v1/job/" + path_id(id) + "/revert",
-               "{\"JobID\":" + core::to_json(id) + ",\"JobVersion\":" + std::to_string(version) + "}"));
+  TRY(const auto version,
+      call.words.size() < 2 ? last_stable_version(call, id) : version_named(call, id, call.word(1)));
+  TRY(const auto reply, call.put("Error reverting job", "/v1/job/" + path_id(id) + "/revert",
+                                 "{\"JobID\":" + core::to_json(id) + ",\"JobVersion\":" +
+                                     std::to_string(version) + (call.has("now") ? ",\"Now\":true}" : "}")));
   return followed(call, "Error reverting job", reply);
 }
 
@@ -98,8 +115,9 @@ Commands job_change_commands() {
   return {
       {{"job revert",
         "Goes back to an earlier version of a job",
-        {"job", "version or tag"},
-        {detach, kVerbose, unused("consul-token", "secret", "the agent's own is used"),
+        {"job", "[version or tag]"},
+        {flag("now", "Without canaries. The version must be stable; by default the last one that is."),
+         detach, kVerbose, unused("consul-token", "secret", "the agent's own is used"),
          unused("vault-token", "secret", "the agent's own is used")},
         "Registers an earlier version of a job again, as its newest, and follows the evaluation. 'nomad job "
         "history' lists the "

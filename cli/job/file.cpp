@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Commands that only need a job file: init and validate.
 #include <algorithm>
+#include <filesystem>
 #include <string>
 #include <string_view>
 
@@ -9,6 +10,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
+#include "cli/job/ingress.h"
 #include "cli/job/launch_text.h"
 #include "core/model/access/variable.h"
 #include "core/sched/rules/rule_faults.h"
@@ -119,7 +121,23 @@ core::Result<std::string> template_named(const Call& call, const std::string& na
   return core::invalid("The variable " + path + " has no item \"" + kTemplateItem + "\"");
 }
 
+core::Result<int> init_ingress(const Call& call) {
+  if (call.has("template")) return call.misused("Give one of -ingress and -template");
+  const auto path = call.words.empty() ? "ingress.nomad.hcl" : call.word(0);
+  const auto policy = (std::filesystem::path(path).parent_path() / "ingress.policy.hcl").string();
+  if (std::error_code ignored; std::filesystem::exists(policy, ignored))
+    return core::invalid("Policy '" + policy + "' already exists");
+  TRY(create_file(path, call.has("short") ? without_comments(kIngressJob) : std::string(kIngressJob),
+                  "Job '" + path + "'"));
+  TRY(create_file(policy, std::string(kIngressPolicy), "Policy '" + policy + "'"));
+  call.out("Wrote " + path + " and " + policy + ". With ACLs, give the job its policy; then run it:\n\n" +
+           "  nomad acl policy apply -namespace default -job ingress ingress " + policy +
+           "\n  nomad job run " + path);
+  return 0;
+}
+
 core::Result<int> init(Call& call) {
+  if (call.has("ingress")) return init_ingress(call);
   if (call.has("list-templates")) return list_templates(call);
   const auto path = call.words.empty()
                         ? std::string(call.spelling == "init" ? "example.nomad" : "example.nomad.hcl")
@@ -161,6 +179,7 @@ Commands job_file_commands() {
             {flag("short", "Leave out the comments."),
              option("template", "name",
                     "Write the job file that the variable nomad/job-templates/<name> has as \"template\"."),
+             flag("ingress", "Write a job that runs Traefik on ports 80 and 443, and its ACL policy."),
              flag("list-templates", "List what -template may name, and write nothing."),
              unused("connect", "", "there is one example; docs/services.md shows the service mesh")},
             "Writes an example job file, example.nomad.hcl unless another name is given; as 'nomad init', "

@@ -7,6 +7,7 @@
 #include "cli/common/job_file.h"
 #include "cli/common/web_page.h"
 #include "cli/job/launch_text.h"
+#include "cli/job/run_wait.h"
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/alloc/deployment.h"
@@ -99,6 +100,10 @@ core::Result<int> run_job(Call& call) {
   core::model::canonicalize(checked, "global");
   if (const auto errors = core::model::validate(checked); !errors.empty())
     return Error{Errc::invalid, "Error validating job: " + core::model::multi_error(errors)};
+  if (call.has("wait") && (!checked.ends() || checked.starts_others() || call.has("detach")))
+    return call.misused(
+        "-wait needs a batch or sysbatch job that is neither periodic nor parameterized, and does not go "
+        "with -detach");
   TRY(const auto body, request_body(file, call));
   // The evaluation must be queried in the job's region. In a job, "global" (the default) means the region of
   // the agent.
@@ -106,9 +111,15 @@ core::Result<int> run_job(Call& call) {
   const auto reply = call.api.put("/v1/jobs", body);
   if (!reply.ok()) return not_submitted(reply.error());
   const auto warnings = warning_text(file, reply->body.root());
-  if (!warnings.empty()) call.out("Job Warnings:\n" + warnings + "\n");
+  if (!warnings.empty())
+    call.has("wait") ? call.err("Job Warnings:\n" + warnings + "\n")
+                     : call.out("Job Warnings:\n" + warnings + "\n");
   TRY(const auto eval, call.evaluation("Error submitting job", *reply));
   offer_page(call, job_page(job.id.text, job.ns));
+  if (call.has("wait")) {
+    TRY(const auto version, call.shown<RegisteredVersion>("Error submitting job", reply->body.root()));
+    return wait_for_batch(call, checked, version.index);
+  }
   const bool follows = !call.has("detach") && !eval.empty();
   if (follows) {
     TRY(const int code, call.follow(eval));
@@ -165,6 +176,7 @@ Commands job_run_commands() {
         with_file_flags(
             {flag("detach", "Return as soon as the job is registered."),
              option("check-index", "n", "Register only if the job's modify index is n (0: only if new)."),
+             flag("wait", "For a batch job: print only its output, and end with the exit code of its task."),
              flag("output", "Print the job as JSON and register nothing."),
              flag("preserve-counts", "Keep the counts of a registered job's groups."),
              flag("preserve-resources", "Keep the resources of a registered job's tasks."),

@@ -6,6 +6,7 @@
 #include "cli/commands.h"
 #include "cli/common/alloc_stub.h"
 #include "cli/common/deployment_text.h"
+#include "cli/common/job_health.h"
 #include "cli/common/monitor.h"
 #include "cli/common/waiting_text.h"
 #include "cli/common/web_page.h"
@@ -50,6 +51,16 @@ std::string status_text(const AnyJob& job) {
   return std::string(core::to_word(job.status)) + (job.stop ? " (stopped)" : "");
 }
 
+// Empty if the agent is of an earlier release.
+std::map<core::model::JobKey, std::string> health_of_jobs(const Call& call) {
+  std::map<core::model::JobKey, std::string> out;
+  const auto all =
+      call.read<std::vector<core::model::JobHealth>>("", "/v1/jobs/health", {{"include_children", "true"}});
+  if (all.ok())
+    for (const auto& job : *all) out[{job.ns, job.job_id}] = health_text(job);
+  return out;
+}
+
 core::Result<int> list_jobs(const Call& call) {
   constexpr auto kFailing = "Error querying jobs";
   TRY(const auto reply, call.get(kFailing, "/v1/jobs"));
@@ -61,12 +72,16 @@ core::Result<int> list_jobs(const Call& call) {
   if (!call.old) rows[0].push_back("Submit Date");
   const bool everywhere = !call.old && call.api.name_space() == "*";
   if (everywhere) rows[0].insert(rows[0].begin() + 1, "Namespace");
+  auto health = call.old ? decltype(health_of_jobs(call))() : health_of_jobs(call);
+  const bool with_health = !health.empty();
+  if (with_health) rows[0].push_back("Health");
   for (const auto& job : jobs) {
     rows.push_back({job.id.text, kind_of(job), std::to_string(job.priority), status_text(job)});
     if (!call.old) rows.back().push_back(absolute_time(job.submit_time));
+    if (with_health) rows.back().push_back(health[{job.ns, job.id}]);
     if (everywhere) rows.back().insert(rows.back().begin() + 1, job.ns);
   }
-  call.out(call.table(rows, {"Priority"}));
+  call.out(call.table(rows, {"Priority", "Submit Date"}));
   return 0;
 }
 
@@ -94,6 +109,10 @@ void show_job(const Call& call, const Job& job) {
     lines.emplace_back("Next Periodic Launch", next_launch_text(job, now));
     if (const auto later = later_launches_text(job, now); !later.empty())
       lines.emplace_back("Later Launches", later);
+  }
+  if (const auto health = old ? std::nullopt : health_of(call.api, key(job))) {
+    lines.emplace_back("Health", health_line(*health, call.context.now()));
+    if (needs_attention(health->health)) lines.emplace_back("More", "nomad why " + job.id.text);
   }
   call.out(call.key_values(lines));
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // The commands about the past: `history`, `why`, `state at` and `state diff`.
 #include "cli/common/history_answers.h"
+#include "cli/common/job_health.h"
 #include "cli/moment.h"
+#include "core/base/json_members.h"
 
 namespace cli {
 namespace {
@@ -10,7 +12,9 @@ using core::history::HistoryEntry;
 using ObjectKind = core::history::Kind;
 
 std::string object_of(const Call& call, const HistoryEntry& one) {
-  const auto name = one.kind == ObjectKind::job ? one.id : one.name.empty() ? call.id(one.id) : one.name;
+  const auto name = one.kind == ObjectKind::job || one.kind == ObjectKind::variable ? one.id
+                    : one.name.empty()                                              ? call.id(one.id)
+                                                                                    : one.name;
   return std::string(core::to_word(one.kind)) + " " + name;
 }
 
@@ -63,10 +67,41 @@ core::Result<int> show_history_entries(Call& call) {
   return 0;
 }
 
+// Of the job that the user has named, or of the one to which the allocation belongs: then with the causes of
+// that allocation alone.
+std::optional<core::health::Verdict> present_state(const Call& call, const HistoryPage& chain) {
+  const auto* head = chain.changes.empty() ? nullptr : &chain.changes.front();
+  const auto typed = call.word(0);
+  if (head == nullptr || head->job == typed)
+    return health_of(call.api, {head != nullptr ? head->ns : call.api.name_space(), {typed}});
+  if (head->kind != ObjectKind::alloc) return std::nullopt;
+  auto verdict = health_of(call.api, {head->ns, {head->job}});
+  if (verdict)
+    std::erase_if(verdict->causes, [&](const auto& cause) { return cause.alloc.text != head->id; });
+  return verdict && !verdict->causes.empty() ? verdict : std::nullopt;
+}
+
 core::Result<int> show_why(Call& call) {
   TRY(const auto reply, call.get(kHistoryFailing, "/v1/history/why/" + path_id(call.word(0))));
-  if (call.as_data()) return call.show_data(reply.body.root());
-  TRY(const auto chain, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
+  TRY(auto chain, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
+  const auto present = present_state(call, chain);
+  if (call.as_data()) {
+    core::json::Writer w;
+    core::JsonMembers(w, reply.body.root().text()).add("Health", present);
+    TRY(const auto both, core::json::parse(w.view(), {.bytes = w.view().size()}));
+    return call.show_data(both.root());
+  }
+  if (present) {
+    auto headline = static_cast<core::model::JobHealth>(*present);
+    headline.reason.clear();
+    call.say("Job " + present->job_id.text + ": " + health_line(headline, call.context.now()));
+    for (const auto& line : cause_lines(call.api, present->ns, present->causes)) call.out("  " + line);
+    // What happened well before the trouble began does not explain it.
+    const bool unrelated = needs_attention(present->health) && !chain.changes.empty() &&
+                           present->since.at - chain.changes.front().time.at > std::chrono::minutes(1);
+    if (chain.changes.empty() || unrelated) return 0;
+    call.out("\nThe last change:");
+  }
   if (chain.changes.empty()) return nothing_known(call, chain);
   for (const auto& link : chain.changes)
     call.say(std::string(&link == &chain.changes.front() ? "" : "  because ") + object_of(call, link) + " " +
@@ -134,20 +169,20 @@ core::Result<int> run_at(Call& call) {
 Commands history_commands() {
   return {
       {{"history",
-        "Shows what happened to a job, node, allocation or evaluation",
+        "Shows what happened to a job, node, allocation, evaluation or variable",
         {"object"},
         {option("since", "moment", "Only what came after it."),
          number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
-        "Lists the changes in order, each with who or what made it. The object is a job, the name of a "
-        "node, or at "
-        "least 8 characters of an id; it need not exist any more."},
+        "Lists the changes in order, each with who or what made it. The object is a job, the name of a node, "
+        "the path of a variable, or at least 8 characters of an id; it need not exist any more."},
        show_history_entries},
       {{"why",
         "Explains the state of an allocation or a job",
         {"object"},
         {kVerbose, kJson, kTemplate},
-        "Prints the last decisive change, then its cause, and so on, back to somebody's request or to "
-        "what a node did."},
+        "For a job it prints the health and its causes: the exit code and last lines of a task that fails, "
+        "the output of a failing check, what changed a template, what a task waits for. Then comes the last "
+        "decisive change, its cause, and so on, back to somebody's request or to what a node did."},
        show_why},
       {{"state at",
         "Runs a command against the state as it was",

@@ -11,6 +11,9 @@
 namespace core::client {
 namespace {
 
+constexpr int kPrefetchTries = 3;
+constexpr Duration kPrefetchRetry = 3s;
+
 bool ended_for_time(const model::TaskState& state) {
   return std::any_of(state.events.begin(), state.events.end(), events::is_ran_out);
 }
@@ -122,6 +125,7 @@ void AllocRunner::begin(Now now, std::vector<Action>& then) {
   ASSERT(stage_ == Stage::preparing);
   waits_.clear();
   health_.begin(now);
+  if (alloc_->desired_transition.prefetch.value_or(false)) prefetch_at_ = now.at;
   if (alloc_->server_terminal()) resume_stop(now);
   const bool to_find = any([](const Member& m) { return m.runner.phase() == Phase::attaching; });
   if (done() || (stop_wanted_ && !to_find && !hands_data_on())) {
@@ -164,6 +168,7 @@ void AllocRunner::update(model::AllocPtr alloc, Now now, std::vector<Action>& th
   alloc_ = std::move(alloc);
   health_.watch(*alloc_, now);
   limit_time(now);
+  if (alloc_->desired_transition.prefetch.value_or(false)) prefetch_at_ = now.at;
   if (alloc_->client_status == model::ClientStatus::unknown)
     for (auto& [name, member] : tasks_) member.runner.on_remark({{alloc_->id, name}, "Reconnected", ""}, now);
   if (const auto* placed = group(); placed != nullptr) {
@@ -245,6 +250,47 @@ void AllocRunner::on_task(const TaskRemark& in, Now now, std::vector<Action>&) {
   if (it != tasks_.end()) it->second.runner.on_remark(in, now);
 }
 
+void AllocRunner::on_task(const TemplateChanged& in, Now now, std::vector<Action>&) {
+  if (const auto it = tasks_.find(in.task.task); it != tasks_.end() && !ending())
+    it->second.runner.report(&model::TaskState::template_change,
+                             std::optional(model::TemplateChange{now.wall, in.sources}));
+}
+
+TaskRunner* AllocRunner::first_task() {
+  const auto* placed = group();
+  const auto it =
+      placed == nullptr || placed->tasks.empty() ? tasks_.end() : tasks_.find(placed->tasks.front().name);
+  return it == tasks_.end() ? nullptr : &it->second.runner;
+}
+
+// The checks of an allocation that ends stay as they last were: they may say why it does.
+void AllocRunner::on_checks(const ChecksReported& in) {
+  if (ending() || done()) return;
+  for (auto& [name, member] : tasks_) {
+    std::vector<model::UnpassedCheck> checks;
+    for (const auto& [owner, some] : in.checks)
+      if (owner == name || (owner.empty() && &member.runner == first_task()))
+        checks.insert(checks.end(), some.begin(), some.end());
+    member.runner.report(&model::TaskState::checks, checks);
+  }
+}
+
+void AllocRunner::on_prefetched(const PrefetchEnded& in, Now now) {
+  auto* first = first_task();
+  if (first == nullptr || ending()) return;
+  const bool failed = !in.outcome.error.empty();
+  if (in.outcome.job_modify_index == 0 ||
+      (failed && in.recoverable && ++prefetch_failures_ < kPrefetchTries)) {
+    prefetch_at_ = now.at + kPrefetchRetry;
+    return;
+  }
+  prefetch_failures_ = 0;
+  first->report(&model::TaskState::prefetched, std::optional(in.outcome));
+  if (failed)
+    first->on_remark(
+        {first->id(), "Prefetch", "The job's next version cannot be fetched: " + in.outcome.error}, now);
+}
+
 void AllocRunner::on_task(const TaskUnhealthy& in, Now now, std::vector<Action>& then) {
   for (auto& [name, member] : tasks_)
     if (in.task.task.empty() || in.task.task == name) member.runner.on_unhealthy(in, now, then);
@@ -262,6 +308,12 @@ void AllocRunner::settle(Now now, std::vector<Action>& then) {
   anew_ = anew_ && any([](const Member& m) { return m.runner.restarting(); });
   start_members(now, then);
   if (!stop_wanted_) health_.look(tasks_for_health(), now);
+  if (ending() || done()) prefetch_at_.reset();
+  if (prefetch_at_ && *prefetch_at_ <= now.at) {
+    prefetch_at_.reset();
+    then.push_back(
+        Prefetch{alloc_, first_task()->state().prefetched.value_or(model::Prefetched{}).job_modify_index});
+  }
   if (done() && !std::exchange(released_, true)) then.push_back(ReleaseAlloc{alloc_->id});
   if (remove_wanted_ && done()) {
     stage_ = Stage::removing;
@@ -376,6 +428,7 @@ std::optional<Instant> AllocRunner::next_deadline() const {
   std::optional<Instant> next;
   for (const auto& [name, member] : tasks_) next = earlier(next, member.runner.next_deadline());
   if (stage_ != Stage::working) return next;
+  next = earlier(next, prefetch_at_);
   if (!ran_out_ && !stop_wanted_ && !done()) next = earlier(next, ends_at_);
   return earlier(earlier(next, stop_from_), stop_wanted_ ? std::nullopt : health_.next_deadline());
 }

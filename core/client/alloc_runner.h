@@ -74,13 +74,18 @@ class AllocRunner {
   }
   void on_task(const TaskRemark& in, Now now, std::vector<Action>& then);
   void on_task(const TaskUnhealthy& in, Now now, std::vector<Action>& then);
+  void on_task(const TemplateChanged& in, Now now, std::vector<Action>& then);
   void on_checks(bool good, Now now);
+  void on_checks(const ChecksReported& in);
+  void on_prefetched(const PrefetchEnded& in, Now now);
   void wake(Now now, std::vector<Action>& then);
   std::optional<Instant> next_deadline() const;
 
   const model::AllocPtr& alloc() const { return alloc_; }
   // Its directories are not ready yet.
   bool preparing() const { return stage_ == Stage::preparing; }
+  // It waits for another allocation before it begins.
+  bool waits() const { return !waits_.empty(); }
   // Its deployment still waits for its health.
   bool health_awaited() const { return health_.next_deadline().has_value(); }
   // Every task is dead.
@@ -147,6 +152,8 @@ class AllocRunner {
   std::optional<model::TaskEvent> reason_to_stop(Now now) const;
   bool only_sidecars_left() const;
   void limit_time(Now now);
+  // What concerns the whole group is reported with its first task. Null if it has none.
+  TaskRunner* first_task();
   bool is_overdue(Now now) const { return ends_at_ && *ends_at_ <= now.at; }
   bool may_start(Role role) const;
   bool may_begin(const Member& member) const;
@@ -170,6 +177,8 @@ class AllocRunner {
   bool released_ = false;             // ReleaseAlloc was ordered
   std::optional<Instant> stop_from_;  // the end of the group's shutdown delay, while it lasts
   Health health_;
+  std::optional<Instant> prefetch_at_;
+  int prefetch_failures_ = 0;
   std::optional<Instant> ends_at_;            // the end of max_run_duration
   bool ran_out_ = false;                      // max_run_duration has been exceeded
   std::optional<model::TaskEvent> stop_why_;  // the event for which the other tasks are stopped

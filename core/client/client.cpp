@@ -326,6 +326,20 @@ void Client::on(const ChecksJudged& in, Now now, Output&) {
   touch(in.alloc);
 }
 
+void Client::on(const ChecksReported& in, Now, Output&) {
+  auto* runner = find(in.alloc);
+  if (runner == nullptr) return;
+  runner->on_checks(in);
+  touch(in.alloc);
+}
+
+void Client::on(const PrefetchEnded& in, Now now, Output&) {
+  auto* runner = find(in.alloc);
+  if (runner == nullptr) return;
+  runner->on_prefetched(in, now);
+  touch(in.alloc);
+}
+
 void Client::on(const DiskMeasured& in, Now now, Output& out) {
   measuring_ = false;
   dead_.set_disk(in);

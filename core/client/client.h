@@ -63,6 +63,8 @@ class Client {
   void on(const AllocPrepared& in, Now now, Output& out);
   void on(const AllocRemoved& in, Now now, Output& out);
   void on(const ChecksJudged& in, Now now, Output& out);
+  void on(const ChecksReported& in, Now now, Output& out);
+  void on(const PrefetchEnded& in, Now now, Output& out);
   void on(const DiskMeasured& in, Now now, Output& out);
   void on(const Woke& in, Now now, Output& out);
   void on(const RestartAsked& in, Now now, Output& out);

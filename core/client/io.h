@@ -143,6 +143,21 @@ struct ChecksJudged {
   AllocId alloc;
   bool good = false;
 };
+// The checks that do not pass, by task; "" stands for the group. Sent when they change, which is damped.
+struct ChecksReported {
+  AllocId alloc;
+  std::map<std::string, std::vector<model::UnpassedCheck>> checks;
+};
+struct TemplateChanged {
+  TaskId task;
+  std::vector<std::string> sources;
+};
+// Answers Prefetch.
+struct PrefetchEnded {
+  AllocId alloc;
+  model::Prefetched outcome;  // without an index if the job could not be read
+  bool recoverable = false;
+};
 // Answers MeasureDisk: how full the file system of the allocation directories is.
 struct DiskMeasured {
   double used_percent = 0;
@@ -172,11 +187,12 @@ struct CollectAsked {
 // Stop and remove all allocations and take on no new ones, for an agent whose tasks must not outlive it.
 struct LeaveAsked {};
 
-using Input = std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged,
-                           Assigned, WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed,
-                           AllocPrepared, AllocRemoved, TaskStarted, TaskStartFailed, TaskAttached,
-                           TaskNeverStarted, TaskLost, TaskExited, TaskRemark, TaskUnhealthy, ChecksJudged,
-                           DiskMeasured, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked>;
+using Input =
+    std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged, Assigned,
+                 WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed, AllocPrepared, AllocRemoved,
+                 TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
+                 TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, TemplateChanged, PrefetchEnded,
+                 DiskMeasured, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 
@@ -241,9 +257,16 @@ struct SignalTask {
   std::uint64_t run = 0;
   std::string signal;
 };
+// Fetch the images and artifacts that the job's newest version needs for this allocation's group, unless that
+// is the version `done`. Not answered if there is nothing to do, or if that version is being fetched already.
+// Ends with ReleaseAlloc.
+struct Prefetch {
+  model::AllocPtr alloc;
+  std::uint64_t done = 0;  // a JobModifyIndex
+};
 struct MeasureDisk {};
 using Action = std::variant<PrepareAlloc, ReleaseAlloc, RemoveAlloc, StartTask, GiveUpStart, AttachTask,
-                            KillTask, SignalTask, Report, MeasureDisk>;
+                            KillTask, SignalTask, Report, Prefetch, MeasureDisk>;
 
 struct Save {
   std::vector<Record> records;

@@ -51,6 +51,11 @@ class TaskRunner {
   // Both add an event for users.
   void note(const std::string& text, Now now);
   void on_remark(const TaskRemark& in, Now now);
+  // Sets a member of the state that is only reported.
+  template <class T>
+  void report(T model::TaskState::*member, const T& value) {
+    changed_ |= std::exchange(state_.*member, value) != value;
+  }
   // The task fails before it has run.
   void fail(model::TaskEvent why, Now now);
   void set_spec(Spec spec);

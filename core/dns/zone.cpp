@@ -12,7 +12,7 @@
 namespace core::dns {
 namespace {
 
-using model::ServiceRegistration;
+using model::CheckedRegistration;
 
 char lower_letter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
@@ -87,7 +87,7 @@ Type type_of(const std::string& ip) { return ip.find(':') == ip.npos ? Type::a :
 
 bool wants(Type asked, Type type) { return asked == type || asked == Type::any; }
 
-bool is_chosen(const Service& service, const ServiceRegistration& one) {
+bool is_chosen(const Service& service, const CheckedRegistration& one) {
   if (!service.datacenter.empty() && in_lower_case(one.datacenter) != service.datacenter) return false;
   return service.tag.empty() || std::any_of(one.tags.begin(), one.tags.end(), [&](const std::string& tag) {
            return in_lower_case(tag) == service.tag;
@@ -103,7 +103,7 @@ class Answers {
   }
 
   // `one` must outlive the object.
-  void add(const ServiceRegistration& one) {
+  void add(const CheckedRegistration& one) {
     const auto digits = digits_of(one.address);
     if (digits.empty() && !is_host_name(one.address)) return;
     if (wants(question_.type, Type::srv)) add_port(one, digits);
@@ -119,7 +119,7 @@ class Answers {
   }
 
  private:
-  void add_port(const ServiceRegistration& one, const std::string& digits) {
+  void add_port(const CheckedRegistration& one, const std::string& digits) {
     const auto target = digits.empty() ? one.address : digits + ".addr." + domain_;
     reply_.answers.push_back({question_.name, Type::srv, target, static_cast<std::uint16_t>(one.port)});
     if (!digits.empty() && targets_.insert(target).second)
@@ -189,11 +189,13 @@ Reply Zone::answer(const Question& question, const Meaning& meaning) const {
 }
 
 Reply Zone::answer(const Question& question, const Service& service,
-                   const std::vector<const ServiceRegistration*>& instances) const {
+                   const std::vector<const CheckedRegistration*>& instances) const {
   Answers answers(question, domain_, instances.size());
   bool exists = false;
+  const bool any_passes = std::ranges::any_of(
+      instances, [&](const auto* one) { return !one->failing && is_chosen(service, *one); });
   for (const auto* one : instances) {
-    if (!is_chosen(service, *one)) continue;
+    if (!is_chosen(service, *one) || (one->failing && any_passes)) continue;
     exists = true;
     answers.add(*one);
   }

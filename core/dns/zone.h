@@ -37,9 +37,10 @@ class Zone {
   Meaning meaning(std::string_view name) const;
   // REQUIRES: the question's name has that meaning, which is not a service.
   Reply answer(const Question& question, const Meaning& meaning) const;
-  // `instances`: all of the service, in the order in which clients shall try them.
+  // `instances`: all of the service, in the order in which clients shall try them. Those that fail their
+  // checks are left out, unless all do: a faulty check must not take the whole service away.
   Reply answer(const Question& question, const Service& service,
-               const std::vector<const model::ServiceRegistration*>& instances) const;
+               const std::vector<const model::CheckedRegistration*>& instances) const;
 
  private:
   // Without answers: that the name does not exist, or has no records of this type.

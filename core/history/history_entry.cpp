@@ -19,6 +19,8 @@ std::string_view key_of(std::string_view id) {
 }
 
 bool Sight::sees(const HistoryEntry& history_entry) const {
+  if (history_entry.kind == Kind::variable)
+    return !variables || variables(history_entry.ns, history_entry.id);
   return history_entry.kind == Kind::node ? nodes : !jobs_in || jobs_in(history_entry.ns);
 }
 
@@ -28,7 +30,8 @@ HistoryEntry Sight::shown(HistoryEntry history_entry) const {
 }
 
 bool Subject::is(const HistoryEntry& history_entry) const {
-  if (history_entry.kind != Kind::job) return begins_as(history_entry.id, id);
+  if (history_entry.kind != Kind::job && history_entry.kind != Kind::variable)
+    return begins_as(history_entry.id, id);
   return history_entry.id == id && (ns == "*" || history_entry.ns == ns);
 }
 

@@ -18,9 +18,9 @@
 namespace core::history {
 
 // The numbers of both enumerations are part of the index's format (docs/formats/history.md).
-enum class Kind : std::uint8_t { job, node, alloc, eval, deployment };
-constexpr std::array<std::string_view, 5> words(Kind) {
-  return {"job", "node", "allocation", "evaluation", "deployment"};
+enum class Kind : std::uint8_t { job, node, alloc, eval, deployment, variable };
+constexpr std::array<std::string_view, 6> words(Kind) {
+  return {"job", "node", "allocation", "evaluation", "deployment", "variable"};
 }
 // The role of a history entry in the search of causes (why.h).
 enum class Turn : std::uint8_t {
@@ -80,13 +80,14 @@ struct Sight {
   bool nodes = true;
   bool askers = true;         // who asked for a change
   std::string accessor = {};  // its own requests it always sees
+  std::function<bool(const std::string& ns, const std::string& path)> variables = {};  // unset: all
 
   bool sees(const HistoryEntry& history_entry) const;
   // Without what is hidden. REQUIRES: sees(history entry).
   HistoryEntry shown(HistoryEntry history_entry) const;
 };
 
-// An object as a user names it: a job's id, or at least eight characters of any other id.
+// An object as a user names it: a job's id, a variable's path, or at least eight characters of any other id.
 struct Subject {
   std::string ns, id;
 

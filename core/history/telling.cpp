@@ -6,6 +6,7 @@
 
 #include "core/history/difference.h"
 #include "core/model/log/payload.h"
+#include "core/model/stored_record.h"
 
 namespace core::history {
 namespace {
@@ -68,6 +69,17 @@ class Teller {
     const auto& now = fact.deployment;
     changed(deployments_, now->id.text, now, [&] { return before_.deployment(now->id); });
   }
+  void operator()(const model::RecordChanged& fact) {
+    const auto* now = model::contents_of<model::JobHealth>(*fact.record);
+    if (now == nullptr) return;
+    const auto [known, first] = health_.try_emplace(fact.record->name, nullptr);
+    say_changed(first ? model::stored_health(before_, {now->ns, now->job_id}) : known->second, *now, out_);
+    known->second = now;
+  }
+  void operator()(const model::RecordRemoved& fact) {
+    if (fact.record->kind == model::RecordKind::job_health) health_[fact.record->name] = nullptr;
+  }
+  void operator()(const model::VariableChanged& fact) { say_changed(fact, out_); }
   void operator()(const model::JobRemoved& fact) { say_removed(fact.job, out_); }
   void operator()(const model::NodeRemoved& fact) {
     say_removed(fact.node, fact.before ? fact.before->name : "", out_);
@@ -96,6 +108,7 @@ class Teller {
   ById<model::Allocation> allocs_;
   ById<model::Evaluation> evals_;
   ById<model::Deployment> deployments_;
+  ById<model::JobHealth> health_;
 };
 
 }  // namespace

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/history/wording.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
 
 #include "core/base/text/ascii.h"
+#include "core/model/alloc/job_health.h"
+#include "core/model/alloc/task_end.h"
 
 namespace core::history {
 namespace {
@@ -55,28 +59,6 @@ std::string changed_counts(const model::Job& was, const model::Job& now) {
   return out;
 }
 
-// Whether the node ends the task for the reason that this event gives.
-bool orders_end(const model::TaskEvent& event) {
-  return event.type == "Restart Signaled" || event.details.contains("kill_reason");
-}
-
-// The last event that says why the task ended, and not what became of it then.
-std::string end_of(const model::TaskState& task) {
-  const auto ends = [](const model::TaskEvent& event) {
-    return event.type == "Terminated" || event.type.find("Fail") != event.type.npos;
-  };
-  const auto found = std::find_if(task.events.rbegin(), task.events.rend(), ends);
-  if (found != task.events.rend()) {
-    const auto begin =
-        std::find_if(found, task.events.rend(), [](const auto& event) { return event.type == "Started"; });
-    const auto order = std::find_if(found, begin, orders_end);
-    return order != begin && found->type == "Terminated" ? order->display_message : found->display_message;
-  }
-  const auto last = std::find_if(task.events.rbegin(), task.events.rend(),
-                                 [](const auto& event) { return event.type != "Not Restarting"; });
-  return last == task.events.rend() ? "" : last->display_message;
-}
-
 std::string failure_of(const model::Allocation& alloc) {
   std::string out;
   for (const auto& [name, task] : alloc.task_states.unpack())
@@ -114,6 +96,9 @@ void say_reported(const model::Allocation& was, const model::Allocation& now, co
   const auto before = was.task_states.unpack();
   for (const auto& [name, task] : now.task_states.unpack()) {
     const auto old = before.find(name);
+    if (task.template_change && (old == before.end() || old->second.template_change != task.template_change))
+      say(Turn::detail, fmt::format("a template of task {} changed with {}", name,
+                                    fmt::join(task.template_change->sources, ", ")));
     if (task.restarts > (old == before.end() ? 0 : old->second.restarts))
       say(Turn::detail, with_reason("task " + name + " restarted", end_of(task)));
   }
@@ -132,17 +117,8 @@ void say_reported(const model::Allocation& was, const model::Allocation& now, co
 
 std::string unplaced_by(const model::Evaluation& eval) {
   std::string out;
-  for (const auto& [group, metric] : eval.failed_groups) {
-    std::string why = metric.nodes_evaluated == 0 ? "no node is ready" : "";
-    const auto add = [&why](const std::string& reason, std::int64_t nodes) {
-      why.append(why.empty() ? "" : ", ") +=
-          reason + " on " + std::to_string(nodes) + (nodes == 1 ? " node" : " nodes");
-    };
-    for (const auto& [reason, nodes] : metric.constraint_filtered)
-      add("constraint " + quoted(reason) + " fails", nodes);
-    for (const auto& [resource, nodes] : metric.dimension_exhausted) add(resource + " exhausted", nodes);
-    add_to_list(out, with_reason("could not place " + group, why));
-  }
+  for (const auto& [group, metric] : eval.failed_groups)
+    add_to_list(out, with_reason("could not place " + group, model::failure_text(metric)));
   for (const auto& [group, jobs] : eval.waits_for)
     for (const auto& job : jobs) add_to_list(out, group + " waits for " + job);
   return out;
@@ -242,6 +218,22 @@ void say_changed(const model::Deployment* was, const model::Deployment& now, His
     say(Turn::failed, told.starts_with("failed") ? told : with_reason("failed", told));
   else
     say(Turn::detail, told.starts_with("cancelled") ? told : std::string(to_word(now.status)));
+}
+
+void say_changed(const model::JobHealth* was, const model::JobHealth& now, HistoryEntries& out) {
+  const bool was_well = was == nullptr || !needs_attention(was->health);
+  if (was_well ? !needs_attention(now.health) : was->health == now.health) return;
+  Sayer{out, Kind::job, now.job_id.text, now.ns, now.job_id.text}(Turn::detail,
+                                                                  with_reason(health_text(now), now.reason));
+}
+
+void say_changed(const model::VariableChanged& change, HistoryEntries& out) {
+  const auto& variable = *change.variable;
+  const Sayer say{out, Kind::variable, variable.key.path, variable.key.ns, kNoJob};
+  if (change.removed)
+    say(Turn::ended, "deleted");
+  else
+    say(Turn::begun, variable.create_index == variable.modify_index ? "created" : "changed");
 }
 
 void say_removed(const model::JobKey& job, HistoryEntries& out) {

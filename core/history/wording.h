@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "core/history/history_entry.h"
+#include "core/model/alloc/job_health.h"
+#include "core/model/log/change.h"
 #include "core/model/view.h"
 
 namespace core::history {
@@ -20,6 +22,9 @@ void say_changed(const model::Allocation* was, const model::Allocation& now, His
 void say_changed(const model::Evaluation* was, const model::Evaluation& now, HistoryEntries& out);
 void say_changed(const model::Deployment* was, const model::Deployment& now, HistoryEntries& out);
 
+// Only the beginning and the end of a trouble, and its change into another.
+void say_changed(const model::JobHealth* was, const model::JobHealth& now, HistoryEntries& out);
+void say_changed(const model::VariableChanged& change, HistoryEntries& out);
 // Removed allocations and evaluations are not mentioned: garbage collection removes them when all is over.
 void say_removed(const model::JobKey& job, HistoryEntries& out);
 void say_removed(const NodeId& node, const std::string& name, HistoryEntries& out);

@@ -82,6 +82,7 @@ void read_job_stanzas(BodyReader& in, model::Job& out) {
     block.attribute("payload", parameterized.payload);
     block.attribute("meta_required", parameterized.meta_required);
     block.attribute("meta_optional", parameterized.meta_optional);
+    block.attribute("max_running", parameterized.max_running);
   });
   in.block("ui", [&](BodyReader& block) {
     auto& ui = out.ui.emplace();

@@ -39,6 +39,7 @@ void read_migrate(BodyReader& in, model::MigrateStrategy& out) {
   in.attribute("health_check", out.health_check);
   in.attribute("min_healthy_time", out.min_healthy_time);
   in.attribute("healthy_deadline", out.healthy_deadline);
+  in.attribute("surge", out.surge);
 }
 
 void read_restart(BodyReader& in, model::RestartPolicy& out) {

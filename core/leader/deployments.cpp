@@ -34,6 +34,7 @@ struct Survey {
   std::map<AllocId, model::DesiredTransition> again;  // to be rescheduled
   // By group, when the oldest allocation without a verdict was placed. Not set if one will never be healthy.
   std::map<std::string, WallTime> awaited;
+  std::optional<Deployments::Failure> unfetchable;
   WallTime held_up;  // until when new allocations may have had to wait for the end of others
 
   void await(const std::string& group, WallTime since) {
@@ -53,6 +54,19 @@ WallTime in_the_way_until(const model::Allocation& alloc, const model::StateView
   return node && !node->away() ? now : alloc.modify_time;
 }
 
+std::optional<Deployments::Failure> failed_prefetch(const model::Allocation& alloc,
+                                                    const model::Deployment& deployment) {
+  if (!alloc.desired_transition.prefetch.value_or(false) || alloc.terminal()) return std::nullopt;
+  const auto done = model::prefetched_of(alloc.task_states.unpack());
+  const auto group = deployment.groups.find(alloc.task_group);
+  if (!done || done->error.empty() || done->job_modify_index != deployment.job_spec_modify_index.value ||
+      group == deployment.groups.end())
+    return std::nullopt;
+  return Deployments::Failure{deployment.id,
+                              "Failed to fetch on node " + alloc.node_name + ": " + done->error,
+                              group->second.auto_revert};
+}
+
 Survey survey(const model::Deployment& deployment, const model::StateView& view, WallTime now) {
   Survey out;
   const auto note = [&](const AllocPtr& alloc) {
@@ -60,6 +74,7 @@ Survey survey(const model::Deployment& deployment, const model::StateView& view,
   };
   for (const auto& alloc : view.allocs_of(deployment.job_key())) {
     note(alloc);
+    if (!out.unfetchable) out.unfetchable = failed_prefetch(*alloc, deployment);
     if (*alloc->deployment_id != deployment.id) continue;
     for (const auto& victim : alloc->preempted_allocations) note(view.alloc(victim));
     if (alloc->is_healthy()) out.health = std::max(out.health, alloc->health.modify_index);
@@ -136,6 +151,8 @@ void Deployments::on_change(const model::Change& change) {
     const bool news =
         changed.health.modify_index == change.index || changed.client_status == model::ClientStatus::failed;
     if (news && !changed.deployment_id->empty()) dirty_.insert(*changed.deployment_id);
+    if (changed.desired_transition.prefetch.value_or(false) && !alloc->server_side)
+      prefetching_.insert(changed.job_key());
   } else if (const auto* deployment = change.fact.get_if<model::DeploymentChanged>()) {
     dirty_.insert(deployment->deployment->id);
   }
@@ -143,6 +160,8 @@ void Deployments::on_change(const model::Change& change) {
 
 Deployments::Step Deployments::advance(const model::StateView& view, Instant now, WallTime wall) {
   for (auto& id : deadlines_.take_due(now)) dirty_.insert(std::move(id));
+  for (const auto& job : std::exchange(prefetching_, {}))
+    for (const auto& deployment : view.deployments_of(job)) dirty_.insert(deployment->id);
   Step step;
   const Look at{view, now, wall};
   for (const auto& id : std::exchange(dirty_, {})) {
@@ -175,6 +194,10 @@ void Deployments::look_at(const model::Deployment& deployment, const Look& at, S
   const bool paused = deployment.status == model::DeploymentStatus::paused;
 
   auto allocs = survey(deployment, at.view, at.wall);
+  if (allocs.unfetchable) {
+    if (ask(id, at.now)) step.fail.push_back(std::move(*allocs.unfetchable));
+    return;
+  }
   if (allocs.hopeless != nullptr) {
     if (ask(id, at.now))
       step.fail.push_back({id, model::deployment::kUnhealthy, allocs.hopeless->auto_revert});

@@ -20,7 +20,7 @@ class Deployments {
  public:
   struct Failure {
     DeploymentId deployment;
-    const char* why;  // the beginning of its description
+    std::string why;  // the beginning of its description
     bool revert = false;
   };
   struct Step {
@@ -44,6 +44,7 @@ class Deployments {
   bool ask(const DeploymentId& id, Instant now);
 
   std::set<DeploymentId> dirty_;
+  std::set<model::JobKey> prefetching_;    // jobs of which a node may have answered
   Deadlines<DeploymentId> deadlines_;      // to look again
   std::map<DeploymentId, Instant> asked_;  // when a step was last requested
 };

@@ -21,6 +21,12 @@ bool remains(const model::Allocation& alloc, const model::Node& node) {
   return !(alloc.server_terminal() && node.away());
 }
 
+// `forced`: the drain's deadline has passed, so that waiting for a replacement is not enough.
+bool is_marked(const model::Allocation& alloc, bool forced) {
+  return alloc.desired_transition.migrate.value_or(false) ||
+         (!forced && alloc.desired_transition.surge.value_or(false));
+}
+
 bool is_type(const model::Allocation& alloc, std::string_view type) {
   return alloc.job && alloc.job->type == type;
 }
@@ -89,6 +95,7 @@ Drainer::Step Drainer::advance(const StateView& view, Instant now, WallTime wall
   for (auto& node : ask_again_.take_due(now)) {
     auto& draining = draining_.at(node);
     draining.asked.clear();
+    draining.forced.clear();
     draining.done_asked = false;
     dirty_nodes_.insert(std::move(node));
   }
@@ -118,7 +125,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   auto& draining = draining_[id];
   std::vector<AllocPtr> remaining, system;
   for (const auto& alloc : view.allocs_on(id)) {
-    if (alloc->desired_transition.migrate.value_or(false)) draining.asked.erase(alloc->id);
+    if (is_marked(*alloc, false)) draining.asked.erase(alloc->id);
     if (!remains(*alloc, *node)) continue;
     if (!is_type(*alloc, "system"))
       remaining.push_back(alloc);
@@ -130,7 +137,7 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   for (const auto& alloc : remaining) {
     if (alloc->terminal()) continue;
     if (forced)
-      mark(*alloc, now, step);
+      force(*alloc, now, step);
     else if (is_type(*alloc, "service"))
       services.insert(alloc->job_key());
   }
@@ -184,6 +191,8 @@ void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocP
     if (!draining_.contains(alloc->node_id) || marked(*alloc)) continue;
     if (is_running(*alloc) && spare-- <= 0) continue;
     mark(*alloc, now, step);
+    if (group.migrate && group.migrate->surge && is_running(*alloc) && !alloc->is_canary())
+      step.migrate[alloc->id] = {.migrate = {}, .reschedule = {}, .force_reschedule = {}, .surge = true};
   }
 }
 
@@ -202,9 +211,16 @@ bool Drainer::waits_for_verdict(const model::Allocation& alloc, Instant now, Wal
 }
 
 bool Drainer::marked(const model::Allocation& alloc) const {
-  if (alloc.desired_transition.migrate.value_or(false)) return true;
+  if (is_marked(alloc, false)) return true;
   const auto it = draining_.find(alloc.node_id);
   return it != draining_.end() && it->second.asked.contains(alloc.id);
+}
+
+void Drainer::force(const model::Allocation& alloc, Instant now, Step& step) {
+  if (!is_marked(alloc, false)) return mark(alloc, now, step);
+  if (is_marked(alloc, true) || !draining_.at(alloc.node_id).forced.insert(alloc.id).second) return;
+  ask_again_.set(alloc.node_id, now + kAskAgainAfter);
+  step.migrate[alloc.id].migrate = true;
 }
 
 void Drainer::mark(const model::Allocation& alloc, Instant now, Step& step) {

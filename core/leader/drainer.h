@@ -3,6 +3,7 @@
 // the next batch is marked once the replacements of the last one are healthy. Batch allocations may finish
 // until the deadline; system ones stay until the rest is gone. Past the deadline, or with a negative one, all
 // that is left is marked at once. A node is done when nothing it has to wait for runs there any more.
+// With migrate.surge they are marked to run until their replacements are healthy, or the deadline has passed.
 #pragma once
 
 #include <map>
@@ -40,6 +41,7 @@ class Drainer {
   struct Draining {
     std::set<model::JobKey> jobs;  // service jobs with work there, as of the last look
     std::set<AllocId> asked;       // to be marked, but not seen marked yet
+    std::set<AllocId> forced;      // the same for those that were marked with `surge` before
     bool done_asked = false;
   };
 
@@ -52,6 +54,7 @@ class Drainer {
   void next_batch(const model::TaskGroup& group, const std::vector<model::AllocPtr>& allocs, Instant now,
                   WallTime wall, Step& step);
   bool waits_for_verdict(const model::Allocation& alloc, Instant now, WallTime wall);
+  void force(const model::Allocation& alloc, Instant now, Step& step);
   void mark(const model::Allocation& alloc, Instant now, Step& step);
   bool marked(const model::Allocation& alloc) const;
 

@@ -158,17 +158,19 @@ PlanCheck::Bearers PlanCheck::bearers_of(const model::Plan& plan, const model::S
   if (!has_canaries(*job) && std::none_of(plan.placements.begin(), plan.placements.end(), takes_free_name))
     return out;
   for (auto& alloc : view.allocs_of(plan.job))
-    if (!alloc->terminal() && !alloc->is_canary()) out.emplace(alloc->name, std::move(alloc));
+    if (!alloc->terminal() && !alloc->is_canary() && !alloc->desired_transition.surge.value_or(false))
+      out.emplace(alloc->name, std::move(alloc));
   return out;
 }
 
 // Whether a placement takes the name of an allocation that goes on running: the scheduler counted on a plan
-// that was to preempt it, and that plan was refused.
+// that was to preempt it, and that plan was refused. With migrate.surge it is meant to run on.
 bool PlanCheck::replaces_living(const Part& part, const Parts& parts, const Bearers& bearers,
                                 const model::StateView& view) const {
   return std::any_of(part.placements.begin(), part.placements.end(), [&](const auto* placement) {
     const auto previous = view.alloc(placement->previous_allocation);
-    if (previous && runs_on(*previous, parts, view)) return true;
+    if (previous && !previous->desired_transition.surge.value_or(false) && runs_on(*previous, parts, view))
+      return true;
     if (placement->canary || (!previous && !takes_free_name(*placement))) return false;
     const auto [first, last] = bearers.equal_range(placement->name);
     return std::any_of(first, last, [&](const auto& bearer) {

@@ -34,14 +34,15 @@ enum class RecordKind : std::uint8_t {
   scaling_events,     // of one job: core/model/job/job_records.h
   host_volume,        // made by command, named "NAMESPACE/ID": core/model/volume/made_volume.h
   host_volume_claim,  // likewise
-  cluster             // facts about the cluster that only servers write, from kLevel3 on:
+  cluster,            // facts about the cluster that only servers write, from kLevel3 on:
                       // core/model/settings/cluster_level.h
+  job_health          // named "NAMESPACE/JOB", from kLevel3 on: core/model/alloc/job_health.h
 };
-constexpr std::array<std::string_view, 17> words(RecordKind) {
+constexpr std::array<std::string_view, 18> words(RecordKind) {
   return {"namespace",         "node_pool",       "acl_policy",       "acl_role",       "acl_token",
           "acl_secret",        "acl_bootstrap",   "csi_volume",       "csi_listing",    "autopilot",
           "scheduler_config",  "acl_auth_method", "acl_binding_rule", "scaling_events", "host_volume",
-          "host_volume_claim", "cluster"};
+          "host_volume_claim", "cluster",         "job_health"};
 }
 
 struct RecordKey {

@@ -38,6 +38,12 @@ class StateView {
       if (job->everywhere() && !job->stop) visit(job);
     });
   }
+  // The jobs that a periodic or parameterized job has started.
+  virtual void each_child(const JobKey& parent, const std::function<void(const JobPtr&)>& visit) const {
+    each_job([&](const JobPtr& job) {
+      if (job->ns == parent.ns && job->parent_id == parent.id.text) visit(job);
+    });
+  }
   virtual void each_eval(const std::function<void(const EvalPtr&)>& visit) const = 0;
   // Visits the allocations from this id on, while `visit` returns true. Only the view of the state itself
   // can.

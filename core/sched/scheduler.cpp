@@ -12,6 +12,7 @@
 #include "core/sched/reconcile/awaited.h"
 #include "core/sched/reconcile/deploying.h"
 #include "core/sched/reconcile/follow_up.h"
+#include "core/sched/reconcile/prefetch.h"
 #include "core/sched/reconcile/reconcile.h"
 #include "core/sched/reconcile/reschedule.h"
 
@@ -127,6 +128,9 @@ class Pass {
     for (const auto& stop : work.stops) selector_->stop(*stop.alloc);
     for (auto& group : work.groups) update_in_place(group);
     for (auto& group : work.groups) deploying_->limit(group, allocs_);
+    for (auto& group : work.groups)
+      if (!deploying_->id_for(group.group->name)->empty())
+        for (const auto& alloc : await_prefetch(group, *job_, fleet_.view())) note(*alloc).prefetch = true;
     auto most = out_.plan.placements.size();
     for (const auto& group : work.groups)
       most += group.place.size() + std::min(group.replace.size(), group.replace_max);
@@ -267,7 +271,8 @@ class Pass {
     if (place.previous->desired_transition.elsewhere.value_or(false))
       wish.penalty.push_back(place.previous->node_id);
     const auto& disk = work.group->ephemeral_disk;
-    if (disk && (disk->sticky || disk->migrate)) wish.preferred = place.previous->node_id;
+    if (place.prefetched || (disk && (disk->sticky || disk->migrate)))
+      wish.preferred = place.previous->node_id;
     return wish;
   }
 
@@ -322,18 +327,20 @@ class Pass {
     out.reschedule_tracker = alloc.reschedule_tracker;
   }
 
-  // Failed allocations that are rescheduled later stay as they are, and get the id of the evaluation that
-  // will do it. In the plan that is a "stop" that leaves their desired status as it is.
+  // A "stop" that leaves the allocation's desired status as it is.
+  model::PlanStop& note(const model::Allocation& alloc) {
+    auto& out = out_.plan.stops.emplace_back();
+    out.id = alloc.id;
+    out.node_id = alloc.node_id;
+    out.desired_status = alloc.desired_status;
+    out.description = *alloc.desired_description;
+    return out;
+  }
+
+  // Failed allocations that are rescheduled later get the id of the evaluation that will do it.
   void await(std::vector<Later> later) {
     auto delayed = delayed_evals(origin(), std::move(later), rng_);
-    for (const auto& [alloc, eval] : delayed.waiting) {
-      auto& note = out_.plan.stops.emplace_back();
-      note.id = alloc->id;
-      note.node_id = alloc->node_id;
-      note.desired_status = alloc->desired_status;
-      note.description = *alloc->desired_description;
-      note.followup_eval = eval;
-    }
+    for (const auto& [alloc, eval] : delayed.waiting) note(*alloc).followup_eval = eval;
     std::move(delayed.evals.begin(), delayed.evals.end(), std::back_inserter(out_.follow_ups));
   }
 
@@ -343,20 +350,17 @@ class Pass {
     auto delayed = timeout_evals(origin(), work.away, rng_);
     std::map<AllocId, EvalId> evals;
     for (const auto& [alloc, eval] : delayed.waiting) evals.emplace(alloc->id, eval);
-    const auto note = [&](const model::AllocPtr& alloc) -> model::PlanStop& {
-      auto& out = out_.plan.stops.emplace_back();
-      out.id = alloc->id;
-      out.node_id = alloc->node_id;
-      out.desired_status = alloc->desired_status;
-      return out;
-    };
     for (const auto& away : work.away) {
-      auto& out = note(away.alloc);
+      auto& out = note(*away.alloc);
       out.client_status = model::ClientStatus::unknown;
       out.description = model::desired::kUnknown;
       if (const auto eval = evals.find(away.alloc->id); eval != evals.end()) out.followup_eval = eval->second;
     }
-    for (const auto& alloc : work.back) note(alloc).rejoined = true;
+    for (const auto& alloc : work.back) {
+      auto& out = note(*alloc);
+      out.description.clear();
+      out.rejoined = true;
+    }
     std::move(delayed.evals.begin(), delayed.evals.end(), std::back_inserter(out_.follow_ups));
   }
 

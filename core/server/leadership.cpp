@@ -233,6 +233,7 @@ void begin_duties(State& s) {
                           .heartbeats = leader::HeartbeatTracker(heartbeat_config(s.config), s.rng.fork()),
                           .drainer = {},
                           .deployments = {},
+                          .health = {},
                           .launches = {},
                           .csi_claims = leader::CsiClaims(s.config.csi_claim_gc_threshold),
                           .variable_locks = {},
@@ -253,6 +254,7 @@ void begin_duties(State& s) {
   });
   duties.drainer.rebuild(*s.view);
   duties.deployments.rebuild(*s.view);
+  duties.health.rebuild(*s.view, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
@@ -331,6 +333,9 @@ void advance_duties(State& s) {
   advance_drains(s);
   advance_deployments(s);
   launch_periodic(s);
+  if (auto verdicts = duties.health.advance(*s.view, s.now, s.wall);
+      !verdicts.records.empty() || !verdicts.removed.empty())
+    propose(s, std::move(verdicts));
   release_csi_claims(s);
   for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
 }
@@ -340,6 +345,7 @@ std::optional<Instant> next_duty(const State& s) {
   const auto& duties = *s.duties;
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
+  next = earlier(next, duties.health.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "core/sched/reconcile/awaited.h"
+#include "core/sched/reconcile/dispatch_queue.h"
 #include "core/server/state.h"
 
 namespace core::server {
@@ -85,13 +86,38 @@ std::optional<model::JobKey> furthered(const model::Fact& fact) {
   return std::nullopt;
 }
 
+// A queue may be long, so only its head is looked at.
+void wake_queue(State& s, const model::JobKey& parent) {
+  for (const auto& child : sched::head_of_queue(parent, *s.view))
+    for (const auto& eval : s.duties->blocked.waiting_for(key(*child)))
+      if (eval->job_id == child->id && sched::may_go_on(*s.view, *eval)) {
+        s.duties->blocked.forget(*eval);
+        enqueue(s, eval);
+      }
+}
+
+// The parameterized job in whose queue the change may have made room.
+std::optional<model::JobKey> queue_of(const model::Fact& fact) {
+  model::JobPtr job;
+  if (const auto* changed = fact.get_if<model::JobChanged>()) job = changed->job;
+  if (const auto* removed = fact.get_if<model::JobRemoved>()) job = removed->before;
+  if (const auto* alloc = fact.get_if<model::AllocChanged>();
+      alloc != nullptr && alloc->alloc->client_terminal())
+    job = alloc->alloc->job;
+  if (!job || !job->parameterized) return std::nullopt;
+  return job->dispatched ? model::JobKey{job->ns, {job->parent_id}} : key(*job);
+}
+
 // Each job is looked at once, however much of it changed.
 void wake_waiting(State& s, const std::vector<model::Change>& changes) {
   auto& blocked = s.duties->blocked;
   if (!blocked.any_waits_for_jobs()) return;
-  std::set<model::JobKey> jobs;
-  for (const auto& change : changes)
+  std::set<model::JobKey> jobs, queues;
+  for (const auto& change : changes) {
     if (auto job = furthered(change.fact)) jobs.insert(std::move(*job));
+    if (auto parent = queue_of(change.fact)) queues.insert(std::move(*parent));
+  }
+  for (const auto& parent : queues) wake_queue(s, parent);
   for (const auto& job : jobs)
     for (const auto& eval : blocked.waiting_for(job)) {
       if (!sched::may_go_on(*s.view, *eval)) continue;
@@ -147,6 +173,7 @@ void on_applied(State& s, Applied input, Output& out) {
         spoke.insert(changed->alloc->node_id);
       s.duties->drainer.on_change(change);
       s.duties->deployments.on_change(change);
+      s.duties->health.on_change(change, s.now);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);
       if (s.duties->csi_claims.on_change(change, s.now))

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/alloc/job_health.h"
 #include "core/model/stored_record.h"
 
 namespace core::server {
@@ -65,6 +66,10 @@ struct Touch {
   // A node is told of its host volumes with its allocations. How a job was scaled is told with its counts.
   void record(const model::Record& r) const {
     add(Topic::records);
+    if (const auto* health = model::contents_of<model::JobHealth>(r)) {
+      add(Topic::health);
+      add(Topic::job_allocs, model::JobKey{health->ns, health->job_id});
+    }
     if (r.kind == model::RecordKind::scaling_events) {
       auto id = r.name;  // model::scaling_record: "NAMESPACE/JOB"
       if (const auto slash = id.find('/'); slash != id.npos) id[slash] = '\n';

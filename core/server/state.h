@@ -14,6 +14,7 @@
 #include "core/leader/drainer.h"
 #include "core/leader/eval_broker.h"
 #include "core/leader/gc.h"
+#include "core/leader/health_tracker.h"
 #include "core/leader/heartbeats.h"
 #include "core/leader/launches.h"
 #include "core/leader/plan_check.h"
@@ -37,6 +38,7 @@ struct Duties {
   leader::HeartbeatTracker heartbeats;
   leader::Drainer drainer;
   leader::Deployments deployments;
+  leader::HealthTracker health;
   leader::Launches launches;
   leader::CsiClaims csi_claims;
   leader::VariableLocks variable_locks;

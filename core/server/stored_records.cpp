@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/stored_records.h"
 
+#include "core/health/alerts.h"
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
+#include "core/model/alloc/job_health.h"
 #include "core/model/job/job_records.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
@@ -56,6 +58,8 @@ std::any contents_by_kind(const model::Record& record) {
       return contents_as<model::MadeVolume>(record);
     case host_volume_claim:
       return contents_as<model::VolumeClaim>(record);
+    case job_health:
+      return contents_as<model::JobHealth>(record);
     case acl_secret:
       return record.name.starts_with(model::kOneTimePrefix) ? contents_as<model::AclOneTime>(record)
                                                             : contents_as<model::AclSecret>(record);
@@ -66,6 +70,8 @@ std::any contents_by_kind(const model::Record& record) {
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
       if (record.name.starts_with(kTicketRecords)) return contents_as<JoinTicket>(record);
       if (record.name.starts_with(kMemberRecords)) return contents_as<ClusterMember>(record);
+      if (record.name.starts_with(health::kLedgerRecords)) return contents_as<health::Ledger>(record);
+      if (record.name.starts_with(health::kSilenceRecords)) return contents_as<health::Silence>(record);
       return {};
     case acl_bootstrap:  // only its existence and index count
       return {};

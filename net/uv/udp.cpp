@@ -81,10 +81,12 @@ core::Result<UdpSocket> UdpSocket::bind(Loop& loop, const Address& address, OnDa
 }
 
 core::Result<UdpSocket> UdpSocket::connect(Loop& loop, const Address& to,
-                                           std::function<void(const core::Error&)> on_refused) {
+                                           std::function<void(const core::Error&)> on_refused,
+                                           OnDatagram on_datagram) {
   TRY(const auto where, to_sockaddr(to));
   auto state = make_socket<State>(loop, where);
   state->on_refused = std::move(on_refused);
+  state->on_datagram = std::move(on_datagram);
   state->connected = true;
   int status = uv_udp_connect(&state->handle, reinterpret_cast<const sockaddr*>(&where));
   if (status == 0) status = state->receive();

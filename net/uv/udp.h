@@ -20,10 +20,11 @@ class UdpSocket {
 
   // Port 0 picks a free one. Errors as for TcpListener.
   static core::Result<UdpSocket> bind(Loop& loop, const Address& address, OnDatagram on_datagram);
-  // For sending to one destination only. `on_refused` is called each time the destination reports that the
+  // For one destination only. `on_refused` is called each time the destination reports that the
   // port is closed (ICMP).
   static core::Result<UdpSocket> connect(Loop& loop, const Address& to,
-                                         std::function<void(const core::Error&)> on_refused);
+                                         std::function<void(const core::Error&)> on_refused,
+                                         OnDatagram on_datagram = {});
   UdpSocket(UdpSocket&&) noexcept;
   UdpSocket& operator=(UdpSocket&&) noexcept;
   ~UdpSocket();

@@ -47,6 +47,10 @@ msghdr message_of(UdpServer::Route& route, iovec& data) {
 
 }  // namespace
 
+std::string UdpServer::Route::peer_ip() const {
+  return from_sockaddr(reinterpret_cast<const sockaddr*>(&peer)).ip;
+}
+
 struct UdpServer::State {
   uv_poll_t handle{};
   bool detached = false;

@@ -24,6 +24,7 @@ class UdpServer {
     sockaddr_storage peer{};
     socklen_t peer_size = 0;
     std::variant<std::monostate, in_pktinfo, in6_pktinfo> local;
+    std::string peer_ip() const;
   };
   // The bytes are valid only during the call.
   using OnRequest = std::function<void(core::ByteView, const Route&)>;

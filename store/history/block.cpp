@@ -17,7 +17,7 @@ using core::history::key_of;
 
 constexpr std::size_t kPackedUuidBytes = 16;
 constexpr std::size_t kKeyTexts = 4;
-constexpr std::uint64_t kKinds = 5, kTurns = 6;
+constexpr std::uint64_t kKinds = 6, kTurns = 6;
 
 // The first kKeyTexts have the keys.
 template <class H>

@@ -37,7 +37,7 @@ core::model::Job parent_job(Kind kind, core::Rng& rng) {
     job.periodic.emplace().spec = "*/" + std::to_string(kLaunchEvery.count()) + " * * * * * *";
     job.periodic->prohibit_overlap = kind == Kind::periodic_alone;
   } else {
-    job.parameterized.emplace();
+    job.parameterized.emplace().max_running = kind == Kind::parameterized ? kMaxRunning : 0;
   }
   if (kind == Kind::follower) job.after = {job_id(Kind::parameterized).text + ":complete"};
   return job;
@@ -55,6 +55,10 @@ core::model::Job deployed_job(Kind kind, core::Rng& rng) {
   update.auto_promote = kind == Kind::system || kind == Kind::canary;
   update.auto_revert = kind == Kind::rolling || kind == Kind::canary;
   if (rng.chance(200)) job.groups[0].tasks[0].env[kBroken] = "1";
+  auto& group = job.groups[0];
+  if (kind != Kind::system && *group.count % 2 == 1) group.migrate.emplace().surge = true;
+  if (group.tasks[0].resources->cpu > 200)
+    group.tasks[0].artifacts.emplace_back().source = "http://files.example/app";
   return job;
 }
 
@@ -98,6 +102,8 @@ core::model::Job resident_job(std::size_t number) {
 }
 
 bool is_broken(const core::model::Job& job) { return job.groups[0].tasks[0].env.contains(kBroken); }
+
+bool cannot_be_fetched(const core::model::Job& job) { return is_broken(job) && job.version % 2 == 0; }
 
 bool is_never_stopped(Kind kind) {
   return kind == Kind::periodic || kind == Kind::periodic_alone || kind == Kind::follower;

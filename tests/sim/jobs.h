@@ -33,6 +33,9 @@ core::model::Job draw_job(Kind kind, core::Rng& rng);
 core::model::Job resident_job(std::size_t number);
 // Its allocations never become healthy.
 bool is_broken(const core::model::Job& job);
+bool cannot_be_fetched(const core::model::Job& job);
+// Of Kind::parameterized.
+inline constexpr std::int64_t kMaxRunning = 3;
 // Periodic jobs and followers: checks rely on their running from the first registration on.
 bool is_never_stopped(Kind kind);
 // Not jobs that start others: checks count their children.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/model/alloc/migration.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/assignment_stream.h"
 #include "tests/sim/checks/order_checkers.h"
 
@@ -30,8 +31,10 @@ core::model::Node node_of(std::size_t number, std::int64_t cpu) {
   node.secret_id = uuid("bbbbbbbb", number);
   node.datacenter = "dc1";
   node.name = "node-" + std::to_string(number);
-  node.attributes = core::model::StringMap(
-      {{"kernel.name", "linux"}, {"driver.mock_driver", "1"}, {"unique.hostname", node.name}});
+  node.attributes = core::model::StringMap({{"kernel.name", "linux"},
+                                            {"driver.mock_driver", "1"},
+                                            {"unique.hostname", node.name},
+                                            {core::model::kLevelAttribute, number % 4 == 3 ? "2" : "3"}});
   node.drivers = core::model::Drivers{
       {"mock_driver",
        {.attributes = {}, .detected = true, .healthy = true, .health_description = "", .update_time = {}}}};
@@ -54,6 +57,15 @@ ClientStatus end_of(const core::AllocId& batch) {
 
 core::server::RegisterJob registration_of(core::model::Job job) {
   return {.job = std::move(job), .enforce_index = false, .job_modify_index = {}, .preserve_counts = false};
+}
+
+// What a node that was asked to fetch the job's newest version has not reported yet.
+std::optional<core::model::Prefetched> prefetch(const core::model::Allocation& alloc,
+                                                const core::model::StateView& view) {
+  const auto job = view.job(alloc.job_key());
+  if (!job || alloc.terminal() || !alloc.desired_transition.prefetch.value_or(false)) return std::nullopt;
+  const core::model::Prefetched done{job->job_modify_index.value, cannot_be_fetched(*job) ? "404" : ""};
+  return core::model::prefetched_of(alloc.task_states.unpack()) == done ? std::nullopt : std::optional(done);
 }
 
 core::server::Query a_job() { return {core::server::GetJob{job_id(Kind::batch).text}}; }
@@ -127,9 +139,11 @@ void Workload::steer_deployments() {
 }
 
 void Workload::register_job(Kind kind) {
-  auto job = draw_job(kind, rng_);
-  const auto id = job.id;
-  submit(registration_of(std::move(job)), [this, id, kind](const Answer& answer) {
+  auto command = registration_of(draw_job(kind, rng_));
+  const auto id = command.job.id;
+  // As `job revert -now`.
+  command.stable = kind == Kind::canary && command.job.groups[0].count == 2 && !is_broken(command.job);
+  submit(std::move(command), [this, id, kind](const Answer& answer) {
     known_jobs_[id].note(answer.index, false);
     if (users_ && rng_.chance(200))
       fail_one_of(id);
@@ -257,9 +271,11 @@ void Workload::report(const core::model::Node& self, const core::model::StateVie
     const bool judged = next == ClientStatus::running && alloc->client_status == next &&
                         (!alloc->deployment_id->empty() || core::model::is_replacement(*alloc)) &&
                         !alloc->health.healthy;
-    if (next == alloc->client_status && !judged) continue;
+    const auto fetched = prefetch(*alloc, view);
+    if (next == alloc->client_status && !judged && !fetched) continue;
     update.allocs.push_back(
         {.id = alloc->id, .client_status = next, .client_description = name, .task_states = {}});
+    if (fetched) update.allocs.back().task_states["t"].prefetched = fetched;
     if (judged) update.allocs.back().health.healthy = !is_broken(*alloc->job);
   }
   if (!update.allocs.empty()) submit(std::move(update), [](const Answer&) {});

@@ -91,6 +91,13 @@ std::string mark_of(const core::model::Artifact& artifact) {
   return core::to_hex(core::digest({core::to_json(artifact)}));
 }
 
+// Where the artifact is kept for the next allocation, below a task's control directory. Its destination may
+// differ between the two.
+std::string cache_name(core::model::Artifact artifact, const TaskSpec& spec) {
+  artifact.destination.clear();
+  return "/prefetched/" + to_string(spec.alloc->job->job_modify_index) + "-" + mark_of(artifact);
+}
+
 SetupFailure failure_of(const std::string& text, bool again, core::WallTime at) {
   auto why = core::without_logins(text);
   // The query of a source may hold a key or a token.
@@ -104,8 +111,12 @@ SetupFailure failure_of(const std::string& text, bool again, core::WallTime at) 
 class FetchStep final : public SetupStep {
  public:
   FetchStep(net::uv::Loop& loop, const FetchOptions& options, const TaskSpec& spec, SetupOutlets outlets)
-      : loop_(loop), options_(options), control_dir_(spec.dirs.control), outlets_(std::move(outlets)) {
-    read_done();
+      : loop_(loop),
+        options_(options),
+        control_dir_(spec.dirs.control),
+        prefetching_(spec.prefetching),
+        outlets_(std::move(outlets)) {
+    if (!prefetching_) read_done();
     auto planned = plan(spec);
     if (planned.ok() && !orders_.empty()) outlets_.tell("Downloading Artifacts", "");
     loop_.defer(lifetime_.guard([this, planned] {
@@ -138,6 +149,11 @@ class FetchStep final : public SetupStep {
       auto artifact = replaced(written, spec.env);
       auto mark = mark_of(artifact);
       if (done_.contains(mark)) continue;
+      if (prefetching_ && !is_known_beforehand(core::to_json(written), core::to_json(artifact))) continue;
+      const auto cached =
+          !prefetching_ && spec.previous_control.empty()
+              ? ""
+              : (prefetching_ ? control_dir_ : spec.previous_control) + cache_name(artifact, spec);
       TRY(const auto source, core::model::parse_artifact_source(artifact.source, artifact.options));
       const bool names_file =
           artifact.mode == core::model::ArtifactMode::file && !artifact.destination.ends_with('/');
@@ -153,8 +169,11 @@ class FetchStep final : public SetupStep {
                        .gid = {},
                        .owner_uid = {},
                        .owner_gid = {},
-                       .limits = limits_for(source.getter, options_.limits)};
-      if (options_.isolate) order.isolated_root = control_dir_ + "/root";
+                       .limits = limits_for(source.getter, options_.limits),
+                       .cached = cached,
+                       .prefetch = prefetching_};
+      if (options_.isolate)
+        order.isolated_root = control_dir_ + (prefetching_ ? "/prefetched/root" : "/root");
       if (owner) {
         TRY(const auto fetcher, fetcher_of(source));
         order.uid = fetcher.uid, order.gid = fetcher.gid;
@@ -204,7 +223,7 @@ class FetchStep final : public SetupStep {
           failure_of("failed to download artifact " + core::quoted(order.source) + ": " + word->error,
                      word->again, loop_.wall()));
     done_.insert(order.mark);
-    if (const auto marked = write_done(); !marked.ok())
+    if (const auto marked = prefetching_ ? core::ok_status() : write_done(); !marked.ok())
       return finish(failure_of(marked.error().detail, true, loop_.wall()));
     ++next_;
     loop_.defer(lifetime_.guard([this] { go_on(); }));  // the stream that calls this is about to be replaced
@@ -233,6 +252,7 @@ class FetchStep final : public SetupStep {
   net::uv::Loop& loop_;
   const FetchOptions& options_;
   std::string control_dir_;
+  bool prefetching_;
   SetupOutlets outlets_;
   std::set<std::string> done_;  // of fetched artifacts
   std::vector<Order> orders_;

@@ -36,6 +36,10 @@ struct FetchOrder {
   std::optional<std::uint32_t> uid, gid;  // the user that fetches; never one that the job chose
   std::optional<std::uint32_t> owner_uid, owner_gid;  // of the fetched files
   FetchLimits limits;
+  // A directory that only the agent can reach. With `prefetch` the download is left there, and not
+  // delivered; otherwise it is taken from there if it exists.
+  std::string cached = {};
+  bool prefetch = false;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Artifacts", &FetchOrder::artifacts);
@@ -48,6 +52,8 @@ struct FetchOrder {
     visit("OwnerUID", &FetchOrder::owner_uid);
     visit("OwnerGID", &FetchOrder::owner_gid);
     visit("Limits", &FetchOrder::limits);
+    visit("Cached", &FetchOrder::cached);
+    visit("Prefetch", &FetchOrder::prefetch);
   }
 };
 

@@ -88,6 +88,7 @@ class Worker {
 
   Status run() {
     TRY(const auto source, core::model::parse_artifact_source(artifact_.source, artifact_.options));
+    if (order_.prefetch) return prefetch(source);
     const auto& within =
         is_below(artifact_.destination, order_.shared_dir) ? order_.shared_dir : order_.task_dir;
     if (!is_below(artifact_.destination, within))
@@ -98,9 +99,10 @@ class Worker {
     // The tasks of a group share alloc/tmp, and fetch at the same time.
     const auto work_name = ".artifact-" + core::to_hex(core::digest({order_.task_dir}));
     TRY(paths::remove_tree(tmp.number(), work_name));
+    const bool cached = take_cached(tmp.number(), work_name);
     TRY(const auto work,
         paths::make_directory(tmp.number(), work_name, {.mode = 0700, .uid = order_.uid, .gid = order_.gid}));
-    auto done = fetch_in_time(source, work.number());
+    auto done = cached ? core::ok_status() : fetch_in_time(source, work.number());
     if (done.ok()) {
       const auto destination = paths::place_below(within, artifact_.destination).path;
       done = deliver({.work = work.number(),
@@ -116,6 +118,31 @@ class Worker {
   }
 
  private:
+  // The download gets its name only when it is whole.
+  Status prefetch(const core::model::ArtifactSource& source) const {
+    const auto [in_control, name] = paths::split_last(order_.cached);
+    TRY(posix::make_directories(in_control, 0700));
+    TRY(const auto cache, paths::open_root(in_control));
+    if (paths::find_directory(cache.number(), name).ok()) return core::ok_status();
+    TRY(paths::remove_tree(cache.number(), "partial"));
+    TRY(const auto work, paths::make_directory(cache.number(), "partial",
+                                               {.mode = 0700, .uid = order_.uid, .gid = order_.gid}));
+    auto done = fetch_in_time(source, work.number());
+    if (done.ok() && ::renameat(cache.number(), "partial", cache.number(), name.c_str()) != 0)
+      done = posix::failure("rename " + name);
+    (void)paths::remove_tree(cache.number(), "partial");
+    if (!order_.isolated_root.empty()) (void)paths::remove_tree(order_.isolated_root);
+    return done;
+  }
+
+  // Fails across file systems; then it is fetched again.
+  bool take_cached(int tmp, const std::string& work_name) const {
+    if (order_.cached.empty()) return false;
+    const auto [in_control, name] = paths::split_last(order_.cached);
+    const auto cache = paths::open_root(in_control);
+    return cache.ok() && ::renameat(cache->number(), name.c_str(), tmp, work_name.c_str()) == 0;
+  }
+
   Status fetch_in_time(const core::model::ArtifactSource& source, int work) const {
     const auto begun = std::chrono::steady_clock::now();
     const auto done = in_child([&] { return fetch_without_rights(source, work); });

@@ -40,8 +40,8 @@ std::set<std::uint64_t> indexes(int directory, const std::string& name) {
 
 }  // namespace
 
-RotatingLog::RotatingLog(posix::Descriptor directory, std::string name, Limits limits)
-    : directory_(std::move(directory)), name_(std::move(name)), limits_(limits) {
+RotatingLog::RotatingLog(posix::Descriptor directory, std::string name, Limits limits, LogTimes times)
+    : directory_(std::move(directory)), name_(std::move(name)), limits_(limits), times_(std::move(times)) {
   limits_.files = std::max<std::uint32_t>(limits_.files, 1);
   limits_.file_bytes = std::max<std::uint64_t>(limits_.file_bytes, 1);
   const auto found = indexes(directory_.number(), name_);
@@ -92,6 +92,7 @@ void RotatingLog::purge() {
 }
 
 RotatingLog::State RotatingLog::drain(int pipe) {
+  date({core::Duration(std::chrono::system_clock::now().time_since_epoch()).count()});
   for (std::uint64_t moved = 0; moved < kTurnBytes;) {
     const auto room = limits_.file_bytes - std::min(size_, limits_.file_bytes);
     const bool pages = can_splice_ && file_.number() >= 0 && room > kLineBytes;

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/client/executor/log_times.h"
 #include "agent/client/posix.h"
 #include "core/base/time.h"
 
@@ -24,7 +25,7 @@ class RotatingLog {
   };
 
   // Continues with the newest existing file.
-  RotatingLog(posix::Descriptor directory, std::string name, Limits limits);
+  RotatingLog(posix::Descriptor directory, std::string name, Limits limits, LogTimes times = {});
 
   enum class State { open, ended };
   // Moves the pipe's current content, at most a megabyte, without blocking. `ended`: all writers have closed
@@ -32,6 +33,8 @@ class RotatingLog {
   State drain(int pipe);
   // Appends output from memory.
   void append(const char* bytes, std::size_t size);
+  // What is appended next was written at this time. drain() reads the clock itself.
+  void date(core::WallTime at) { times_.note({index_, size_}, at); }
 
   // The time of the newest output in the files, as last set by set_time(); empty if there is no output. It is
   // stored as the file's modification time, so it is still right after the writer was killed.
@@ -50,6 +53,7 @@ class RotatingLog {
   posix::Descriptor directory_;
   std::string name_;
   Limits limits_;
+  LogTimes times_;
   posix::Descriptor file_{-1};
   std::uint64_t index_ = 0;
   std::uint64_t size_ = 0;

@@ -176,9 +176,9 @@ Result<PipePair> Supervisor::open_stream(const char* kind) {
   TRY(auto pipe, make_pipe());
   TRY(auto directory, paths::find_directory(paths::place_below(launch_.alloc_dir, launch_.logs_dir)));
   set_nonblocking(pipe.read.number());
-  streams_.push_back(
-      {std::move(pipe.read), RotatingLog(std::move(directory), launch_.log_name + "." + kind,
-                                         {launch_.log_file_bytes_max, launch_.log_files_max})});
+  streams_.push_back({std::move(pipe.read), RotatingLog(std::move(directory), launch_.log_name + "." + kind,
+                                                        {launch_.log_file_bytes_max, launch_.log_files_max},
+                                                        LogTimes(launch_.control_dir, kind))});
   return pipe;
 }
 

@@ -65,15 +65,6 @@ bool has_containers(const core::model::Allocation& alloc) {
          });
 }
 
-Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args) {
-  args.insert(args.begin(), {program, "-w", "10"});
-  const char* path = ::getenv("PATH");
-  auto end = run_program(
-      args, {std::string("PATH=") + (path == nullptr ? "" : path) + ":/usr/sbin:/sbin:/usr/bin:/bin"});
-  if (end.ok() || end.error().code != Errc::not_found) return end;
-  return Error{Errc::unsupported, std::string("this node lacks ") + program + " (Debian package iptables)"};
-}
-
 }  // namespace
 
 struct GroupNetworks::Record {
@@ -172,6 +163,8 @@ Result<TaskNetwork> GroupNetworks::set_up(const core::model::Allocation& alloc, 
       asked.gateway = std::move(address.gateway);
       if (redirect && !redirect->dns_ip.empty()) address.dns = {redirect->dns_ip};
       if (asked.dns.servers.empty()) asked.dns.servers = std::move(address.dns);
+      if (asked.dns.servers.empty() && record.mode == core::model::NetworkMode::bridge)
+        asked.dns.servers = asked.cluster_dns;
       if (asked.dns.searches.empty()) asked.dns.searches = std::move(address.searches);
     }
   } else {

@@ -66,6 +66,7 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
                                                         .ip = {},
                                                         .resolver_file = {},
                                                         .hosts_file = {}});
+  made->cluster_dns = cluster_dns();
   made->remapped_root = node.attributes.find("driver.docker.userns_remap").value_or("");
   auto told = std::make_shared<core::model::Allocation>(*alloc);  // plugin arguments may contain variables
   told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });

@@ -25,6 +25,12 @@ class NetworkManager {
   NetworkManager(net::uv::Loop& loop, std::shared_ptr<const GroupNetworks> networks, core::Logger logger)
       : loop_(loop), networks_(std::move(networks)), log_(std::move(logger)) {}
 
+  using NameServers = std::function<std::vector<std::string>()>;
+  void use_name_servers(NameServers servers) { name_servers_ = std::move(servers); }
+  std::vector<std::string> cluster_dns() const {
+    return name_servers_ ? name_servers_() : std::vector<std::string>();
+  }
+
   // Removes networks of allocations that ended or were removed while no agent ran.
   void begin(const std::set<core::AllocId>& going_on);
   // Call before the tasks start, because they join the network. REQUIRES: asks_for_network(*alloc).
@@ -43,6 +49,7 @@ class NetworkManager {
   net::uv::Loop& loop_;
   std::shared_ptr<const GroupNetworks> networks_;
   core::Logger log_;
+  NameServers name_servers_;
   std::map<core::AllocId, TaskNetwork> connected_;
   std::set<core::AllocId> may_have_one_;     // also by an earlier agent, or by a setup that has failed
   std::unique_ptr<net::uv::Worker> worker_;  // null until a group needs a network

@@ -159,4 +159,14 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   return end;
 }
 
+core::Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args) {
+  args.insert(args.begin(), {program, "-w", "10"});
+  const char* path = ::getenv("PATH");
+  auto end = run_program(
+      args, {std::string("PATH=") + (path == nullptr ? "" : path) + ":/usr/sbin:/sbin:/usr/bin:/bin"});
+  if (end.ok() || end.error().code != core::Errc::not_found) return end;
+  return core::Error{core::Errc::unsupported,
+                     std::string("this node lacks ") + program + " (Debian package iptables)"};
+}
+
 }  // namespace agent::client

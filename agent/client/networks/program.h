@@ -26,4 +26,7 @@ core::Result<ProgramEnd> run_program(const std::vector<std::string>& command,
                                      const std::vector<std::string>& environment,
                                      const std::string& input = "", const ProgramRules& rules = {});
 
+// `program`: "iptables" or "ip6tables". Errc::unsupported names the package if it is missing.
+core::Result<ProgramEnd> iptables(const char* program, std::vector<std::string> args);
+
 }  // namespace agent::client

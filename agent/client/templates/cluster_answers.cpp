@@ -84,7 +84,7 @@ core::Result<Value> cluster_answer(const Need& need, const std::string* answered
     return variable_list(all);
   }
   if (need.source == Need::Source::nomad_service) {
-    TRY(auto all, core::from_json<std::vector<core::model::ServiceRegistration>>(json));
+    TRY(auto all, core::from_json<std::vector<core::model::CheckedRegistration>>(json));
     Value::List out;
     for (auto& one : all)
       out.push_back(core::tmpl::instance({.name = std::move(one.service_name),
@@ -96,6 +96,7 @@ core::Result<Value> cluster_answer(const Need& need, const std::string* answered
                                           .port = one.port,
                                           .tags = std::move(one.tags),
                                           .meta = std::move(one.meta),
+                                          .status = one.failing ? "critical" : "passing",
                                           .job = one.job_id.text,
                                           .alloc = one.alloc_id.text}));
     return Value(std::move(out), core::tmpl::type::kServices);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/client/usage/host_use.h"
+#include "core/metrics/gauge_set.h"
 #include "core/metrics/registry.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/worker.h"
@@ -17,26 +18,22 @@ namespace agent::client {
 
 class HostGauges {
  public:
-  // All references must outlive the object. `labels`: those of the node.
-  HostGauges(core::metrics::Registry& registry, core::metrics::Labels labels, net::uv::Worker& worker,
-             std::string alloc_root);
-  void set();
+  // `registry` and `worker` outlive the object.
+  HostGauges(core::metrics::Registry& registry, net::uv::Worker& worker, std::string alloc_root)
+      : gauges_(registry), worker_(worker), alloc_root_(std::move(alloc_root)) {}
+
+  // Reads the host on the worker, unless that is still under way.
+  void set(core::metrics::Labels labels);
 
  private:
-  using Named = std::map<std::string, std::vector<core::metrics::Gauge>>;  // by name of the processor or disk
-  void set(const HostUseNow& now);
-  std::vector<core::metrics::Gauge>& gauges_of(Named& known, const char* label, const std::string& name,
-                                               const std::vector<const char*>& names);
+  void set(const HostUseNow& now, const core::metrics::Labels& labels);
 
-  core::metrics::Registry& registry_;
-  core::metrics::Labels labels_;
+  core::metrics::GaugeSet gauges_;
   net::uv::Worker& worker_;
   std::string alloc_root_;
   std::shared_ptr<HostUse> host_ =
       std::make_shared<HostUse>();  // shared with the job that runs on the worker
   bool looking_ = false;
-  core::metrics::Gauge uptime_, total_, available_, used_, free_;
-  Named cpus_, disks_;
   net::uv::Lifetime lifetime_;
 };
 

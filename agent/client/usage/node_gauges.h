@@ -6,9 +6,13 @@
 #include <functional>
 #include <map>
 
+#include "agent/gateway.h"
 #include "core/client/alloc_runner.h"
+#include "core/metrics/gauge_set.h"
 #include "core/metrics/registry.h"
 #include "core/model/node/node.h"
+#include "net/uv/lifetime.h"
+#include "net/uv/loop.h"
 
 namespace agent::client {
 
@@ -17,13 +21,24 @@ core::metrics::Labels node_labels(const core::model::Node& node);
 
 class NodeGauges {
  public:
-  NodeGauges(core::metrics::Registry& registry, const core::model::Node& node);
+  // Only the servers know the node's status and eligibility. `servers` outlives the object; null: these are
+  // no labels.
+  NodeGauges(net::uv::Loop& loop, core::metrics::Registry& registry, Gateway* servers)
+      : loop_(loop), gauges_(registry), servers_(servers) {}
+
   void set(const core::model::Node& node, const std::map<core::AllocId, core::client::AllocRunner>& allocs);
+  core::metrics::Labels labels(const core::model::Node& node) const;
 
  private:
-  core::metrics::Gauge running_, pending_, terminal_;
-  core::metrics::Gauge allocated_cpu_, allocated_memory_, allocated_disk_;
-  core::metrics::Gauge free_cpu_, free_memory_, free_disk_;
+  void ask_servers(const core::model::Node& node);
+
+  net::uv::Loop& loop_;
+  core::metrics::GaugeSet gauges_;
+  Gateway* servers_;
+  core::model::NodeStatus status_ = core::model::NodeStatus::initializing;
+  core::model::Eligibility eligibility_ = core::model::Eligibility::eligible;
+  core::Instant ask_at_;
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::client

@@ -43,11 +43,13 @@ void register_again(const Call& call, core::server::RegisterJob command) {
 struct RevertBody {
   std::string job;
   std::optional<std::uint64_t> version, from;
+  bool now = false;  // without canaries; only to a stable version
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("JobID", &RevertBody::job);
     visit("JobVersion", &RevertBody::version);
     visit("EnforcePriorVersion", &RevertBody::from);
+    visit("Now", &RevertBody::now);
   }
 };
 
@@ -106,7 +108,12 @@ void revert(const Call& call, const RevertBody& wanted, std::vector<Job> version
   if (old == versions.end())
     return call.fail(500, "job " + core::quoted(call.id()) + " in namespace " + core::quoted(current->ns) +
                               " at version " + std::to_string(*wanted.version) + " not found");
-  register_again(call, over(std::move(*old), index));
+  if (wanted.now && !old->stable)
+    return call.fail(400,
+                     "version " + std::to_string(old->version) + " is not stable, so it needs its canaries");
+  auto command = over(std::move(*old), index);
+  command.stable = wanted.now;
+  register_again(call, std::move(command));
 }
 
 // The limits of a scaling policy also apply to requests by people.

@@ -29,6 +29,8 @@ struct Batch {
 class FileSource {
  public:
   virtual ~FileSource() = default;
+  // Called on the loop before each read().
+  virtual void prepare() {}
   // Reads the next batch. The first call opens the file; its error says why there is nothing to read.
   virtual core::Result<Batch> read() = 0;
 };

@@ -42,6 +42,7 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
  private:
   void read() {
     reading_ = true;
+    source_->prepare();
     const auto submitted = worker_.submit(
         [source = source_] { return source->read(); },
         [self = shared_from_this()](core::Result<Batch> batch) { self->on_batch(std::move(batch)); });

@@ -7,6 +7,7 @@ ServerGauges::ServerGauges(core::metrics::Registry& registry)
     : ready_(registry.gauge("nomad.nomad.broker.total_ready")),
       unacked_(registry.gauge("nomad.nomad.broker.total_unacked")),
       held_back_(registry.gauge("nomad.nomad.broker.total_blocked")),
+      pending_(registry.gauge("nomad.nomad.broker.total_pending")),
       waiting_(registry.gauge("nomad.nomad.broker.total_waiting")),
       blocked_(registry.gauge("nomad.nomad.blocked_evals.total_blocked")),
       plans_(registry.gauge("nomad.nomad.plan.queue_depth")),
@@ -20,6 +21,7 @@ void ServerGauges::set(const ServerDriver& driver, core::Instant now) {
   ready_.set(as_number(counts.evals_ready));
   unacked_.set(as_number(counts.evals_unacked));
   held_back_.set(as_number(counts.evals_held_back));
+  pending_.set(as_number(counts.evals_held_back));  // its name since Nomad 1.5
   waiting_.set(as_number(counts.evals_waiting));
   blocked_.set(as_number(counts.evals_blocked));
   plans_.set(as_number(counts.plans_queued));

@@ -13,7 +13,7 @@ class ServerGauges {
   void set(const ServerDriver& driver, core::Instant now);
 
  private:
-  core::metrics::Gauge ready_, unacked_, held_back_, waiting_, blocked_, plans_, heartbeats_;
+  core::metrics::Gauge ready_, unacked_, held_back_, pending_, waiting_, blocked_, plans_, heartbeats_;
   core::metrics::Gauge applied_, last_;
 };
 

@@ -142,9 +142,11 @@ void write_task_states(json::Writer& w, const TaskStates& states) {
   for (const auto& [task, state] : states) {
     w.key(task);
     w.begin_object();
-    each_field(state, [&](const char* name, const auto& member) {
+    each_field(state, [&]<class Member>(const char* name, const Member& member) {
+      if constexpr (std::is_same_v<Member, std::vector<UnpassedCheck>> || requires { member.has_value(); })
+        if (member == Member{}) return;
       w.key(name);
-      if constexpr (std::is_same_v<std::remove_cvref_t<decltype(member)>, std::vector<TaskEvent>>)
+      if constexpr (std::is_same_v<Member, std::vector<TaskEvent>>)
         write_events(w, member);
       else
         core::encode(w, member);

@@ -55,7 +55,7 @@ struct Context {
   }
 };
 
-inline constexpr const char* kTemplateEvent = "Template";
+using model::kTemplateEvent;
 
 void log_failed_query(const Logger& log, const tmpl::Need& need, const Error& error);
 

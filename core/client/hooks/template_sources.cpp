@@ -134,6 +134,8 @@ void TemplateSources::on_reply(const Replied& reply) {
     query(*need, watch.index);
   // An index also grows with changes of other items.
   if (watch.value && tmpl::same_answer(*watch.value, data->value)) return;
+  if (watch.value)
+    for (const auto& task : watch.followers) followers_.at(task).changed.insert(*need);
   watch.value = std::move(data->value);
   announce(watch);
 }
@@ -147,6 +149,11 @@ void TemplateSources::on_failure(const tmpl::Need& need, Watch& watch, const Err
   if (watch.retry.failures() == 1) log_failed_query(context_.log, need, error);
   const bool denied = is_variable(need) && error.code == Errc::denied;
   if (!std::exchange(watch.denied, denied) && denied) announce(watch);
+}
+
+std::set<tmpl::Need> TemplateSources::take_changed(const TaskId& task) {
+  const auto found = followers_.find(task);
+  return found == followers_.end() ? std::set<tmpl::Need>() : std::exchange(found->second.changed, {});
 }
 
 void TemplateSources::announce(const Watch& watch) {

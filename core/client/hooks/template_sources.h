@@ -27,6 +27,8 @@ class TemplateSources {
   // Whether the servers have refused the task a variable that it needs.
   bool denied(const TaskId& task, const tmpl::Need& need) const;
 
+  // The data that has changed since the last call, after it had been known.
+  std::set<tmpl::Need> take_changed(const TaskId& task);
   void on_reply(const Replied& reply);
   void wake();
   std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
@@ -46,6 +48,7 @@ class TemplateSources {
     std::set<tmpl::Need> needs;
     std::map<tmpl::Need, tmpl::Need>
         watched;  // by the need in the template; without those that await a login
+    std::set<tmpl::Need> changed = {};
   };
 
   std::optional<tmpl::Need> resolve(const TaskId& task, const model::Allocation& alloc, tmpl::Need need);

@@ -13,6 +13,24 @@ constexpr Duration kReportMissingAfter = 3s;
 constexpr std::size_t kMissingShown = 3;
 constexpr Duration kDefaultWaitMin = 5s, kDefaultWaitMax = 4min;
 
+// For users. Only data that has changed is named; if none has, it was a secret of Vault.
+std::vector<std::string> source_names(const std::set<tmpl::Need>& changed) {
+  using Source = tmpl::Need::Source;
+  std::vector<std::string> out;
+  for (const auto& need : changed) {
+    if (out.size() == kMissingShown) break;
+    const auto kind = need.has_secret                        ? std::string_view()
+                      : need.source == Source::variable      ? model::kVariableSource
+                      : need.source == Source::nomad_service ? "service "
+                      : need.source == Source::key           ? "Consul key "
+                      : need.source == Source::service       ? "Consul service "
+                                                             : std::string_view();
+    out.push_back(kind.empty() ? to_text(need) : std::string(kind) + need.path);
+  }
+  if (out.empty()) out.emplace_back("a secret or a file");
+  return out;
+}
+
 // A job's `wait` is kept within the node's bounds; without one the node's applies. All templates of a task
 // are rendered together, so the longest times count.
 Debounce debounce_of(const std::vector<model::Template>& files, const Settings& node) {
@@ -149,6 +167,7 @@ void Templates::on_reply(const Replied& reply) {
 
 void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
   ASSERT(files.written.size() == task.files->size() && files.changed.size() == task.files->size());
+  const auto news = sources_.take_changed(id);
   sources_.follow(id, task.alloc, files.needs);
   secrets_.follow(id, files.needs);
   std::vector<const model::Template*> changed;
@@ -157,6 +176,11 @@ void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
     task.final[i] = (*task.files)[i].once && files.written[i];
   }
   task.reactions.changed(changed, context_.now.at);
+  if (task.env && std::ranges::any_of(
+                      changed, [](const auto* file) { return file->change_mode != model::ChangeMode::noop; }))
+    context_.to_client.push_back(TemplateChanged{id, source_names(news)});
+  if (task.failure && task.env && files.missing.empty())
+    context_.emit(id, kTemplateEvent, "Template renders again");
   task.missing = std::move(files.missing);
   if (task.missing.empty()) {
     task.first_render |= !task.env && task.phase == Phase::awaiting_files;

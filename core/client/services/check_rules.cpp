@@ -21,6 +21,25 @@ CheckStatus Verdict::hear(CheckStatus result) {
   return status_;
 }
 
+bool Damper::hear(CheckStatus status, Instant now) {
+  constexpr Duration kHoldMin = 5s, kHoldMax = 5min, kForgivenAfter = 10min;
+  if (status == CheckStatus::pending) return false;
+  if (status == CheckStatus::failure) {
+    passing_since_.reset();
+    if (told_ == CheckStatus::failure) return false;
+    const bool relapse = recovered_at_ && now - *recovered_at_ < kForgivenAfter;
+    hold_ = relapse ? std::clamp(2 * hold_, kHoldMin, kHoldMax) : Duration::zero();
+    told_ = CheckStatus::failure;
+    return true;
+  }
+  if (told_ == CheckStatus::success) return false;
+  passing_since_ = passing_since_.value_or(now);
+  if (now - *passing_since_ < hold_) return false;
+  if (told_ == CheckStatus::failure) recovered_at_ = now;
+  told_ = CheckStatus::success;
+  return true;
+}
+
 RestartClock::RestartClock(model::CheckRestart rules, Duration interval, Instant now)
     : rules_(rules),
       tolerated_(interval * std::max<std::int64_t>(rules.limit - 1, 0)),

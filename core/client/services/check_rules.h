@@ -27,6 +27,21 @@ class Verdict {
   CheckStatus status_ = CheckStatus::pending;
 };
 
+// Decides which status of a check the servers are told, so that one which flaps cannot flood their log. A
+// failure is told at once. A recovery is told when it has lasted, for twice as long after each relapse.
+class Damper {
+ public:
+  explicit Damper(CheckStatus told) : told_(told) {}
+  // Returns true if told() has changed.
+  bool hear(CheckStatus status, Instant now);
+  CheckStatus told() const { return told_; }  // never `warning`
+
+ private:
+  CheckStatus told_;
+  Duration hold_{};
+  std::optional<Instant> passing_since_, recovered_at_;
+};
+
 // check_restart: restarts a task whose check has been unhealthy for too long.
 class RestartClock {
  public:

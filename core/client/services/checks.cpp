@@ -4,9 +4,17 @@
 #include <algorithm>
 
 #include "core/base/text/url.h"
+#include "core/base/text/utf8.h"
 
 namespace core::client::services {
 namespace {
+
+constexpr std::size_t kToldOutputBytes = 160;
+
+std::string first_line(std::string_view output) {
+  output.remove_prefix(std::min(output.find_first_not_of(" \t\r\n"), output.size()));
+  return utf8::repaired(output.substr(0, std::min(output.find_first_of("\r\n"), kToldOutputBytes)));
+}
 
 std::int64_t seconds_of(WallTime time) { return time.ns / 1'000'000'000; }
 
@@ -54,6 +62,17 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   entry.result.status = entry.verdict.status();
   entry.result.timestamp = seconds_of(now.wall);
   if (check.as.on_update == model::OnUpdate::ignore) entry.result.mode = "readiness";
+  // A task that ran before this agent, or before it got this check, is as it was until there is a result.
+  const auto told = std::ranges::find_if(state.told_checks, [&](const model::UnpassedCheck& one) {
+    return one.service == instance.name && one.check == check.as.name;
+  });
+  const bool adopted = state.started_at.set() && now.wall - state.started_at > 2s;
+  if (adopted && told != state.told_checks.end()) {
+    entry.damper = Damper(told->pending ? CheckStatus::pending : CheckStatus::failure);
+    entry.told_output = told->output;
+  } else if (adopted || entry.result.status == CheckStatus::success) {
+    entry.damper = Damper(CheckStatus::success);
+  }
   if (check.restart) entry.restart.emplace(*check.restart, check.as.interval, now.at);
   const Key key{state.alloc->id, check.id};
   runs_.clear(key);
@@ -118,6 +137,17 @@ void Checks::on_consul_results(const ChecksInConsul& results, Now now) {
 void Checks::update_status(const AllocId& alloc, Entry& entry, CheckStatus status, Now now) {
   entry.result.timestamp = seconds_of(now.wall);
   if (std::exchange(entry.result.status, status) != status) findings_.changed.insert(alloc);
+  // Consul calls a check critical, without an output, until it has run.
+  const bool unknown =
+      entry.runner == Runner::consul && status == CheckStatus::failure && entry.result.output.empty();
+  if (!unknown && entry.damper.hear(status, now.at)) {
+    findings_.changed.insert(alloc);
+    entry.told_output =
+        entry.check.as.type == model::CheckType::script ? "" : first_line(entry.result.output);
+    if (entry.result.status_code != 0)
+      entry.told_output.insert(
+          0, "status " + std::to_string(entry.result.status_code) + (entry.told_output.empty() ? "" : ": "));
+  }
   if (!entry.restart) return;
   const auto& task = entry.check.as.task_name;
   if (!allocs_.at(alloc).running.contains(task)) return entry.restart->begin(now.at);
@@ -144,6 +174,25 @@ bool Checks::all_pass(const AllocId& id, std::size_t expected) const {
            return status == CheckStatus::success || on_update == model::OnUpdate::ignore ||
                   (on_update == model::OnUpdate::ignore_warnings && status == CheckStatus::warning);
          });
+}
+
+bool Checks::any_in_consul() const {
+  return need_consul_results([](const AllocId&) { return true; });
+}
+
+ChecksReported Checks::report(const AllocId& id) const {
+  ChecksReported out{id, {}};
+  const auto alloc = allocs_.find(id);
+  if (alloc == allocs_.end()) return out;
+  for (const auto& [check, entry] : alloc->second.checks) {
+    const auto told = entry.damper.told();
+    if (told != CheckStatus::success)
+      out.checks[entry.result.task].push_back({.service = entry.result.service,
+                                               .check = entry.result.check,
+                                               .pending = told == CheckStatus::pending,
+                                               .output = entry.told_output});
+  }
+  return out;
 }
 
 model::CheckResults Checks::results(const AllocId& id) const {

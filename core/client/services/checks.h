@@ -42,6 +42,9 @@ class Checks {
   // Whether the allocation has this many checks, and all required ones are passing.
   bool all_pass(const AllocId& alloc, std::size_t expected) const;
   model::CheckResults results(const AllocId& alloc) const;
+  // What the servers are to know.
+  ChecksReported report(const AllocId& alloc) const;
+  bool any_in_consul() const;
   bool empty() const { return allocs_.empty() && runs_.empty() && due_.empty(); }
 
  private:
@@ -51,6 +54,8 @@ class Checks {
     Runner runner;
     model::CheckResult result;
     Verdict verdict;
+    Damper damper = Damper(CheckStatus::pending);
+    std::string told_output = {};
     std::optional<RestartClock> restart = {};
   };
   struct Alloc {

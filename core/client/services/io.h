@@ -48,6 +48,9 @@ struct AllocState {
   std::set<std::string> running;  // tasks; "" if none of them is still starting
   bool health_awaited = false;    // by its deployment
   std::string node_address;
+  WallTime started_at = {};  // of the last of its tasks; not set while one is starting
+  std::vector<model::UnpassedCheck> told_checks = {};
+  bool attaching = false;  // a task of an earlier agent is being looked for
 };
 // Empty for an allocation without services. `runner` may be null.
 std::optional<AllocState> observe(const AllocRunner* runner, const Surroundings& node);

@@ -11,7 +11,8 @@
 namespace core::client::services {
 namespace {
 
-constexpr Duration kCheckPollInterval = 1s;
+// How often Consul is asked for its checks: if a deployment or check_restart waits for them, and otherwise.
+constexpr Duration kCheckPollInterval = 1s, kCheckWatchInterval = 3s;
 
 template <class Visit>
 void each_service(const model::TaskGroup& group, Visit visit) {
@@ -33,11 +34,17 @@ std::optional<AllocState> observe(const AllocRunner* runner, const Surroundings&
   if (group != nullptr) each_service(*group, [&](const model::Service&) { any = true; });
   if (!any) return std::nullopt;
   AllocState state{runner->alloc(), wanted(*runner, node), {""}, runner->health_awaited(), node.node_address};
-  runner->each_task([&](const std::string& name, const auto&) {
+  bool starting = false;
+  runner->each_task([&](const std::string& name, const model::TaskState& task) {
     const auto phase = runner->task(name)->phase();
+    state.started_at = std::max(state.started_at, task.started_at.at);
+    state.told_checks.insert(state.told_checks.end(), task.checks.begin(), task.checks.end());
+    state.attaching |= phase == Phase::attaching;
+    starting |= phase == Phase::starting;
     if (phase == Phase::running) state.running.insert(name);
     if (phase != Phase::running && phase != Phase::dead) state.running.erase("");
   });
+  if (starting) state.started_at = {};
   return state;
 }
 
@@ -60,7 +67,10 @@ Output Services::step(const Input& input, Now now) {
     out_.to_client.push_back(std::move(restart));
   }
   to_judge_.merge(findings.changed);
-  for (const auto& id : std::exchange(to_judge_, {})) judge_health(id);
+  for (const auto& id : std::exchange(to_judge_, {})) {
+    judge_health(id);
+    report_checks(id);
+  }
   // The other channels ask their syncer what is due.
   for (const auto channel : waits_.take_due(now.at))
     if (channel == Channel::consul_checks) waits_.call(channel, CallConsul{"/v1/agent/checks"});
@@ -107,7 +117,8 @@ void Services::reconcile(const AllocId& id, Alloc& alloc) {
   catalog_.set_wanted(id, native, kept);
   consul_.set_wanted(id, std::move(for_consul), std::move(kept));
   to_judge_.insert(id);
-  polls_checks_ = checks_.need_consul_results([this](const AllocId& other) {
+  polls_checks_ = checks_.any_in_consul();
+  awaits_checks_ = checks_.need_consul_results([this](const AllocId& other) {
     const auto& state = allocs_.at(other).state;
     const auto& tasks = group_of(*state.alloc)->tasks;
     return state.health_awaited || std::any_of(tasks.begin(), tasks.end(), hooks::restarts_in_turn);
@@ -137,6 +148,23 @@ void Services::judge_health(const AllocId& id) {
   ASSERT(alloc.checks_not_run <= checks);
   const bool good = checks_.all_pass(id, checks - alloc.checks_not_run) && !consul_.refuses(id);
   if (std::exchange(alloc.reported_good, good) != good) out_.to_client.push_back(ChecksJudged{id, good});
+}
+
+void Services::report_checks(const AllocId& id) {
+  const auto found = allocs_.find(id);
+  if (found == allocs_.end() || found->second.state.attaching) return;
+  auto& alloc = found->second;
+  auto report = checks_.report(id);
+  const auto unregistered = [&](const std::string& task, const std::string& why) {
+    report.checks[task].push_back({.service = {}, .check = {}, .pending = false, .output = why});
+  };
+  for (const auto& error : alloc.state.wanted.errors) unregistered(error.task, error.text);
+  if (consul_.refuses(id)) unregistered("", "Consul does not register a service: see the task's events");
+  // At first the tasks may still have the checks that an earlier agent has reported.
+  const bool same = alloc.reported_checks ? *alloc.reported_checks == report.checks
+                                          : report.checks.empty() && alloc.state.told_checks.empty();
+  alloc.reported_checks = report.checks;
+  if (!same) out_.to_client.push_back(std::move(report));
 }
 
 // Each error is reported once for an allocation.
@@ -224,7 +252,7 @@ void Services::advance_check_polls() {
 }
 
 void Services::on_consul_checks(const Result<std::string>& body) {
-  waits_.until(Channel::consul_checks, now_.at + kCheckPollInterval);
+  waits_.until(Channel::consul_checks, now_.at + (awaits_checks_ ? kCheckPollInterval : kCheckWatchInterval));
   const auto checks = body.ok() ? decode_checks(*body) : Result<ChecksInConsul>(body.error());
   if (!checks.ok()) return;
   checks_.on_consul_results(*checks, now_);

@@ -54,6 +54,7 @@ class Services {
     std::size_t checks_not_run = 0;  // those that only Consul could run
     std::optional<bool> reported_good = {};
     std::set<std::string> reported_errors = {};
+    std::optional<decltype(ChecksReported::checks)> reported_checks = {};
   };
 
   void on(const AllocObserved& in);
@@ -63,6 +64,7 @@ class Services {
   void reconcile(const AllocId& id, Alloc& alloc);
   Instance for_catalog(const AllocId& id, Alloc& alloc, Instance instance);
   void judge_health(const AllocId& id);
+  void report_checks(const AllocId& id);
   void report_error(const AllocId& id, const ServiceError& error);
   std::optional<bool> has_consul() const;
   void detect_consul();
@@ -84,7 +86,7 @@ class Services {
   std::variant<ConsulSyncer::Read, ReadingChecks, ConsulSyncer::Register, ConsulSyncer::Deregister>
       consul_call_;
   std::optional<bool> consul_present_;
-  bool polls_checks_ = false;
+  bool polls_checks_ = false, awaits_checks_ = false;
   CatalogSyncer catalog_;
   bool servers_ready_ = false;
   std::string catalog_error_;  // the last one that was logged

@@ -46,6 +46,8 @@ struct DesiredTransition {
   std::optional<bool> migrate, reschedule, force_reschedule;
   std::optional<bool> no_shutdown_delay = {};
   std::optional<bool> elsewhere = {};  // with `migrate`: rather not to the node where it is
+  std::optional<bool> surge = {};      // to be replaced, and stopped when its replacement is healthy
+  std::optional<bool> prefetch = {};   // its node is to fetch what the job's newest version needs
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Migrate", &DesiredTransition::migrate);
@@ -53,6 +55,8 @@ struct DesiredTransition {
     visit("ForceReschedule", &DesiredTransition::force_reschedule);
     visit("NoShutdownDelay", &DesiredTransition::no_shutdown_delay, kLevel2);
     visit("Elsewhere", &DesiredTransition::elsewhere, kLevel2);
+    visit("Surge", &DesiredTransition::surge, kLevel3);
+    visit("Prefetch", &DesiredTransition::prefetch, kLevel3);
   }
 };
 

@@ -88,6 +88,9 @@ struct AllocMetric {
   }
 };
 
+// Why no node was found: "memory exhausted on 3 nodes".
+std::string failure_text(const AllocMetric& metric);
+
 struct Evaluation {
   EvalId id;
   std::string ns = "default";

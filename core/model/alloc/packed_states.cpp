@@ -56,6 +56,17 @@ void put(Packer& w, Timestamp time) { put(w, time.at); }
 Status get(Unpacker& r, Timestamp& out) { return get(r, out.at); }
 
 template <class T>
+void put(Packer& w, const std::optional<T>& item) {
+  w.u8(item ? 1 : 0);
+  if (item) put(w, *item);
+}
+template <class T>
+Status get(Unpacker& r, std::optional<T>& out) {
+  TRY(const auto present, r.u8());
+  return present == 0 ? ok_status() : get(r, out.emplace());
+}
+
+template <class T>
 void put(Packer& w, const std::vector<T>& items) {
   w.u32(static_cast<std::uint32_t>(items.size()));
   for (const auto& item : items) put(w, item);
@@ -92,6 +103,14 @@ Status get(Unpacker& r, std::map<std::string, T>& out) {
 PackedStates::PackedStates(const TaskStates& states) {
   if (states.empty()) return;
   packing::Packer packer;
+  packer.u8(std::ranges::all_of(states,
+                                [](const auto& entry) {
+                                  const auto& task = entry.second;
+                                  return task.state == TaskStatus::running && task.restarts == 0 &&
+                                         task.checks.empty() && template_failure(task) == nullptr;
+                                })
+                ? 1
+                : 0);
   put(packer, states);
   bytes_ = SharedBytes(packer.bytes());
 }
@@ -99,7 +118,7 @@ PackedStates::PackedStates(const TaskStates& states) {
 TaskStates PackedStates::unpack() const {
   TaskStates out;
   if (empty()) return out;
-  packing::Unpacker unpacker(bytes_.view());
+  packing::Unpacker unpacker(bytes_.view().substr(1));
   const auto unpacked = get(unpacker, out);
   ASSERT(unpacked.ok());
   return out;

@@ -72,6 +72,7 @@ struct PlanStop {
   std::optional<ClientStatus> client_status;  // lost if the node is down; unknown if it may reconnect
   EvalId followup_eval;
   bool rejoined = false;  // its node reconnected, and the replacement is stopped instead
+  bool prefetch = false;  // sets DesiredTransition::prefetch
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &PlanStop::id);
@@ -81,6 +82,7 @@ struct PlanStop {
     visit("ClientStatus", &PlanStop::client_status);
     visit("FollowupEvalID", &PlanStop::followup_eval);
     visit("Rejoined", &PlanStop::rejoined, kLevel2);
+    visit("Prefetch", &PlanStop::prefetch, kLevel3);
   }
   // The allocation keeps running; only its status or description changes.
   bool only_notes() const {

@@ -48,6 +48,16 @@ struct ServiceRegistration {
 };
 using RegistrationPtr = std::shared_ptr<const ServiceRegistration>;
 
+// As the API answers. It leaves `Failing` out for instances that pass their checks.
+struct CheckedRegistration : ServiceRegistration {
+  bool failing = false;  // a check fails, or has not run yet
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    ServiceRegistration::fields(visit);
+    visit("Failing", &CheckedRegistration::failing);
+  }
+};
+
 // The prefix of the ids of all services of an allocation: "_nomad-task-<allocation>-".
 std::string services_prefix(const AllocId& alloc);
 // The allocation in a service's id; empty if the id does not have that form.

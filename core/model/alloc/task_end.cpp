@@ -14,6 +14,11 @@ bool ended_by_its_group(const TaskState& state) {
   });
 }
 
+// Whether the node ends the task for the reason that this event gives.
+bool orders_end(const TaskEvent& event) {
+  return event.type == "Restart Signaled" || event.details.contains("kill_reason");
+}
+
 }  // namespace
 
 bool interrupted(const TaskStates& states) {
@@ -22,6 +27,22 @@ bool interrupted(const TaskStates& states) {
     return state.successful() && !state.events.empty() && state.events.back().type == "Killed" &&
            !ended_by_its_group(state);
   });
+}
+
+std::string end_of(const TaskState& task) {
+  const auto ends = [](const TaskEvent& event) {
+    return event.type == "Terminated" || event.type.find("Fail") != event.type.npos;
+  };
+  const auto found = std::find_if(task.events.rbegin(), task.events.rend(), ends);
+  if (found != task.events.rend()) {
+    const auto begin =
+        std::find_if(found, task.events.rend(), [](const auto& event) { return event.type == "Started"; });
+    const auto order = std::find_if(found, begin, orders_end);
+    return order != begin && found->type == "Terminated" ? order->display_message : found->display_message;
+  }
+  const auto last = std::find_if(task.events.rbegin(), task.events.rend(),
+                                 [](const auto& event) { return event.type != "Not Restarting"; });
+  return last == task.events.rend() ? "" : last->display_message;
 }
 
 }  // namespace core::model

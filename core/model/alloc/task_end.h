@@ -10,5 +10,7 @@ namespace core::model {
 // its work has to be done again. Tasks killed by the rules of their group, such as sidecars after the main
 // tasks finished, do not count.
 bool interrupted(const TaskStates& states);
+// The text of the last event that says why the task ended, and not what became of it then.
+std::string end_of(const TaskState& task);
 
 }  // namespace core::model

@@ -4,9 +4,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 
@@ -31,12 +33,58 @@ struct TaskEvent {
 };
 inline constexpr std::size_t kTaskEventsKept = 10;
 
+// A check that fails or has not run yet. Those that pass are not reported, so steady checks cost nothing.
+struct UnpassedCheck {
+  std::string service, check;  // both empty: a service could not be registered
+  bool pending = false;
+  std::string output;  // the beginning of its first failure; empty for scripts, which may print secrets
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Service", &UnpassedCheck::service);
+    visit("Check", &UnpassedCheck::check);
+    visit("Pending", &UnpassedCheck::pending);
+    visit("Output", &UnpassedCheck::output);
+  }
+  friend bool operator==(const UnpassedCheck&, const UnpassedCheck&) = default;
+};
+
+inline constexpr std::string_view kVariableSource = "variable ";  // followed by its path
+
+// The last change of a template to which the task had to react.
+struct TemplateChange {
+  WallTime time;
+  std::vector<std::string> sources;  // "variable nomad/jobs/web", "service db"; never their values
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Time", &TemplateChange::time);
+    visit("Sources", &TemplateChange::sources);
+  }
+  friend bool operator==(const TemplateChange&, const TemplateChange&) = default;
+};
+
+// The node has fetched the images and artifacts of a newer version of the job, or has given up.
+struct Prefetched {
+  std::uint64_t job_modify_index = 0;
+  std::string error;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("JobModifyIndex", &Prefetched::job_modify_index);
+    visit("Error", &Prefetched::error);
+  }
+  friend bool operator==(const Prefetched&, const Prefetched&) = default;
+};
+
 struct TaskState {
   TaskStatus state = TaskStatus::pending;
   bool failed = false;
   std::uint64_t restarts = 0;
   Timestamp last_restart, started_at, finished_at;
   std::vector<TaskEvent> events;  // oldest first, newest kTaskEventsKept
+  // These are stored from kLevel3 on, and left out of the API while they are empty. What concerns the whole
+  // group is with its first task.
+  std::vector<UnpassedCheck> checks = {};
+  std::optional<TemplateChange> template_change = {};
+  std::optional<Prefetched> prefetched = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("State", &TaskState::state);
@@ -46,10 +94,22 @@ struct TaskState {
     visit("StartedAt", &TaskState::started_at);
     visit("FinishedAt", &TaskState::finished_at);
     visit("Events", &TaskState::events);
+    visit("UnpassedChecks", &TaskState::checks, kLevel3);
+    visit("TemplateChange", &TaskState::template_change, kLevel3);
+    visit("Prefetched", &TaskState::prefetched, kLevel3);
   }
   bool successful() const { return state == TaskStatus::dead && !failed; }
 };
 using TaskStates = std::map<std::string, TaskState>;  // by the task's name
+
+inline constexpr const char* kTemplateEvent = "Template";
+inline constexpr std::string_view kTemplateFailed = "Template failed";  // the beginning of such an event
+
+// The event that says why a template of the running task is out of date; null if none is.
+const TaskEvent* template_failure(const TaskState& task);
+// Whether an instance of this service fails a check, or has one that has not run yet.
+bool has_unpassed_check(const TaskStates& states, std::string_view service);
+std::optional<Prefetched> prefetched_of(const TaskStates& states);
 
 }  // namespace core::model
 

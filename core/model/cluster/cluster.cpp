@@ -45,6 +45,14 @@ class ClusterView final : public StateView {
   std::shared_ptr<const JobSummary> summary(const JobKey& job) const override {
     return summaries_.find({job.id.text, job.ns});
   }
+  void each_child(const JobKey& parent, const std::function<void(const JobPtr&)>& visit) const override {
+    const auto prefix = parent.id.text + "/";
+    jobs_.scan({parent.ns, prefix}, [&](const JobPtr& job) {
+      if (job->ns != parent.ns || !job->id.text.starts_with(prefix)) return false;
+      if (job->parent_id == parent.id.text) visit(job);
+      return true;
+    });
+  }
   EvalPtr eval(const EvalId& id) const override { return evals_.find(id.text); }
   AllocPtr alloc(const AllocId& id) const override { return allocs_.find(id.text); }
   RequestPtr request(const RequestId& id) const override { return requests_.find(id); }

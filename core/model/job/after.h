@@ -20,6 +20,10 @@ struct Awaited {
   JobId job;
   AwaitedState state = AwaitedState::complete;
 };
+// A dispatched job that waits for its turn (Parameterized::max_running) waits for "PARENT:max_running".
+inline constexpr std::string_view kQueueWait = ":max_running";
+inline bool is_queue_wait(std::string_view text) { return text.ends_with(kQueueWait); }
+
 // Errc::invalid if the text is no such condition. An id may contain colons: the last one counts.
 Result<Awaited> read_awaited(std::string_view text);
 

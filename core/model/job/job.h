@@ -52,12 +52,14 @@ struct MigrateStrategy {
   std::int64_t max_parallel = 1;
   Keyword<HealthSource> health_check = HealthSource::checks;
   Duration min_healthy_time = 10s, healthy_deadline = 5min;
+  bool surge = false;  // a drain stops an allocation only when its replacement is healthy
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("MaxParallel", &MigrateStrategy::max_parallel);
     visit("HealthCheck", &MigrateStrategy::health_check);
     visit("MinHealthyTime", &MigrateStrategy::min_healthy_time);
     visit("HealthyDeadline", &MigrateStrategy::healthy_deadline);
+    visit("Surge", &MigrateStrategy::surge, kLevel3);
   }
   friend bool operator==(const MigrateStrategy& a, const MigrateStrategy& b) { return same_fields(a, b); }
 };
@@ -212,11 +214,13 @@ struct Periodic {
 struct Parameterized {
   std::string payload = "optional";  // or "required", "forbidden"
   std::vector<std::string> meta_required, meta_optional;
+  std::int64_t max_running = 0;  // further children wait, in the order of their dispatch; 0: no limit
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Payload", &Parameterized::payload);
     visit("MetaRequired", &Parameterized::meta_required);
     visit("MetaOptional", &Parameterized::meta_optional);
+    visit("MaxRunning", &Parameterized::max_running, kLevel3);
   }
   friend bool operator==(const Parameterized& a, const Parameterized& b) { return same_fields(a, b); }
 };

@@ -31,6 +31,7 @@ struct JobRegistered {
   std::optional<JobSubmission> submission = {};
   std::optional<GroupScaling> scaling = {};  // why it is registered, if to change a count
   std::size_t versions_kept = 0;             // of the job, this one included; 0: the usual number
+  bool stable = false;  // it repeats a stable version, so it is deployed without canaries
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &JobRegistered::job);
@@ -42,6 +43,7 @@ struct JobRegistered {
     visit("Submission", &JobRegistered::submission);
     visit("Scaling", &JobRegistered::scaling, kLevel2);
     visit("VersionsKept", &JobRegistered::versions_kept);
+    visit("Stable", &JobRegistered::stable, kLevel3);
   }
 };
 

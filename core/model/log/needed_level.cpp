@@ -90,6 +90,8 @@ class LevelWalk {
   }
   void values(const Task& task) {
     if (task.consul.given()) need(kLevel3, "consul in a task");  // also an empty block
+    for (const auto& file : task.templates)
+      if (file.data.find("nomadServicePassing") != std::string::npos) need(kLevel3, "nomadServicePassing");
   }
   void values(const Service& service) {
     if (service.address_mode == AddressMode::alloc_ipv6) need(kLevel3, "address_mode \"alloc_ipv6\"");
@@ -103,6 +105,7 @@ class LevelWalk {
   }
   void values(const Record& record) {
     if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);
+    if (record.kind == RecordKind::job_health) need(kLevel3, "the health of jobs");
   }
 
   NeededLevel needed_;

@@ -28,6 +28,7 @@ void check_periodic(const Periodic& periodic, Faults& faults) {
 void check_parameterized(const Parameterized& wanted, Faults& faults) {
   if (wanted.payload != "optional" && wanted.payload != "required" && wanted.payload != "forbidden")
     faults.add("Unknown payload requirement: " + quoted(wanted.payload));
+  if (wanted.max_running < 0) faults.add("max_running must not be negative");
   const std::set<std::string_view> optional(wanted.meta_optional.begin(), wanted.meta_optional.end());
   for (const auto& key : wanted.meta_required)
     if (optional.contains(key))
@@ -45,6 +46,8 @@ void check_children(const Job& job, Faults& faults) {
     if (!job.ends())
       faults.add("Parameterized job can only be used with \"batch\" or \"sysbatch\" scheduler");
     check_parameterized(*job.parameterized, faults);
+    if (job.periodic && job.parameterized->max_running > 0)
+      faults.add("max_running cannot be used with periodic: its dispatched jobs never end");
   }
   if (job.dispatched || job.payload || !job.dispatch_token.empty())
     faults.add("job can't be submitted with 'Dispatched' set");

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/cluster/stopping.h"
 #include "core/model/job/job.h"
 #include "core/model/job/validation.h"
 #include "core/model/job/zero_bytes.h"
@@ -114,6 +115,15 @@ void check_update(const UpdateStrategy& u, Faults& faults) {
     faults.add("Stagger must be greater than zero: " + format_duration(u.stagger));
 }
 
+// With surge an allocation and its replacement run at the same time.
+void check_surge(const TaskGroup& group, Faults& faults) {
+  for (const auto& [name, volume] : group.volumes)
+    if (is_single_writer(volume))
+      faults.add("migrate.surge cannot be used with volume " + quoted(name) + ", which has a single writer");
+  if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
+    faults.add("migrate.surge cannot be used with an ephemeral_disk that is sticky or migrates");
+}
+
 void check_migrate(const MigrateStrategy& m, const Keyword<JobType>& type, Faults& faults) {
   if (type != JobType::service)
     return faults.add("Job type \"" + type.text() + "\" does not allow migrate block");
@@ -159,6 +169,7 @@ void check_policies(const TaskGroup& group, const Keyword<JobType>& type, Faults
   }
   if (group.update) check_update(*group.update, faults);
   if (group.migrate) check_migrate(*group.migrate, type, faults);
+  if (group.migrate && group.migrate->surge) check_surge(group, faults);
   if (group.ephemeral_disk && group.ephemeral_disk->size_mb < kDiskMbMin)
     faults.add("minimum DiskMB value is " + std::to_string(kDiskMbMin) + "; got " +
                std::to_string(group.ephemeral_disk->size_mb));

@@ -7,6 +7,7 @@
 
 #include "core/model/job/after.h"
 #include "core/sched/reconcile/changes.h"
+#include "core/sched/reconcile/dispatch_queue.h"
 
 namespace core::sched {
 namespace {
@@ -80,16 +81,17 @@ bool is_complete(const model::Job& job, const std::vector<AllocPtr>& allocs) {
 std::vector<std::string> missing_for(const model::StateView& view, const model::Job& job,
                                      const model::TaskGroup& group) {
   auto out = model::awaited_by(job, group);
-  if (out.empty()) return out;
-  std::erase_if(out, [&](const std::string& text) { return is_reached(view, job, text); });
-  if (out.empty() && others_deploy(view, job, group)) out.push_back(job.id.text + ":healthy");
+  const bool waited =
+      std::erase_if(out, [&](const std::string& text) { return is_reached(view, job, text); }) > 0;
+  if (waited && out.empty() && others_deploy(view, job, group)) out.push_back(job.id.text + ":healthy");
+  if (is_queued(job, view)) out.push_back(job.parent_id + std::string(model::kQueueWait));
   return out;
 }
 
 std::vector<std::string> hold_waiting(GroupWork& work, const model::Job& job,
                                       const std::vector<AllocPtr>& allocs, const model::StateView& view) {
   const auto& group = *work.group;
-  if (job.after.empty() && group.after.empty()) return {};
+  if (job.after.empty() && group.after.empty() && !has_queue(job, view)) return {};
   const auto ours = [&](const AllocPtr& alloc) { return alloc->task_group == group.name; };
   // It has started: what is placed now only replaces or adds to that.
   if (std::any_of(allocs.begin(), allocs.end(),

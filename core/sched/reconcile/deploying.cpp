@@ -97,7 +97,7 @@ void Deploying::limit(GroupWork& work, const std::vector<model::AllocPtr>& alloc
   const auto update = model::update_of(*job_, *work.group);
   if (!update || proven_) return;
   if (job_->everywhere()) return limit_everywhere(work, *update);
-  if (auto* made = made_group(work.group->name); made != nullptr && !work.replace.empty())
+  if (auto* made = made_group(work.group->name); made != nullptr && !work.replace.empty() && !job_->stable)
     made->desired_canaries = update->canary;
   const auto* group = group_of(work.group->name);
   const bool awaits = group != nullptr && group->awaits_promotion();
@@ -148,7 +148,7 @@ std::int64_t Deploying::place_canaries(GroupWork& work, std::int64_t wanted) con
 // New allocations are not limited, and do not count: a node that has no room or has just joined must not stop
 // the update of the others.
 void Deploying::limit_everywhere(GroupWork& work, const model::UpdateStrategy& update) {
-  if (auto* made = made_group(work.group->name))
+  if (auto* made = made_group(work.group->name); made != nullptr && !job_->stable)
     made->desired_canaries = canary_nodes(update, work.replace.size());
   const auto* group = group_of(work.group->name);
   const bool awaits = group != nullptr && group->awaits_promotion();

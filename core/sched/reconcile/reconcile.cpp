@@ -75,6 +75,7 @@ class GroupPass {
       else
         sort_in(alloc);
     }
+    sort_in_surging(allocs);
     for (auto* list : {&kept_, &migrating_, &lost_, &away_, &failed_, &left_}) sort_by_name(*list);
     forget_before_stop();
     if (stands_still(group_, setting_))
@@ -85,6 +86,7 @@ class GroupPass {
     for (const auto& alloc : kept_) update(alloc);
     const auto count = static_cast<std::size_t>(std::max<std::int64_t>(0, group_.count.value_or(1)));
     replace(count - std::min(count, kept_.size() + migrating_.size() + waited_for_.size()));
+    stop_surged();
     return std::move(work_);
   }
 
@@ -109,6 +111,8 @@ class GroupPass {
         sort_in_gone(alloc);
       else if (alloc->client_status == ClientStatus::unknown)
         wait_for(alloc);  // its node is back, and will report its state
+      else if (alloc->desired_transition.surge.value_or(false))
+        surging_.push_back(alloc);
       else if (alloc->desired_transition.migrate.value_or(false))
         migrating_.push_back(alloc);
       else if (alloc->desired_transition.force_reschedule.value_or(false))
@@ -123,6 +127,43 @@ class GroupPass {
       sort_in_failed(alloc, kept_, failed_);
     } else if (had_to_go(*alloc) && (stands_still(group_, setting_) || !is_older(*alloc, job_))) {
       left_.push_back(alloc);
+    }
+  }
+
+  // With migrate.surge, an allocation runs on beside its replacement, which has its name and its place in the
+  // count. Until there is one, it counts as any that is about to move.
+  void sort_in_surging(const std::vector<AllocPtr>& allocs) {
+    const auto before = migrating_.size();
+    for (const auto& alloc : surging_) {
+      AllocPtr successor;
+      for (const auto& other : allocs) {
+        const bool holds_place =
+            !other->server_terminal() && (!other->client_terminal() || other->next_allocation->empty());
+        if (other->name == alloc->name && other->create_index > alloc->create_index && holds_place &&
+            !other->is_canary() && (!successor || successor->create_index < other->create_index))
+          successor = other;
+      }
+      if (successor)
+        surged_.emplace_back(alloc, successor);
+      else
+        migrating_.push_back(alloc);
+    }
+    if (migrating_.size() > before) std::ranges::sort(migrating_, {}, &Allocation::id);
+  }
+
+  // The drain's deadline marks an allocation with `migrate`, and ends the wait.
+  static bool may_linger(const Allocation& alloc) {
+    return alloc.desired_transition.surge.value_or(false) &&
+           !alloc.desired_transition.migrate.value_or(false);
+  }
+
+  void stop_surged() {
+    for (const auto& [alloc, successor] : surged_) {
+      const bool scaled_away = names_.take(alloc->name);
+      const bool relieved =
+          successor->is_healthy() && !successor->terminal() && !node_gone(setting_.fleet, successor->node_id);
+      if (scaled_away || relieved || !may_linger(*alloc))
+        out_.stops.push_back({alloc, scaled_away ? model::desired::kNotNeeded : model::desired::kMigrating});
     }
   }
 
@@ -305,7 +346,7 @@ class GroupPass {
   // their nodes, and those that ended while there was no room for a replacement. New ones fill the rest.
   void replace(std::size_t open) {
     for (const auto& alloc : migrating_) {
-      out_.stops.push_back({alloc, model::desired::kMigrating});
+      if (!may_linger(*alloc)) out_.stops.push_back({alloc, model::desired::kMigrating});
       names_.take(alloc->name);
       work_.place.push_back({.name = alloc->name, .previous = alloc});
     }
@@ -354,6 +395,8 @@ class GroupPass {
   Names names_;
   GroupWork work_;
   std::vector<AllocPtr> kept_, migrating_, lost_, failed_;
+  std::vector<AllocPtr> surging_;
+  std::vector<std::pair<AllocPtr, AllocPtr>> surged_;  // each with its replacement
   std::vector<AllocPtr> away_;        // away with their nodes, and replaced until they are back
   std::vector<AllocPtr> waited_for_;  // away, or about to report: their places stay free for them
   std::vector<AllocPtr> left_;        // ended, and not replaced yet because there was no room

@@ -30,6 +30,7 @@ struct Place {
   std::optional<HostIndex> host = {};   // on no other host
   bool canary = false;                  // in addition to the group's count
   model::JobPtr job = {};               // an older version; null: the newest
+  bool prefetched = false;              // the node of `previous` has its images and artifacts
 };
 
 struct Later {  // a failed allocation that is rescheduled later

@@ -73,6 +73,8 @@ bool original_stays(const Allocation& original, const Allocation& other) {
 bool is_back(const Allocation& alloc, const model::StateView& view) {
   if (alloc.terminal() || alloc.next_allocation->empty() || alloc.client_status == ClientStatus::unknown)
     return false;
+  if (alloc.desired_transition.surge.value_or(false))
+    return false;  // it is meant to run beside its replacement
   const auto node = view.node(alloc.node_id);
   return node && !node->away();
 }

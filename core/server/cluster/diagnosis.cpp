@@ -77,6 +77,8 @@ void examine_members(const ClusterFacts& cluster, Findings& out) {
                    "Start their agents, or take them out: nomad cluster remove <name>"});
 }
 
+}  // namespace
+
 Finding examine_backup(const BackupStatus& backup, WallTime now) {
   const auto age = in_seconds(now - backup.saved.at);
   if (backup.every.count() == 0)
@@ -98,8 +100,6 @@ Finding examine_backup(const BackupStatus& backup, WallTime now) {
           fmt::format("{} old: {}{}", age, backup.where.starts_with('/') ? backup.server + ":" : "",
                       backup.where)};
 }
-
-}  // namespace
 
 Findings examine_machine(const AgentFacts& facts) {
   Findings out;

@@ -77,6 +77,7 @@ struct ClusterFacts {
   WallTime now;
 };
 
+Finding examine_backup(const BackupStatus& backup, WallTime now);
 // The faults of one machine. Checks that pass give no finding.
 std::vector<Finding> examine_machine(const AgentFacts& facts);
 // The faults of all machines and of the cluster, and one finding for each check that passes everywhere.

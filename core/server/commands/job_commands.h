@@ -23,6 +23,7 @@ struct RegisterJob {
   std::optional<model::JobSubmission> submission = {};
   std::optional<model::GroupScaling> scaling = {};
   bool stopped = false;  // it is stored, and nothing of it runs
+  bool stable = false;   // see model::JobRegistered
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &RegisterJob::job);
@@ -35,6 +36,7 @@ struct RegisterJob {
     visit("Submission", &RegisterJob::submission);
     visit("Scaling", &RegisterJob::scaling);
     visit("Stopped", &RegisterJob::stopped);
+    visit("Stable", &RegisterJob::stable);
   }
 };
 struct DeregisterJob {

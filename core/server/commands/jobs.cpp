@@ -96,7 +96,8 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
                              .preserve_resources = command.preserve_resources,
                              .submission = std::move(command.submission),
                              .scaling = std::move(command.scaling),
-                             .versions_kept = s.versions_kept};
+                             .versions_kept = s.versions_kept,
+                             .stable = command.stable};
   auto& job = event.job;
   model::canonicalize(job, s.region);
   TRY(check_job(job));

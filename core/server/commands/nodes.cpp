@@ -3,6 +3,7 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_end.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
 #include "core/server/proposals.h"
@@ -219,17 +220,50 @@ Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
       .collected_by = ""});
 }
 
+namespace {
+
+// Whether a scheduler waits for this report: for a prefetch, or for the health of a replacement whose
+// predecessor still runs (migrate.surge).
+bool ends_wait(const model::Allocation& alloc, const model::AllocClientUpdate& update,
+               const model::StateView& view) {
+  if (alloc.desired_transition.prefetch.value_or(false) &&
+      model::prefetched_of(update.task_states) != model::prefetched_of(alloc.task_states.unpack()))
+    return true;
+  if (alloc.health.healthy || !update.health.healthy.value_or(false) || alloc.previous_allocation->empty())
+    return false;
+  const auto job = view.job(alloc.job_key());
+  const auto* group = job ? job->group(alloc.task_group) : nullptr;
+  const auto previous = view.alloc(*alloc.previous_allocation);
+  return (group != nullptr && group->migrate && group->migrate->surge) ||
+         (previous && previous->desired_transition.surge.value_or(false));
+}
+
+// Servers of an earlier release would drop these members, and so come to another state.
+void keep_to_level_2(model::AllocClientUpdate& update) {
+  for (auto& [name, task] : update.task_states) {
+    task.checks.clear();
+    task.template_change.reset();
+    task.prefetched.reset();
+  }
+}
+
+}  // namespace
+
 Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
   TRY(authenticated(command.node, command.secret_id, s));
   model::AllocsUpdatedByClient event{.allocs = {}, .evals = {}};
-  std::map<model::JobKey, model::JobPtr> failed, back;
+  std::map<model::JobKey, model::JobPtr> failed, back, awaited;
+  const bool mixed = model::cluster_level(s.view) < kLevel3;
   event.allocs.reserve(command.allocs.size());
   for (auto& reported : command.allocs) {
     const auto alloc = s.view.alloc(reported.id);
     if (!alloc) continue;  // collected meanwhile
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
+    if (mixed) keep_to_level_2(reported);
     const auto& update = event.allocs.emplace_back(std::move(reported));
+    if (ends_wait(*alloc, update, s.view))
+      if (const auto job = s.view.job(alloc->job_key())) awaited.emplace(alloc->job_key(), job);
     if (ends_absence(*alloc, update))
       if (const auto job = s.view.job(alloc->job_key())) back.emplace(alloc->job_key(), job);
     if (!wants_replacement(*alloc, update)) continue;
@@ -241,6 +275,9 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     event.evals.push_back(make_eval(*job, model::trigger::kAllocFailure, s));
   for (const auto& [key, job] : back)
     if (!failed.contains(key)) event.evals.push_back(make_eval(*job, model::trigger::kReconnect, s));
+  for (const auto& [key, job] : awaited)
+    if (!failed.contains(key) && !back.contains(key))
+      event.evals.push_back(make_eval(*job, model::trigger::kDeploymentWatcher, s));
   return write(std::move(event));
 }
 

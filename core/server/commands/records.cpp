@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "core/health/alerts.h"
 #include "core/model/access/acl_enforcement.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
@@ -34,11 +35,12 @@ Status check_stores_facts(const Setting& s) {
 // Servers make these records themselves, from what they have checked.
 Status check_enrollment_record(const model::RecordKey& record, const Setting& s) {
   if (record != kBackupRecord && record != kRecoveryRecord && !record.name.starts_with(kTicketRecords) &&
-      !record.name.starts_with(kMemberRecords))
+      !record.name.starts_with(kMemberRecords) && !record.name.starts_with(health::kLedgerRecords) &&
+      !record.name.starts_with(health::kSilenceRecords))
     return kWrittenByServers;
   if (model::cluster_level(s.view) >= kLevel3) return Unit{};
-  return Error{Errc::rejected,
-               "tickets, members and backups need release " + release_of(kLevel3) + " on all servers"};
+  return Error{Errc::rejected, "tickets, members, backups and alerts need release " + release_of(kLevel3) +
+                                   " on all servers"};
 }
 
 // The record as it is to be stored: checked, and with its digest.
@@ -88,6 +90,8 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
       return Error{Errc::denied, "volumes are changed in another way"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
+    case RecordKind::job_health:
+      return kWrittenByServers;
     case RecordKind::cluster:
       if (key(given) != model::kAclEnforcedRecord) {
         TRY(check_enrollment_record(key(given), s));
@@ -150,6 +154,8 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
       return Error{Errc::denied, "the scheduler configuration can be changed, not deleted"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
+    case RecordKind::job_health:
+      return kWrittenByServers;
     case RecordKind::cluster:
       return record == model::kAclEnforcedRecord ? check_stores_facts(s) : check_enrollment_record(record, s);
   }

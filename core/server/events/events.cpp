@@ -5,6 +5,7 @@
 
 #include "core/model/access/acl.h"
 #include "core/model/access/auth_method.h"
+#include "core/model/alloc/job_health.h"
 #include "core/model/log/event.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
@@ -66,6 +67,8 @@ constexpr RecordTopic topic_of(RecordKind kind) {
       return {"CSIVolume", "CSIVolumeRegistered", "CSIVolumeDeregistered"};
     case RecordKind::host_volume:
       return {"HostVolume", "HostVolumeRegistered", "HostVolumeDeleted"};
+    case RecordKind::job_health:
+      return {"JobHealth", "JobHealthUpdated", "JobHealthDeleted"};
     default:
       return {};
   }
@@ -133,6 +136,8 @@ class Teller {
     if (topic.empty()) return;
     if (record.kind == RecordKind::csi_volume) return volume(record, type);
     if (record.kind == RecordKind::host_volume) return made_volume(record, type);
+    if (const auto* health = model::contents_of<model::JobHealth>(record))
+      return add(topic, type, health->job_id.text, health->ns, {}, "{\"JobHealth\":" + record.doc.text + "}");
     auto doc = record.doc.text;
     doc.pop_back();
     doc += ",\"CreateIndex\":" + to_string(record.create_index) +

@@ -31,6 +31,6 @@ bool is_told(const model::Fact& fact);
 inline constexpr std::string_view kTopics[] = {
     "Job",        "Evaluation", "Allocation", "Deployment", "Node",          "Service",        "NodePool",
     "Variable",   "ACLToken",   "ACLPolicy",  "ACLRole",    "ACLAuthMethod", "ACLBindingRule", "CSIVolume",
-    "HostVolume", "CSIPlugin"};
+    "HostVolume", "CSIPlugin",  "JobHealth"};
 
 }  // namespace core::server

@@ -80,6 +80,39 @@ struct ListJobStatuses {
     visit("Children", &ListJobStatuses::children);
   }
 };
+// A job's health as of `now`, with its causes.
+struct GetJobHealth {
+  static constexpr QueryInfo kInfo{"job-health", "job.health", ReadFrom::view, Topic::job_allocs,
+                                   Watch::namespaced_id};
+  std::string id = {};
+  WallTime now = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("JobID", &GetJobHealth::id);
+    visit("Now", &GetJobHealth::now);
+  }
+};
+struct ListJobHealth {
+  static constexpr QueryInfo kInfo{"jobs-health", "job.list_health", ReadFrom::view, Topic::health};
+  bool children = false;
+  WallTime now = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Children", &ListJobHealth::children);
+    visit("Now", &ListJobHealth::now);
+  }
+};
+// The names, by id, of the nodes that have had allocations of the job or of its children.
+struct ListJobNodes {
+  static constexpr QueryInfo kInfo{"job-nodes", "job.nodes", ReadFrom::view, Topic::statuses};
+  std::string id = {};
+  std::uint64_t from_index = 0;  // only allocations that were placed since
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("JobID", &ListJobNodes::id);
+    visit("FromIndex", &ListJobNodes::from_index);
+  }
+};
 struct ListScalingPolicies {
   static constexpr QueryInfo kInfo{"scaling", "scaling.list_policies", ReadFrom::view, Topic::jobs};
   std::string id = {};  // not empty: the answer is this one policy, in full
@@ -190,6 +223,7 @@ struct GetService {
                                    Topic::service, Watch::namespaced_id};
   std::string id = {};      // its name
   std::string choose = {};  // "N|KEY": N instances, the same ones for the same key
+  bool passing = false;     // only instances that pass their checks
 };
 struct ListAllocServices {
   static constexpr QueryInfo kInfo{"alloc-services", "alloc.get_service_registrations", ReadFrom::view,
@@ -371,7 +405,8 @@ struct QueryKinds
             ResolveToken, ListJobStatuses, FuzzySearch, ListScalingPolicies, ListVariables, GetVariable,
             ListRootKeys, ListPublicKeys, ListCsiVolumes, GetCsiVolume, ListCsiPlugins, GetCsiPlugin,
             GetCsiListing, GetJobSubmission, GetJobScale, ListHostVolumes, GetHostVolume, ListVolumeClaims,
-            Simulate, PlanRebalance, ListJobsWithoutVaultIdentity, ListNodeUsage> {};
+            Simulate, PlanRebalance, ListJobsWithoutVaultIdentity, ListNodeUsage, GetJobHealth, ListJobHealth,
+            ListJobNodes> {};
 using QueryRequest = OneOf<QueryKinds>;
 
 // The objects whose ids may be abbreviated in the API's paths.

@@ -67,6 +67,12 @@ Status read_arguments(const std::string& text, ListServices& kind) {
   return Unit{};
 }
 
+std::string write_arguments(const GetService& kind) { return kind.passing ? "passing" : ""; }
+Status read_arguments(const std::string& text, GetService& kind) {
+  kind.passing = text == "passing";
+  return Unit{};
+}
+
 std::string write_arguments(const GetJobSubmission& kind) { return std::to_string(kind.version); }
 Status read_arguments(const std::string& text, GetJobSubmission& kind) {
   const auto version = parse_integer<std::uint64_t>(text);

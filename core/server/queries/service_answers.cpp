@@ -44,6 +44,12 @@ Result<Registrations> chosen_instances(Registrations all, const std::string& cho
   return out;
 }
 
+bool is_failing(const model::ServiceRegistration& service, const model::StateView& view) {
+  const auto alloc = view.alloc(service.alloc_id);
+  return alloc && !alloc->task_states.untroubled() &&
+         model::has_unpassed_check(alloc->task_states.unpack(), service.service_name);
+}
+
 // With index 0 a client would repeat its blocking query at once.
 QueryAnswer no_instances(const model::StateView& view) {
   QueryAnswer out;
@@ -67,7 +73,10 @@ Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView&
       out.next_token = one->id;
       break;
     }
-    encode(w, *one);
+    if (is_failing(*one, view))
+      encode(w, model::CheckedRegistration{*one, true});
+    else
+      encode(w, *one);
   }
   w.end_array();
   out.json = std::make_shared<const std::string>(w.take());
@@ -77,7 +86,9 @@ Result<QueryAnswer> page_of_instances(Registrations all, const model::StateView&
 }  // namespace
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const GetService& request, const Query& query) {
-  return page_of_instances(view.services_named(query.ns, request.id), view, query, request.choose);
+  auto all = view.services_named(query.ns, request.id);
+  if (request.passing) std::erase_if(all, [&](const auto& one) { return is_failing(*one, view); });
+  return page_of_instances(std::move(all), view, query, request.choose);
 }
 
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListAllocServices& request,

@@ -16,6 +16,9 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const Query& query
 
 Result<QueryAnswer> view_answer(const model::StateView&, const GetJobScale&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobStatuses&, const Query&);
+Result<QueryAnswer> view_answer(const model::StateView&, const GetJobHealth&, const Query&);
+Result<QueryAnswer> view_answer(const model::StateView&, const ListJobHealth&, const Query&);
+Result<QueryAnswer> view_answer(const model::StateView&, const ListJobNodes&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListScalingPolicies&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobsWithoutVaultIdentity&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListNodeUsage&, const Query&);

@@ -46,6 +46,14 @@ bool runs_on(const model::StateView& view, const model::Workload& task, const No
   });
 }
 
+// Such a node gets the job's new version a little earlier than it would with the next allocation.
+bool is_asked_to_prefetch(const model::StateView& view, const NodeId& node, const model::JobKey& job) {
+  return std::ranges::any_of(view.allocs_on(node), [&](const model::AllocPtr& alloc) {
+    return !alloc->terminal() && alloc->desired_transition.prefetch.value_or(false) &&
+           alloc->job_key() == job;
+  });
+}
+
 // Whether the list only completes an id. Any other filter than `member == "text"` could reveal, guess by
 // guess, the members that the answer leaves out.
 bool completes_id(const Query& query, const std::string& member) {
@@ -58,7 +66,7 @@ bool completes_id(const Query& query, const std::string& member) {
 // Services are for templates and DNS, variables for templates. A node reads nodes and allocations to pass on
 // requests to /v1/client, and to follow its own drain.
 using NodeQueries = Kinds<ResolveToken, GetService, ListServices, ListPublicKeys, GetNode, GetAlloc,
-                          ListNodes, ListAllocs, GetVariable, ListVariables>;
+                          ListNodes, ListAllocs, GetVariable, ListVariables, GetJob>;
 
 bool is_needed_by_node(const Query& query) {
   if (query.is<ListNodes>()) return completes_id(query, "Name");
@@ -139,6 +147,9 @@ Status check_query(const model::StateView& view, const Query& query) {
   if (query.sender.node.empty()) return refused;
   TRY(check_node(view, query.sender.node, query.sender.secret_id));
   if (!is_needed_by_node(query)) return refused;
+  if (query.is<GetJob>() &&
+      !is_asked_to_prefetch(view, query.sender.node, {query.ns, JobId{std::string(query.id())}}))
+    return refused;
   // Not a refusal: this server may be behind the one that has told the node of the task.
   if (asks_for_variables(query) && !runs_on(view, query.sender.task, query.sender.node))
     return Error{Errc::not_found, "no such task is known to run on the node"};

@@ -61,7 +61,7 @@ Value chosen(const Value::List& all, std::int64_t count, const std::string& key)
 }
 
 // nomadService "tag.name@region", or nomadService 2 "key" "tag.name@region"; tag and region may be left out.
-Result<Value> nomad_service(Args args, Context& context) {
+Result<Value> instances_of(Args args, Context& context, bool only_passing) {
   if (args.size() != 1 && args.size() != 3)
     return invalid("nomadService: wrong number of arguments, expected 1 or 3, but got " +
                    std::to_string(args.size()));
@@ -82,8 +82,14 @@ Result<Value> nomad_service(Args args, Context& context) {
   if (known != nullptr && known->list() != nullptr)
     for (const auto& one : *known->list())
       if (tag.empty() || has_tag(one, tag)) tagged.push_back(one);
+  const auto fails = [](const Value& one) { return *one.record()->find("Status")->text() != "passing"; };
+  if (only_passing && !std::ranges::all_of(tagged, fails)) std::erase_if(tagged, fails);
   return count == nullptr ? Value(std::move(tagged), type::kServices) : chosen(tagged, *count, *key);
 }
+
+Result<Value> nomad_service(Args args, Context& context) { return instances_of(args, context, false); }
+// As in DNS: leaves out instances that fail their checks, unless all do.
+Result<Value> nomad_service_passing(Args args, Context& context) { return instances_of(args, context, true); }
 
 // ---- methods of a variable -----------------------------------------------------------------------
 
@@ -121,10 +127,13 @@ Result<Value> parent(Args args, Context& context) {
   return Value(std::move(out), type::kAny);
 }
 
-constexpr Function kNomadFunctions[] = {
-    {"nomadVar", "s", variable},           {"nomadVarExists", "s", variable_exists},
-    {"nomadVarList", "s*", variables},     {"nomadVarListSafe", "s*", variables_there},
-    {"nomadServices", "", nomad_services}, {"nomadService", "a*", nomad_service}};
+constexpr Function kNomadFunctions[] = {{"nomadVar", "s", variable},
+                                        {"nomadVarExists", "s", variable_exists},
+                                        {"nomadVarList", "s*", variables},
+                                        {"nomadVarListSafe", "s*", variables_there},
+                                        {"nomadServices", "", nomad_services},
+                                        {"nomadService", "a*", nomad_service},
+                                        {"nomadServicePassing", "a*", nomad_service_passing}};
 constexpr Function kVariableMethods[] = {
     {"Items", "", items}, {"ItemsMap", "", items}, {"Metadata", "", metadata}, {"Parent", "", parent},
     {"Keys", "", keys},   {"Values", "", values},  {"Tuples", "", tuples}};

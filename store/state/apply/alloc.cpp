@@ -43,6 +43,19 @@ bool is_late(const model::AllocClientUpdate& update, const model::Allocation& st
          (update.client_status == pending || update.client_status == running);
 }
 
+// Whether an instance of a service passes its checks is stored with its allocation. The instance gets a new
+// index when that changes, so that its watchers wake.
+void touch_services(const model::Allocation& stored, const model::Allocation& now,
+                    const model::TaskStates& states, Draft& draft) {
+  if (now.client_terminal() || (stored.task_states.untroubled() && now.task_states.untroubled())) return;
+  const auto services = draft.services_of(stored.id);
+  const auto before = services.empty() ? model::TaskStates() : stored.task_states.unpack();
+  for (const auto& service : services)
+    if (model::has_unpassed_check(before, service->service_name) !=
+        model::has_unpassed_check(states, service->service_name))
+      draft.put(*service, true);
+}
+
 void merge(std::optional<bool>& into, const std::optional<bool>& from) {
   if (from) into = from;
 }
@@ -64,6 +77,7 @@ Status apply(model::AllocsUpdatedByClient event, Draft& draft, Applied& applied)
     alloc.client_description = std::move(update.client_description);
     alloc.task_states = update.task_states;
     note_health(alloc, update.health, draft);
+    touch_services(*stored, alloc, update.task_states, draft);
     draft.put(std::move(alloc), stored, Extent::changing, false);
   }
   put_evals(std::move(event.evals), draft, applied);
@@ -82,6 +96,7 @@ bool set_transitions(const std::map<core::AllocId, model::DesiredTransition>& al
     merge(alloc.desired_transition.force_reschedule, wanted.force_reschedule);
     merge(alloc.desired_transition.no_shutdown_delay, wanted.no_shutdown_delay);
     merge(alloc.desired_transition.elsewhere, wanted.elsewhere);
+    merge(alloc.desired_transition.surge, wanted.surge);
     draft.put(std::move(alloc), stored, Extent::changing);
   }
   return found;

@@ -267,12 +267,12 @@ std::vector<model::RegistrationPtr> Draft::services_of(const core::AllocId& allo
   return out;
 }
 
-void Draft::put(model::ServiceRegistration next) {
+void Draft::put(model::ServiceRegistration next, bool even_if_same) {
   const auto all = services_of(next.alloc_id);
   const auto found =
       std::find_if(all.begin(), all.end(), [&](const auto& service) { return service->id == next.id; });
   const auto before = found == all.end() ? nullptr : *found;
-  if (before && model::same_service(*before, next)) return;
+  if (before && !even_if_same && model::same_service(*before, next)) return;
   next.create_index = before ? before->create_index : index_;
   next.modify_index = index_;
   auto now = std::make_shared<const model::ServiceRegistration>(std::move(next));

@@ -147,7 +147,7 @@ class Draft {
   void remove(const model::DeploymentPtr& gone);
   void count_deployments();
   // Services are removed with their allocation, and when the client reports that the allocation has ended.
-  void put(model::ServiceRegistration next);
+  void put(model::ServiceRegistration next, bool even_if_same = false);
   void remove(const model::RegistrationPtr& gone);
   // A record with unchanged content is not written.
   void put(model::Record next);

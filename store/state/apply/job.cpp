@@ -72,6 +72,7 @@ Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   if (changed)
     draft.put_version(std::move(job), event.evals.size(), event.submission,
                       event.versions_kept == 0 ? core::limits::kJobVersionsKept : event.versions_kept);
+  if (changed && event.stable) draft.set_stable(key, draft.job(key)->version, true);
   if (event.scaling) note_scaling(key, std::move(*event.scaling), draft);
   stamp(event.evals, applied.job_modify_index);
   put_evals(std::move(event.evals), draft, applied);

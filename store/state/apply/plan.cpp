@@ -17,6 +17,7 @@ void stop(const model::PlanStop& wanted, Draft& draft) {
   alloc.desired_description = wanted.description;
   if (wanted.client_status) alloc.client_status = *wanted.client_status;
   if (!wanted.followup_eval.empty()) alloc.followup_eval = wanted.followup_eval;
+  if (wanted.prefetch) alloc.desired_transition.prefetch = true;
   if (wanted.rejoined) {
     alloc.next_allocation = {};
     alloc.followup_eval = {};

@@ -37,7 +37,8 @@ std::optional<std::string> states_json(const model::Allocation& alloc) {
 }
 
 bool any(const model::DesiredTransition& t) {
-  return t.migrate || t.reschedule || t.force_reschedule || t.no_shutdown_delay || t.elsewhere;
+  return t.migrate || t.reschedule || t.force_reschedule || t.no_shutdown_delay || t.elsewhere || t.surge ||
+         t.prefetch;
 }
 
 Result<std::int64_t> put_alloc(RowWriter& rows, const model::Allocation& a, Put how) {

@@ -94,14 +94,6 @@ SELECT id, name, datacenter, node_class AS class, status, eligibility, drain IS 
        create_index, modify_index
 FROM node ORDER BY id;
 
-CREATE VIEW jobs AS
-SELECT namespace, id, type, priority, status, stop, version,
-       (SELECT count(*) FROM alloc a WHERE a.namespace = job.namespace AND a.job_id = job.id
-          AND a.desired_status = 'run' AND a.client_status IN ('pending', 'running')) AS live_allocs,
-       datetime(submit_time / 1000000000, 'unixepoch') AS submitted,
-       create_index, modify_index
-FROM job ORDER BY namespace, id;
-
 CREATE VIEW allocations AS
 SELECT id, namespace, job_id, job_version, task_group, name, node_name, node_id, eval_id,
        desired_status AS desired, client_status AS status, client_description AS description,
@@ -126,6 +118,41 @@ FROM collection ORDER BY kind;
 CREATE VIEW times AS
 SELECT datetime(time / 1000000000, 'unixepoch') AS time, last_index FROM time_step ORDER BY last_index;
 )sql";
+
+// Views hold no data, so these change without a new schema version, which servers of the last release would
+// refuse in a snapshot. Batch jobs have no record of their health until they need attention.
+constexpr std::pair<const char*, const char*> kUnversionedViews[] = {
+    {"job_health", R"sql(CREATE VIEW job_health AS
+  SELECT job.namespace, job.id AS job_id,
+         coalesce(json_extract(doc, '$.Health'),
+                  CASE WHEN stop THEN 'stopped' WHEN type NOT IN ('batch', 'sysbatch') THEN NULL
+                       WHEN status = 'dead' THEN 'complete' ELSE 'healthy' END) AS health,
+         json_extract(doc, '$.Reason') AS reason, datetime(json_extract(doc, '$.Since')) AS since,
+         json_extract(doc, '$.Ready') AS ready, json_extract(doc, '$.Wanted') AS wanted
+  FROM job LEFT JOIN record ON kind = 'job_health' AND record.name = job.namespace || '/' || job.id)sql"},
+    {"jobs", R"sql(CREATE VIEW jobs AS
+  SELECT namespace, id, type, priority, status, stop, version,
+         (SELECT count(*) FROM alloc a WHERE a.namespace = job.namespace AND a.job_id = job.id
+            AND a.desired_status = 'run' AND a.client_status IN ('pending', 'running')) AS live_allocs,
+         datetime(submit_time / 1000000000, 'unixepoch') AS submitted,
+         create_index, modify_index,
+         (SELECT health FROM job_health h WHERE h.namespace = job.namespace AND h.job_id = job.id) AS health
+  FROM job ORDER BY namespace, id)sql"}};
+
+Status update_views(Connection& db) {
+  for (const auto& [name, sql] : kUnversionedViews) {
+    {
+      TRY(auto rows, db.query("SELECT 1 FROM sqlite_master WHERE name = ?1 AND sql = ?2",
+                              std::string_view(name), std::string_view(sql)));
+      TRY(const bool current, rows.step());
+      if (current) continue;
+    }
+    TRY(auto transaction, Transaction::begin(db, Transaction::Kind::write));
+    TRY(db.execute("DROP VIEW IF EXISTS " + std::string(name) + ";" + sql));
+    TRY(transaction.commit());
+  }
+  return core::ok_status();
+}
 
 // The records that exist in every new cluster.
 Status put_built_in(RowWriter& rows) {
@@ -361,7 +388,7 @@ constexpr std::array<Migration, kSchemaVersion - 1> kMigrations = {
 
 Status migrate(Connection& db) {
   TRY(const auto found, db.user_version());
-  if (found == kSchemaVersion) return core::ok_status();
+  if (found == kSchemaVersion) return update_views(db);
   if (found < 0 || found > kSchemaVersion)
     return Error{Errc::unsupported, db.path() + ": schema version " + std::to_string(found) +
                                         " is not known; this release reads up to " +
@@ -375,7 +402,8 @@ Status migrate(Connection& db) {
     TRY(prove_rows(db));
   }
   TRY(db.set_user_version(kSchemaVersion));
-  return transaction.commit();
+  TRY(transaction.commit());
+  return update_views(db);
 }
 
 }  // namespace store::state

@@ -17,7 +17,8 @@ namespace sim {
 namespace {
 
 // No two live allocations of a job have the same name. A canary has the name of the allocation that it may
-// replace. Once it is promoted, only an allocation of an older version may still have this name.
+// replace. Once it is promoted, only an allocation of an older version may still have this name. One that
+// is drained with migrate.surge runs beside its replacement.
 std::string check_names(const core::model::Job& job, const core::model::StateView& state) {
   std::set<core::AllocId> promoted;
   for (const auto& deployment : state.deployments_of(core::model::key(job)))
@@ -30,7 +31,7 @@ std::string check_names(const core::model::Job& job, const core::model::StateVie
   std::map<std::pair<std::string, core::NodeId>, core::sched::VersionOrder>
       bearers;  // the newest of each name
   for (const auto& alloc : allocs) {
-    if (alloc->terminal() || alloc->is_canary()) continue;
+    if (alloc->terminal() || alloc->is_canary() || alloc->desired_transition.surge.value_or(false)) continue;
     const auto version = core::sched::version_order(*alloc);
     const auto [before, first] =
         bearers.try_emplace({alloc->name, job.everywhere() ? alloc->node_id : core::NodeId{}}, version);
@@ -129,6 +130,36 @@ std::string check_overlap(const core::model::Job& job, const core::model::StateV
         std::any_of(allocs.begin(), allocs.end(), [](const auto& alloc) { return !alloc->terminal(); });
   }
   return running > 1 ? job.id.text + " has children that overlap" : "";
+}
+
+std::string check_max_running(const core::model::Job& job, const core::model::StateView& state) {
+  if (!job.starts_others() || !job.parameterized || job.parameterized->max_running == 0) return "";
+  const auto running = std::ranges::count_if(children_of(job.id, state), [&](const auto& child) {
+    return std::ranges::any_of(state.allocs_of(core::model::key(*child)),
+                               [](const auto& one) { return !one->terminal(); });
+  });
+  return running > job.parameterized->max_running ? job.id.text + " runs more children than max_running" : "";
+}
+
+// An allocation that is drained with surge is stopped for that only at the deadline, or for a healthy
+// replacement.
+std::string check_surge(const core::model::Job& job, const core::model::StateView& state) {
+  const auto allocs = state.allocs_of(core::model::key(job));
+  for (const auto& alloc : allocs) {
+    const auto& marks = alloc->desired_transition;
+    if (!marks.surge.value_or(false) || marks.migrate.value_or(false) ||
+        *alloc->desired_description != core::model::desired::kMigrating)
+      continue;
+    // An update in place takes the verdict back.
+    const auto relieves = [&](const auto& other) {
+      return other->name == alloc->name && other->create_index > alloc->create_index &&
+             other->create_index < alloc->alloc_modify_index &&
+             (other->is_healthy() || other->alloc_modify_index >= alloc->alloc_modify_index);
+    };
+    if (std::ranges::none_of(allocs, relieves))
+      return alloc->name + " was stopped before its replacement was healthy";
+  }
+  return "";
 }
 
 // Each child of the followed job that completed after the follower's registration has dispatched it once.
@@ -274,8 +305,8 @@ std::string explained(std::string breach, const core::model::Job& job, const cor
 }  // namespace
 
 std::string check_job(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto check :
-       {check_names, check_resources, check_deployments, check_pace, check_success, check_overlap})
+  for (const auto check : {check_names, check_resources, check_deployments, check_pace, check_success,
+                           check_overlap, check_max_running, check_surge})
     if (auto breach = check(job, state); !breach.empty()) return explained(std::move(breach), job, state);
   return "";
 }

@@ -43,6 +43,7 @@ class Host {
   void carry_out(const core::client::Report& report) { send(report); }
   void carry_out(const core::client::MeasureDisk&) { answer(core::client::DiskMeasured{}); }
   void carry_out(const core::client::SignalTask&) {}
+  void carry_out(const core::client::Prefetch&) {}  // its servers never ask for it
   void start_process(const core::client::StartTask& order);
   void watch(const TaskId& task, Process& process);
   void answer(core::client::Input input);

@@ -355,7 +355,11 @@ void say_network(Writer& w, const Making& making, const std::vector<Published>& 
   say(w, "NetworkMode",
       options.network_mode.empty() ? std::string(making.podman ? "bridge" : "default")
                                    : options.network_mode);
-  say(w, "Dns", options.dns_servers.empty() ? making.spec.network.dns.servers : options.dns_servers);
+  const auto& mode = options.network_mode;
+  auto servers = options.dns_servers.empty() ? making.spec.network.dns.servers : options.dns_servers;
+  if (servers.empty() && (mode.empty() || mode == "default" || mode == "bridge"))
+    servers = making.spec.network.cluster_dns;
+  say(w, "Dns", servers);
   say(w, "DnsSearch", options.dns_search.empty() ? making.spec.network.dns.searches : options.dns_search);
   say(w, "DnsOptions", options.dns_options.empty() ? making.spec.network.dns.options : options.dns_options);
   say(w, "ExtraHosts", options.extra_hosts);

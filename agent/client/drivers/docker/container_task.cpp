@@ -135,6 +135,16 @@ void ContainerTask::ask(CallId call, Engine::Asked asked,
   });
 }
 
+Images::Wanted wanted_image(ImageName name, const Options& options, const config::DockerSettings& settings) {
+  return {.name = std::move(name),
+          .archive = nullptr,
+          .force_pull = options.force_pull,
+          .timeout = options.image_pull_timeout > core::Duration::zero() ? options.image_pull_timeout
+                                                                         : settings.image_pull_timeout,
+          .login = options.auth,
+          .may_lack_login = options.auth_soft_fail};
+}
+
 void ContainerTask::begin(CallId call, const life::FetchImage&) {
   const auto name = parse_image_name(options_.image);
   if (!name.ok()) return reply(call, name.error());
@@ -144,14 +154,10 @@ void ContainerTask::begin(CallId call, const life::FetchImage&) {
     if (!opened.ok()) return reply(call, core::within("Failed to load " + name->text(), opened.error()));
     archive = std::make_shared<paths::Descriptor>(std::move(*opened));
   }
+  auto wanted = wanted_image(*name, options_, hub_.settings);
+  wanted.archive = std::move(archive);
   ticket_ = hub_.images.get(
-      {.name = *name,
-       .archive = std::move(archive),
-       .force_pull = options_.force_pull,
-       .timeout = options_.image_pull_timeout > core::Duration::zero() ? options_.image_pull_timeout
-                                                                       : hub_.settings.image_pull_timeout,
-       .login = options_.auth,
-       .may_lack_login = options_.auth_soft_fail},
+      std::move(wanted),
       [this](const std::string& text) {
         tell_client(cc::TaskRemark{spec_.id, "Driver", text});
       },
@@ -287,7 +293,8 @@ void ContainerTask::follow_logs(const life::Inspection& found) {
           .limits = {static_cast<std::uint64_t>(std::max<std::int64_t>(limits.max_file_size_mb, 1)) << 20,
                      static_cast<std::uint32_t>(std::max<std::int64_t>(limits.max_files, 1))},
           .terminal = found.config.terminal,
-          .goes_on = attached_},
+          .goes_on = attached_,
+          .control_dir = spec_.dirs.control},
       hub_.log);
 }
 

@@ -16,6 +16,32 @@ using core::Result;
 constexpr core::Duration kLookEvery = std::chrono::seconds(30);
 constexpr core::Duration kLookSooner = std::chrono::seconds(5);  // when the engine was running before
 
+// An image that no task comes for is removed as one whose last task has ended.
+class ImagePull final : public SetupStep {
+ public:
+  ImagePull(docker::Images& images, docker::Images::Wanted wanted, const SetupOutlets& outlets)
+      : images_(images) {
+    ticket_ = images.get(
+        std::move(wanted), [](const std::string&) {},
+        [this, done = outlets.done](const Result<docker::Images::Found>& found) {
+          ticket_.reset();
+          if (!found.ok())
+            return done(SetupFailure{found.error(), found.error().code != core::Errc::not_found &&
+                                                        found.error().code != core::Errc::denied});
+          images_.use("prefetch", *found);
+          images_.release("prefetch");
+          done(std::nullopt);
+        });
+  }
+  ~ImagePull() override {
+    if (ticket_) images_.give_up(*ticket_);
+  }
+
+ private:
+  docker::Images& images_;
+  std::optional<docker::Images::Ticket> ticket_;
+};
+
 Result<docker::Endpoint> endpoint_of(const Docker::Kind& kind, const config::DockerSettings& settings) {
   if (!settings.endpoint.empty()) return docker::parse_endpoint(settings.endpoint);
   const char* given = std::getenv(kind.variable.c_str());
@@ -105,6 +131,20 @@ Result<docker::Options> Docker::options_of(TaskSpec& spec) const {
   for (const auto& [label, port] : first.port_map)
     spec.env.set("NOMAD_PORT_" + core::client::clean_name(label), std::to_string(port));
   return docker::read_options(spec.env.replace(core::json::Raw{std::move(config)}).text, false);
+}
+
+// Options that cannot be read yet are left to the start, which has all variables.
+std::unique_ptr<SetupStep> Docker::prefetch(TaskSpec spec, SetupOutlets outlets) {
+  const auto written = docker::read_options(docker::config_text(*spec.task), true);
+  const auto options = options_of(spec);
+  if (!endpoint_.ok() || !written.ok() || !options.ok() || !options->load.empty() ||
+      !is_known_beforehand(written->image, options->image))
+    return nullptr;
+  if (options->auth && !is_known_beforehand("", options->auth->user + options->auth->password))
+    return nullptr;
+  const auto name = docker::parse_image_name(options->image);
+  if (!name.ok() || !docker::check_rights(*options, settings_).ok()) return nullptr;
+  return std::make_unique<ImagePull>(images_, docker::wanted_image(*name, *options, settings_), outlets);
 }
 
 std::unique_ptr<RunningTask> Docker::start(TaskSpec spec, Tell tell) {

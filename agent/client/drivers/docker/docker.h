@@ -30,6 +30,7 @@ class Docker final : public Driver {
   void begin(const core::NodeId& node, std::function<void()> changed) override;
   bool has_own_root() const override { return true; }
   bool has_own_image() const override { return true; }
+  std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override;
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 

@@ -6,11 +6,12 @@
 namespace agent::client::docker {
 
 core::Result<LogFiles> LogFiles::open(const paths::Place& directory, const std::string& task,
-                                      RotatingLog::Limits limits, bool terminal, bool goes_on) {
+                                      RotatingLog::Limits limits, bool terminal, bool goes_on,
+                                      const std::string& control_dir) {
   TRY(auto for_out, paths::find_directory(directory));
   TRY(auto for_err, paths::find_directory(directory));
-  One out{RotatingLog(std::move(for_out), task + ".stdout", limits)};
-  One err{RotatingLog(std::move(for_err), task + ".stderr", limits)};
+  One out{RotatingLog(std::move(for_out), task + ".stdout", limits, LogTimes(control_dir, "stdout"))};
+  One err{RotatingLog(std::move(for_err), task + ".stderr", limits, LogTimes(control_dir, "stderr"))};
   const auto written = std::max(out.log.time(), err.log.time());  // later output was not written
   LogFiles files(std::move(out), std::move(err), terminal);
   if (goes_on) files.written_ = files.told_before_ = written;
@@ -25,7 +26,12 @@ void LogFiles::take(core::ByteView bytes) {
 
 void LogFiles::add(const LogFrames::Piece& piece) {
   if (piece.at.set() && told_before_ && piece.at <= *told_before_) return;
-  (piece.is_stderr ? err_ : out_).waiting += piece.text;
+  auto& one = piece.is_stderr ? err_ : out_;
+  if (piece.at.set() && piece.at - one.dated >= core::logs::kMarkInterval) {
+    flush(one);
+    one.log.date(one.dated = piece.at);
+  }
+  one.waiting += piece.text;
   if (piece.at.set()) written_ = piece.at;
 }
 

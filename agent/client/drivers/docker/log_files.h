@@ -12,7 +12,8 @@ class LogFiles {
  public:
   // `goes_on`: the container existed before. Output that is already in the files is not written again.
   static core::Result<LogFiles> open(const paths::Place& directory, const std::string& task,
-                                     RotatingLog::Limits limits, bool terminal, bool goes_on);
+                                     RotatingLog::Limits limits, bool terminal, bool goes_on,
+                                     const std::string& control_dir = {});
 
   void take(core::ByteView bytes);
   // The next output will start again at since().
@@ -25,6 +26,7 @@ class LogFiles {
   struct One {
     RotatingLog log;
     core::Bytes waiting = {};
+    core::WallTime dated = {};
   };
   LogFiles(One out, One err, bool terminal)
       : out_(std::move(out)), err_(std::move(err)), terminal_(terminal), frames_(terminal) {}

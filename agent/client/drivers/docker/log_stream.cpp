@@ -39,7 +39,7 @@ void LogStream::open() {
   const auto submitted = worker_.submit(
       [options = options_]() -> core::Result<std::shared_ptr<LogFiles>> {
         TRY(auto files, LogFiles::open(options.directory, options.task, options.limits, options.terminal,
-                                       options.goes_on));
+                                       options.goes_on, options.control_dir));
         return std::make_shared<LogFiles>(std::move(files));
       },
       lifetime_.guard(opened));

@@ -26,6 +26,7 @@ class LogStream {
     std::string task;
     RotatingLog::Limits limits;
     bool terminal = false, goes_on = false;
+    std::string control_dir = {};
   };
 
   // `files` must have a single thread.

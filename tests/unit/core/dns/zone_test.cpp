@@ -8,13 +8,13 @@
 using core::dns::Code;
 using core::dns::Service;
 using core::dns::Zone;
-using core::model::ServiceRegistration;
+using core::model::CheckedRegistration;
 
 namespace {
 
-ServiceRegistration instance(const std::string& address, std::int64_t port,
+CheckedRegistration instance(const std::string& address, std::int64_t port,
                              std::vector<std::string> tags = {}, const std::string& datacenter = "dc1") {
-  ServiceRegistration out;
+  CheckedRegistration out;
   out.service_name = "web";
   out.address = address;
   out.port = port;
@@ -24,14 +24,14 @@ ServiceRegistration instance(const std::string& address, std::int64_t port,
 }
 
 // What a client reads that asks this.
-test::DnsText asked(const std::string& name, int type, const std::vector<ServiceRegistration>& instances = {},
+test::DnsText asked(const std::string& name, int type, const std::vector<CheckedRegistration>& instances = {},
                     int room = 0) {
   const auto question = core::dns::read_question(test::dns_question(name, type, room));
   REQUIRE(question.ok());
   const Zone zone("nomad");
   const auto meaning = zone.meaning(question->name);
   const auto* service = std::get_if<Service>(&meaning);
-  std::vector<const ServiceRegistration*> in_order;
+  std::vector<const CheckedRegistration*> in_order;
   for (const auto& one : instances) in_order.push_back(&one);
   const auto reply =
       service != nullptr ? zone.answer(*question, *service, in_order) : zone.answer(*question, meaning);
@@ -88,7 +88,7 @@ TEST_CASE("a name that only has names below it exists, without records", "[dns]"
 }
 
 TEST_CASE("addresses of instances are each told once", "[dns]") {
-  const std::vector<ServiceRegistration> web{instance("10.0.0.1", 80, {"blue"}), instance("10.0.0.1", 81),
+  const std::vector<CheckedRegistration> web{instance("10.0.0.1", 80, {"blue"}), instance("10.0.0.1", 81),
                                              instance("10.0.0.2", 80, {"Green"}), instance("fd00::1", 80)};
   CHECK(asked("web.service.nomad", ns_t_a, web).answers ==
         "web.service.nomad A 10.0.0.1\nweb.service.nomad A 10.0.0.2\n");
@@ -117,7 +117,7 @@ TEST_CASE("ports are told with names that have the address", "[dns]") {
 }
 
 TEST_CASE("an instance whose address is a name is an alias", "[dns]") {
-  const std::vector<ServiceRegistration> outside{instance("db.example.com", 5432)};
+  const std::vector<CheckedRegistration> outside{instance("db.example.com", 5432)};
   CHECK(asked("web.service.nomad", ns_t_a, outside).answers == "web.service.nomad NAME db.example.com\n");
   CHECK(asked("web.service.nomad", ns_t_srv, outside).answers ==
         "web.service.nomad SRV 5432 db.example.com\n");
@@ -135,7 +135,7 @@ TEST_CASE("an instance with an unusable address hides no others", "[dns]") {
 }
 
 TEST_CASE("an answer that a datagram cannot hold says so", "[dns]") {
-  std::vector<ServiceRegistration> many;
+  std::vector<CheckedRegistration> many;
   for (int i = 0; i < 200; ++i) many.push_back(instance("10.0.0." + std::to_string(i), 80));
   const auto small = asked("web.service.nomad", ns_t_a, many);
   CHECK(small.truncated);
@@ -161,4 +161,13 @@ TEST_CASE("what is no question about one name gets no records", "[dns]") {
   CHECK(read->fault == Code::not_implemented);
   const auto text = test::dns_text(core::dns::write_reply(*read, {.code = read->fault}, read->room));
   CHECK(text.code == static_cast<int>(Code::not_implemented));
+}
+
+TEST_CASE("instances that fail their checks are left out while another passes", "[dns]") {
+  std::vector web{instance("10.0.0.1", 80), instance("10.0.0.2", 80)};
+  web[0].failing = true;
+  CHECK(asked("web.service.nomad", ns_t_a, web).answers == "web.service.nomad A 10.0.0.2\n");
+  web[1].failing = true;
+  CHECK(asked("web.service.nomad", ns_t_a, web).answers ==
+        "web.service.nomad A 10.0.0.1\nweb.service.nomad A 10.0.0.2\n");
 }

@@ -44,7 +44,9 @@ TEST_CASE("a node's gauges count its allocations and what they take", "[metrics]
   REQUIRE(ended->second.done());
 
   Registry registry({}, core::WallTime{});
-  agent::client::NodeGauges(registry, node).set(node, allocs);
+  net::uv::Loop loop;
+  agent::client::NodeGauges of_node(loop, registry, nullptr);
+  of_node.set(node, allocs);
   const auto values = gauges(registry);
   CHECK(values.at("nomad.client.allocations.pending") == 1);
   CHECK(values.at("nomad.client.allocations.running") == 0);

@@ -58,3 +58,18 @@ TEST_CASE("warnings restart a task unless they are ignored", "[services][check]"
   RestartClock clock({.limit = 1, .grace = 0s, .ignore_warnings = ignored}, 10s, kStart);
   CHECK(clock.hear(CheckStatus::warning, kStart) == !ignored);
 }
+
+TEST_CASE("servers hear of a failure at once, and of a check that flaps for a day a few times",
+          "[services][check]") {
+  Damper damper(kGood);
+  CHECK(!damper.hear(kGood, kStart));
+  CHECK(damper.hear(kBad, kStart + 1s));
+  CHECK(damper.hear(kGood, kStart + 2s));
+  int told = 0;
+  for (int second = 3; second < 86'400; ++second)
+    told += damper.hear(second / 20 % 2 == 0 ? kGood : kBad, kStart + 1s * second);
+  CHECK(told < 10);
+  CHECK(damper.told() == kBad);
+  CHECK(!damper.hear(kGood, kStart + 25h));
+  CHECK(damper.hear(kGood, kStart + 25h + 5min));
+}

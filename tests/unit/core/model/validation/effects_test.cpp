@@ -135,6 +135,7 @@ const std::set<std::string> kObeyed = {
     "TaskGroups.Update.Canary",
     "TaskGroups.Migrate.MaxParallel",
     "TaskGroups.Migrate.HealthCheck",
+    "TaskGroups.Migrate.Surge",
     "TaskGroups.Migrate.MinHealthyTime",
     "TaskGroups.Migrate.HealthyDeadline",
     "TaskGroups.RestartPolicy.Attempts",

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/job/:job/logs: opens a stream to each node that has had an allocation of the job, and merges them.
+//
+// A node's lines are awaited until it has caught up, so that older output comes in order. One that is silent
+// is named, and no longer awaited. With `follow` new nodes are looked for, and broken streams opened again.
+#include "agent/http/logs/log_request.h"
+#include "agent/http/other_node.h"
+#include "agent/http/routes.h"
+#include "agent/http/streams.h"
+#include "core/base/text/url.h"
+#include "net/uv/timer.h"
+
+namespace agent::http {
+namespace {
+
+using namespace std::chrono_literals;
+namespace logs = core::logs;
+
+constexpr core::Duration kFeedTick = 250ms, kFindNodesEvery = 500ms;
+// A node is no longer awaited after the first of these times without a byte, and given up after the second.
+constexpr core::Duration kFeedLate = 1s, kFeedDead = 6s, kFeedRetry = 3s;
+constexpr std::size_t kFeedBytesMax = 64 << 10, kFeedLineBytesMax = 256 << 10, kFeedsMax = 1000;
+
+class JobLogs : public std::enable_shared_from_this<JobLogs> {
+ public:
+  JobLogs(const Call& call, LogRequest request)
+      : call_(call),
+        request_(std::move(request)),
+        loop_(call.api().streams.loop),
+        client_(loop_),
+        timer_(loop_, [this] { tick(); }) {}
+
+  void begin() {
+    if (request_.follow)
+      call_.responder().on_gone([weak = weak_from_this()] {
+        if (const auto self = weak.lock()) self->close();
+      });
+    find_nodes();
+  }
+
+ private:
+  struct Feed {
+    std::string node, name;
+    enum class State { opening, open, closed } state = State::closed;
+    net::http::Client::CallId call = 0;
+    std::string unread = {};
+    core::Instant heard_at = {};
+    core::WallTime newest = {};  // of its lines
+    bool paused = false, named = false;
+    std::uint64_t attempt = 0;
+  };
+
+  void find_nodes() {
+    finding_ = true;
+    call_.gateway().query(
+        {.request = cs::ListJobNodes{request_.job.id.text, request_.from_index},
+         .ns = request_.job.ns,
+         .stale = started_},
+        lifetime_.guard([this](const core::Result<cs::QueryAnswer>& answer) { on_nodes(answer); }));
+  }
+
+  void on_nodes(const core::Result<cs::QueryAnswer>& answer) {
+    finding_ = false;
+    find_at_ = loop_.now() + kFindNodesEvery;
+    if (!answer.ok() || !answer->json) {
+      if (started_) return;
+      answer.ok() ? call_.fail(404, "job not found") : call_.fail(answer.error());
+      return close();
+    }
+    if (!std::exchange(started_, true)) {
+      call_.start(log_stream_head());
+      timer_.arm(loop_.now() + kFeedTick);
+    }
+    const auto nodes =
+        core::from_json<std::map<std::string, std::string>>(*answer->json, {.bytes = answer->json->size()});
+    const auto before = feeds_.size();
+    for (const auto& [id, name] : nodes.value()) {
+      if (!known_.insert(id).second) continue;
+      if (feeds_.size() < kFeedsMax)
+        feeds_.push_back({.node = id, .name = name});
+      else
+        send({.text = "only " + std::to_string(kFeedsMax) + " nodes are asked",
+              .event = logs::kNoAnswer,
+              .node = name});
+    }
+    // Only the first nodes have older output that is worth waiting for.
+    for (auto i = before; i < feeds_.size(); ++i) merge_.set_awaited(i, !ticked_);
+    for (auto i = before; i < feeds_.size(); ++i) feeds_[i].state = Feed::State::opening;
+    for (auto i = before; i < feeds_.size(); ++i) open(i);
+    flush();
+  }
+
+  std::string target_for(const Feed& feed) const {
+    auto request = with_parameter(call_.request(), "node_id", feed.node);
+    if (ticked_)
+      request = with_parameter(
+          std::move(request), "tail",
+          feed.attempt > 1 && !feed.newest.set() ? call_.request().query.get("tail") : std::nullopt);
+    if (feed.newest.set())
+      request = with_parameter(std::move(request), "since", core::format_rfc3339(feed.newest + 1ns));
+    return "/v1/client/job/" + core::percent_encode(request_.job.id.text) + "/logs" +
+           request.target.substr(request.target.find('?'));
+  }
+
+  void open(std::size_t i) {
+    auto& feed = feeds_[i];
+    feed.state = Feed::State::opening;
+    feed.heard_at = loop_.now();
+    find_agent(call_, cs::ObjectKind::node, feed.node,
+               lifetime_.guard([this, i, attempt = ++feed.attempt](const core::Result<OtherAgent>& agent) {
+                 if (feeds_[i].attempt != attempt || feeds_[i].state != Feed::State::opening) return;
+                 agent.ok() ? connect(i, *agent) : end(i, agent.error().detail);
+               }));
+  }
+
+  void connect(std::size_t i, const OtherAgent& agent) {
+    auto request = for_other_agent(call_.request(), agent);
+    request.target = target_for(feeds_[i]);
+    for (const auto name : {"Connection", "Accept-Encoding"}) request.headers.remove(name);
+    request.timeout = core::Duration::zero();
+    feeds_[i].state = Feed::State::open;
+    feeds_[i].call = client_.stream(
+        agent.address, std::move(request), [](const Response&) {},
+        [this, i](core::ByteView bytes) { on_bytes(i, bytes); },
+        [this, i](const core::Result<Response>& answer) {
+          feeds_[i].call = 0;
+          if (!answer.ok()) return end(i, answer.error().detail);
+          if (answer->status == 404) return end(i, "it runs a release without job logs");
+          end(i, answer->status != 200
+                     ? "status " + std::to_string(answer->status) + ": " + answer->body.text().substr(0, 200)
+                     : "");
+        });
+  }
+
+  void on_bytes(std::size_t i, core::ByteView bytes) {
+    auto& feed = feeds_[i];
+    feed.heard_at = loop_.now();
+    feed.named = false;
+    feed.unread += bytes;
+    std::string_view rest = feed.unread;
+    for (auto newline = rest.find('\n'); newline != rest.npos;
+         rest.remove_prefix(newline + 1), newline = rest.find('\n')) {
+      auto line = core::from_json<logs::Line>(rest.substr(0, newline));
+      if (line.ok() && line->event == logs::kCaughtUp) merge_.set_awaited(i, false);
+      if (!line.ok() || line->alloc.empty()) continue;
+      feed.newest = std::max(feed.newest, line->time.at);
+      line->node = feed.name;
+      merge_.push(i, std::move(*line));
+    }
+    feed.unread = rest.size() > kFeedLineBytesMax ? std::string() : std::string(rest);
+    if (merge_.bytes(i) > kFeedBytesMax && !std::exchange(feed.paused, true)) client_.pause(feed.call);
+    flush();
+  }
+
+  void end(std::size_t i, const std::string& error) {
+    auto& feed = feeds_[i];
+    if (feed.call != 0) client_.cancel(std::exchange(feed.call, 0));
+    feed.state = Feed::State::closed;
+    feed.heard_at = loop_.now();
+    feed.paused = false;
+    feed.unread.clear();
+    merge_.set_awaited(i, false);
+    if (!error.empty()) name(feed, error);
+    flush();
+  }
+
+  void name(Feed& feed, const std::string& why) {
+    if (!std::exchange(feed.named, true)) send({.text = why, .event = logs::kNoAnswer, .node = feed.name});
+  }
+
+  void tick() {
+    ticked_ = true;
+    const auto now = loop_.now();
+    timer_.arm(now + kFeedTick);
+    for (std::size_t i = 0; i < feeds_.size() && !closed_; ++i) {
+      const auto silence = feeds_[i].paused ? core::Duration::zero() : now - feeds_[i].heard_at;
+      if (feeds_[i].state == Feed::State::closed) {
+        if (request_.follow && silence >= kFeedRetry) open(i);
+      } else if (silence >= kFeedDead) {
+        end(i, "it has sent nothing for " + core::format_duration(kFeedDead));
+      } else if (silence >= kFeedLate) {
+        merge_.set_awaited(i, false);
+      }
+    }
+    if (request_.follow && !finding_ && now >= find_at_ && !closed_) {
+      if (room_) send({});
+      find_nodes();
+    }
+    flush();
+  }
+
+  void send(const logs::Line& line) { write(encode_line(line)); }
+
+  void write(std::string bytes) {
+    if (closed_ || call_.responder().write(std::move(bytes)) || !std::exchange(room_, false)) return;
+    call_.responder().on_drained([weak = weak_from_this()] {
+      if (const auto self = weak.lock()) self->room_ = true, self->flush();
+    });
+  }
+
+  void flush() {
+    if (call_.responder().gone() && !room_) return close();
+    for (bool more = true; more && room_ && !closed_;) {
+      std::string out;
+      while (more && out.size() < kFeedBytesMax) {
+        const auto next = merge_.pop();
+        more = next.has_value();
+        if (next) out += encode_line(next->second), resume(next->first);
+      }
+      if (!out.empty()) write(std::move(out));
+    }
+    const auto is_closed = [](const Feed& feed) { return feed.state == Feed::State::closed; };
+    if (closed_ || request_.follow || !merge_.empty() || !std::ranges::all_of(feeds_, is_closed)) return;
+    call_.responder().finish();
+    close();
+  }
+
+  void resume(std::size_t i) {
+    if (merge_.bytes(i) > kFeedBytesMax / 2 || !std::exchange(feeds_[i].paused, false)) return;
+    feeds_[i].heard_at = loop_.now();
+    client_.resume(feeds_[i].call);
+  }
+
+  void close() {
+    closed_ = true;
+    timer_.disarm();
+    call_.api().streams.drop(this);
+  }
+
+  Call call_;
+  LogRequest request_;
+  net::uv::Loop& loop_;
+  net::http::Client client_;
+  std::set<std::string> known_;
+  std::deque<Feed> feeds_;  // by their source in merge_
+  logs::Merge merge_;
+  core::Instant find_at_;
+  bool started_ = false, ticked_ = false, finding_ = false, room_ = true, closed_ = false;
+  net::uv::Timer timer_;
+  net::uv::Lifetime lifetime_;
+};
+
+}  // namespace
+
+core::Status job_logs(const Call& call) {
+  TRY(auto request, log_request(call));
+  if (call.request().query.has("at")) return core::invalid("logs cannot be read as they were");
+  if (call.api().streams.crowded())
+    return core::Error{core::Errc::busy, "too many connections of this kind are open here"};
+  const auto stream = std::make_shared<JobLogs>(call, std::move(request));
+  call.api().streams.keep(stream);
+  stream->begin();
+  return core::ok_status();
+}
+
+}  // namespace agent::http

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: MPL-2.0
+// /v1/alerts: what has been announced, test messages and silences.
+#include "agent/server/alerts/alerts.h"
+#include "agent/http/request_body.h"
+#include "agent/http/routes.h"
+
+namespace agent::http {
+namespace {
+
+constexpr core::Duration kSilenceMax = std::chrono::hours(24 * 365);
+constexpr std::size_t kSilenceTextMax = 512;
+
+struct SilenceBody {
+  std::string name = "*", ns, kind, duration = "1h", comment;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &SilenceBody::name);
+    visit("Namespace", &SilenceBody::ns);
+    visit("Kind", &SilenceBody::kind);
+    visit("For", &SilenceBody::duration);
+    visit("Comment", &SilenceBody::comment);
+  }
+};
+
+auto answer_empty(const Call& call) {
+  return [call](const auto& done) { done.ok() ? call.ok("{}") : call.fail(done.error()); };
+}
+
+}  // namespace
+
+void list_alerts(const Call& call) {
+  call.api().alerts->status([call](const auto& status) {
+    status.ok() ? call.ok(core::to_json(*status)) : call.fail(status.error());
+  });
+}
+
+void test_alert(const Call& call) { call.api().alerts->test(call.id(), answer_empty(call)); }
+
+core::Status add_silence(const Call& call) {
+  TRY(const auto body, body_as<SilenceBody>(call));
+  const auto duration = core::parse_duration(body.duration);
+  if (!duration.ok() || *duration <= core::Duration::zero() || *duration > kSilenceMax)
+    return core::invalid("For must be a duration of at most a year, like \"2h\"");
+  if (!body.kind.empty() && !core::from_word<core::health::AlertKind>(body.kind))
+    return core::invalid("Kind must be job, node, server, backup or certificate, not " +
+                         core::quoted(body.kind));
+  if (body.name.empty() ||
+      std::max({body.name.size(), body.ns.size(), body.comment.size()}) > kSilenceTextMax)
+    return core::invalid("Name must not be empty, and no text longer than " +
+                         std::to_string(kSilenceTextMax) + " bytes");
+  const auto silence = call.api().alerts->new_silence(
+      {.id = {}, .name = body.name, .ns = body.ns, .kind = body.kind, .until = {}, .comment = body.comment},
+      *duration);
+  call.write(server::store_silence(silence), [silence](const auto&) { return core::to_json(silence); });
+  return core::ok_status();
+}
+
+void remove_silence(const Call& call) {
+  call.api().alerts->status([call](const core::Result<core::health::AlertsStatus>& status) {
+    if (!status.ok()) return call.fail(status.error());
+    if (std::ranges::find(status->silences, call.id(), &core::health::Silence::id) == status->silences.end())
+      return call.fail(404, "silence not found");
+    call.submit(server::drop_silence(call.id()), answer_empty(call));
+  });
+}
+
+}  // namespace agent::http

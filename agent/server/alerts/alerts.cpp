@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/server/alerts/alerts.h"
+
+#include "core/base/digests/digest.h"
+#include "core/health/troubles.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/model/stored_record.h"
+#include "core/server/cluster/backups.h"
+
+namespace agent::server {
+namespace {
+
+using namespace std::chrono_literals;
+using core::health::Alert;
+using core::health::Alerter;
+using core::health::AlertKind;
+using core::health::Ledger;
+
+constexpr core::Duration kAlertTick = 1s;
+// An election takes less, so that no hold time makes an alert of it.
+constexpr core::Duration kLeaderlessMin = 10s;
+
+core::model::RecordKey alert_record(std::string_view prefix, const std::string& name) {
+  return {core::model::RecordKind::cluster, std::string(prefix) + name};
+}
+
+std::pair<Ledger, core::Index> ledger_in(const core::model::StateView& view, const std::string& name) {
+  const auto record = view.record(alert_record(core::health::kLedgerRecords, name));
+  const auto* ledger = record ? core::model::contents_of<Ledger>(*record) : nullptr;
+  return {ledger != nullptr ? *ledger : Ledger{}, record ? record->modify_index : core::Index{}};
+}
+
+}  // namespace
+
+core::server::ChangeRecords store_silence(const core::health::Silence& silence) {
+  core::server::ChangeRecords out;
+  out.change.records.push_back(core::server::cluster_record(
+      alert_record(core::health::kSilenceRecords, silence.id), core::to_json(silence)));
+  return out;
+}
+
+core::server::ChangeRecords drop_silence(const std::string& id) {
+  core::server::ChangeRecords out;
+  out.change.removed.push_back(alert_record(core::health::kSilenceRecords, id));
+  return out;
+}
+
+struct Alerts::Channel {
+  Channel(net::uv::Loop& loop, const config::Alert& block, const config::Config& config)
+      : block(block),
+        rule(config::rule_of(block, config.server.min_heartbeat_ttl)),
+        webhook(loop, block, config.region),
+        leaderless({.kinds = rule.kinds, .hold = std::max(rule.hold, kLeaderlessMin)}) {}
+  config::Alert block;
+  Alerter::Rule rule;
+  Webhook webhook;
+  std::optional<Alerter> alerter;  // while this server leads
+  Alerter leaderless;
+  Ledger own;         // of `leaderless`
+  bool busy = false;  // posting or storing
+  core::Backoff retry{1s, 5min};
+  core::Instant post_at;
+  net::uv::Lifetime lifetime;
+};
+
+Alerts::Alerts(Lent lent, const config::Config& config, core::Rng rng, core::Logger logger)
+    : lent_(std::move(lent)), rng_(rng), log_(std::move(logger)), timer_(lent_.loop, [this] { tick(); }) {
+  reload(config);
+}
+
+Alerts::~Alerts() = default;
+
+void Alerts::reload(const config::Config& config) {
+  auto before = std::exchange(channels_, {});
+  for (const auto& block : config.alerts) {
+    const auto same =
+        std::ranges::find_if(before, [&](const auto& one) { return one && one->block == block; });
+    channels_.push_back(same != before.end() ? std::move(*same)
+                                             : std::make_unique<Channel>(lent_.loop, block, config));
+  }
+  if (!channels_.empty()) timer_.arm(lent_.loop.now() + kAlertTick);
+}
+
+void Alerts::tick() {
+  if (channels_.empty()) return;
+  timer_.arm(lent_.loop.now() + kAlertTick);
+  for (const auto& channel : channels_) watch_leader(*channel);
+  const auto view = lent_.driver.view();
+  if (!lent_.driver.leads() || core::model::cluster_level(*view) < core::kLevel3) {
+    for (const auto& channel : channels_) channel->alerter.reset();
+    return;
+  }
+  auto troubles = lent_.other_troubles();
+  for (auto& trouble : core::health::troubles_in(*view)) troubles.push_back(std::move(trouble));
+  const auto silences = core::health::silences_in(*view);
+  const auto wall = lent_.loop.wall();
+  const Alerter::Facts facts{troubles, silences,
+                             [&](const Alert& alert) { return core::health::describe(alert, *view, wall); },
+                             lent_.loop.now(), wall};
+  for (const auto& channel : channels_) lead(*channel, facts);
+  remove_obsolete(silences);
+}
+
+void Alerts::lead(Channel& channel, const Alerter::Facts& facts) {
+  if (!channel.alerter) channel.alerter.emplace(channel.rule);
+  const auto [ledger, index] = ledger_in(*lent_.driver.view(), channel.block.name);
+  const auto next = channel.alerter->step(ledger, facts, rng_);
+  if (channel.busy) return;
+  if (next) return store(channel, *next, index);
+  post(channel, ledger,
+       [this, &channel, index = index](const Ledger& after) { store(channel, after, index); });
+}
+
+// All servers that have the same log give the message the same id.
+void Alerts::watch_leader(Channel& channel) {
+  const auto status = lent_.driver.status();
+  had_leader_ = had_leader_ || status.leader.has_value();
+  std::vector<Alert> troubles;
+  if (had_leader_ && !status.leader)
+    troubles.push_back(
+        {.kind = AlertKind::server,
+         .name = "leader",
+         .summary = "the servers have no leader",
+         .text = "Tasks run on, but nothing is scheduled until a majority of the servers is in contact."});
+  const auto silences = troubles.empty() ? std::vector<core::health::Silence>()
+                                         : core::health::silences_in(*lent_.driver.view());
+  const auto seed = channel.own.open.empty() ? lent_.driver.cluster_id() + to_string(status.last.index)
+                                             : channel.own.open.front().id;
+  core::Rng same_everywhere(core::checksum(seed));
+  auto next = channel.leaderless.step(channel.own,
+                                      {troubles, silences, [](const Alert& alert) { return alert.text; },
+                                       lent_.loop.now(), lent_.loop.wall()},
+                                      same_everywhere);
+  if (channel.busy) return;
+  if (next) channel.own = std::move(*next);
+  post(channel, channel.own, [&channel](Ledger after) { channel.own = std::move(after); });
+}
+
+void Alerts::post(Channel& channel, const Ledger& ledger, std::function<void(Ledger)> keep) {
+  if (ledger.outbox.empty() || lent_.loop.now() < channel.post_at) return;
+  channel.busy = true;
+  channel.webhook.post(ledger.outbox.front(), [this, &channel, after = ledger,
+                                               keep = std::move(keep)](const core::Status& posted) mutable {
+    channel.busy = false;
+    if (posted.ok()) {
+      channel.retry.reset();
+      after.outbox.erase(after.outbox.begin());
+      after.error.clear();
+      return keep(std::move(after));
+    }
+    channel.post_at = lent_.loop.now() + channel.retry.next();
+    LOG(log_, warn, "cannot post an alert; retrying", {"alert", channel.block.name},
+        {"error", posted.error()});
+    if (std::exchange(after.error, posted.error().detail) != posted.error().detail) keep(std::move(after));
+  });
+}
+
+// If this fails, the next tick decides again from what is stored.
+void Alerts::store(Channel& channel, const Ledger& ledger, core::Index only_if) {
+  const auto key = alert_record(core::health::kLedgerRecords, channel.block.name);
+  core::server::ChangeRecords command;
+  command.change.only_if.push_back({key, only_if});
+  command.change.records.push_back(core::server::cluster_record(key, core::to_compact_json(ledger)));
+  channel.busy = true;
+  lent_.forwarder.submit(std::move(command), channel.lifetime.guard([this, &channel](const auto& stored) {
+    channel.busy = false;
+    if (stored.ok()) return timer_.arm(lent_.loop.now());
+    // With a full disk the same message would otherwise be posted every second.
+    channel.post_at = lent_.loop.now() + 30s;
+  }));
+}
+
+void Alerts::remove_obsolete(const std::vector<core::health::Silence>& silences) {
+  const auto over =
+      std::ranges::find_if(silences, [&](const auto& one) { return one.until.at <= lent_.loop.wall(); });
+  if (over == silences.end() || std::exchange(removing_, true)) return;
+  lent_.forwarder.submit(drop_silence(over->id), lifetime_.guard([this](const auto&) { removing_ = false; }));
+}
+
+void Alerts::status(net::uv::Done<core::health::AlertsStatus> done) {
+  lent_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& current) {
+    if (!current.ok()) return done(current.error());
+    const auto& view = *lent_.driver.view();
+    core::health::AlertsStatus out{{}, core::health::silences_in(view)};
+    std::erase_if(out.silences, [&](const auto& one) { return one.until.at <= lent_.loop.wall(); });
+    for (const auto& channel : channels_) {
+      auto ledger = ledger_in(view, channel->block.name).first;
+      if (core::model::cluster_level(view) < core::kLevel3)
+        ledger.error = "alerts begin when all servers have release " + core::release_of(core::kLevel3);
+      out.rules.push_back({channel->block.name, config::format_of(channel->block), ledger.outbox.size(),
+                           ledger.error, std::move(ledger.open)});
+    }
+    done(std::move(out));
+  }));
+}
+
+void Alerts::test(const std::string& name, net::uv::Done<core::Unit> done) {
+  const auto channel =
+      std::ranges::find_if(channels_, [&](const auto& one) { return one->block.name == name; });
+  if (channel == channels_.end())
+    return done(core::Error{core::Errc::not_found, "this server has no alert block " + core::quoted(name)});
+  const Alert alert{.id = core::make_uuid(rng_),
+                    .kind = AlertKind::server,
+                    .name = "test",
+                    .summary = "a test of alert " + core::quoted(name),
+                    .text = "Sent by `nomad alert test`. Nothing is wrong.",
+                    .since = {lent_.loop.wall()},
+                    .until = {lent_.loop.wall() + 5min}};
+  (*channel)->webhook.post({alert.id, false, {alert}}, std::move(done));
+}
+
+core::health::Silence Alerts::new_silence(core::health::Silence silence, core::Duration duration) {
+  silence.id = core::make_uuid(rng_).substr(0, 8);
+  silence.until = {lent_.loop.wall() + duration};
+  return silence;
+}
+
+}  // namespace agent::server

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MPL-2.0
+// `job logs`: the output of all instances of a job.
+#include "cli/command.h"
+#include "cli/commands.h"
+#include "cli/common/log_stream.h"
+#include "cli/lookup.h"
+#include "cli/moment.h"
+#include "cli/text/plain_text.h"
+#include "core/base/text/integer.h"
+
+namespace cli {
+namespace {
+
+constexpr std::int64_t kFollowedLines = 10;
+
+core::Result<Api::Parameters> log_parameters(const Call& call) {
+  if (call.has("stdout") && call.has("stderr")) return call.misused("Give one of -stdout and -stderr");
+  if (call.number("n", 0) < 0) return call.misused("-n must not be negative");
+  Api::Parameters out;
+  if (call.has("f")) out.emplace_back("follow", "true");
+  if (call.has("stdout") || call.has("stderr"))
+    out.emplace_back("type", call.has("stdout") ? "stdout" : "stderr");
+  if (call.has("grep")) out.emplace_back("grep", call.text("grep"));
+  if (call.has("group")) out.emplace_back("group", call.text("group"));
+  if (call.has("task")) out.emplace_back("task", call.text("task"));
+  if (call.has("n") || (call.has("f") && !call.has("since")))
+    out.emplace_back("tail", std::to_string(call.number("n", kFollowedLines)));
+  if (!call.has("since")) return out;
+  if (core::parse_integer<std::uint64_t>(call.text("since")))
+    return call.misused("-since takes a time such as 14:05, or a duration such as 10m");
+  TRY(auto since, api_moment(call.text("since"), call.context.now()));
+  out.emplace_back("since", std::move(since));
+  return out;
+}
+
+// Or an empty answer would look like a task without output.
+core::Status check_names(const Call& call, const std::string& id) {
+  const auto job = call.has("group") || call.has("task")
+                       ? call.read<core::model::Job>("", "/v1/job/" + path_id(id))
+                       : core::Error{};
+  if (!job.ok()) return core::ok_status();
+  for (const auto& group : job->groups)
+    for (const auto& task : group.tasks)
+      if ((!call.has("group") || call.text("group") == group.name) &&
+          (!call.has("task") || call.text("task") == task.name))
+        return core::ok_status();
+  return core::Error{core::Errc::not_found, "Job " + core::quoted(id) + " has no such group or task"};
+}
+
+core::Result<int> job_logs(Call& call) {
+  constexpr auto kFailing = "Error reading logs";
+  TRY(auto parameters, log_parameters(call));
+  TRY(const auto id, call.resolve(kFailing, kJobs));
+  TRY(check_names(call, id));
+  bool incomplete = false;
+  const auto streamed =
+      stream_job_logs(call.api, id, std::move(parameters), [&](const core::logs::Line& line) {
+        if (line.event == core::logs::kNoAnswer) {
+          call.err("==> No logs from node " + plain_word(line.node) + ": " + plain_word(line.text));
+          incomplete = true;
+        }
+        if (!line.event.empty() || line.alloc.empty()) return true;
+        if (call.has("json"))
+          return call.context.ui.raw(plain_json(core::to_compact_json(line), false) + "\n");
+        const auto time = call.has("timestamps") ? local_time(line.time.at) + " " : "";
+        return call.context.ui.raw(time + instance_of(line, id) + " | " +
+                                   (call.context.columns > 0 ? plain_lines(line.text) : line.text) + "\n");
+      });
+  if (!streamed.ok()) return core::within(kFailing, streamed.error());
+  return incomplete ? 2 : 0;
+}
+
+}  // namespace
+
+Commands job_logs_commands() {
+  return {{{"job logs",
+            "Prints what all instances of a job wrote",
+            {"job"},
+            {flag("f", "Follow the output, also of instances that start later."),
+             option("since", "moment", "Only what came after a time such as 14:05, or in the last 10m."),
+             option("grep", "pattern", "Only lines that match this regular expression (RE2)."),
+             number("n", "Only the last n lines of each task's stdout and stderr; with -f and no -since 10."),
+             option("group", "name", "Only this group."), option("task", "name", "Only this task."),
+             flag("stdout", "Only standard output."), flag("stderr", "Only standard error."),
+             flag("timestamps", "Begin each line with its time."), flag("json", "Print each line as JSON.")},
+            "Merges the output of the job's tasks on all nodes by time, and marks each line with its "
+            "instance. It "
+            "includes instances that have ended and are still on their nodes, and the runs of a periodic or "
+            "parameterized job.\n\nExit code 2: a node did not answer; it is named on standard error."},
+           job_logs}};
+}
+
+}  // namespace cli

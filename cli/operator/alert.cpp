@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MPL-2.0
+// `alert list`, `alert test` and `alert silence`.
+#include "cli/call.h"
+#include "cli/command.h"
+#include "cli/commands.h"
+#include "cli/moment.h"
+#include "core/health/alerts.h"
+
+namespace cli {
+namespace {
+
+using core::health::AlertsStatus;
+
+core::Result<int> list_alerts(Call& call) {
+  constexpr auto kFailing = "Error querying alerts";
+  TRY(const auto reply, call.get(kFailing, "/v1/alerts"));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto status, call.shown<AlertsStatus>(kFailing, reply.body.root()));
+  std::vector<Row> rules{{"Name", "Format", "Open", "Not Posted", "Error"}},
+      open{{"Alert", "Kind", "Since", "Summary"}},
+      silences{{"ID", "Name", "Kind", "Namespace", "Until", "Comment"}};
+  for (const auto& rule : status.rules) {
+    rules.push_back({rule.name, std::string(core::to_word(rule.format)), std::to_string(rule.open.size()),
+                     std::to_string(rule.queued), rule.error});
+    for (const auto& alert : rule.open)
+      open.push_back(
+          {rule.name, std::string(core::to_word(alert.kind)), local_time(alert.since.at), alert.summary});
+  }
+  for (const auto& one : status.silences)
+    silences.push_back({one.id, one.name, one.kind, one.ns, local_time(one.until.at), one.comment});
+  call.out(status.rules.empty() ? "This server has no alert block"
+                                : call.table(std::move(rules), {"Error"}, ""));
+  if (open.size() > 1) call.out("\nOpen\n" + call.table(std::move(open)));
+  if (silences.size() > 1) call.out("\nSilences\n" + call.table(std::move(silences), {"Comment"}, ""));
+  return 0;
+}
+
+core::Result<int> test_alert(Call& call) {
+  TRY(call.put("Error posting the test", "/v1/alerts/test/" + path_id(call.word(0)), "{}"));
+  call.out("The receiver has taken the test message");
+  return 0;
+}
+
+core::Result<int> silence_alerts(Call& call) {
+  if (call.has("end")) {
+    if (call.has("for") || call.has("kind") || call.has("comment"))
+      return call.misused("-end takes only the id of a silence");
+    if (const auto ended = call.api.remove("/v1/alerts/silence/" + path_id(call.word(0))); !ended.ok())
+      return core::within("Error ending the silence", ended.error());
+    return call.out("The silence has ended"), 0;
+  }
+  constexpr auto kFailing = "Error silencing alerts";
+  const std::map<std::string, std::string> body{
+      {"Name", call.word(0)},
+      {"Namespace", call.text("namespace") == "*" ? "" : call.text("namespace")},
+      {"Kind", call.text("kind")},
+      {"For", call.has("for") ? call.text("for") : "1h"},
+      {"Comment", call.text("comment")}};
+  TRY(const auto reply, call.put(kFailing, "/v1/alerts/silences", core::to_json(body)));
+  TRY(const auto made, call.shown<core::health::Silence>(kFailing, reply.body.root()));
+  call.out("Silence " + made.id + " lasts until " + local_time(made.until.at));
+  return 0;
+}
+
+}  // namespace
+
+Commands alert_commands() {
+  return {
+      {{"alert list",
+        "Lists the alert blocks, what they have announced, and the silences",
+        {},
+        {kJson, kTemplate}},
+       list_alerts},
+      {{"alert test",
+        "Posts a test message",
+        {"name"},
+        {},
+        "Has a server post a message to the webhook of the alert block with this name, and says whether it "
+        "was taken."},
+       test_alert},
+      {{"alert silence",
+        "Holds alerts back for a while",
+        {"name"},
+        {option("for", "duration", "How long; default 1h."),
+         option("kind", "kind", "Only job, node, server, backup or certificate."),
+         option("comment", "text", "Why."), flag("end", "The argument is the id of a silence: end it.")},
+        "Nothing new is announced about the job, node or server of this name, in which * stands for any "
+        "text; "
+        "with -namespace only about jobs there. What still needs attention afterwards is announced then."},
+       silence_alerts}};
+}
+
+}  // namespace cli

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/health/placement.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "core/model/node/node.h"
+
+namespace core::health {
+namespace {
+
+constexpr std::pair<std::string_view, std::string_view> kDriverPackages[] = {
+    {"docker", "docker.io"}, {"podman", "podman"}, {"java", "default-jre-headless"}, {"qemu", "qemu-system"}};
+
+// Empty if a node that takes work has the driver.
+std::string driver_fault(const model::StateView& view, const std::string& driver) {
+  bool any = false;
+  std::string example;
+  view.each_node([&](const model::NodePtr& node) {
+    const auto found = node->drivers->find(driver);
+    if (!node->takes_work() || found == node->drivers->end()) return;
+    any = any || (found->second.detected && found->second.healthy);
+    if (example.empty() && !found->second.health_description.empty())
+      example = ", as on " + node->name + ": " + found->second.health_description;
+  });
+  if (any) return "";
+  auto out = "; no node has the driver " + driver;
+  for (const auto& [name, package] : kDriverPackages)
+    if (name == driver) out += " (Debian package " + std::string(package) + ")";
+  return out + example;
+}
+
+}  // namespace
+
+std::string unplaced_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
+                          const model::AllocMetric& metric) {
+  auto out = "group " + group.name + " cannot be placed: " + model::failure_text(metric);
+  if (metric.nodes_evaluated == 0)
+    out +=
+        fmt::format(" in datacenter {} and node pool {}", fmt::join(job.datacenters, " or "), job.node_pool);
+  const auto filtered = [&](std::string_view part) {
+    return std::ranges::any_of(metric.constraint_filtered,
+                               [&](const auto& one) { return one.first.find(part) != std::string::npos; });
+  };
+  if (filtered("missing drivers"))
+    for (const auto& task : group.tasks)
+      if (const auto fault = driver_fault(view, task.driver); out.find(fault) == std::string::npos)
+        out += fault;
+  const bool bridge = !group.networks.empty() && group.networks.front().mode == model::NetworkMode::bridge;
+  if ((bridge && filtered("missing network")) || filtered("plugins.cni.version"))
+    out += "; bridge networks need an agent that is root, and the Debian package containernetworking-plugins";
+  return out;
+}
+
+}  // namespace core::health

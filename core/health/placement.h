@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MPL-2.0
+// Why a group has no node, in words for an operator.
+#pragma once
+
+#include "core/model/alloc/eval.h"
+#include "core/model/view.h"
+
+namespace core::health {
+
+// The scheduler's reasons, and what the nodes lack if that is a program which can be installed.
+std::string unplaced_text(const model::StateView& view, const model::Job& job, const model::TaskGroup& group,
+                          const model::AllocMetric& metric);
+
+}  // namespace core::health

@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/health/verdict.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+#include "core/base/text/utf8.h"
+#include "core/health/placement.h"
+#include "core/model/job/after.h"
+
+namespace core::health {
+namespace {
+
+using model::AllocPtr;
+using model::ClientStatus;
+using model::Health;
+
+constexpr std::size_t kCausesMax = 5, kReasonBytesMax = 500;
+// Of the unfinished children of a job, so many of the oldest are examined.
+constexpr std::size_t kChildrenExamined = 20;
+constexpr Duration kEvalTimeout = 1min;
+constexpr Duration kRecheckAwaited = 5s;  // other jobs change without a change of this one
+// A template's change is named as a cause if the trouble begins within this time.
+constexpr Duration kChangeWindow = 10min;
+
+struct Finding {
+  Health health;
+  Cause cause;
+};
+
+struct Tally {
+  std::int64_t ready = 0, live = 0;
+  std::vector<std::pair<AllocPtr, Instance>> troubled;  // those that are not ready, or have something to say
+};
+
+class Judge {
+ public:
+  Judge(const model::StateView& view, const model::Job& job, WallTime now)
+      : view_(view),
+        job_(job),
+        now_(now),
+        stored_(model::stored_health(view, key(job))),
+        changed_(job.submit_time) {
+    if (stored_ != nullptr && stored_->job_modify_index < job.create_index) stored_ = nullptr;
+  }
+
+  Verdict run() && {
+    out_.ns = job_.ns;
+    out_.job_id = job_.id;
+    out_.parent_id = job_.parent_id;
+    out_.job_modify_index = job_.job_modify_index;
+    if (job_.stop)
+      out_.health = Health::stopped;
+    else if (job_.starts_others())
+      judge_children();
+    else
+      judge_instances();
+    conclude();
+    return std::move(out_);
+  }
+
+ private:
+  void find(Health health, Cause cause) { findings_.push_back({health, std::move(cause)}); }
+  void recheck_at(WallTime at) { out_.changes_at = std::min(out_.changes_at.value_or(at), at); }
+  bool was(Health health) const { return stored_ != nullptr && stored_->health == health; }
+
+  void conclude() {
+    std::ranges::stable_sort(findings_, std::ranges::greater(), &Finding::health);
+    if (!findings_.empty()) out_.health = findings_.front().health;
+    out_.since = was(out_.health) ? stored_->since : Timestamp{std::min(changed_, now_)};
+    for (auto& [health, cause] : findings_) {
+      if (cause.text.empty() || out_.causes.size() == kCausesMax) continue;
+      if (needs_attention(health) && !cause.alloc.empty() && !cause.template_change)
+        add_template_change(cause);
+      out_.causes.push_back(std::move(cause));
+    }
+    if (out_.causes.empty()) return;
+    const auto& first = out_.causes.front();
+    out_.reason = utf8::repaired(std::string_view(first.text).substr(0, kReasonBytesMax));
+    if (first.template_change)
+      out_.reason += fmt::format(", after a change of {}", fmt::join(first.template_change->sources, ", "));
+  }
+
+  // The allocation that saw the change may have failed since, and been replaced.
+  void add_template_change(Cause& cause) const {
+    auto alloc = view_.alloc(cause.alloc);
+    for (int generation = 0; alloc && generation < 8 && !cause.template_change; ++generation) {
+      for (const auto& [name, task] : alloc->task_states.unpack())
+        if (task.template_change && out_.since.at - task.template_change->time < kChangeWindow)
+          cause.template_change = task.template_change;
+      alloc = alloc->reschedule_tracker ? view_.alloc(*alloc->previous_allocation) : nullptr;
+    }
+  }
+
+  // ---- periodic and parameterized jobs
+
+  void judge_children() {
+    model::JobPtr finished;
+    std::vector<model::JobPtr> live;
+    view_.each_child(key(job_), [&](const model::JobPtr& child) {
+      ++out_.work;
+      if (child->stop) return;
+      if (child->status != model::JobStatus::dead && live.size() < kChildrenExamined) live.push_back(child);
+      if (child->status == model::JobStatus::dead &&
+          (!finished || finished->create_index < child->create_index))
+        finished = child;
+    });
+    for (const auto& child : live) adopt(*child);
+    if (finished) return adopt(*finished);
+    // The failed run has been collected as garbage, and none has followed it.
+    if (was(Health::last_run_failed) && findings_.empty())
+      find(Health::last_run_failed, {.text = stored_->reason});
+  }
+
+  void adopt(const model::Job& child) {
+    auto verdict = judge(view_, child, now_);
+    out_.work += verdict.work;
+    if (verdict.changes_at) recheck_at(*verdict.changes_at);
+    changed_ = std::max(changed_, verdict.since.at);
+    if (!needs_attention(verdict.health)) return;
+    for (auto& cause : verdict.causes) {
+      cause.text = child.id.text + ": " + cause.text;
+      find(verdict.health, std::move(cause));
+    }
+  }
+
+  // ---- jobs with allocations
+
+  void judge_instances() {
+    const auto allocs = view_.allocs_of(key(job_));
+    out_.work += allocs.size();
+    std::map<std::string_view, Tally> tallies;
+    for (const auto& alloc : current(allocs)) count(alloc, tallies[alloc->task_group]);
+    read_evals();
+    for (const auto& group : job_.groups) judge_group(group, tallies[group.name]);
+    if (!job_.ends()) return judge_deployment();
+    // A batch job is not deployed, and is not meant to have all its instances at any time.
+    for (auto& finding : findings_)
+      if (finding.health == Health::deploying) finding.health = Health::healthy;
+    if (job_.status == model::JobStatus::dead) out_.health = Health::complete;
+    if (std::ranges::none_of(findings_, [](const Finding& one) { return needs_attention(one.health); }))
+      out_.ready = out_.wanted = 0;
+  }
+
+  // The allocations that stand for an instance: running ones, and those that ended badly and have no
+  // successor.
+  std::vector<AllocPtr> current(const std::vector<AllocPtr>& allocs) {
+    std::vector<AllocPtr> out;
+    std::map<std::pair<std::string_view, std::string_view>, Index> newest;
+    const auto place = [&](const model::Allocation& alloc) {
+      return std::pair(std::string_view(alloc.name),
+                       job_.everywhere() ? std::string_view(alloc.node_id.text) : "");
+    };
+    const bool any_ended =
+        std::ranges::any_of(allocs, [](const AllocPtr& alloc) { return has_ended_badly(*alloc); });
+    for (const auto& alloc : allocs) {
+      changed_ = std::max(changed_, alloc->modify_time);
+      if (any_ended && !alloc->is_canary())
+        newest[place(*alloc)] = std::max(newest[place(*alloc)], alloc->create_index);
+    }
+    for (const auto& alloc : allocs) {
+      const bool lost = alloc->client_status == ClientStatus::lost;
+      const bool superseded =
+          !alloc->next_allocation->empty() || (any_ended && newest[place(*alloc)] > alloc->create_index);
+      if (has_ended_badly(*alloc) ? superseded || (lost && job_.everywhere()) : alloc->server_terminal())
+        continue;
+      if (alloc->terminal() &&
+          (alloc->create_index < job_.create_index || (job_.ends() && alloc->job_version != job_.version)))
+        continue;
+      if (alloc->client_status != ClientStatus::complete || job_.ends()) out.push_back(alloc);
+    }
+    return out;
+  }
+
+  static bool has_ended_badly(const model::Allocation& alloc) {
+    return alloc.client_status == ClientStatus::lost || alloc.client_status == ClientStatus::unknown ||
+           (alloc.client_status == ClientStatus::failed && !alloc.server_terminal());
+  }
+
+  void count(const AllocPtr& alloc, Tally& tally) {
+    auto instance = examine(*alloc, now_);
+    if (instance.changes_at) recheck_at(*instance.changes_at);
+    out_.failing_checks += instance.failing_checks;
+    ++tally.live;
+    if (instance.condition == Condition::ready) ++tally.ready;
+    if (!alloc->terminal() && alloc->job_version != job_.version) outdated_ = true;
+    if (alloc->desired_transition.prefetch.value_or(false)) note_prefetch(*alloc);
+    // Or a loop would seem over each time that it is rescheduled.
+    if (instance.unproven && instance.condition <= Condition::starting && !alloc->terminal() &&
+        was(Health::crash_loop) && stored_->job_modify_index == job_.job_modify_index)
+      if (const auto previous = view_.alloc(*alloc->previous_allocation))
+        if (auto before = examine(*previous, now_); before.condition >= Condition::failing)
+          find(Health::crash_loop, cause_of(*previous, before));
+    if (instance.condition != Condition::ready || !instance.text.empty())
+      tally.troubled.emplace_back(alloc, std::move(instance));
+  }
+
+  void note_prefetch(const model::Allocation& alloc) {
+    const auto done = model::prefetched_of(alloc.task_states.unpack());
+    if (!alloc.terminal() && alloc.job_version != job_.version &&
+        (!done || done->job_modify_index != job_.job_modify_index.value))
+      prefetching_ = true;
+  }
+
+  void read_evals() {
+    for (const auto& eval : view_.evals_of(key(job_))) {
+      ++out_.work;
+      if (eval->status == model::EvalStatus::blocked &&
+          (!blocked_ || blocked_->create_index < eval->create_index))
+        blocked_ = eval;
+      if (eval->status != model::EvalStatus::pending || eval->wait > Duration::zero() ||
+          eval->wait_until.at.set())
+        continue;
+      pending_since_ = std::min(pending_since_.value_or(eval->create_time), eval->create_time);
+    }
+    if (blocked_) changed_ = std::max(changed_, blocked_->create_time);
+  }
+
+  void judge_group(const model::TaskGroup& group, const Tally& tally) {
+    const auto* unplaced = blocked_ && blocked_->failed_groups.contains(group.name)
+                               ? &blocked_->failed_groups.at(group.name)
+                               : nullptr;
+    const auto wanted = !job_.everywhere()
+                            ? group.count.value_or(1)
+                            : tally.live + (unplaced != nullptr ? unplaced->coalesced_failures + 1 : 0);
+    const auto ready = std::min(tally.ready, wanted);
+    out_.wanted += wanted;
+    out_.ready += ready;
+    const auto lacking = ready > 0 ? Health::degraded : Health::down;
+    for (const auto& [alloc, instance] : tally.troubled) {
+      const bool surplus = ready == wanted && has_ended_badly(*alloc) && !alloc->is_canary();
+      if (surplus || wanted == 0) continue;
+      out_.node_lost = out_.node_lost || instance.node_lost;
+      find(health_of(*alloc, instance, lacking, ready > 0), cause_of(*alloc, instance));
+    }
+    if (unplaced != nullptr)
+      find(ready > 0 && ready < wanted && !job_.ends() ? Health::degraded : Health::blocked,
+           {.text = unplaced_text(view_, job_, group, *unplaced)});
+    else if (blocked_ && blocked_->waits_for.contains(group.name))
+      for (const auto& awaited : blocked_->waits_for.at(group.name)) judge_wait(group, awaited);
+    else if (tally.live < wanted || (tally.live == 0 && job_.everywhere()))
+      judge_unscheduled(group, lacking);
+  }
+
+  Health health_of(const model::Allocation& alloc, const Instance& instance, Health lacking,
+                   bool others_ready) const {
+    if (job_.ends() && alloc.client_status == ClientStatus::failed) return Health::last_run_failed;
+    switch (instance.condition) {
+      case Condition::ready:
+        return Health::degraded;
+      case Condition::starting:
+        return Health::deploying;
+      case Condition::waiting:
+        return others_ready && !job_.ends() ? Health::degraded : Health::blocked;
+      case Condition::failing:
+        return job_.ends() ? Health::degraded : lacking;
+      case Condition::crash_loop:
+        return Health::crash_loop;
+    }
+    UNREACHABLE();
+  }
+
+  void judge_wait(const model::TaskGroup& group, const std::string& text) {
+    if (model::is_queue_wait(text))
+      return find(Health::deploying, {.text = "queued behind earlier dispatches (max_running)"});
+    const auto awaited = model::read_awaited(text);
+    const auto other = awaited.ok() ? view_.job({job_.ns, awaited->job}) : nullptr;
+    const auto* health = other ? model::stored_health(view_, key(*other)) : nullptr;
+    const auto fault = !other                                                 ? "does not exist"
+                       : other->stop                                          ? "is stopped"
+                       : health != nullptr && needs_attention(health->health) ? "needs attention"
+                                                                              : "";
+    const bool hopeless = *fault != '\0';
+    find(hopeless ? Health::blocked : Health::deploying,
+         {.text = fmt::format("group {} waits for {}{}{}", group.name, text,
+                              hopeless ? ", and that job " : "", fault)});
+    recheck_at(now_ + kRecheckAwaited);
+  }
+
+  void judge_unscheduled(const model::TaskGroup& group, Health lacking) {
+    if (pending_since_ && now_ - *pending_since_ >= kEvalTimeout)
+      return find(
+          Health::blocked,
+          {.text = "no scheduler has taken the job's evaluation: see nomad operator scheduler get-config"});
+    if (pending_since_) recheck_at(*pending_since_ + kEvalTimeout);
+    const auto deployment = latest_deployment();
+    if (pending_since_ || blocked_ || (deployment && deployment->active()))
+      return find(Health::deploying, {});
+    if (job_.ends() || job_.everywhere()) return;
+    // A drain or a preemption stops an allocation a moment before its replacement is evaluated.
+    if (now_ - changed_ >= kRecheckAwaited)
+      return find(lacking,
+                  {.text = "group " + group.name +
+                           " lacks instances, and none is being placed: nomad job eval " + job_.id.text});
+    find(Health::deploying, {});
+    recheck_at(changed_ + kRecheckAwaited);
+  }
+
+  model::DeploymentPtr latest_deployment() const {
+    model::DeploymentPtr latest;
+    for (const auto& one : view_.deployments_of(key(job_)))
+      if (model::is_of(*one, job_) && (!latest || latest->create_index < one->create_index)) latest = one;
+    return latest;
+  }
+
+  void judge_deployment() {
+    const auto latest = latest_deployment();
+    if (!latest) return outdated_ && pending_since_ ? find(Health::deploying, {}) : void();
+    changed_ = std::max(changed_, latest->modify_time);
+    const auto told = fmt::format("version {}: {}", latest->job_version, latest->status_description);
+    if (latest->active())
+      find(
+          Health::deploying,
+          {.text = prefetching_ ? fmt::format("fetching the images and artifacts of version {}", job_.version)
+                   : latest->status_description == model::deployment::kRunning ? ""
+                                                                               : told});
+    else if (latest->status == model::DeploymentStatus::failed && outdated_)
+      find(Health::degraded, {.text = "an older version still runs, instead of " + told});
+  }
+
+  const model::StateView& view_;
+  const model::Job& job_;
+  WallTime now_;
+  const model::JobHealth* stored_;
+  WallTime changed_;  // the newest change of anything that was read
+  model::EvalPtr blocked_;
+  std::optional<WallTime> pending_since_;
+  bool outdated_ = false, prefetching_ = false;
+  std::vector<Finding> findings_;
+  Verdict out_;
+};
+
+}  // namespace
+
+Verdict judge(const model::StateView& view, const model::Job& job, WallTime now) {
+  return Judge(view, job, now).run();
+}
+
+Cause cause_of(const model::Allocation& alloc, const Instance& instance) {
+  Cause out{.text = instance.text,
+            .alloc = alloc.id,
+            .alloc_name = alloc.name,
+            .node_name = alloc.node_name,
+            .task = instance.task,
+            .node = alloc.node_id,
+            .check_fails = instance.failing_checks > 0};
+  if (!instance.text.empty() && !instance.task.empty())
+    out.restarts = static_cast<std::int64_t>(alloc.task_states.unpack()[instance.task].restarts);
+  return out;
+}
+
+std::string cause_text(const Cause& cause) {
+  if (cause.alloc.empty()) return cause.text;
+  return fmt::format("allocation {} ({}) on {}: {}", cause.alloc.text.substr(0, 8), cause.alloc_name,
+                     cause.node_name, cause.text);
+}
+
+}  // namespace core::health

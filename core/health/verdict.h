@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MPL-2.0
+// The one function that says whether a job does its work. Everything that shows a job's health shows this.
+#pragma once
+
+#include "core/health/instance.h"
+#include "core/model/alloc/job_health.h"
+#include "core/model/view.h"
+
+namespace core::health {
+
+// One thing that is wrong with a job, or that it waits for.
+struct Cause {
+  std::string text;
+  AllocId alloc = {};  // empty: it is about the job
+  std::string alloc_name = {}, node_name = {}, task = {};
+  NodeId node = {};
+  std::int64_t restarts = 0;
+  bool check_fails = false;
+  std::optional<model::TemplateChange> template_change = {};  // that came shortly before
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Text", &Cause::text);
+    visit("AllocID", &Cause::alloc);
+    visit("AllocName", &Cause::alloc_name);
+    visit("NodeID", &Cause::node);
+    visit("NodeName", &Cause::node_name);
+    visit("Task", &Cause::task);
+    visit("Restarts", &Cause::restarts);
+    visit("CheckFails", &Cause::check_fails);
+    visit("TemplateChange", &Cause::template_change);
+  }
+};
+
+struct Verdict : model::JobHealth {
+  std::vector<Cause> causes;           // the worst first; a few at most
+  std::optional<WallTime> changes_at;  // by the mere passing of time
+  std::size_t work = 1;                // the number of objects that were read
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    JobHealth::fields(visit);
+    visit("Causes", &Verdict::causes);
+  }
+};
+
+// `since` is that of the stored verdict while the health stays the same.
+Verdict judge(const model::StateView& view, const model::Job& job, WallTime now);
+
+Cause cause_of(const model::Allocation& alloc, const Instance& instance);
+// "allocation 1a2b3c4d (web.g[0]) on c1: task web failed: Exit Code: 1"
+std::string cause_text(const Cause& cause);
+
+}  // namespace core::health

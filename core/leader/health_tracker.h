@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MPL-2.0
+// Keeps the stored verdicts on jobs (core/health/verdict.h) up to date. Jobs that changed are judged a second
+// later, and all verdicts that differ go into one event; nothing is written while nothing changes.
+//
+// Services and system jobs always have a record. Batch jobs, of which there may be very many, get one when
+// they first need attention.
+#pragma once
+
+#include <set>
+
+#include "core/base/containers/deadlines.h"
+#include "core/model/log/change.h"
+#include "core/model/log/event.h"
+#include "core/model/view.h"
+
+namespace core::leader {
+
+class HealthTracker {
+ public:
+  void rebuild(const model::StateView& view, Instant now);
+  void on_change(const model::Change& change, Instant now);
+  // The records to write and to remove; mostly none.
+  model::RecordsChanged advance(const model::StateView& view, Instant now, WallTime wall);
+  std::optional<Instant> next_deadline() const {
+    return earlier(due_, earlier(timed_.next(), unconfirmed_.next()));
+  }
+
+ private:
+  void touch(const std::string& ns, const JobId& job, Instant now);
+  std::size_t update(const model::JobKey& key, const model::StateView& view, Instant now, WallTime wall,
+                     model::RecordsChanged& out);
+
+  std::set<model::JobKey> dirty_;
+  std::set<model::JobKey> round_;  // taken from dirty_, and judged in slices
+  model::JobKey last_touched_;     // in dirty_, or empty
+  std::optional<Instant> due_;
+  std::size_t work_ = 0;  // of this round
+  Deadlines<model::JobKey> timed_;
+  Deadlines<model::JobKey> unconfirmed_;  // proposed and not applied; judged again if the proposal is lost
+};
+
+}  // namespace core::leader

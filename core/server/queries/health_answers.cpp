@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+// The health of jobs, and the nodes that may have their logs.
+#include <set>
+
+#include "core/base/json_members.h"
+#include "core/filter/filter.h"
+#include "core/health/verdict.h"
+#include "core/server/queries/view_answers.h"
+
+namespace core::server {
+namespace {
+
+QueryAnswer answer_at(const model::StateView& view, std::string json) {
+  QueryAnswer out;
+  out.json = std::make_shared<const std::string>(std::move(json));
+  out.index = std::max(view.index(), Index{1});
+  return out;
+}
+
+}  // namespace
+
+Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobHealth& request,
+                                const Query& query) {
+  const auto job = view.job({query.ns, JobId{request.id}});
+  if (!job) return QueryAnswer{.json = nullptr, .index = view.index(), .next_token = {}};
+  return answer_at(view, to_json(health::judge(view, *job, request.now)));
+}
+
+// Stored verdicts are at most a few seconds old, and spare judging all allocations of the cluster.
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobHealth& request,
+                                const Query& query) {
+  std::optional<filter::Filter> filter;
+  if (!query.filter.empty()) {
+    TRY(filter, filter::Filter::parse(query.filter));
+  }
+  std::vector<model::JobPtr> jobs;
+  view.each_job([&](const model::JobPtr& job) {
+    if ((query.ns == "*" || job->ns == query.ns) && job->id.text.starts_with(query.prefix) &&
+        (request.children || job->parent_id.empty()))
+      jobs.push_back(job);
+  });
+  json::Writer w;
+  w.begin_array();
+  for (const auto& job : jobs) {
+    const auto* stored = model::stored_health(view, key(*job));
+    const auto health = stored != nullptr && stored->job_modify_index == job->job_modify_index
+                            ? *stored
+                            : model::JobHealth(health::judge(view, *job, request.now));
+    TRY(const bool wanted, filter ? filter->matches(health) : Result<bool>(true));
+    if (wanted) encode(w, health);
+  }
+  w.end_array();
+  return answer_at(view, w.take());
+}
+
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListJobNodes& request,
+                                const Query& query) {
+  const model::JobKey job{query.ns, JobId{request.id}};
+  std::set<NodeId> nodes;
+  const auto add = [&](const model::JobKey& key) {
+    for (const auto& alloc : view.allocs_of(key))
+      if (alloc->create_index.value >= request.from_index) nodes.insert(alloc->node_id);
+  };
+  add(job);
+  view.each_child(job, [&](const model::JobPtr& child) { add(key(*child)); });
+  if (nodes.empty() && !view.job(job))
+    return QueryAnswer{.json = nullptr, .index = view.index(), .next_token = {}};
+  json::Writer w;
+  w.begin_object();
+  for (const auto& id : nodes)
+    if (const auto node = view.node(id)) {
+      w.key(id.text);
+      w.string(node->name);
+    }
+  w.end_object();
+  return answer_at(view, w.take());
+}
+
+}  // namespace core::server

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: MPL-2.0
+// SPDX-License-Identifier: MPL-2.0
+// Changes without a gap: migrate.surge, fetching before a stop, and a revert without canaries.
+#include <catch2/catch.hpp>
+
+#include "core/leader/plan_check.h"
+#include "core/model/settings/cluster_level.h"
+#include "tests/support/printers.h"
+#include "tests/unit/core/sched/small_cluster.h"
+
+using namespace core;
+using namespace core::model;
+using test::JobBuilder;
+using test::NodeBuilder;
+
+namespace {
+
+JobBuilder with_artifact(const std::string& file, std::int64_t canaries = 0) {
+  return JobBuilder("web").task("t").with([&](Job& j) {
+    j.update.max_parallel = 1;
+    j.update.canary = canaries;
+    j.groups[0].tasks[0].artifacts.emplace_back().source = "http://files.example/" + file;
+  });
+}
+
+struct Deployed : test::SmallCluster {
+  explicit Deployed(const JobBuilder& first, const char* node_level = "3") {
+    state().apply({{Index{1}, RecordChanged{std::make_shared<const Record>(level_record(kLevel3))}}});
+    for (const std::uint64_t n : {1U, 2U}) add(NodeBuilder(n).attribute(kLevelAttribute, node_level));
+    job = add(first);
+    run(*job);
+    settle();
+    heal();
+    set_deployment(*job, DeploymentStatus::successful);
+    old = live(*job).at(0);
+  }
+  void surge() {
+    change(old->id, [](Allocation& alloc) { alloc.desired_transition.surge = true; });
+    const auto decision = decide(*job);
+    CHECK(leader::PlanCheck().check(decision.plan, state()).refused.empty());
+    apply(decision);
+  }
+  void fetched(const std::string& error) {
+    TaskState task;
+    task.prefetched = {job->job_modify_index.value, error};
+    change(old->id, [&](Allocation& alloc) { alloc.task_states = TaskStates{{"t", task}}; });
+    run(*job);
+  }
+  bool old_runs() { return !state().alloc(old->id)->server_terminal(); }
+
+  JobPtr job;
+  AllocPtr old;
+};
+
+}  // namespace
+
+TEST_CASE("with surge an allocation runs on until its replacement is healthy", "[sched][surge]") {
+  Deployed w(with_artifact("1"));
+  w.surge();
+  REQUIRE(w.live(*w.job).size() == 2);
+  const auto next = *w.state().alloc(w.old->id)->next_allocation;
+  w.settle();
+  CHECK(w.run(*w.job).plan.placements.empty());
+  CHECK(w.old_runs());
+  SECTION("it is") {
+    w.set_health(next, true);
+    w.run(*w.job);
+    CHECK(!w.old_runs());
+    CHECK(w.live(*w.job).size() == 1);
+  }
+  SECTION("it is not") {
+    w.set_health(next, false);
+    w.run(*w.job);
+    CHECK(w.old_runs());
+  }
+  SECTION("the drain's deadline comes first") {
+    w.change(w.old->id, [](Allocation& alloc) { alloc.desired_transition.migrate = true; });
+    CHECK(w.run(*w.job).plan.placements.empty());
+    CHECK(!w.old_runs());
+  }
+  SECTION("the job is scaled to nothing") {
+    w.run(*w.add(with_artifact("1").count(0)));
+    CHECK(w.live(*w.job).empty());
+  }
+}
+
+TEST_CASE("with surge an allocation runs on while there is no room for its replacement", "[sched][surge]") {
+  Deployed w(with_artifact("1"));
+  for (const std::uint64_t n : {1U, 2U}) w.add(NodeBuilder(n).ineligible());
+  w.surge();
+  CHECK(w.old_runs());
+  CHECK(w.live(*w.job).size() == 1);
+}
+
+TEST_CASE("an update stops an allocation only when its node has fetched the new version",
+          "[sched][prefetch]") {
+  Deployed w(with_artifact("1"));
+  w.job = w.add(with_artifact("2"));
+  const auto asked = w.run(*w.job).plan;
+  CHECK(asked.placements.empty());
+  CHECK(asked.stops.at(0).prefetch);
+  CHECK(w.old_runs());
+  const std::string error = GENERATE("", "404");
+  w.fetched(error);
+  CHECK(w.old_runs() == !error.empty());
+  CHECK(w.live(*w.job).at(0)->node_id == w.old->node_id);
+}
+
+TEST_CASE("a node of the last release is not asked to fetch", "[sched][prefetch]") {
+  Deployed w(with_artifact("1"), "2");
+  w.run(*w.add(with_artifact("2")));
+  CHECK(!w.old_runs());
+}
+
+TEST_CASE("a version that is registered as stable has no canaries", "[sched][deployment]") {
+  Deployed w(with_artifact("1", 1), "2");
+  const bool stable = GENERATE(false, true);
+  const auto plan = w.run(*w.add(with_artifact("2", 1).with([&](Job& j) { j.stable = stable; }))).plan;
+  CHECK(plan.deployment->groups.at("web").desired_canaries == (stable ? 0 : 1));
+  CHECK(w.old_runs() == !stable);
+}
