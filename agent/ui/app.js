@@ -4,7 +4,8 @@ import './licenses.js';
 
 import m from 'mithril';
 
-import {signInOnce, token} from './api.js';
+import {change, signInOnce, token} from './api.js';
+import {deepLinks} from './deep_links.js';
 import {Access} from './pages/access.js';
 import {Allocation} from './pages/allocation.js';
 import {Evaluation, Evaluations} from './pages/evaluations.js';
@@ -21,7 +22,9 @@ import {Servers} from './pages/servers.js';
 import {Services} from './pages/services.js';
 import {NewVariable, Variable} from './pages/variable.js';
 import {Variables} from './pages/variables.js';
+import {Volumes} from './pages/volumes.js';
 import {kRoot, link} from './parts.js';
+import {returnFromProvider} from './sign_in.js';
 
 const kRoutes = {
   '/': [Overview, 'Overview'],
@@ -34,6 +37,7 @@ const kRoutes = {
   '/clients/:id': [Node, 'Node'],
   '/servers': [Servers, 'Servers'],
   '/services': [Services, 'Services'],
+  '/storage': [Volumes, 'Volumes'],
   '/evaluations': [Evaluations, 'Evaluations'],
   '/evaluations/:id': [Evaluation, 'Evaluation'],
   '/variables': [Variables, 'Variables'],
@@ -45,22 +49,39 @@ const kRoutes = {
   '/search/:id': [Search, 'Search'],
 };
 addHistory(kRoutes);
-const kSections =
-    ['/', '/jobs', '/clients', '/servers', '/services', '/evaluations', '/variables', '/access-control'];
+const kSections = [
+  '/', '/jobs', '/clients', '/servers', '/services', '/storage', '/evaluations', '/variables',
+  '/access-control'
+];
 
 const sectionOf = (route) => (route.startsWith('/allocations') ? '/jobs' : '/' + route.split('/')[1]);
 
-
+// The cluster's label, from the agent's configuration: it takes a token that may read that.
+const label = {};
+function readLabel() {
+  if (label.changes === token.changes) return;
+  label.changes = token.changes;
+  change('GET', '/v1/agent/self')
+      .then((agent) => (Object.assign(label, agent.config.UI?.Label), m.redraw()), () => {});
+}
 
 const frame = (route, page) =>
     [m('header',
        [
          m('a.skip', {href: '#page'}, 'To the page'),
-         link('/', [m('img', {src: `${kRoot}/icon.svg`, alt: ''}), 'Nomad'], {class: 'brand', tabindex: -1}),
+         link(
+             '/',
+             [
+               m('img', {src: `${kRoot}/icon.svg`, alt: 'Nomad'}), m('span', {'aria-hidden': 'true'}, 'Nomad')
+             ],
+             {class: 'brand', tabindex: -1}),
+         label.Text &&
+             m('span.badge.label', {style: {backgroundColor: label.BackgroundColor, color: label.TextColor}},
+               label.Text),
          m('nav', {'aria-label': 'Pages'},
-           kSections.map((path) => link(path, kRoutes[path][1], {
-                           'aria-current': sectionOf(route) === path ? 'page' : undefined
-                         }))),
+           kSections.map(
+               (path) => link(
+                   path, kRoutes[path][1], {'aria-current': sectionOf(route) === path ? 'page' : 'false'}))),
          m(SearchField),
          token.get() && m('button', {type: 'button', onclick: () => token.set('')}, 'Forget token'),
        ]),
@@ -69,7 +90,7 @@ const frame = (route, page) =>
 
 // A new page takes the focus, so that people who hear the pages are told its name.
 function announce(name, id) {
-  document.title = `${id ? id.replace(/@default$/, '') + ' – ' : ''}${name} – Nomad`;
+  document.title = `${id ? id.replace(/@default$/, '') + ' – ' : ''}${name} – ${label.Text || 'Nomad'}`;
 }
 let first = true;
 const takeFocus = ({dom}) => {
@@ -81,6 +102,7 @@ const takeFocus = ({dom}) => {
 const resolver = ([page, name], route) => ({
   // The key makes a new page for another object of the same kind, and for another token.
   render: ({attrs}) => {
+    readLabel();
     announce(name, attrs.id);
     return m(
         '#frame',
@@ -101,8 +123,8 @@ const resolver = ([page, name], route) => ({
 setInterval(() => document.hidden || m.redraw(), 10000);
 
 m.route.prefix(kRoot);
-const start = () => m.route(
-    document.body, '/',
-    Object.fromEntries(Object.entries(kRoutes).map(([route, page]) => [route, resolver(page, route)])));
+const start = () => m.route(document.body, '/', Object.fromEntries([
+  ...Object.entries(kRoutes).map(([route, page]) => [route, resolver(page, route)]), ...deepLinks
+]));
 // If the secret has expired, the pages ask for the token as they do without one.
-signInOnce().then(start, start);
+signInOnce().then(returnFromProvider).then(start, start);

@@ -2,6 +2,8 @@
 // The changes between two versions of a job, as an indented list.
 import m from 'mithril';
 
+import {duration} from './words.js';
+
 const kMarks = {
   Added: '+',
   Deleted: '−',
@@ -12,8 +14,13 @@ const line = (type, text) =>
       [m('span.mark', {role: 'img', 'aria-label': type}, kMarks[type]), ' ', text]);
 const changed = (list) => (list || []).filter((one) => one.Type !== 'None');
 
-function value(field) {
-  const show = (text) => (text === '' ? '""' : text);
+// The API gives these in nanoseconds. What users name themselves has brackets: "Meta[Timeout]".
+const kDurations =
+    /^(\w*(Timeout|Delay|Deadline|Interval|Duration|Grace|After|Disconnect)|TTL|Stagger|Splay|MinHealthyTime)$/;
+
+function value(field, part) {
+  const isTime = (kDurations.test(field.Name) && part.Name !== 'Config') || part.Name === 'Wait';
+  const show = (text) => (text === '' ? '""' : isTime && /^\d+$/.test(text) ? duration(Number(text)) : text);
   if (field.Type === 'Added') return show(field.New);
   if (field.Type === 'Deleted') return show(field.Old);
   return [m('del', show(field.Old)), ' → ', m('ins', show(field.New))];
@@ -26,7 +33,7 @@ function lines(part) {
     ...changed(part.Objects).map((object) => ['', object]),
   ];
   return [
-    ...changed(part.Fields).map((field) => line(field.Type, [`${field.Name}: `, value(field)])),
+    ...changed(part.Fields).map((field) => line(field.Type, [`${field.Name}: `, value(field, part)])),
     ...parts.map(
         ([kind,
           inner]) => [line(inner.Type, `${kind} ${inner.Name}`.trim()), m('li', m('ul', lines(inner)))]),

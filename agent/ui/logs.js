@@ -11,6 +11,20 @@ import {short} from './words.js';
 
 const kFirst = 20000, kKept = 200000;
 
+// A reader who scrolled up is not moved to the end.
+const atEnd = (dom) => dom.scrollHeight - dom.scrollTop - dom.clientHeight < 40;
+export const outputBox = (name, text) =>
+    m('pre.log', {
+      tabindex: 0,
+      role: 'log',
+      'aria-live': 'off',
+      'aria-label': name,
+      oncreate: ({dom}) => (dom.scrollTop = dom.scrollHeight),
+      onbeforeupdate: (vnode, old) => ((vnode.state.stay = !atEnd(old.dom)), true),
+      onupdate: ({dom, state: {stay}}) => stay || (dom.scrollTop = dom.scrollHeight),
+    },
+      text);
+
 export const Logs = {
   oninit({state, attrs}) {
     Object.assign(state, {task: attrs.tasks[0], type: 'stdout'});
@@ -45,8 +59,6 @@ export const Logs = {
       Logs.follow(state, alloc);
     };
     const option = (value, text = value) => m('option', {value}, text);
-    // A reader who scrolled up is not moved to the end.
-    const atEnd = (dom) => dom.scrollHeight - dom.scrollTop - dom.clientHeight < 40;
     return [
       m('.buttons',
         [
@@ -65,16 +77,7 @@ export const Logs = {
               m('button', {type: 'button', onclick: () => Logs.follow(state, alloc)}, 'Read again'),
         ]),
       state.error && problem(state.error),
-      m('pre.log', {
-        tabindex: 0,
-        role: 'log',
-        'aria-live': 'off',
-        'aria-label': `Output of ${state.task}`,
-        oncreate: ({dom}) => (dom.scrollTop = dom.scrollHeight),
-        onbeforeupdate: (vnode, old) => ((vnode.state.stay = !atEnd(old.dom)), true),
-        onupdate: ({dom, state: {stay}}) => stay || (dom.scrollTop = dom.scrollHeight),
-      },
-        state.text || (state.error ? '' : 'Nothing yet.')),
+      outputBox(`Output of ${state.task}`, state.text || (state.error ? '' : 'Nothing yet.')),
       inShell('nomad', 'alloc', 'logs', '-f', state.type === 'stderr' && '-stderr', short(alloc), state.task),
     ];
   },

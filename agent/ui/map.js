@@ -4,7 +4,7 @@
 import m from 'mithril';
 
 import {badge, link, nodePath, share} from './parts.js';
-import {count, percent} from './words.js';
+import {count, percent, sum} from './words.js';
 
 const kTilesMost = 24, kDatacentersMost = 8;
 const kSide = {
@@ -52,10 +52,23 @@ function arranged(nodes, measure) {
 const inWords = (node) => `${node.Name}: ${stateOf(node)}; CPU ${percent(cpu(node))}, memory ${
     percent(memory(node))}, disk ${percent(disk(node))} reserved`;
 
-const tile = ({node}) => m('li.card', {key: node.ID}, [
+// What of these nodes is in use, by their own statistics; nothing unless all of them have answered.
+export function realUse(nodes, hosts) {
+  const all = nodes.map((node) => hosts.get(node.ID));
+  if (!all.length || !all.every((host) => host?.Memory)) return {};
+  const total = (amount) => sum(all.map(amount));
+  return {
+    cpu: total((host) => host.CPUTicksConsumed) / sum(nodes.map((node) => node.Capacity.CPU)),
+    memory: total((host) => host.Memory.Used) / total((host) => host.Memory.Total),
+    disk: total((host) => host.AllocDirStats.Used) /
+        total(({AllocDirStats: disk}) => disk.Used + disk.Available),
+  };
+}
+
+const tile = (hosts) => ({node}) => m('li.card', {key: node.ID}, [
   m('.name', [link(nodePath(node.ID), node.Name), stateOf(node) !== 'ready' && badge(stateOf(node))]),
-  share('CPU', cpu(node)),
-  share('Memory', memory(node)),
+  share('CPU', cpu(node), realUse([node], hosts).cpu),
+  share('Memory', memory(node), realUse([node], hosts).memory),
 ]);
 
 // The pointer or the arrow keys choose a node; a click or Enter opens its page.
@@ -133,11 +146,12 @@ export const NodeMap = {
     state.room.observe(dom);
   },
   onremove: ({state}) => state.room.disconnect(),
-  view({state, attrs: {nodes}}) {
+  view({state, attrs: {nodes, hosts}}) {
     const groups = arranged(nodes, kMeasures[state.measure]);
     if (nodes.length > kTilesMost) return m('.map', many(state, groups, nodes.length));
     return m(
         '.map',
-        groups.map(([name, cells]) => [groups.length > 1 && m('h3', name), m('ul.tiles', cells.map(tile))]));
+        groups.map(
+            ([name, cells]) => [groups.length > 1 && m('h3', name), m('ul.tiles', cells.map(tile(hosts)))]));
   },
 };

@@ -3,7 +3,7 @@
 import m from 'mithril';
 
 import {token} from './api.js';
-
+import {leaveForProvider, oidcMethods, signIn} from './sign_in.js';
 import {ago, command, exactly, hostPort, percent, short} from './words.js';
 
 export const kRoot = '/ui';
@@ -21,9 +21,9 @@ export function link(path, text, attrs = {}) {
 const at = encodeURIComponent;
 export const jobPath = (id, namespace) => `/jobs/${at(id)}@${at(namespace || 'default')}`;
 // "web@default" as name and namespace: names may contain an @ themselves, namespaces cannot.
-export function inSpace(text) {
+export function inSpace(text, namespace = 'default') {
   const last = text.lastIndexOf('@');
-  return last < 0 ? [text, 'default'] : [text.slice(0, last), text.slice(last + 1)];
+  return last < 0 ? [text, namespace] : [text.slice(0, last), text.slice(last + 1)];
 }
 export const jobLink = (id, namespace) => link(jobPath(id, namespace), id);
 export const nodePath = (id) => `/clients/${at(id)}`;
@@ -38,12 +38,17 @@ export function outside(host, port) {
 
 export const when = (time) => m('time', {title: exactly(time)}, ago(time));
 
+// What has merely started is not yet good, and what has finished has no colour.
 const kColours = {
-  good: ['running', 'ready', 'alive', 'successful', 'complete', 'passing', 'eligible', 'healthy', 'leader'],
-  bad: ['failed', 'lost', 'down', 'blocked', 'unhealthy', 'no leader', 'behind'],
+  good: ['ready', 'alive', 'successful', 'passing', 'eligible', 'healthy', 'leader'],
+  started: ['running', 'pending', 'starting', 'initializing', 'deploying'],
+  bad: [
+    'failed', 'lost', 'down', 'blocked', 'unhealthy', 'no leader', 'behind', 'crash loop', 'last run failed',
+    'failing', 'failing checks', 'restarting', 'unavailable'
+  ],
   odd: [
-    'pending', 'starting', 'draining', 'ineligible', 'disconnected', 'unknown', 'paused', 'initializing',
-    'left', 'needs promotion', 'deploying', 'disk short'
+    'degraded', 'draining', 'ineligible', 'disconnected', 'unknown', 'paused', 'left', 'needs promotion',
+    'disk short'
   ],
 };
 // A state as a word with a colour: the word alone says all.
@@ -56,8 +61,11 @@ export function badge(word) {
 export const bar = (name, part, attrs) =>
     m('progress', {max: 1, value: Math.min(part, 1) || 0, 'aria-label': name, ...attrs});
 const fullness = (name, part) => bar(name, part, {class: part >= 0.9 ? 'full' : ''});
-export const share = (name, part) =>
-    m('.share', [m('span', name), fullness(name, part), m('span', percent(part))]);
+// used: what of the whole is really in use, if that is known.
+export const share = (name, part, used) => m('.share', [
+  m('span', name), fullness(name, part), m('span', percent(part)),
+  used >= 0 && m('span.none', `${percent(used)} used`)
+]);
 // How much of something is taken, as a pair for facts().
 export const meter =
     (name, used, total, say) => [name, [fullness(name, used / total), ` ${say(used)} of ${say(total)}`]];
@@ -91,11 +99,14 @@ export const problem = (error) => m('p.problem', {role: 'alert'}, error.message 
 
 // attrs: the refusal that a token may change, if there was one.
 export const TokenForm = {
+  oninit: ({state}) => void oidcMethods().then((methods) => ((state.methods = methods), m.redraw())),
   view({state, attrs}) {
     const use = (event) => {
       event.preventDefault();
       token.set((state.secret || '').trim());
     };
+    const leave = (name) => () =>
+        leaveForProvider(name).catch((error) => ((signIn.error = error), m.redraw()));
     return m('form.token', {onsubmit: use}, [
       title('Access token'),
       m('p', attrs.error ? `The agent says: ${attrs.error.message}. ` : 'You are anonymous. ',
@@ -109,7 +120,15 @@ export const TokenForm = {
             oninput: (event) => (state.secret = event.target.value),
           })
         ]),
-      m('button', 'Use this token'),
+      m('.buttons',
+        [
+          m('button', 'Use this token'),
+          (state.methods ||
+           []).map(({
+                     Name: name
+                   }) => m('button.main', {type: 'button', onclick: leave(name)}, `Sign in with ${name}`)),
+        ]),
+      signIn.error && problem(signIn.error),
       inShell('nomad acl token self'),
     ]);
   },

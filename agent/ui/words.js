@@ -18,6 +18,26 @@ function moment(time) {
   return !time || Number.isNaN(+at) || at.getFullYear() < 1971 ? null : at;
 }
 export const exactly = (time) => moment(time)?.toISOString() || '';
+const two = (n) => String(n).padStart(2, '0');
+// In the reader's time zone.
+export function clock(time) {
+  const at = moment(time);
+  return at ? [at.getHours(), at.getMinutes(), at.getSeconds()].map(two).join(':') : '';
+}
+export function dated(time) {
+  const at = moment(time);
+  return at ? `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${clock(time)}` : '';
+}
+// As a job file has it: "1m30s".
+export function duration(nanoseconds) {
+  if (nanoseconds % 1e9 && nanoseconds < 1e9) return `${nanoseconds / 1e6}ms`;
+  const parts = {
+    h: Math.floor(nanoseconds / 3600e9),
+    m: Math.floor(nanoseconds / 60e9) % 60,
+    s: nanoseconds % 60e9 / 1e9
+  };
+  return Object.entries(parts).map(([unit, n]) => (n ? n + unit : '')).join('') || '0s';
+}
 export function ago(time) {
   const at = moment(time);
   if (!at) return 'never';
@@ -25,6 +45,7 @@ export function ago(time) {
   const text = span(Math.abs(seconds));
   return seconds < 0 ? `in ${text}` : `${text} ago`;
 }
+export const lasted = (since) => span(Math.max(0, Math.round((Date.now() - moment(since)) / 1000)));
 export function span(seconds) {
   for (const [unit, length] of [['d', 86400], ['h', 3600], ['min', 60]])
     if (seconds >= 2 * length) return `${Math.floor(seconds / length)} ${unit}`;

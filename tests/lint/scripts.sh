@@ -24,5 +24,7 @@ if ! command -v ruff >/dev/null && command -v micromamba >/dev/null; then
 fi
 check shellcheck "$(scripts -name '*.sh' -o -path .ci/run)" --external-sources
 check ruff "$(scripts -name '*.py')" check --quiet --no-cache --isolated --select E4,E7,E9,F,B
-check eslint "$(scripts -name '*.js' -o -name '*.mjs')" --no-eslintrc --config tests/lint/eslint.json
+# For a Node.js that is not Debian's.
+export NODE_PATH=/usr/share/nodejs:/usr/lib/nodejs
+check eslint "$(scripts -name '*.js' -o -name '*.mjs')" --no-eslintrc --format unix --config tests/lint/eslint.json
 exit $bad

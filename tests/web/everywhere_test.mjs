@@ -38,7 +38,7 @@ async function unnamed(tab) {
       .map((one) => one.role.value);
 }
 
-async function lookAt(tab, name) {
+export async function lookAt(tab, name) {
   assert.deepEqual(await unnamed(tab), [], `${name} lacks labels`);
   for (const dark of [false, true]) {
     for (const [width, height] of process.env.PICTURES || !dark ? kScreens : [kScreens[0]]) {
@@ -113,6 +113,7 @@ export default {
       node: [`clients/${node}`, 'In use now'],
       servers: ['servers', 'healthy'],
       services: ['services', 'front'],
+      volumes: ['storage', 'CSI volumes'],
       evaluations: ['evaluations', 'complete'],
       evaluation: [`evaluations/${evaluation}`, 'running'],
       variables: ['variables', 'Create a variable'],

@@ -8,10 +8,10 @@ import {group, job} from './jobs.mjs';
 export default {
   async 'the overview shows what is wrong, and why'({tab, url}) {
     await tab.open(`${url}/`);  // leads to /ui/
-    await tab.until(`document.querySelector("tbody tr")?.innerText.includes("huge")`);
+    await tab.shows('Job huge\tblocked');
     await tab.shows('1 node: too little memory left.');
     await tab.until('/What would help: \\d+ MB of memory more on node/.test(document.body.innerText)');
-    await tab.shows('Task g: Exit Code: 1');
+    await tab.shows('Job broken\tlast run failed\ttask g failed: Exit Code: 1');
     assert.equal(await tab.value('location.pathname'), '/ui/');
   },
 

@@ -7,10 +7,12 @@ import allocations from './allocation_test.mjs';
 import {Browser, onPath} from './browser.mjs';
 import cluster from './cluster_test.mjs';
 import everywhere from './everywhere_test.mjs';
+import health from './health_test.mjs';
 import history from './history_test.mjs';
 import jobs from './job_test.mjs';
 import {group, job, kWeb} from './jobs.mjs';
 import overview from './overview_test.mjs';
+import signIn from './sign_in_test.mjs';
 
 const tests = {
   ...overview,
@@ -18,6 +20,8 @@ const tests = {
   ...cluster,
   ...allocations,
   ...history,
+  ...health,
+  ...signIn,
   ...everywhere
 };
 

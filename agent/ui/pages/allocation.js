@@ -3,7 +3,9 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {address, change} from '../api.js';
+import {Checks} from '../checks.js';
 import {Files} from '../files.js';
+import {allocState, causes, needsAttention, verdict} from '../health.js';
 import {keyOf, Live} from '../live.js';
 import {Logs} from '../logs.js';
 import {allocLink, badge, events, facts, inShell, jobLink, nodeLink, once, outside, section, title, when} from '../parts.js';
@@ -23,7 +25,7 @@ function ports(alloc) {
 }
 
 const healthy = ({DeploymentStatus: status}) => status && status.Healthy !== null &&
-    status.Healthy !== undefined && badge(status.Healthy ? 'healthy' : 'unhealthy');
+    status.Healthy !== undefined && (status.Healthy ? 'it was found healthy' : badge('unhealthy'));
 
 function tasks(alloc, restart) {
   return Object.entries(alloc.TaskStates || {})
@@ -41,7 +43,16 @@ function tasks(alloc, restart) {
            ]));
 }
 
-function draw(live, alloc) {
+// The verdict on its job; the allocation's own events do not tell of that.
+const kHealthEvery = 3000;
+function healthOf(state, {JobID: job, Namespace: namespace}) {
+  state.job ||=
+      new Live({health: address`/v1/job/${job}/health?namespace=${namespace}`}, {every: kHealthEvery});
+  return state.job.data.health;
+}
+
+function draw(live, alloc, health) {
+  const own = needsAttention(health) ? (health.Causes || []).filter((one) => one.AllocID === alloc.ID) : [];
   const act = async (path, body) => {
     await change('PUT', path, body);
     await live.reload();
@@ -57,10 +68,12 @@ function draw(live, alloc) {
   const running = names.filter((name) => alloc.TaskStates[name].State === 'running');
   const open = ports(alloc);
   return [
-    title(alloc.Name, badge(alloc.ClientStatus)),
+    title(alloc.Name, badge(allocState(alloc, health))),
+    own.length > 0 && m('.problem', causes(own)),
     facts([
       ['Id', m('span.id', alloc.ID)],
       ['Job', jobLink(alloc.JobID, alloc.Namespace)],
+      ['Health of the job', health && verdict(health)],
       ['Node', nodeLink(alloc.NodeID, alloc.NodeName)],
       ['Wanted', [alloc.DesiredStatus, alloc.DesiredDescription && `: ${alloc.DesiredDescription}`]],
       ['State', alloc.ClientDescription],
@@ -82,7 +95,7 @@ function draw(live, alloc) {
               run: () => act(address`/v1/allocation/${alloc.ID}/stop`),
             }),
           ]),
-
+    alloc.ClientStatus === 'running' && m(Checks, {alloc}),
     section('Tasks', names.length ? tasks(alloc, restart) : m('p.none', 'Not started yet.')),
     names.length > 0 &&
         [
@@ -98,6 +111,6 @@ function draw(live, alloc) {
 export const Allocation = {
   oninit: ({state, attrs: {id}}) =>
       (state.live = new Live({alloc: address`/v1/allocation/${id}`}, {topics: ['Allocation' + keyOf(id)]})),
-  onremove: ({state}) => state.live.stop(),
-  view: ({state}) => once(state.live, ({alloc}) => draw(state.live, alloc)),
+  onremove: ({state}) => (state.live.stop(), state.job?.stop()),
+  view: ({state}) => once(state.live, ({alloc}) => draw(state.live, alloc, healthOf(state, alloc))),
 };

@@ -2,6 +2,7 @@
 // The list of allocations of a job or a node.
 import m from 'mithril';
 
+import {allocState} from '../health.js';
 import {allocLink, badge, jobLink, nodeLink, when} from '../parts.js';
 import {Table} from '../table.js';
 
@@ -16,7 +17,7 @@ const ending = (alloc) =>
     alloc.DesiredStatus !== 'run' && ['pending', 'running'].includes(alloc.ClientStatus) && ' stopping';
 const version = (alloc) => alloc.JobVersion ?? alloc.Job?.Version;
 
-export const allocTable = (allocs, {of}) => m(Table, {
+export const allocTable = (allocs, {of, health}) => m(Table, {
   name: 'allocations',
   rows: allocs,
   key: (alloc) => alloc.ID,
@@ -26,7 +27,8 @@ export const allocTable = (allocs, {of}) => m(Table, {
     [
       'Status',
       (alloc) =>
-          [badge(alloc.ClientStatus), ending(alloc), alloc.DeploymentStatus?.Canary && [' ', badge('canary')]]
+          [badge(allocState(alloc, health)), ending(alloc),
+           alloc.DeploymentStatus?.Canary && [' ', badge('canary')]]
     ],
     ...(of === 'node' ? [['Job', (alloc) => jobLink(alloc.JobID, alloc.Namespace)]] : []),
     ['Group', (alloc) => alloc.TaskGroup],

@@ -4,24 +4,30 @@ import m from 'mithril';
 
 import {address} from '../api.js';
 import {keyOf, Live} from '../live.js';
-import {allocLink, inShell, jobLink, link, nodeLink, once, section, title, when} from '../parts.js';
+import {allocLink, inShell, jobLink, link, nodeLink, once, section, title} from '../parts.js';
 import {Table} from '../table.js';
-import {inNamespace, short} from '../words.js';
+import {ago, dated, inNamespace, short} from '../words.js';
+
+import {variablePath} from './variables.js';
 
 const kAtOnce = 500;
 // The events that add to the time line of each kind of object.
 const kTopics = {
-  job: ['Job', 'Evaluation', 'Deployment', 'Allocation'],
+  job: ['Job', 'JobHealth', 'Evaluation', 'Deployment', 'Allocation'],
   allocation: ['Allocation'],
   node: ['Node', 'Allocation'],
   evaluation: ['Evaluation', 'Allocation'],
+  variable: ['Variable'],
 };
+
+const when = (time) => m('time', {title: ago(time)}, dated(time));
 
 function object({Kind: kind, ID: id, Name: name, Namespace: namespace}) {
   const links = {
     node: () => nodeLink(id, name),
     allocation: () => allocLink(id),
     evaluation: () => link(`/evaluations/${id}`, short(id), {title: id, class: 'id'}),
+    variable: () => link(variablePath(id, namespace), id),
     deployment: () => m('span.id', {title: id}, short(id)),
   };
   return kind in links ? [`${kind} `, links[kind]()] : ['job ', jobLink(id, namespace)];
@@ -45,6 +51,7 @@ const TimeLine = {
     const last = id.lastIndexOf('@'), kind = Object.hasOwn(kTopics, given) ? given : 'job';
     [state.id, state.namespace] = last < 0 ? [id, 'default'] : [id.slice(0, last), id.slice(last + 1)];
     const about = address`/${state.id}?namespace=${state.namespace}` + (at ? address`&at=${at}` : '');
+    state.withEvaluations = kind === 'evaluation';
     const key = `:${state.id}`,
           topics = kTopics[kind].map((topic) => topic + (kind === 'job' ? key : keyOf(state.id)));
     state.live = new Live(
@@ -58,17 +65,30 @@ const TimeLine = {
           [title(`History of ${state.id}`),
            why?.Changes.length > 0 &&
                section(attrs.at ? 'Why it was so' : 'Why it is so', chain(why.Changes)),
-           section('Time line', m(Table, {
-                     name: 'changes',
-                     rows: all.Changes.map((one, i) => ({...one, key: i})).reverse(),
-                     none: 'The history has nothing of it.',
-                     key: (one) => one.key,
-                     text: (one) => `${one.Kind} ${one.ID} ${one.Name || ''} ${one.What} ${asker(one)}`,
-                     columns: [
-                       ['When', (one) => when(one.Time)], ['Object', object], ['What', (one) => one.What],
-                       ['Asked by', asker], ['Entry', (one) => one.Index]
-                     ],
-                   })),
+           section(
+               'Time line',
+               m('label',
+                 [
+                   m('input', {
+                     type: 'checkbox',
+                     checked: state.withEvaluations,
+                     onchange: ({target}) => (state.withEvaluations = target.checked)
+                   }),
+                   ' With the scheduler\'s evaluations'
+                 ]),
+               m(Table, {
+                 name: 'changes',
+                 rows: all.Changes.map((one, i) => ({...one, key: i}))
+                           .filter((one) => state.withEvaluations || one.Kind !== 'evaluation')
+                           .reverse(),
+                 none: 'The history has nothing of it.',
+                 key: (one) => one.key,
+                 text: (one) => `${one.Kind} ${one.ID} ${one.Name || ''} ${one.What} ${asker(one)}`,
+                 columns: [
+                   ['When', (one) => when(one.Time)], ['Object', object], ['What', (one) => one.What],
+                   ['Asked by', asker], ['Entry', (one) => one.Index]
+                 ],
+               })),
            all.Older > 0 && m('p', link(address`/history/${attrs.id}?at=${all.Older}`, 'Earlier changes')),
            inShell('nomad', 'history', inNamespace(state.namespace), attrs.at && `-at=${attrs.at}`, state.id),
 ]),
@@ -82,7 +102,8 @@ export function addHistory(routes) {
     '/jobs/:id': 'job',
     '/allocations/:id': 'allocation',
     '/clients/:id': 'node',
-    '/evaluations/:id': 'evaluation'
+    '/evaluations/:id': 'evaluation',
+    '/variables/var/:id...': 'variable',
   };
   for (const [route, kind] of Object.entries(kinds)) {
     const [page] = routes[route];

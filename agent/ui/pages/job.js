@@ -12,6 +12,7 @@ import {command, count, inNamespace} from '../words.js';
 
 import {allocTable, inOrder} from './allocations.js';
 import {jobActions} from './job_actions.js';
+import {output, Schedule, showOutput, why} from './job_health.js';
 import {jobTable, statusOf} from './jobs.js';
 
 class View {
@@ -25,15 +26,19 @@ class View {
     this.live = new Live(
         {
           job: own(),
+          health: own('/health'),
           summary: own('/summary'),
           allocs: own('/allocations?task_states=false'),
           evals: own(`/evaluations?filter=${encodeURIComponent('Status == "blocked"')}`),
           deployment: own('/deployment'),
           versions: own('/versions?diffs=true'),
-          children:
-              `/v1/jobs?namespace=${encodeURIComponent(namespace)}&prefix=${encodeURIComponent(id + '/')}`,
+          children: address`/v1/jobs?namespace=${namespace}&prefix=${id + '/'}`,
+          healths: address`/v1/jobs/health?namespace=${namespace}&prefix=${id + '/'}&include_children=true`,
         },
-        {topics: ['Job', 'Allocation', 'Evaluation', 'Deployment'].map((topic) => topic + key), namespace},
+        {
+          topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation', 'Deployment'].map((topic) => topic + key),
+          namespace
+        },
     );
   }
   path(part) { return address`/v1/job/${this.id}` + part; }
@@ -65,10 +70,11 @@ const scale = (view, group) => m(Action, {
 
 function groups(view, {job, summary}) {
   const figures = (group) => summary?.Summary?.[group.Name] || {};
-  const others = (group) => ['Starting', 'Queued', 'Failed', 'Lost', 'Unknown', 'Complete']
-                                .filter((state) => figures(group)[state] > 0)
-                                .map((state) => `${figures(group)[state]} ${state.toLowerCase()}`)
-                                .join(', ');
+  const others =
+      (group) => ['Starting', 'Queued', 'Unknown', ...(job.Type.endsWith('batch') ? ['Complete'] : [])]
+                     .filter((state) => figures(group)[state] > 0)
+                     .map((state) => `${figures(group)[state]} ${state.toLowerCase()}`)
+                     .join(', ');
   return section(
       'Groups', m(Table, {
         name: 'groups',
@@ -172,10 +178,14 @@ function versions(view, job, list) {
 }
 
 function draw(view, data) {
-  const {job, allocs = [], evals, children = [], versions: history} = data;
+  const {job, health, healths, allocs = [], evals, children = [], versions: history} = data;
   const template = (job.Periodic || job.ParameterizedJob) && !job.Dispatched;
+  const runs =
+      children.filter((child) => child.ParentID === job.ID).sort((a, b) => b.CreateIndex - a.CreateIndex);
   return [
-    title(job.Name, badge(statusOf({...job, JobSummary: data.summary}))),
+    title(job.Name, badge(statusOf({...job, JobSummary: data.summary}, health))),
+    why(view, health),
+    output(view, health),
     facts([
       ['About', job.UI?.Description],
       ['Links', links(job).length > 0 && links(job)],
@@ -188,21 +198,20 @@ function draw(view, data) {
       ['Part of', job.ParentID && jobLink(job.ParentID, job.Namespace)],
       ['Submitted', when(job.SubmitTime)],
     ]),
-    jobActions(view, job, allocs),
+    jobActions(view, job, allocs, showOutput(view)),
+    template && job.Periodic && m(Schedule, {view, job, runs: runs[0]?.ID}),
     placement(evals),
     deployment(view, data),
-    groups(view, data),
-    template ? section(
-                   'Instances',
-                   jobTable(children.filter((child) => child.ParentID === job.ID), 'Not started yet.')) :
-               section('Allocations', allocTable(inOrder(allocs), {of: 'job'})),
+    !template && groups(view, data),
+    template ? section('Last runs', jobTable(runs, healths, 'Not started yet.')) :
+               section('Allocations', allocTable(inOrder(allocs), {of: 'job', health})),
     versions(view, job, history),
     inShell(view.shell('job status', view.id)),
   ];
 }
 
 export const Job = {
-  oninit: ({state, attrs}) => (state.job = new View(inSpace(attrs.id))),
+  oninit: ({state, attrs}) => (state.job = new View(inSpace(attrs.id, attrs.namespace))),
   onremove: ({state}) => state.job.live.stop(),
   view: ({state}) => once(state.job.live, (data) => draw(state.job, data)),
 };

@@ -94,13 +94,14 @@ const restart = (view, running) => m(Action, {
   },
 });
 
-export function jobActions(view, job, allocs) {
+export function jobActions(view, job, allocs, more) {
   const running = allocs.filter((alloc) => alloc.ClientStatus === 'running' && alloc.DesiredStatus === 'run');
   const starts = !job.Stop && !job.ParentID;
   return m('.buttons', [
     starts && job.ParameterizedJob && dispatch(view, job),
     starts && job.Periodic && !job.ParameterizedJob && force(view),
     !job.ParentID && link(`${jobPath(job.ID, job.Namespace)}/definition`, 'Edit', {class: 'button plain'}),
+    more,
     restart(view, running),
     job.Stop ? start(view, job) : stop(view, job),
   ]);

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 import m from 'mithril';
 
+import {readiness, verdicts} from '../health.js';
 import {Live} from '../live.js';
 import {badge, inShell, jobLink, link, once, title, when} from '../parts.js';
 import {Table} from '../table.js';
 import {sum} from '../words.js';
 
-// "dead" says neither whether a job ended well nor whether somebody stopped it.
-export function statusOf(job) {
+// Without a verdict: "dead" says neither whether a job ended well nor whether somebody stopped it.
+export function statusOf(job, health) {
+  if (health) return health.Health;
   if (job.Status !== 'dead') return job.Status;
   if (job.Stop) return 'stopped';
   return allocCount(job, 'Failed') + allocCount(job, 'Lost') > 0 && !allocCount(job, 'Complete') ? 'failed' :
@@ -17,33 +19,34 @@ export function statusOf(job) {
 const allocCount = (job, state) =>
     sum(Object.values(job.JobSummary?.Summary || {}).map((group) => group[state]));
 
-// "2 running, 1 queued": states without allocations are left out.
-export function allocations(job) {
+// "2 of 3", or for work that ends "2 running, 1 queued". Old failures do not count.
+export function allocations(job, health) {
   const children = job.JobSummary?.Children;
   if ((job.Periodic || job.ParameterizedJob) && !job.ParentID)
-    return `${children.Running + children.Pending} of ${
-        children.Running + children.Pending + children.Dead} instances running`;
-  return ['Running', 'Starting', 'Queued', 'Failed', 'Lost', 'Unknown', 'Complete']
-      .map((state) => [allocCount(job, state), state.toLowerCase()])
-      .filter(([n]) => n > 0)
-      .map(([n, state]) => `${n.toLocaleString('en')} ${state}`)
-      .join(', ');
+    return `${children.Running + children.Pending} running, ${children.Dead} finished`;
+  return readiness(health) ||
+      ['Running', 'Starting', 'Queued', ...(job.Type.endsWith('batch') ? ['Complete'] : [])]
+          .map((state) => [allocCount(job, state), state.toLowerCase()])
+          .filter(([n]) => n > 0)
+          .map(([n, state]) => `${n.toLocaleString('en')} ${state}`)
+          .join(', ');
 }
 
 const kind = (job) => (job.Periodic ? 'periodic ' : job.ParameterizedJob ? 'parameterized ' : '') + job.Type;
 
-export function jobTable(jobs, none) {
+export function jobTable(jobs, healths, none) {
+  const health = verdicts(healths);
   const spaces = new Set(jobs.map((job) => job.Namespace));
   return m(Table, {
     name: 'jobs',
     rows: jobs,
     none,
     key: (job) => `${job.ID}@${job.Namespace}`,
-    text: (job) => `${job.ID} ${job.Name} ${job.Namespace} ${statusOf(job)}`,
+    text: (job) => `${job.ID} ${job.Name} ${job.Namespace} ${statusOf(job, health(job))}`,
     columns: [
       ['Job', (job) => jobLink(job.ID, job.Namespace)],
-      ['Status', (job) => badge(statusOf(job))],
-      ['Allocations', allocations],
+      ['Health', (job) => badge(statusOf(job, health(job)))],
+      ['Instances', (job) => allocations(job, health(job))],
       ['Type', kind],
       ...(spaces.size > 1 ? [['Namespace', (job) => job.Namespace]] : []),
       ['Submitted', (job) => when(job.SubmitTime)],
@@ -53,13 +56,15 @@ export function jobTable(jobs, none) {
 
 export const Jobs = {
   oninit: ({state}) =>
-      (state.live = new Live({jobs: '/v1/jobs?namespace=*'}, {topics: ['Job', 'Allocation', 'Evaluation']})),
+      (state.live = new Live(
+           {jobs: '/v1/jobs?namespace=*', healths: '/v1/jobs/health?namespace=*'},
+           {topics: ['Job', 'JobHealth', 'Allocation', 'Evaluation']})),
   onremove: ({state}) => state.live.stop(),
   view: ({state}) => once(
       state.live,
-      ({jobs}) =>
+      ({jobs, healths}) =>
           [title('Jobs', link('/jobs/run', 'Run a job', {class: 'button'})),
-           jobTable(jobs.filter((job) => !job.ParentID), 'No job yet.'),
+           jobTable(jobs.filter((job) => !job.ParentID), healths, 'No job yet.'),
            inShell('nomad', 'job', 'status'),
 ]),
 };

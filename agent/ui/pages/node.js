@@ -120,6 +120,7 @@ function actions(live, node) {
 
 function draw(live, {node, allocs = []}) {
   const drivers = Object.entries(node.Drivers || {}).filter(([, driver]) => driver.Detected).sort();
+  const volumes = Object.entries(node.HostVolumes || {});
   return [
     title(node.Name, states(node)),
     facts([
@@ -151,6 +152,15 @@ function draw(live, {node, allocs = []}) {
                 ],
               ],
             })),
+    volumes.length > 0 && section('Host volumes', m(Table, {
+                                    name: 'host volumes',
+                                    rows: volumes,
+                                    key: ([name]) => name,
+                                    columns: [
+                                      ['Volume', ([name]) => name], ['Path', ([, one]) => one.Path],
+                                      ['Access', ([, one]) => (one.ReadOnly ? 'read only' : 'read and write')]
+                                    ],
+                                  })),
     section(
         'Events',
         events((node.Events || []).map((event) => [event.Timestamp, event.Subsystem, event.Message]))),

@@ -3,8 +3,9 @@
 import m from 'mithril';
 
 import {address, request} from '../api.js';
+import {verdicts} from '../health.js';
 import {Live, pause} from '../live.js';
-import {NodeMap, stateOf} from '../map.js';
+import {NodeMap, realUse, stateOf} from '../map.js';
 import {badge, inShell, jobLink, link, once, section, share, title} from '../parts.js';
 import {Table} from '../table.js';
 import {count, sum} from '../words.js';
@@ -13,37 +14,34 @@ import {allocations, statusOf} from './jobs.js';
 import {liveHealth} from './servers.js';
 import {troubles} from './troubles.js';
 
-// The limit for each kind, in case thousands fail at once.
-const kMost = 200;
+const kBlockedAsked = 200;
 const kJobsShown = 12;
-// Only a node knows how full its disk is.
-const kDisks = {
+// Only a node knows how much of it is in use.
+const kHosts = {
   asked: 25,
-  every: 60000
+  every: 20000
 };
 
-// Allocations that failed for good: nothing replaced them.
-const kFailed = 'ClientStatus == "failed" and DesiredStatus == "run" and NextAllocation is empty';
 const kPaths = {
   jobs: '/v1/jobs?namespace=*',
+  healths: '/v1/jobs/health?namespace=*',
   nodes: '/v1/nodes/use',
-  blocked: `/v1/evaluations?namespace=*&status=blocked&per_page=${kMost}`,
+  blocked: `/v1/evaluations?namespace=*&status=blocked&per_page=${kBlockedAsked}`,
   deployments: address`/v1/deployments?namespace=*&filter=${'Status == "running" or Status == "paused"'}`,
-  failed: address`/v1/allocations?namespace=*&reverse=true&per_page=${kMost}&filter=${kFailed}`,
 };
-const kTopics = ['Job', 'Evaluation', 'Allocation', 'Deployment', 'Node'];
+const kTopics = ['Job', 'JobHealth', 'Evaluation', 'Allocation', 'Deployment', 'Node'];
 
 // Asks the nodes that have most of their disk reserved, one at a time.
-async function watchDisks({live, disks, stopping: {signal}}) {
+async function watchHosts({live, hosts, stopping: {signal}}) {
   const taken = (node) => node.Allocated.DiskMB / (node.Capacity.DiskMB || 1);
   while (!signal.aborted) {
     const ready = document.hidden ? [] : (live.data.nodes || []).filter((node) => node.Status === 'ready');
-    for (const {ID: id} of ready.sort((a, b) => taken(b) - taken(a)).slice(0, kDisks.asked))
+    for (const {ID: id} of ready.sort((a, b) => taken(b) - taken(a)).slice(0, kHosts.asked))
       await request('GET', address`/v1/client/stats?node_id=${id}`, {signal})
           .then((answer) => answer.json())
-          .then((stats) => disks.set(id, stats.AllocDirStats), () => disks.delete(id));
+          .then((stats) => hosts.set(id, stats), () => hosts.delete(id));
     m.redraw();
-    await pause(kDisks.every, signal);
+    await pause(kHosts.every, signal);
   }
 }
 
@@ -60,19 +58,20 @@ function tally(path, name, states) {
   ]);
 }
 
-function reserved(nodes) {
+function reserved(nodes, hosts) {
   const ready = nodes.filter((node) => node.Status === 'ready');
   const of = (name) =>
       sum(ready.map((node) => node.Allocated[name])) / (sum(ready.map((node) => node.Capacity[name])) || 1);
+  const used = realUse(ready, hosts);
   return m('.card', [
-    m('.none', 'Reserved'), share('CPU', of('CPU')), share('Memory', of('MemoryMB')),
-    share('Disk', of('DiskMB'))
+    m('.none', 'Reserved'), share('CPU', of('CPU'), used.cpu), share('Memory', of('MemoryMB'), used.memory),
+    share('Disk', of('DiskMB'), used.disk)
   ]);
 }
 
-function attention({live: {data, errors}, servers, disks}) {
+function attention({live: {data, errors}, servers, hosts}) {
   const unseen = Object.entries({...errors, ...servers.errors});
-  const found = troubles(data, servers.data, disks);
+  const found = troubles(data, servers.data, hosts);
   return section(
       'Needs attention',
       found.length ? m(Table, {
@@ -84,22 +83,13 @@ function attention({live: {data, errors}, servers, disks}) {
             [['What', (row) => row.what], ['State', (row) => badge(row.state)], ['Why', (row) => row.why]],
       }) :
                      m('p.well', unseen.length ? 'Nothing in what is shown.' : 'Nothing: all is well.'),
-      [data.blocked, data.failed].some((list) => list?.length === kMost) &&
-          m('p.none', `Of blocked jobs and failed allocations, ${kMost} are shown.`),
       unseen.map(([name, error]) => m('p.none', `Not shown (${name}): ${error.message}.`)));
 }
 
-function newest(jobs, deployments = []) {
-  const deploying = new Set(deployments.map((one) => `${one.JobID}@${one.Namespace}`));
+function newest(jobs, health) {
   const tile = (job) => m('li.card', [
-    m('.name',
-      [
-        jobLink(job.ID, job.Namespace),
-        badge(
-            job.Status === 'running' && deploying.has(`${job.ID}@${job.Namespace}`) ? 'deploying' :
-                                                                                      statusOf(job))
-      ]),
-    m('.none', allocations(job) || 'no allocations'),
+    m('.name', [jobLink(job.ID, job.Namespace), badge(statusOf(job, health(job)))]),
+    m('.none', allocations(job, health(job)) || 'no allocations'),
   ]);
   const shown = [...jobs].sort((a, b) => b.SubmitTime - a.SubmitTime).slice(0, kJobsShown);
   return section(
@@ -108,22 +98,23 @@ function newest(jobs, deployments = []) {
                     m('p', ['No job yet. ', link('/jobs/run', 'Run a job')]));
 }
 
-function draw(state, {jobs: all, nodes, deployments}) {
+function draw(state, {jobs: all, healths, nodes}) {
+  const health = verdicts(healths);
   const jobs = all.filter((job) => !job.ParentID);
   const servers = state.servers.data.health?.Servers;
-  state.watching ||= watchDisks(state);
+  state.watching ||= watchHosts(state);
   return [
     title('Overview'),
     attention(state),
     m('.cards',
       [
-        tally('/jobs', 'job', jobs.map(statusOf)),
+        tally('/jobs', 'job', jobs.map((job) => statusOf(job, health(job)))),
         nodes && tally('/clients', 'node', nodes.map(stateOf)),
         servers && tally('/servers', 'server', servers.map((one) => (one.Healthy ? 'healthy' : 'unhealthy'))),
-        nodes && reserved(nodes),
+        nodes && reserved(nodes, state.hosts),
       ]),
-    nodes?.length > 0 && section('Nodes by use', m(NodeMap, {nodes})),
-    newest(jobs, deployments),
+    nodes?.length > 0 && section('Nodes by use', m(NodeMap, {nodes, hosts: state.hosts})),
+    newest(jobs, health),
     inShell('nomad', 'status'),
   ];
 }
@@ -132,7 +123,7 @@ export const Overview = {
   oninit: ({state}) => Object.assign(state, {
     live: new Live(kPaths, {topics: kTopics}),
     servers: liveHealth({backup: '/v1/cluster/backup'}),
-    disks: new Map(),
+    hosts: new Map(),
     stopping: new AbortController(),
   }),
   onremove({state}) {

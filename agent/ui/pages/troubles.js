@@ -2,9 +2,10 @@
 // Everything in a cluster that needs somebody, the gravest first: {key, what, state, why}.
 import m from 'mithril';
 
-import {allocLink, jobLink, link, nodeLink, when} from '../parts.js';
-import {reasons, Unplaced} from '../unplaced.js';
-import {count, percent, size} from '../words.js';
+import {gravity, needsAttention, readiness} from '../health.js';
+import {jobLink, link, nodeLink, when} from '../parts.js';
+import {Unplaced} from '../unplaced.js';
+import {count, lasted, percent, size} from '../words.js';
 
 import {lag} from './servers.js';
 
@@ -16,8 +17,12 @@ const kBackupGraceMs = 60000;
 
 const ofNode = (node, state, why) =>
     ({key: state + node.ID, what: ['Node ', nodeLink(node.ID, node.Name)], state, why});
-const ofJob = (one, state, why) =>
-    ({key: one.ID, what: ['Job ', jobLink(one.JobID, one.Namespace)], state, why});
+const ofJob = (one, state, why) => ({
+  key: `${state} ${one.JobID}@${one.Namespace}`,
+  what: ['Job ', jobLink(one.JobID, one.Namespace)],
+  state,
+  why
+});
 
 const servers = (health) =>
     (health?.Servers || []).filter((one) => !one.Healthy).map((one) => ({
@@ -42,28 +47,16 @@ function silent(nodes, state) {
   };
 }
 
-const waiting = (blocked) => blocked.map(
-    (evaluation, i) => ofJob(
-        evaluation, 'blocked',
-        i < kAdvised ? m(Unplaced, {evaluation}) : reasons(evaluation.FailedTGAllocs)));
-
-// The last event of the failed task, other than the decision not to try again.
-function cause(alloc) {
-  const [name, task] = Object.entries(alloc.TaskStates || {}).find(([, one]) => one.Failed) || [];
-  const event = task?.Events?.findLast(
-      ({Type: type}) => !['Not Restarting', 'Alloc Unhealthy', 'Killed'].includes(type));
-  return event ? `Task ${name}: ${event.DisplayMessage}` : alloc.ClientDescription || 'Failed tasks';
-}
-
-function ended(failed, jobs) {
-  const stopped = new Set(jobs.filter((job) => job.Stop).map((job) => `${job.ID}@${job.Namespace}`));
-  return failed.filter((alloc) => !stopped.has(`${alloc.JobID}@${alloc.Namespace}`))
-      .map((alloc) => ({
-             key: alloc.ID,
-             what: ['Allocation ', allocLink(alloc.ID), ' of ', jobLink(alloc.JobID, alloc.Namespace)],
-             state: 'failed',
-             why: [cause(alloc), ' (', when(alloc.ModifyTime), ')'],
-           }));
+// blocked: evaluations, with which a plan can say what would help.
+function unwell(healths, blocked) {
+  const advised = blocked.slice(0, kAdvised);
+  return healths.filter(needsAttention).sort((a, b) => gravity(a) - gravity(b)).map((one) => {
+    const evaluation = one.Reason.includes('cannot be placed') && !one.Reason.includes(';') &&
+        advised.find(
+            ({JobID: job, Namespace: namespace}) => job === one.JobID && namespace === one.Namespace);
+    const more = m('span.none', ` (${readiness(one) && `${readiness(one)}, `}for ${lasted(one.Since)})`);
+    return ofJob(one, one.Health, evaluation ? m(Unplaced, {evaluation}) : [one.Reason, more]);
+  });
 }
 
 // disk: what the node said of it, if it was asked.
@@ -72,8 +65,8 @@ function shortage({Allocated: {DiskMB: taken}, Capacity: {DiskMB: all}}, disk) {
     return `Its disk is ${percent(disk.UsedPercent / 100)} full: ${size(disk.Available / 2 ** 20)} are left.`;
   return taken > kDiskShort * all && `Allocations have reserved ${size(taken)} of its ${size(all)}.`;
 }
-const cramped = (nodes, disks) => nodes.filter((node) => node.Status === 'ready').flatMap((node) => {
-  const why = shortage(node, disks.get(node.ID));
+const cramped = (nodes, hosts) => nodes.filter((node) => node.Status === 'ready').flatMap((node) => {
+  const why = shortage(node, hosts.get(node.ID)?.AllocDirStats);
   return why ? [ofNode(node, 'disk short', why)] : [];
 });
 
@@ -96,9 +89,9 @@ function backups(backup) {
 }
 
 export function troubles(
-    {jobs, nodes = [], blocked = [], deployments = [], failed = []}, {health, backup}, disks) {
+    {healths = [], nodes = [], blocked = [], deployments = []}, {health, backup}, hosts) {
   return [
-    servers(health), backups(backup), silent(nodes, 'down'), silent(nodes, 'disconnected'), waiting(blocked),
-    ended(failed, jobs), cramped(nodes, disks), canaries(deployments)
+    servers(health), backups(backup), silent(nodes, 'down'), silent(nodes, 'disconnected'),
+    unwell(healths, blocked), cramped(nodes, hosts), canaries(deployments)
   ].flat();
 }
