@@ -69,6 +69,8 @@ def cni_plugins() -> pathlib.Path:
 
 
 class Agent:
+    url = URL
+
     def __init__(self, official: bool, client: str = '', more: str = '', token: str = '', consul: str = '') -> None:
         self.name = 'official' if official else 'ours'
         self.program = programs.path('nomad') if official else programs.OURS
@@ -103,14 +105,14 @@ class Agent:
         self.process.wait()
 
     def ask(self, path: str, body: Any = None, method: str | None = None) -> tuple[int, Any]:
-        return host.http(URL + path, body, method, {'X-Nomad-Token': self.token})
+        return host.http(self.url + path, body, method, {'X-Nomad-Token': self.token})
 
     def get(self, path: str) -> Any:
         status, body = self.ask(path)
         return body if status == 200 else None
 
     def command(self, *words: Any, program: str | None = None) -> tuple[int, str]:
-        done = subprocess.run([program or self.program, *words], env={**os.environ, 'NOMAD_TOKEN': self.token},
+        done = subprocess.run([program or self.program, *words], env={**os.environ, 'NOMAD_ADDR': self.url, 'NOMAD_TOKEN': self.token},
                               capture_output=True, text=True, timeout=90, cwd=host.WORK)
         return done.returncode, done.stdout + done.stderr
 

@@ -13,7 +13,7 @@ CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7
 CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
-          'faketime': 'faketime'}
+          'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager'}
 
 
 def prefix(name: str) -> pathlib.Path:

@@ -9,6 +9,9 @@ import subprocess
 import sys
 import traceback
 
+import alerts
+import breakages
+import changes
 import cluster
 import comparison
 import host
@@ -17,12 +20,14 @@ import mesh
 import moving
 import neighbours
 import programs
+import reaching
 import tasks
 import templates
 import tools
 
 SCENARIOS = [*tasks.SCENARIOS, *templates.SCENARIOS, *logins.SCENARIOS, *mesh.SCENARIOS, *tools.SCENARIOS,
-             *neighbours.SCENARIOS, *cluster.SCENARIOS, *moving.SCENARIOS]
+             *neighbours.SCENARIOS, *cluster.SCENARIOS, *moving.SCENARIOS, *breakages.SCENARIOS, *alerts.SCENARIOS,
+             *changes.SCENARIOS, *reaching.SCENARIOS]
 INSIDE = '--inside'
 NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 

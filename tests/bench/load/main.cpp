@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // nomad-load: starts real agents and measures their performance on this machine. NOMAD_BIN names the binary.
 // With arguments, runs only these scenarios: start idle register register-batch heartbeat nodes read objects
-// tasks logs exec containers reattach artifact commits three failover handover form leave crowd https woken
-// events slow list place-100k place-10k place-rate place-small lost system reconnect place-1m services dns
-// templates jobs history-writes history history-10m log state. BENCH_ROUNDS sets how often each is measured,
-// every time with new agents (default 3; the last four scenarios run once).
+// tasks logs job-logs exec containers reattach artifact commits three failover handover form leave crowd
+// https woken events slow list place-100k place-10k place-rate place-small lost system reconnect place-1m
+// services dns templates jobs history-writes history history-10m log state. BENCH_ROUNDS sets how often each
+// is measured, every time with new agents (default 3; the last four scenarios run once).
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -336,6 +336,7 @@ int main(int argc, char** argv) {
                                                                   {"tasks", tasks},
                                                                   {"isolated", isolated_tasks},
                                                                   {"logs", log_capture},
+                                                                  {"job-logs", job_logs},
                                                                   {"exec", exec_echo},
                                                                   {"containers", containers},
                                                                   {"reattach", reattach},

@@ -81,6 +81,33 @@ void log_capture() {
   row("log capture, 1 GB in lines of 100 bytes", 1000 / took, "MB/s");
 }
 
+void job_logs() {
+  const DevNode node(kLargeNode);
+  // 1 MB each.
+  const auto task = shell_task("t", "raw_exec", std::string("seq -f %099.0f 10000; ") + kIdle,
+                               "logs {\n max_files = 2\n max_file_size = 1\n}");
+  run_job(node.agent, group_job("many", "batch", "count = 100\nephemeral_disk { size = 10 }\n" + task));
+  const auto all_wrote = [&] {
+    return std::ranges::count(node.agent.cli({"job", "logs", "-n=1", "-grep=10000$", "many"}).out, '\n') ==
+           100;
+  };
+  require(await(all_wrote, 2min), "the tasks do not write");
+  const double first = seconds_of([&] {
+    integration::Socket socket(node.agent.ports().http);
+    socket.send("GET /v1/job/many/logs?follow=true&tail=10 HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+    require(socket.read_until("Text").find("Text") != std::string::npos, "no line comes");
+  });
+  forget_peak(node.agent.pid());
+  const auto before = memory_of(node.agent.pid()).resident_mb;
+  const double all = seconds_of([&] {
+    require(std::ranges::count(node.agent.cli({"job", "logs", "many"}).out, '\n') == 1'000'000,
+            "lines are missing");
+  });
+  row("job logs -f of 100 instances, first line", 1000 * first, "ms");
+  row("job logs of 100 instances, 1,000,000 lines", all, "s");
+  row("job logs of 100 instances, growth of the agent", memory_of(node.agent.pid()).peak_mb - before, "MB");
+}
+
 void exec_echo() {
   const DevNode server;
   const integration::ExtraClient client(server);

@@ -7,6 +7,8 @@ namespace bench {
 
 // A task writes 1 GB to its standard output.
 void log_capture();
+// `job logs -f` of 100 instances.
+void job_logs();
 // Lines go through a server to `cat` in a task on another node, and back.
 void exec_echo();
 // 50 containers, against `docker run -d` in a loop. Needs root.
