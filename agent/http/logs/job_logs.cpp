@@ -14,7 +14,6 @@ namespace agent::http {
 namespace {
 
 using namespace std::chrono_literals;
-namespace logs = core::logs;
 
 constexpr core::Duration kFeedTick = 250ms, kFindNodesEvery = 500ms;
 // A node is no longer awaited after the first of these times without a byte, and given up after the second.
@@ -80,7 +79,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         feeds_.push_back({.node = id, .name = name});
       else
         send({.text = "only " + std::to_string(kFeedsMax) + " nodes are asked",
-              .event = logs::kNoAnswer,
+              .event = core::logs::kNoAnswer,
               .node = name});
     }
     // Only the first nodes have older output that is worth waiting for.
@@ -140,8 +139,8 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     std::string_view rest = feed.unread;
     for (auto newline = rest.find('\n'); newline != rest.npos;
          rest.remove_prefix(newline + 1), newline = rest.find('\n')) {
-      auto line = core::from_json<logs::Line>(rest.substr(0, newline));
-      if (line.ok() && line->event == logs::kCaughtUp) merge_.set_awaited(i, false);
+      auto line = core::from_json<core::logs::Line>(rest.substr(0, newline));
+      if (line.ok() && line->event == core::logs::kCaughtUp) merge_.set_awaited(i, false);
       if (!line.ok() || line->alloc.empty()) continue;
       feed.newest = std::max(feed.newest, line->time.at);
       line->node = feed.name;
@@ -165,7 +164,8 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   }
 
   void name(Feed& feed, const std::string& why) {
-    if (!std::exchange(feed.named, true)) send({.text = why, .event = logs::kNoAnswer, .node = feed.name});
+    if (!std::exchange(feed.named, true))
+      send({.text = why, .event = core::logs::kNoAnswer, .node = feed.name});
   }
 
   void tick() {
@@ -189,7 +189,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     flush();
   }
 
-  void send(const logs::Line& line) { write(encode_line(line)); }
+  void send(const core::logs::Line& line) { write(encode_line(line)); }
 
   void write(std::string bytes) {
     if (closed_ || call_.responder().write(std::move(bytes)) || !std::exchange(room_, false)) return;
@@ -233,7 +233,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   net::http::Client client_;
   std::set<std::string> known_;
   std::deque<Feed> feeds_;  // by their source in merge_
-  logs::Merge merge_;
+  core::logs::Merge merge_;
   core::Instant find_at_;
   bool started_ = false, ticked_ = false, finding_ = false, room_ = true, closed_ = false;
   net::uv::Timer timer_;

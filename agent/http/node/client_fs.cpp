@@ -149,7 +149,7 @@ void stream(const Call& call, OwnNode& own, const AllocPtr& alloc) {
               {.follow = *follow, .plain = false, .head = Response::json({})});
 }
 
-void logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
+void send_logs(const Call& call, OwnNode& own, const AllocPtr& alloc) {
   const auto task = parameter(call, "task"), type = parameter(call, "type");
   if (task.empty()) return call.fail(400, "must provide task name");
   if (type != "stdout" && type != "stderr") return call.fail(400, "must provide log type (stdout/stderr)");
@@ -174,6 +174,6 @@ void stat_file(const Call& call) { with_alloc(call, stat); }
 void cat_file(const Call& call) { with_alloc(call, cat); }
 void read_file_at(const Call& call) { with_alloc(call, readat); }
 void follow_file(const Call& call) { with_alloc(call, stream); }
-void task_logs(const Call& call) { with_alloc(call, logs); }
+void task_logs(const Call& call) { with_alloc(call, send_logs); }
 
 }  // namespace agent::http
