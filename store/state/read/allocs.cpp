@@ -12,7 +12,8 @@ namespace {
 std::string stub_columns() { return "SELECT " + columns(kAllocTable, "a") + " FROM alloc a"; }
 
 constexpr std::string_view kNoTransition =
-    R"({"Migrate":null,"Reschedule":null,"ForceReschedule":null,"NoShutdownDelay":null,"Elsewhere":null})";
+    R"({"Migrate":null,"Reschedule":null,"ForceReschedule":null,"NoShutdownDelay":null,"Elsewhere":null,)"
+    R"("Surge":null,"Prefetch":null})";
 
 void append_stub(std::string& out, const AllocRow& row, bool task_states) {
   core::json::Writer w;

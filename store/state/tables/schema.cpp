@@ -120,15 +120,21 @@ SELECT datetime(time / 1000000000, 'unixepoch') AS time, last_index FROM time_st
 )sql";
 
 // Views hold no data, so these change without a new schema version, which servers of the last release would
-// refuse in a snapshot. Batch jobs have no record of their health until they need attention.
+// refuse in a snapshot. Batch jobs have no record of their health until they need attention. SQLite 3.40
+// refuses JSON functions in the views of an untrusted schema, so the record is read as text.
 constexpr std::pair<const char*, const char*> kUnversionedViews[] = {
     {"job_health", R"sql(CREATE VIEW job_health AS
   SELECT job.namespace, job.id AS job_id,
-         coalesce(json_extract(doc, '$.Health'),
+         coalesce(substr(doc, instr(doc, '"Health":"') + 10,
+                         instr(doc, '","Reason":"') - instr(doc, '"Health":"') - 10),
                   CASE WHEN stop THEN 'stopped' WHEN type NOT IN ('batch', 'sysbatch') THEN NULL
                        WHEN status = 'dead' THEN 'complete' ELSE 'healthy' END) AS health,
-         json_extract(doc, '$.Reason') AS reason, datetime(json_extract(doc, '$.Since')) AS since,
-         json_extract(doc, '$.Ready') AS ready, json_extract(doc, '$.Wanted') AS wanted
+         replace(replace(replace(replace(
+           substr(doc, instr(doc, '"Reason":"') + 10, instr(doc, '","Since":') - instr(doc, '"Reason":"') - 10),
+           '\\', char(1)), '\"', '"'), '\n', char(10)), char(1), '\') AS reason,
+         datetime(substr(doc, instr(doc, '"Since":"') + 9, 19)) AS since,
+         CAST(substr(doc, instr(doc, '"Ready":') + 8) AS INTEGER) AS ready,
+         CAST(substr(doc, instr(doc, '"Wanted":') + 9) AS INTEGER) AS wanted
   FROM job LEFT JOIN record ON kind = 'job_health' AND record.name = job.namespace || '/' || job.id)sql"},
     {"jobs", R"sql(CREATE VIEW jobs AS
   SELECT namespace, id, type, priority, status, stop, version,

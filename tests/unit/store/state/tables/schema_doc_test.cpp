@@ -7,6 +7,7 @@
 #include <set>
 #include <sstream>
 
+#include "core/model/alloc/job_health.h"
 #include "tests/unit/store/state/reading.h"
 
 using test::Reading;
@@ -65,7 +66,7 @@ TEST_CASE("every table, view and column is documented, and nothing that is not t
       CHECK(section->second.find("`" + column + "`") != std::string::npos);
     }
   }
-  CHECK(names.size() == 33);
+  CHECK(names.size() == 34);
   for (const auto& [name, text] : document.sections)
     if (!name.empty() && name[0] != '#') CHECK(names.count(name) == 1);
 }
@@ -91,4 +92,22 @@ TEST_CASE("the queries that the document suggests run", "[state][docs]") {
     CAPTURE(view);
     CHECK_FALSE(first_column(r.reader, std::string("SELECT * FROM ") + view).empty());
   }
+}
+
+TEST_CASE("the view of health reads each member of a record, whatever its reason says", "[state][docs]") {
+  Reading r;
+  core::model::JobHealth health;
+  health.health = core::model::Health::degraded;
+  health.reason = "a \"Ready\":9 \\n\",\"Since\":\n";
+  health.since = {core::WallTime{86'400'000'000'000}};
+  health.ready = 2, health.wanted = 31;
+  auto view = first_column(r.reader, "SELECT sql FROM sqlite_schema WHERE name = 'job_health'").at(0);
+  const auto row =
+      "WITH job(namespace, id, stop, type, status) AS (VALUES ('n', 'j', 0, 'service', '')), "
+      "record(kind, name, doc) AS (VALUES ('job_health', 'n/j', '" +
+      core::model::health_record(health).doc.text +
+      "')) "
+      "SELECT printf('%s|%s|%s|%d|%d', health, reason, since, ready, wanted) FROM (" +
+      view.substr(view.find("SELECT")) + ")";
+  CHECK(first_column(r.reader, row).at(0) == "degraded|" + health.reason + "|1970-01-02 00:00:00|2|31");
 }
