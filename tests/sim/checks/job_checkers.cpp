@@ -240,11 +240,11 @@ bool waits_for_capacity(const core::model::Job& job, const core::model::StateVie
 // The deadline also counts from the end of the last allocation that was stopped.
 bool awaits_deadline(const core::model::Job& job, const core::model::StateView& state, core::WallTime now) {
   const auto allocs = state.allocs_of(core::model::key(job));
-  const bool ended_ahead = std::any_of(allocs.begin(), allocs.end(), [now](const auto& alloc) {
-    return alloc->server_terminal() && alloc->modify_time > now;
-  });
   for (const auto& deployment : state.deployments_of(core::model::key(job))) {
     const auto& group = deployment->groups.begin()->second;
+    const bool ended_ahead = std::any_of(allocs.begin(), allocs.end(), [&](const auto& alloc) {
+      return alloc->server_terminal() && alloc->modify_time + group.progress_deadline > now;
+    });
     if (deployment->active() && group.unhealthy_allocs > 0 &&
         (group.require_progress_by.at > now || ended_ahead))
       return true;

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: MPL-2.0
-// SPDX-License-Identifier: MPL-2.0
 #include "core/health/alerts.h"
 
 #include <catch2/catch.hpp>

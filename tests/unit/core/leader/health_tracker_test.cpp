@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: MPL-2.0
-// SPDX-License-Identifier: MPL-2.0
 #include "core/leader/health_tracker.h"
 
 #include <catch2/catch.hpp>

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: MPL-2.0
-// SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
 #include "core/base/rng.h"

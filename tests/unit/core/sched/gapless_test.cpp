@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: MPL-2.0
-// SPDX-License-Identifier: MPL-2.0
 // Changes without a gap: migrate.surge, fetching before a stop, and a revert without canaries.
 #include <catch2/catch.hpp>
 
