@@ -11,8 +11,11 @@
 namespace core::health {
 namespace {
 
-constexpr std::pair<std::string_view, std::string_view> kDriverPackages[] = {
-    {"docker", "docker.io"}, {"podman", "podman"}, {"java", "default-jre-headless"}, {"qemu", "qemu-system"}};
+constexpr std::pair<std::string_view, std::string_view> kDriverPackages[] = {{"docker", "docker.io, or crun"},
+                                                                             {"oci", "crun"},
+                                                                             {"podman", "podman"},
+                                                                             {"java", "default-jre-headless"},
+                                                                             {"qemu", "qemu-system"}};
 
 // Empty if a node that takes work has the driver.
 std::string driver_fault(const model::StateView& view, const std::string& driver) {

@@ -37,6 +37,11 @@ Error start_error(const Error& error) {
   return {error.code, "the container cannot be started: " + text};
 }
 
+bool may_pull_again(const Error& error) {
+  return error.code == Errc::not_found ||
+         (may_help_again(error) && error.code != Errc::corrupt && error.code != Errc::too_large);
+}
+
 bool may_help_again(const Error& error) {
   return error.code != Errc::invalid && error.code != Errc::not_found && error.code != Errc::denied &&
          error.code != Errc::unsupported;

@@ -12,5 +12,7 @@ bool is_lost(const Error& error);
 // directory".
 Error start_error(const Error& error);
 bool may_help_again(const Error& error);
+// An unknown image may be published in a moment; a wrong digest or a layer over its limit stays what it is.
+bool may_pull_again(const Error& error);
 
 }  // namespace core::client::container

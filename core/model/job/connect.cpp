@@ -5,6 +5,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/text/integer.h"
+#include "core/model/job/containers.h"
 
 namespace core::model {
 namespace {
@@ -85,7 +86,7 @@ void change_proxy(Task& task, const SidecarTask& wanted) {
   override_with(task.user, wanted.user);
   override_with(task.kill_signal, wanted.kill_signal);
   // The default config is for containers.
-  if (!wanted.driver.empty() && wanted.driver != "docker" && wanted.driver != "podman") task.config.clear();
+  if (!wanted.driver.empty() && !is_container_driver(wanted.driver)) task.config.clear();
   override_with(task.driver, wanted.driver);
   for (const auto& [key, value] : wanted.config) task.config.insert_or_assign(key, value);
   task.env.insert(wanted.env.begin(), wanted.env.end());

@@ -5,6 +5,7 @@
 
 #include "core/base/json.h"
 #include "core/base/limits.h"
+#include "core/model/job/containers.h"
 #include "core/model/settings/pool_settings.h"
 
 namespace core::model {
@@ -33,7 +34,7 @@ void note_barred(const std::string& used, const Names& enabled, const Names& dis
 // only the node can fill in, may be the host's. The engine's other networks are barred only by name.
 void note_container_mode(const Task& task, const NamespaceCapabilities& rules, Names& barred) {
   const auto given = task.config.find("network_mode");
-  if ((task.driver != "docker" && task.driver != "podman") || given == task.config.end()) return;
+  if (!is_container_driver(task.driver) || given == task.config.end()) return;
   const auto document = json::parse(given->second.text);
   if (!document.ok() || document->root().kind() != json::Kind::string) return;  // the driver refuses it
   const std::string mode(document->root().string());
@@ -84,6 +85,10 @@ Status check_place(const Job& job, const std::optional<Namespace>& ns) {
   for (const auto& group : job.groups) {
     for (const auto& task : group.tasks) {
       note_barred(task.driver, rules->enabled_drivers, rules->disabled_drivers, drivers);
+      // It runs the same containers, so a namespace without docker has it only if it names it.
+      if (task.driver == kOciDriver && !lists(rules->enabled_drivers, task.driver) &&
+          lists(rules->disabled_drivers, "docker"))
+        note_barred(task.driver, {}, {task.driver}, drivers);
       note_container_mode(task, *rules, container_modes);
     }
     for (const auto& network : group.networks)

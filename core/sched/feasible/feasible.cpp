@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/job/containers.h"
 #include "core/model/node/host_networks.h"
 #include "core/model/settings/node_pool.h"
 #include "core/sched/rules/text.h"
@@ -80,6 +81,9 @@ Feasibility::Feasibility(const Fleet& fleet, const model::Job& job, const model:
     compile(task.constraints);
     if (std::find(drivers_.begin(), drivers_.end(), task.driver) == drivers_.end())
       drivers_.push_back(task.driver);
+    if (model::is_container_driver(task.driver))
+      if (const auto option = model::engine_only_option(task.config); !option.empty())
+        needs_engine_.emplace("driver." + task.driver + ".engine", option + " needs a container engine");
   }
 }
 
@@ -97,6 +101,8 @@ const std::string* Feasibility::refused_by_class(const model::Node& node) {
     if (!shared_[i].holds(node)) return &shared_[i].reason();
   for (const auto& driver : drivers_)
     if (!has_driver(node, driver)) return &kMissingDrivers;
+  for (const auto& [attribute, refusal] : needs_engine_)
+    if (node.attributes.find(attribute) == model::kBuiltinEngine) return &refusal;
   for (const auto& wish : devices_)
     if (std::none_of(node.devices.begin(), node.devices.end(),
                      [&](const model::DeviceGroup& group) { return wish.accepts(group); }))

@@ -67,6 +67,7 @@ class Feasibility {
   std::vector<Predicate> shared_, unique_;
   std::size_t job_rules_ = 0;  // how many of shared_, from the first, are the job's: they come before drivers
   std::map<std::string, std::string> host_networks_;  // name -> the refusal of nodes without it
+  std::map<std::string, std::string> needs_engine_;   // attribute -> the refusal of nodes without an engine
   std::string network_mode_;                          // empty: any node will do
   bool needs_vault_ = false;
   std::vector<Verdict> by_class_;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/job/containers.h"
 #include "core/model/job/usual_update.h"
 #include "core/model/settings/cluster_level.h"
 
@@ -14,7 +15,7 @@ bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGro
   const auto fetches = [&](const model::Task& task) {
     if (!task.artifacts.empty()) return true;
     const auto old = std::ranges::find(before.tasks, task.name, &model::Task::name);
-    return (task.driver == "docker" || task.driver == "podman") &&
+    return model::is_container_driver(task.driver) &&
            (old == before.tasks.end() || old->config != task.config);
   };
   const auto is_prestart = [](const model::Task& task) {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: MPL-2.0
-// SPDX-License-Identifier: MPL-2.0
 #include "core/health/verdict.h"
 
 #include <catch2/catch.hpp>
@@ -173,7 +172,8 @@ TEST_CASE("a job without a node is blocked, and names the package that the nodes
                     })
                     .share());
   CHECK(web.at(1s).health == Health::blocked);
-  CHECK_THAT(web.at(1s).reason, Contains("no node has the driver docker (Debian package docker.io)"));
+  CHECK_THAT(web.at(1s).reason,
+             Contains("no node has the driver docker (Debian package docker.io, or crun)"));
 }
 
 TEST_CASE("a periodic job is judged by the last run that has ended", "[health]") {

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a registry answers instead of the content: a demand to log in, or an error.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "core/base/result.h"
+
+namespace core::oci {
+
+struct Challenge {
+  std::string scheme;                             // in lower case: "bearer", "basic"
+  std::map<std::string, std::string> parameters;  // "realm", "service", "scope"
+};
+
+// The first challenge of a WWW-Authenticate header.
+Challenge parse_challenge(std::string_view header);
+
+// Errc::denied for 401 and 403, not_found for 404, busy for 429, else unavailable. Of the body, only the
+// message of a registry's error is told: a job can name any server as its registry.
+Error registry_error(int status, std::string_view body, std::string_view retry_after);
+
+}  // namespace core::oci

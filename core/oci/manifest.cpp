@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/oci/manifest.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <set>
+
+#include "core/base/digests/digest.h"
+
+namespace core::oci {
+namespace {
+
+struct ConfigFile {
+  std::string os, architecture;
+  ImageConfig config;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("os", &ConfigFile::os);
+    visit("architecture", &ConfigFile::architecture);
+    visit("config", &ConfigFile::config);
+  }
+};
+
+Error other_platform(const std::string& wanted, const std::set<std::string>& found) {
+  return {Errc::unsupported, fmt::format("there is no image for linux/{}, only for {:.200}", wanted,
+                                         fmt::format("{}", fmt::join(found, ", ")))};
+}
+
+}  // namespace
+
+bool is_digest(std::string_view text) {
+  return text.starts_with("sha256:") && text.size() == 71 &&
+         text.find_first_not_of("0123456789abcdef", 7) == text.npos;
+}
+
+std::string digest_of(ByteView bytes) { return "sha256:" + hex(sha256(bytes)); }
+
+Status verify(ByteView bytes, const std::string& digest, const std::string& what) {
+  if (digest_of(bytes) == digest) return ok_status();
+  return Error{Errc::corrupt, what + " does not have the digest " + digest};
+}
+
+Result<Manifest> parse_manifest(std::string_view text) {
+  auto manifest = from_json<Manifest>(text, {.bytes = kManifestBytesMax});
+  if (!manifest.ok()) return invalid("its manifest cannot be read: " + manifest.error().detail);
+  if (!manifest->config && manifest->manifests.empty())
+    return Error{Errc::unsupported, "its manifest is neither an index nor one of schema 2"};
+  if (manifest->layers.size() > kLayersMax)
+    return invalid(fmt::format("it has more than {} layers", kLayersMax));
+  auto all = manifest->config ? manifest->layers : manifest->manifests;
+  if (manifest->config) all.push_back(*manifest->config);
+  for (const auto& one : all)
+    if (!is_digest(one.digest))
+      return invalid("its manifest has " + quoted(one.digest.substr(0, 100)) + " for a SHA-256 digest");
+  for (const auto& layer : manifest->layers)
+    if (layer.media_type.find("tar") == std::string::npos || layer.media_type.ends_with("+encrypted"))
+      return Error{Errc::unsupported,
+                   "it has a layer of the type " + quoted(layer.media_type.substr(0, 100))};
+  return manifest;
+}
+
+// Variants above the first need instructions that not every processor has.
+Result<Descriptor> choose_manifest(const Manifest& index, const std::string& architecture) {
+  std::set<std::string> found;
+  const Descriptor* fitting = nullptr;
+  for (const auto& one : index.manifests) {
+    if (!one.platform) return one;
+    const auto& [os, its, variant] = *one.platform;
+    if (os != "unknown") found.insert(os + "/" + its);  // others are attestations
+    if (os != "linux" || its != architecture) continue;
+    if (variant.empty() || variant == "v1" || variant == "v8") return one;
+    if (fitting == nullptr) fitting = &one;
+  }
+  if (fitting != nullptr) return *fitting;
+  return other_platform(architecture, found);
+}
+
+Result<ImageConfig> parse_config(std::string_view text, const std::string& architecture) {
+  auto file = from_json<ConfigFile>(text, {.bytes = kManifestBytesMax});
+  if (!file.ok()) return invalid("its configuration cannot be read: " + file.error().detail);
+  if ((!file->os.empty() && file->os != "linux") ||
+      (!file->architecture.empty() && file->architecture != architecture))
+    return other_platform(architecture, {file->os + "/" + file->architecture});
+  return std::move(file->config);
+}
+
+Result<ResolvedImage> resolve_image(std::string reference, const std::string& architecture,
+                                    const GetDocument& get) {
+  ResolvedImage out;
+  for (int depth = 0; depth < 4; ++depth) {
+    TRY(const auto text, get(false, reference));
+    if (reference.find(':') != std::string::npos) TRY(verify(text, reference, "its manifest"));
+    if (depth == 0) out.digest = digest_of(text);
+    TRY(auto manifest, parse_manifest(text));
+    if (!manifest.config) {
+      TRY(const auto chosen, choose_manifest(manifest, architecture));
+      reference = chosen.digest;
+      continue;
+    }
+    TRY(const auto config, get(true, manifest.config->digest));
+    TRY(verify(config, manifest.config->digest, "its configuration"));
+    TRY(out.config, parse_config(config, architecture));
+    out.layers = std::move(manifest.layers);
+    return out;
+  }
+  return invalid("its indexes are nested too deeply");
+}
+
+}  // namespace core::oci
