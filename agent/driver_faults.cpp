@@ -7,12 +7,13 @@
 #include "agent/client/drivers/option_names.h"
 #include "agent/client/drivers/option_values.h"
 #include "core/hcl/diagnostics.h"
+#include "core/model/job/containers.h"
 
 namespace agent {
 namespace {
 
 core::Status check_config(const core::model::Task& task) {
-  if (task.driver == "docker" || task.driver == "podman") {
+  if (core::model::is_container_driver(task.driver)) {
     TRY(client::docker::read_options(client::docker::config_text(task), true));
     return core::ok_status();
   }

@@ -33,6 +33,8 @@ core::Result<std::vector<std::string>> check_configuration(const std::vector<std
 int run_executor(int argc, char** argv);
 // The process that fetches a task's artifacts (`nomad artifacts`). Must be called first, too.
 int run_artifacts();
+// The process that fetches a container's image (`nomad images`). The same.
+int run_images();
 // The process that parses a job file or runs an SQL statement for an agent (`nomad compute`). The same.
 int run_compute();
 

@@ -48,6 +48,7 @@ Commands namespace_commands();
 Commands node_commands();
 Commands node_drain_commands();
 Commands node_identity_commands();
+Commands node_images_commands();
 Commands node_meta_commands();
 Commands node_pool_commands();
 Commands operator_commands();
@@ -118,6 +119,7 @@ const Commands& commands() {
                              node_commands,
                              node_drain_commands,
                              node_identity_commands,
+                             node_images_commands,
                              node_meta_commands,
                              node_pool_commands,
                              operator_commands,

@@ -10,7 +10,7 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/artifacts/fetch_step.h"
 #include "agent/client/drivers/barred.h"
-#include "agent/client/drivers/docker/docker.h"
+#include "agent/client/drivers/container_drivers.h"
 #include "agent/client/drivers/exec.h"
 #include "agent/client/drivers/java.h"
 #include "agent/client/drivers/mock.h"
@@ -97,6 +97,16 @@ NetworkOptions network_options(const config::Config& config) {
   return options;
 }
 
+oci::Hub::Options container_options(const config::Config& config, const config::DockerSettings& settings) {
+  const auto& client = config.client;
+  return {client.state_dir,
+          network_options(config),
+          {.directory = client.state_dir + "/images",
+           .settings = settings,
+           .layer_bytes_max = limits_for(core::model::Getter::http, client.artifact).unpacked_bytes,
+           .disk_used_percent = rules_of(client).collection.disk_used_percent}};
+}
+
 // A dev agent uses its own server.
 std::vector<std::string> configured_servers(const config::Config& config) {
   auto servers = config.client.servers;
@@ -147,10 +157,9 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
       std::make_unique<Qemu>(loop_, *launcher_, isolation("qemu", settings.qemu), settings.image_paths));
   drivers.push_back(std::make_unique<Mock>(
       loop_, Mock::Options{.enabled = settings.mock_driver || option(config, "driver.mock_driver.enable")}));
-  drivers.push_back(std::make_unique<Docker>(loop_, Docker::docker(), settings.docker,
-                                             settings.denied_users_of("docker"), log_));
-  drivers.push_back(std::make_unique<Docker>(loop_, Docker::podman(), settings.podman,
-                                             settings.denied_users_of("podman"), log_));
+  containers_ =
+      std::make_unique<oci::Hub>(loop_, *launcher_, container_options(config, settings.docker), log_);
+  for (auto& driver : container_drivers(*containers_, settings, log_)) drivers.push_back(std::move(driver));
   for (auto& driver : drivers)
     if (!settings.drivers.has(driver->name())) driver = std::make_unique<Barred>(loop_, std::move(driver));
   return drivers;
@@ -282,6 +291,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.client = rules_of(config.client);
   options.env_denied = names(config, {"env.denylist", "env.blacklist"});
   options.networks = role->networks_;
+  options.images = &role->containers_->images();
   options.cores = role->cores_;
   options.remote_commands = !config.client.disable_remote_exec;
   options.other_agents = std::move(lent.other_agents);

@@ -11,6 +11,7 @@
 
 #include "agent/client/csi/csi_role.h"
 #include "agent/client/drivers/launcher.h"
+#include "agent/client/drivers/oci/hub.h"
 #include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/fingerprint/host_networks.h"
 #include "agent/client/host_volumes/host_volume_role.h"
@@ -132,6 +133,7 @@ class ClientRole {
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: those of this agent's server, if any
   std::shared_ptr<const GroupNetworks> networks_;
   std::unique_ptr<Launcher> launcher_;
+  std::unique_ptr<oci::Hub> containers_;
   std::unique_ptr<ServerLink> link_;
   std::unique_ptr<RemoteGateway> gateway_;
   std::unique_ptr<TaskSockets> sockets_;

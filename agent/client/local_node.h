@@ -19,6 +19,10 @@
 
 namespace agent::client {
 
+namespace images {
+class ImageStore;
+}
+
 // A command that a user wants to run in a task.
 struct RemoteCommand {
   core::client::TaskId task;
@@ -48,6 +52,8 @@ class LocalNode {
   virtual std::map<std::string, ReadUse> use(const core::AllocId& id) const = 0;
   // Results of the checks of its services.
   virtual core::model::CheckResults checks(const core::AllocId& id) const = 0;
+  // Of containers without an engine; may be null.
+  virtual images::ImageStore* image_store() { return nullptr; }
   // The directory that holds the allocations' directories.
   virtual const std::string& alloc_root() const = 0;
   // See RunningTask::open_inside(). Errc::denied if the operator has disabled remote commands.

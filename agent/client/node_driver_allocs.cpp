@@ -5,6 +5,7 @@
 #include "agent/client/alloc_dir/dispatch_payload.h"
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/node_driver.h"
+#include "core/model/job/containers.h"
 
 namespace agent::client {
 
@@ -81,7 +82,7 @@ void NodeDriver::write_directories(const AllocSetup::Request& request,
   if (const auto* group = cc::group_of(*request.alloc))
     for (const auto& task : group->tasks) {
       tasks.push_back(task.name);
-      guests.containers |= task.driver == "docker" || task.driver == "podman";
+      guests.containers |= core::model::is_container_driver(task.driver);
       guests.other_users |= task.driver == "raw_exec" && !task.user.empty();
     }
   const auto submitted = disk_.submit(

@@ -236,6 +236,8 @@ constexpr Route kRoutes[] = {
     {"/v1/client/identity/renew", kWrite, Right::node_write, renew_node_identity, "node_id", For::node},
     {"/v1/client/metadata", kGet, Right::node_read, read_node_meta, "node_id", For::node},
     {"/v1/client/metadata", kWrite, Right::node_write, change_node_meta, "node_id", For::node},
+    {"/v1/client/images", kGet, Right::node_read, list_node_images, "node_id", For::node},
+    {"/v1/client/images/prune", kWrite, Right::node_write, prune_node_images, "node_id", For::node},
     {"/v1/client/gc", kGet | kPut, Right::node_write, client_gc, "node_id", For::node},
 
     {"/v1/metrics", kGet, Right::none, metrics, "format", For::agent},

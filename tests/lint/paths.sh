@@ -10,13 +10,15 @@ trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_c
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
 
+# These use the store of images and containers' own directories, whose links they do not follow.
+trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|plan|containers)|artifacts/confinement"
 # Single calls in files that also handle the paths of tasks, each as FILE:TEXT.
 allowed='alloc_dir/alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(directory|::statvfs\(path)'     # alloc_dir and its entries
 allowed="$allowed|alloc_dir/host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.*(\"/proc/|\"/dev/null\"|chdir\(\"/\"\)|read_file\(path\))"
 allowed="$allowed|executor/isolation.cpp:.*(::open\(file|::mount\(nullptr, \"/\"|umount2\(\"\.\"|chdir\(\"/\"\))"
 allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(candidate|::chdir\(directory)" # only looks, or as the task's user
-allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:|artifacts/process.cpp:.*isolated_root"
-allowed="$allowed|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
+allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:"
+allowed="$allowed|drivers/oci/engine_choice.cpp:.*kind.endpoint|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
 allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"
 
 found() { grep -rnE "$1" $client --include='*.h' --include='*.cpp' | grep -vE '^[^:]+:[0-9]+: *//|^agent/client/paths/'; }

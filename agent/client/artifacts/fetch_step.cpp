@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "agent/client/artifacts/confinement.h"
 #include "agent/client/artifacts/fetch.h"
 #include "agent/client/posix.h"
 #include "agent/client/users.h"
@@ -16,6 +17,7 @@
 #include "core/base/text/url_login.h"
 #include "core/client/task_events.h"
 #include "core/model/job/artifact_source.h"
+#include "core/model/job/containers.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
 
@@ -28,16 +30,6 @@ using core::Result;
 using core::Status;
 
 constexpr const char* kDone = "artifacts";  // in the task's control directory: one line per fetched artifact
-
-// The fetching process gets only variables for programs, proxies and certificates; others may contain
-// secrets.
-std::vector<std::string> fetching_environment() {
-  std::vector<std::string> out;
-  for (const char* name : {"PATH", "LD_LIBRARY_PATH", "LD_PRELOAD", "SSL_CERT_FILE", "SSL_CERT_DIR",
-                           "http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"})
-    if (const char* value = ::getenv(name)) out.push_back(std::string(name) + "=" + value);
-  return out;
-}
 
 core::model::Artifact replaced(const core::model::Artifact& artifact, const core::client::TaskEnv& env) {
   auto out = artifact;
@@ -52,7 +44,6 @@ core::model::Artifact replaced(const core::model::Artifact& artifact, const core
 // Files of the node are read by a user that owns nothing: as nobody, the process could read what other tasks
 // have written. Downloads need a user with an entry, for ssh.
 Result<Identity> fetcher_of(const core::model::ArtifactSource& source) {
-  constexpr std::uint32_t kStranger = 65529;  // Debian reserves the number
   if (is_on_node(source)) return Identity{kStranger, kStranger, {}};
   return find_user("nobody");
 }
@@ -65,26 +56,9 @@ Result<std::optional<Identity>> owner_of(const TaskSpec& spec, const core::model
   // release 0.2.
   const auto& driver = spec.task->driver;
   const bool for_root =
-      driver == "docker" || driver == "podman" || (driver == "raw_exec" && spec.task->user.empty());
+      core::model::is_container_driver(driver) || (driver == "raw_exec" && spec.task->user.empty());
   TRY(auto identity, find_user(!user.empty() ? user : for_root ? "0" : "nobody"));
   return std::optional(std::move(identity));
-}
-
-// REQUIRES: the settings were validated.
-FetchLimits limits_for(core::model::Getter getter, const config::ArtifactSettings& settings) {
-  using core::model::Getter;
-  const auto limit = [](std::uint64_t given) { return given == 0 ? UINT64_MAX : given; };
-  FetchLimits out;
-  if (getter == Getter::http) out.time = settings.http_read_timeout.value_or(out.time);
-  if (getter == Getter::git) out.time = settings.git_timeout.value_or(out.time);
-  if (getter == Getter::s3) out.time = settings.s3_timeout.value_or(out.time);
-  if (getter == Getter::http && !settings.http_max_size.empty())
-    out.bytes = limit(settings.http_max_size.bytes().value());
-  if (!settings.decompression_size_limit.empty())
-    out.unpacked_bytes = limit(settings.decompression_size_limit.bytes().value());
-  if (settings.decompression_file_count_limit)
-    out.files = limit(static_cast<std::uint64_t>(*settings.decompression_file_count_limit));
-  return out;
 }
 
 std::string mark_of(const core::model::Artifact& artifact) {
@@ -264,6 +238,22 @@ class FetchStep final : public SetupStep {
 };
 
 }  // namespace
+
+FetchLimits limits_for(core::model::Getter getter, const config::ArtifactSettings& settings) {
+  using core::model::Getter;
+  const auto limit = [](std::uint64_t given) { return given == 0 ? UINT64_MAX : given; };
+  FetchLimits out;
+  if (getter == Getter::http) out.time = settings.http_read_timeout.value_or(out.time);
+  if (getter == Getter::git) out.time = settings.git_timeout.value_or(out.time);
+  if (getter == Getter::s3) out.time = settings.s3_timeout.value_or(out.time);
+  if (getter == Getter::http && !settings.http_max_size.empty())
+    out.bytes = limit(settings.http_max_size.bytes().value());
+  if (!settings.decompression_size_limit.empty())
+    out.unpacked_bytes = limit(settings.decompression_size_limit.bytes().value());
+  if (settings.decompression_file_count_limit)
+    out.files = limit(static_cast<std::uint64_t>(*settings.decompression_file_count_limit));
+  return out;
+}
 
 MakeStep fetch_artifacts(net::uv::Loop& loop, FetchOptions options) {
   for (auto& path : options.hidden)  // the fetching process has another working directory

@@ -11,6 +11,7 @@
 #include "agent/client/artifacts/order.h"
 #include "agent/client/task_start.h"
 #include "agent/config/client.h"
+#include "core/model/job/artifact_source.h"
 
 namespace agent::client {
 
@@ -20,6 +21,9 @@ struct FetchOptions {
   bool isolate = false;                  // this host allows processes with a root of their own
   std::string file = "/proc/self/exe";
 };
+
+// REQUIRES: the settings were validated.
+FetchLimits limits_for(core::model::Getter getter, const config::ArtifactSettings& settings);
 
 MakeStep fetch_artifacts(net::uv::Loop& loop, FetchOptions options);
 

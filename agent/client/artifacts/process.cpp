@@ -16,7 +16,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "agent/client/artifacts/authorities.h"
+#include "agent/client/artifacts/confinement.h"
 #include "agent/client/artifacts/deliver.h"
 #include "agent/client/artifacts/fetch.h"
 #include "agent/client/executor/in_child.h"
@@ -38,9 +38,6 @@ using core::model::Getter;
 using posix::Descriptor;
 
 constexpr const char* kWorkInRoot = "/artifact";  // the work directory in the isolated root
-// Directories that the process needs for programs, libraries, name resolution and certificates.
-constexpr const char* kSystem[] = {
-    "/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf", "/run/systemd/resolve", "/sbin", "/usr"};
 
 Result<FetchOrder> read_order() {
   std::string text;
@@ -171,41 +168,14 @@ class Worker {
     if (!order_.isolated_root.empty()) {
       binds.push_back(
           {.from = place.work_path, .to = kWorkInRoot, .read_only = false, .exact = true, .devices = false});
-      TRY(enter(binds));
+      TRY(enter_fetching_root(order_.isolated_root, binds));
       TRY(work_inside, paths::open_root(kWorkInRoot));
       place.work = work_inside.number();
       place.work_path = kWorkInRoot;
     }
-    TRY(give_up_rights(parent));
+    TRY(give_up_rights(order_.uid ? std::optional(Identity{*order_.uid, *order_.gid, {}}) : std::nullopt,
+                       parent, order_.limits.time));
     return fetch(artifact_, source, place, order_.limits);
-  }
-
-  // Certificate authorities and a repository on this node must be visible in the isolated root under their
-  // own paths.
-  Status enter(const std::vector<Bind>& more) const {
-    Isolation isolation;
-    TRY(posix::make_directories(order_.isolated_root, 0755));
-    TRY(isolation.root, paths::exact_path({order_.isolated_root, ""}));
-    for (const char* each : kSystem) isolation.binds.push_back({each, each, true});
-    for (const char* variable : {kAuthorityDirectory, kAuthorityFile}) {
-      const auto path = authorities(variable);
-      const auto has_it = [&](const Bind& bind) { return is_below(path, bind.to); };
-      const auto real = paths::exact_path({path, ""});
-      if (std::none_of(isolation.binds.begin(), isolation.binds.end(), has_it) && real.ok())
-        isolation.binds.push_back({*real, path, true});
-    }
-    isolation.binds.insert(isolation.binds.end(), more.begin(), more.end());
-    return enter_root(isolation);
-  }
-
-  Status give_up_rights(int parent) const {
-    if (::geteuid() == 0) TRY(bound_capabilities(0));
-    if (order_.uid) TRY(become({*order_.uid, *order_.gid, {}}));
-    TRY(forbid_new_privileges());
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-    if (::getppid() != parent) return Error{Errc::unavailable, "the download was cancelled"};
-    ::alarm(static_cast<unsigned>(std::chrono::ceil<std::chrono::seconds>(order_.limits.time).count()));
-    return core::ok_status();
   }
 
   const FetchOrder& order_;

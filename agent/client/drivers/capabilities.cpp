@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/capabilities.h"
 
+#include <sys/prctl.h>
 #include <algorithm>
+#include <cctype>
 #include <optional>
 
 namespace agent::client {
@@ -115,6 +117,22 @@ Result<std::uint64_t> ambient_capabilities(std::uint64_t set, const std::vector<
 std::string withheld_capabilities(std::uint64_t ambient, const std::vector<std::string>& add) {
   const auto asked = bits_of(add);
   return asked.ok() ? names_of(*asked & ~ambient) : "";
+}
+
+Result<std::vector<std::string>> container_capabilities(const std::vector<std::string>& add,
+                                                        const std::vector<std::string>& drop) {
+  TRY(const auto usual, bits_of(default_capabilities()));
+  TRY(const auto of_docker, bits_of({"mknod", "net_raw"}));
+  TRY(const auto more, bits_of(add));
+  TRY(const auto less, bits_of(drop));
+  const auto bits = more == kAll && less != kAll ? kAll & ~less : ((usual | of_docker) & ~less) | more;
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < std::size(kNames); ++i) {
+    if ((bits >> i & 1) == 0 || ::prctl(PR_CAPBSET_READ, i, 0, 0, 0) != 1) continue;
+    for (auto& c : out.emplace_back("CAP_" + std::string(kNames[i])))
+      c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  }
+  return out;
 }
 
 }  // namespace agent::client

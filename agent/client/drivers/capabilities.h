@@ -26,4 +26,8 @@ core::Result<std::uint64_t> ambient_capabilities(std::uint64_t set, const std::v
 // The names in `add` that are not in `ambient`; empty if there is none.
 std::string withheld_capabilities(std::uint64_t ambient, const std::vector<std::string>& add);
 
+// A container's set by the rules of Docker, as "CAP_CHOWN", without those that the agent cannot have.
+core::Result<std::vector<std::string>> container_capabilities(const std::vector<std::string>& add,
+                                                              const std::vector<std::string>& drop);
+
 }  // namespace agent::client

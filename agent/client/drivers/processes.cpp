@@ -57,15 +57,27 @@ core::Result<Program> program_of(const TaskSpec& spec, std::string_view driver) 
   return program;
 }
 
-core::Result<Launch> launch_of(const TaskSpec& spec, Program program) {
+Launch supervision_of(const TaskSpec& spec) {
   Launch launch;
   launch.run = spec.run;
   launch.control_dir = spec.dirs.control;
+  launch.alloc_dir = spec.dirs.alloc();
+  launch.logs_dir = spec.dirs.logs;
+  launch.log_name = spec.task->name;
+  const auto logs = spec.task->log_config.value_or(core::model::LogConfig{});
+  launch.log_files_max = static_cast<std::uint32_t>(std::max<std::int64_t>(logs.max_files, 1));
+  if (logs.disabled.value_or(false)) launch.log_files_max = 0;
+  launch.log_file_bytes_max = static_cast<std::uint64_t>(std::max<std::int64_t>(logs.max_file_size_mb, 1))
+                              << 20;
+  return launch;
+}
+
+core::Result<Launch> launch_of(const TaskSpec& spec, Program program) {
+  auto launch = supervision_of(spec);
   launch.command = std::move(program.command);
   launch.args = std::move(program.args);
   for (const auto& [name, value] : spec.env.variables()) launch.env.push_back(name + "=" + value);
   TRY(whole(launch));
-  launch.alloc_dir = spec.dirs.alloc();
   launch.task_dir = spec.dirs.task;
   const TaskConfig config(*spec.task, spec.env);
   TRY(launch.work_dir, config.text("work_dir"));
@@ -76,13 +88,6 @@ core::Result<Launch> launch_of(const TaskSpec& spec, Program program) {
   launch.network = spec.network.name_space;
   launch.hostname = spec.network.hostname;
   launch.cores = spec.cores;
-  launch.logs_dir = spec.dirs.logs;
-  launch.log_name = spec.task->name;
-  const auto logs = spec.task->log_config.value_or(core::model::LogConfig{});
-  launch.log_files_max = static_cast<std::uint32_t>(std::max<std::int64_t>(logs.max_files, 1));
-  if (logs.disabled.value_or(false)) launch.log_files_max = 0;
-  launch.log_file_bytes_max = static_cast<std::uint64_t>(std::max<std::int64_t>(logs.max_file_size_mb, 1))
-                              << 20;
   const auto user = spec.env.replace(spec.task->user);
   if (!user.empty()) {
     TRY(whole(user, "the user's name"));

@@ -17,6 +17,8 @@ struct Program {
 // Reads `command` and `args` from the task's configuration. Error texts name the driver: "missing command for
 // exec driver".
 core::Result<Program> program_of(const TaskSpec& spec, std::string_view driver);
+// Sets what every supervisor needs: the run, its directories, and the logs.
+Launch supervision_of(const TaskSpec& spec);
 // Sets program, environment, logs and user. Isolation and limits are set by the driver.
 core::Result<Launch> launch_of(const TaskSpec& spec, Program program);
 // Errc::denied if the task's user is one of `denied`, whether given by name or by number.

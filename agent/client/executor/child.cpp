@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "agent/client/executor/container.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/signals.h"
@@ -77,7 +78,8 @@ void reset_signals() {
 Status take_stdio(const ChildPipes& pipes) {
   posix::Descriptor nothing(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   if (nothing.number() < 0) return posix::failure("open /dev/null");
-  if (::dup2(nothing.number(), 0) < 0 || ::dup2(pipes.out, 1) < 0 || ::dup2(pipes.err, 2) < 0)
+  if (::dup2(pipes.in >= 0 ? pipes.in : nothing.number(), 0) < 0 || ::dup2(pipes.out, 1) < 0 ||
+      ::dup2(pipes.err, 2) < 0)
     return posix::failure("dup2");
   return core::ok_status();
 }
@@ -181,6 +183,10 @@ void become_task(const Launch& launch, const ChildPipes& pipes, const Cgroup* cg
   if (cgroup != nullptr) check(pipes.report, cgroup->join());
   shed_privileged_treatment(launch.oom_score_adj);
   check(pipes.report, take_stdio(pipes));
+  if (launch.container) {
+    reset_signals();
+    give_up(pipes.report, become_runtime(*launch.container));
+  }
   if (launch.user) give_pipes_to(*launch.user);
   check(pipes.report, join_network(launch.network, launch.hostname));
   if (!launch.isolation) execute(launch, pipes.report, supervisor);

@@ -18,6 +18,7 @@ struct ChildPipes {  // all closed on exec
   int status = -1;   // wait status of an isolated task
   int out = -1;      // stdout and stderr
   int err = -1;
+  int in = -1;  // -1: /dev/null
 };
 
 // Never returns. `cgroup` may be null; otherwise the task joins it before its first instruction.

@@ -18,6 +18,7 @@
 #include <tuple>
 #include <vector>
 
+#include "agent/client/executor/descriptors.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/inside.h"
 #include "agent/client/executor/signals.h"
@@ -29,29 +30,6 @@ namespace {
 
 constexpr int kAgentSocket = 3;
 constexpr int kDescriptors = 2;
-
-// Receives the descriptors of one request. Returns false if the agent has ended.
-bool receive(int (&descriptors)[kDescriptors]) {
-  char byte = 0;
-  iovec data{&byte, 1};
-  alignas(cmsghdr) char control[CMSG_SPACE(sizeof descriptors)];
-  msghdr message{};
-  message.msg_iov = &data;
-  message.msg_iovlen = 1;
-  message.msg_control = control;
-  message.msg_controllen = sizeof control;
-  for (;;) {
-    const auto n = ::recvmsg(kAgentSocket, &message, MSG_CMSG_CLOEXEC);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return false;
-    const auto* header = CMSG_FIRSTHDR(&message);
-    if (header == nullptr || header->cmsg_type != SCM_RIGHTS ||
-        header->cmsg_len != CMSG_LEN(sizeof descriptors))
-      return false;
-    std::memcpy(descriptors, CMSG_DATA(header), sizeof descriptors);
-    return true;
-  }
-}
 
 // Reaps dead children. If a supervisor was killed, its children are now ours: kills every child that is not a
 // supervisor.
@@ -109,7 +87,7 @@ int executor_main(int argc, char** argv) {
     if (::poll(ready, 2, -1) < 0 && errno != EINTR) return 1;
     if (ready[1].revents != 0) look_after_the_dead(supervisors, signals);
     if (ready[0].revents == 0) continue;
-    if (!receive(descriptors)) return 0;
+    if (!receive_descriptors(kAgentSocket, descriptors)) return 0;  // the agent has ended
     const int pid = ::fork();
     if (pid > 0) supervisors.push_back(pid);
     if (pid == 0) {

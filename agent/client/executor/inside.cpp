@@ -22,6 +22,7 @@
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/signals.h"
+#include "agent/client/executor/supervisor.h"
 #include "agent/client/posix.h"
 #include "core/base/text/integer.h"
 
@@ -203,9 +204,13 @@ int run_inside(int argc, char** argv) {
     std::fputs("nomad executor is started by the agent, not by hand\n", stderr);
     return kNotStarted;
   }
-  const auto task = task_of(*pid);
+  const bool of_runtime = *pid == kOnNode;
+  if (of_runtime && (::chdir("/") != 0 || ::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0))
+    fail(posix::failure("prepare for the runtime"));
+  const auto task = of_runtime ? Result<std::int32_t>(::getpid()) : task_of(*pid);
   if (!task.ok()) fail(task.error());
-  const Descriptor life(attended ? open_life(*pid) : -1);  // before entering the task's PID namespace
+  const Descriptor life(attended && !of_runtime ? open_life(*pid)
+                                                : -1);  // before entering the task's PID namespace
   const auto rights = rights_of(*task);
   if (!rights.ok()) fail(rights.error());
   if (const std::string group = argv[2]; !group.empty())
@@ -229,7 +234,12 @@ int run_inside(int argc, char** argv) {
   if (child == 0) execute_inside(*rights, argv + 4, terminal ? terminal->command.number() : -1);
   if (!attended) return wait_for(child, *seconds);
   if (terminal) terminal->command = Descriptor(-1);
-  return attend({.child = child, .task = life.number(), .terminal = terminal ? terminal->ours.number() : -1});
+  const int code =
+      attend({.child = child, .task = life.number(), .terminal = terminal ? terminal->ours.number() : -1});
+  // A runtime that is killed leaves its command behind, as our child.
+  for (const int left : of_runtime ? children() : std::vector<int>())
+    signal_process_group(left, SIGKILL), signal_process(left, SIGKILL);
+  return code;
 }
 
 }  // namespace agent::client

@@ -12,6 +12,8 @@
 namespace agent::client {
 
 inline constexpr const char* kInside = "inside";
+// As PID: nothing is entered, for the `exec` of an OCI runtime, which does that by its own rules.
+inline constexpr int kOnNode = 0;
 inline constexpr const char* kPipes = "pipes";
 inline constexpr const char* kTerminal = "terminal";
 inline constexpr const char* kForCommand = "TASK_";

@@ -21,6 +21,7 @@
 
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/executor/child.h"
+#include "agent/client/executor/container.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/rotating_log.h"
 #include "agent/client/executor/signals.h"
@@ -82,6 +83,8 @@ class Supervisor {
   Result<PipePair> open_stream(const char* kind);
   Status start();
   Status fork_task(PipePair out, PipePair err);
+  Status start_container(PipePair out, PipePair err);
+  Status note_begun();
   void refuse(const Error& error);
 
   void loop();
@@ -106,6 +109,7 @@ class Supervisor {
   std::optional<Cgroup> cgroup_;
   Descriptor listener_{-1}, signals_{-1}, status_{-1};
   std::vector<Stream> streams_;
+  PipePair input_;  // of a container that has an open standard input; nothing is written
   Begun begun_;
   int child_ = -1;  // the task, or the first process of its PID namespace
   std::optional<Ended> ended_;
@@ -131,6 +135,7 @@ int Supervisor::run() {
   tell(begun_);
   launch_.args = {};
   launch_.env = {};
+  launch_.container.reset();
   let_go_of_code();
   loop();
   finish();
@@ -195,6 +200,7 @@ Status Supervisor::start() {
   TRY(listen());
   TRY(auto out, open_stream("stdout"));
   TRY(auto err, open_stream("stderr"));
+  if (launch_.container) return start_container(std::move(out), std::move(err));
   if (!launch_.cgroup.empty()) {
     cgroup_.emplace(tree_, launch_.cgroup);
     TRY(cgroup_->create(launch_.limits));
@@ -202,6 +208,29 @@ Status Supervisor::start() {
   }
   if (launch_.isolation) TRY(separate_children(*launch_.isolation));
   return fork_task(std::move(out), std::move(err));
+}
+
+Status Supervisor::start_container(PipePair out, PipePair err) {
+  const auto& container = *launch_.container;
+  cgroup_.emplace(tree_, launch_.cgroup);
+  TRY(const auto console,
+      container.terminal ? listen_for_terminal(container) : Result<Descriptor>(Descriptor(-1)));
+  TRY(input_, container.open_input ? make_pipe() : Result<PipePair>(PipePair{}));
+  TRY(fork_task(std::move(out), std::move(err)));
+  TRY(child_, await_runtime(container, std::exchange(child_, -1)));
+  TRY(note_begun());
+  if (!container.terminal) return core::ok_status();
+  TRY(auto terminal, receive_terminal(console.number()));
+  set_nonblocking(terminal.number());
+  if (streams_.empty())
+    streams_.push_back({Descriptor(-1), RotatingLog(Descriptor(-1), "", {})});  // discards
+  streams_.front().pipe = std::move(terminal);
+  return core::ok_status();
+}
+
+Status Supervisor::note_begun() {
+  begun_ = {launch_.run, child_, posix::start_ticks(child_)};
+  return posix::replace_file(launch_.control_dir, kBegunFile, begun_text(begun_, posix::boot_id()), false);
 }
 
 // The task starts only after everything that an agent needs to find it is on disk.
@@ -218,13 +247,12 @@ Status Supervisor::fork_task(PipePair out, PipePair err) {
     gate.write = Descriptor(-1);  // otherwise the gate would never close for this process
     become_task(launch_,
                 {gate.read.number(), report.write.number(), status.write.number(), out.write.number(),
-                 err.write.number()},
-                cgroup_ ? &*cgroup_ : nullptr, self);
+                 err.write.number(), input_.read.number()},
+                cgroup_ && !launch_.container ? &*cgroup_ : nullptr, self);
   }
   for (auto* pipe : {&report, &status, &out, &err}) pipe->write = Descriptor(-1);
   status_ = std::move(status.read);
-  begun_ = {launch_.run, child_, posix::start_ticks(child_)};
-  TRY(posix::replace_file(launch_.control_dir, kBegunFile, begun_text(begun_, posix::boot_id()), false));
+  TRY(note_begun());
   const char go = 1;
   (void)!::write(gate.write.number(), &go, 1);
   std::string why(512, '\0');

@@ -84,6 +84,31 @@ struct CgroupLimits {
   }
 };
 
+// A task that an OCI runtime starts; see container.h. The runtime makes its control group.
+struct ContainerLaunch {
+  std::string runtime, states;  // the program, and its directory for all containers
+  std::string id;
+  std::string bundle;               // an empty directory in memory, since the environment is written there
+  std::string scratch;              // an empty directory for what the container writes
+  std::string volumes;              // has those with a name
+  std::vector<std::string> layers;  // from the bottom
+  std::string plan;                 // core::oci::Plan
+  bool terminal = false, open_input = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("runtime", &ContainerLaunch::runtime);
+    visit("states", &ContainerLaunch::states);
+    visit("id", &ContainerLaunch::id);
+    visit("bundle", &ContainerLaunch::bundle);
+    visit("scratch", &ContainerLaunch::scratch);
+    visit("volumes", &ContainerLaunch::volumes);
+    visit("layers", &ContainerLaunch::layers);
+    visit("plan", &ContainerLaunch::plan);
+    visit("terminal", &ContainerLaunch::terminal);
+    visit("open_input", &ContainerLaunch::open_input);
+  }
+};
+
 // Everything that a supervisor needs. It is sent once over the socket and never written to disk or a command
 // line, because the environment may contain secrets.
 struct Launch {
@@ -107,6 +132,7 @@ struct Launch {
   std::string hostname;            // empty: the node's
   std::string cores;               // cores that the task may use, "0-3"; empty: all
   std::int32_t oom_score_adj = 0;  // 0 to 1000: the higher, the sooner the kernel kills the task for memory
+  std::optional<ContainerLaunch> container = {};  // instead of command, user, isolation, limits and network
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("run", &Launch::run);
@@ -129,6 +155,7 @@ struct Launch {
     visit("work_dir", &Launch::work_dir);
     visit("oom_score_adj", &Launch::oom_score_adj);
     visit("alloc_dir", &Launch::alloc_dir);
+    visit("container", &Launch::container);
   }
 };
 

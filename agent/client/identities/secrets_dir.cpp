@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/client/users.h"
+#include "core/model/job/containers.h"
 
 namespace agent::client {
 namespace {
@@ -39,7 +40,7 @@ core::Status reserve_for(const std::string& user, const paths::Place& place) {
 core::Status close_secrets_of(const TaskSpec& spec) {
   // The user of a container is not known here. Its engine mounts the secrets, so the directory around them
   // can be closed.
-  if (spec.task->driver == "docker" || spec.task->driver == "podman")
+  if (core::model::is_container_driver(spec.task->driver))
     return reserve_for("", spec.dirs.place(spec.dirs.task));
   const auto user = spec.env.replace(spec.task->user);
   return reserve_for(user.empty() && spec.own_root ? "nobody" : user, spec.dirs.place(spec.dirs.secrets));

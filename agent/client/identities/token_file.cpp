@@ -5,6 +5,7 @@
 
 #include "agent/client/users.h"
 #include "core/base/text/integer.h"
+#include "core/model/job/containers.h"
 
 namespace agent::client {
 
@@ -14,7 +15,7 @@ core::Result<Owner> token_owner(const core::model::Task& task) {
   const Owner open{.mode = 0644, .uid = {}, .gid = {}};
   if (::geteuid() != 0) return Owner{.mode = 0600, .uid = {}, .gid = {}};
   if (task.user.empty()) return open;
-  const bool container = task.driver == "docker" || task.driver == "podman";
+  const bool container = core::model::is_container_driver(task.driver);
   if (container &&
       (task.user.find(':') != std::string::npos || core::parse_integer<std::uint32_t>(task.user)))
     return open;  // the engine may map numbers to others

@@ -30,7 +30,7 @@ bool is_list_file(const std::string& name) {
 
 }  // namespace
 
-CniList bridge_list(const BridgeOptions& options) {
+CniList bridge_list(const BridgeOptions& options, bool own_rules) {
   const auto quoted = [](const std::string& text) {
     core::json::Writer w;
     w.string(text);
@@ -43,16 +43,16 @@ CniList bridge_list(const BridgeOptions& options) {
     routes += R"(,{"dst":"::/0"})";
   }
   const auto bridge = fmt::format(
-      R"({{"type":"bridge","bridge":{},"ipMasq":true,"isGateway":true,"forceAddress":true,"hairpinMode":{},)"
+      R"({{"type":"bridge","bridge":{},"ipMasq":{},"isGateway":true,"forceAddress":true,"hairpinMode":{},)"
       R"("ipam":{{"type":"host-local","ranges":[{}],"routes":[{}],"dataDir":{}}}}})",
-      quoted(options.name), options.hairpin, ranges, routes, quoted(options.addresses));
+      quoted(options.name), own_rules, options.hairpin, ranges, routes, quoted(options.addresses));
   const auto firewall = R"({"type":"firewall","backend":"iptables","iptablesAdminChainName":)" +
                         quoted(options.admin_chain) + "}";
-  return {"nomad",
-          "0.4.0",
-          {{"bridge", {bridge}},
-           {"firewall", {firewall}},
-           {"portmap", {R"({"type":"portmap","capabilities":{"portMappings":true},"snat":true})"}}}};
+  CniList list{"nomad", "0.4.0", {{"bridge", {bridge}}}};
+  if (own_rules) list.plugins.push_back({"firewall", {firewall}});
+  list.plugins.push_back(
+      {"portmap", {R"({"type":"portmap","capabilities":{"portMappings":true},"snat":true})"}});
+  return list;
 }
 
 Result<CniList> parse_cni_list(std::string_view text) {

@@ -29,8 +29,8 @@ struct BridgeOptions {
       "/var/run/cni";  // addresses in use; the directory is cleared at boot, like the networks
 };
 // The list for mode "bridge": one bridge for all groups of a node, with addresses from its subnet and mapped
-// ports.
-CniList bridge_list(const BridgeOptions& options);
+// ports. Without `own_rules` the plugins leave masquerading and forwarding to rules for the whole subnet.
+CniList bridge_list(const BridgeOptions& options, bool own_rules = true);
 
 core::Result<CniList> parse_cni_list(std::string_view text);
 std::string to_text(const CniList& list);

@@ -7,11 +7,12 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "agent/client/networks/firewall.h"
 #include "agent/client/networks/name_space.h"
-#include "agent/client/networks/program.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/model/job/containers.h"
 #include "core/model/node/host_networks.h"
 
 namespace agent::client {
@@ -61,7 +62,7 @@ std::map<std::string, std::string> args_of(const core::model::Allocation& alloc,
 bool has_containers(const core::model::Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
   return group != nullptr && std::ranges::any_of(group->tasks, [](const core::model::Task& task) {
-           return task.driver == "docker" || task.driver == "podman";
+           return core::model::is_container_driver(task.driver);
          });
 }
 
@@ -116,22 +117,6 @@ Result<CniList> GroupNetworks::list_for(const Mode& mode) const {
   if (mode == core::model::NetworkMode::bridge) return bridge_list(options_.bridge);
   if (mode.text().starts_with("cni/")) return find_cni_list(options_.lists, mode.text().substr(4));
   return core::invalid("unknown network mode " + core::quoted(mode));
-}
-
-// Allows traffic to the subnet, because the host's firewall may drop forwarded packets by default.
-Status GroupNetworks::open_bridge() const {
-  const auto& chain = options_.bridge.admin_chain;
-  for (const auto& [program, subnet] :
-       {std::pair{"iptables", options_.bridge.subnet}, {"ip6tables", options_.bridge.subnet_ipv6}}) {
-    if (subnet.empty()) continue;
-    (void)iptables(program, {"-N", chain});
-    std::vector<std::string> rule = {"-C", chain, "-o", options_.bridge.name, "-d", subnet, "-j", "ACCEPT"};
-    if (const auto there = iptables(program, rule); there.ok() && there->code == 0) continue;
-    rule.front() = "-A";
-    TRY(const auto added, iptables(program, rule));
-    if (added.code != 0) return Error{Errc::io, program + (": " + added.out.substr(0, added.out.find('\n')))};
-  }
-  return core::ok_status();
 }
 
 Result<GroupNetworks::Record> GroupNetworks::read(const core::AllocId& alloc) const {
@@ -222,7 +207,30 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
   TRY(write(record));
   TRY(make_name_space(record.who.name_space, has_containers(alloc), owner));
   if (network.mode == core::model::NetworkMode::none) return record;
-  if (network.mode == core::model::NetworkMode::bridge) TRY(open_bridge());
+  if (network.mode == core::model::NetworkMode::bridge) TRY(open_bridge(options_.bridge));
+  return run_plugins(list, std::move(record));
+}
+
+Result<CniAddress> GroupNetworks::set_up_container(const std::string& id,
+                                                   const std::vector<PortMapping>& ports) const {
+  for (const auto& port : ports) TRY(check_port_free(port));
+  auto bridge = options_.bridge;
+  bridge.hairpin = true;  // under an engine a container reaches its own published ports
+  auto list = bridge_list(bridge, false);
+  if (ports.empty()) list.plugins.pop_back();
+  Record record{.mode = core::model::NetworkMode::bridge,
+                .list = to_text(list),
+                .who = {id, container_name_space(id), ports, {}},
+                .result = {}};
+  TRY(posix::make_directories(directory({id}), 0700));
+  TRY(write(record));
+  TRY(make_name_space(record.who.name_space, true));
+  TRY(route_subnet(bridge, options_.records));
+  TRY(const auto connected, run_plugins(list, std::move(record)));
+  return address_of(connected.result);
+}
+
+Result<GroupNetworks::Record> GroupNetworks::run_plugins(const CniList& list, Record record) const {
   Error first;
   for (int tries = 0; tries < kTries; ++tries) {
     auto result = cni_.add(list, record.who);
@@ -234,7 +242,7 @@ Result<GroupNetworks::Record> GroupNetworks::connect(const core::model::Allocati
     if (tries == 0) first = result.error();
     (void)cni_.remove(list, record.who, {});
   }
-  (void)take_down(alloc.id);
+  (void)take_down({record.who.id});
   return core::within("failed to configure network", first);
 }
 

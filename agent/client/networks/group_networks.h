@@ -44,6 +44,10 @@ class GroupNetworks {
   core::Result<TaskNetwork> set_up(const core::model::Allocation& alloc, const std::string& region,
                                    TaskNetwork asked,
                                    const std::optional<TrafficRedirect>& redirect = {}) const;
+  // Puts one container on the bridge. Its id stands for an allocation's in take_down().
+  core::Result<CniAddress> set_up_container(const std::string& id,
+                                            const std::vector<PortMapping>& ports) const;
+  std::string container_name_space(const std::string& id) const { return options_.name_spaces + "/" + id; }
   core::Status take_down(const core::AllocId& alloc) const;
   // Removes the networks of all allocations that are not in `allocs`.
   core::Status take_down_but(const std::set<core::AllocId>& allocs) const;
@@ -59,7 +63,7 @@ class GroupNetworks {
                                const std::string& remapped_root) const;
   core::Status write_files(const core::AllocId& alloc, TaskNetwork& network) const;
   std::string directory(const core::AllocId& alloc) const { return options_.records + "/" + alloc.text; }
-  core::Status open_bridge() const;
+  core::Result<Record> run_plugins(const CniList& list, Record record) const;
 
   NetworkOptions options_;
   Cni cni_;

@@ -34,6 +34,7 @@ Result<Descriptor> resolve_beneath(int root, const std::string& path, int flags,
   how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC | (links == Links::last ? O_NOFOLLOW : 0));
   how.mode = mode;
   how.resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS | (links == Links::follow ? 0 : RESOLVE_NO_SYMLINKS);
+  if (links == Links::in_root) how.resolve = RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS;
   for (int attempt = 0; attempt < kResolveAttempts; ++attempt) {
     const auto opened = ::syscall(SYS_openat2, root, relative.c_str(), &how, sizeof how);
     if (opened >= 0) return Descriptor(static_cast<int>(opened));
@@ -103,6 +104,15 @@ Result<Descriptor> make_directory(int root, const std::string& path, const Owner
     if (made) TRY(set_owner(at.number(), owner, path));
   }
   return at;
+}
+
+Result<Descriptor> make_directory_in_root(int root, const std::string& path) {
+  auto found = resolve_beneath(root, path, O_PATH | O_DIRECTORY, Links::in_root);
+  if (found.ok() || found.error().code != Errc::not_found) return found;
+  const auto [above, name] = split_last(path);
+  if (above == path) return found;
+  TRY(const auto parent, make_directory_in_root(root, above));
+  return make_directory(parent.number(), name, {.mode = 0755, .uid = {}, .gid = {}});
 }
 
 Result<Descriptor> open_file(int root, const std::string& path, int access, Links links) {

@@ -30,8 +30,9 @@ Place place_below(const std::string& root, const std::string& path);
 
 enum class Links {
   refuse,
-  follow,  // relative links that stay below the directory
-  last,    // a link at the end is opened itself; others are refused
+  follow,   // relative links that stay below the directory
+  last,     // a link at the end is opened itself; others are refused
+  in_root,  // all, with the directory as their root: for the files of an image
 };
 
 struct Owner {
@@ -51,6 +52,9 @@ core::Result<Descriptor> find_directory(int root, const std::string& path);
 core::Result<Descriptor> find_directory(const Place& place);
 // Creates the directory and its missing parents. Those that it creates get the owner and exactly the mode.
 core::Result<Descriptor> make_directory(int root, const std::string& path, const Owner& owner);
+
+// The same in the root file system of a container, whose links are followed. New directories have mode 0755.
+core::Result<Descriptor> make_directory_in_root(int root, const std::string& path);
 
 // ---- content ----
 

@@ -69,7 +69,22 @@ Status read_modes(PluginConfig& modes, DockerSettings& out) {
   return modes.read("uts", out.allowed_uts_modes);
 }
 
+Status read_builtin(PluginConfig& in, DockerSettings& out) {
+  TRY(in.read("engine", out.engine));
+  if (out.engine == "podman") out.engine = "docker";
+  if (out.engine != "auto" && out.engine != "docker" && out.engine != "builtin")
+    return in.refuse("engine",
+                     "must be \"auto\", \"docker\" or \"builtin\", not " + core::quoted(out.engine));
+  TRY(in.read("registry_mirrors", out.registry_mirrors));
+  for (const auto& mirror : out.registry_mirrors)
+    if (!mirror.starts_with("https://") && !mirror.starts_with("http://"))
+      return in.refuse("registry_mirrors", core::quoted(mirror) + " does not begin with https:// or http://");
+  TRY(in.read("insecure_registries", out.insecure_registries));
+  return in.read("registry_certs_dir", out.registry_certs_dir);
+}
+
 Status read_engine(PluginConfig& in, DockerSettings& out) {
+  TRY(read_builtin(in, out));
   TRY(in.read("endpoint", out.endpoint));
   TRY(in.read("socket_path", out.endpoint));
   const auto read_auth = [&](PluginConfig& auth) -> Status {
@@ -96,6 +111,7 @@ Status read_docker_config(PluginConfig& in, DockerSettings& out) {
     TRY(logging.read_block("config", read_options));
     return logging.read_block("options", read_options);
   };
+  out.configured = true;
   TRY(read_engine(in, out));
   TRY(in.read_block("gc", [&](PluginConfig& gc) { return read_gc(gc, out); }));
   TRY(in.read_block("volumes", read_volumes));

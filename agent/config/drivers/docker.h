@@ -10,6 +10,12 @@ namespace agent::config {
 struct DockerSettings {
   std::string endpoint;  // empty: DOCKER_HOST, else the engine's usual socket
   std::string auth_config, auth_helper;
+  bool configured = false;      // there is a plugin block
+  std::string engine = "auto";  // or "docker", which means Podman for its plugin, or "builtin"
+
+  // For pulls without an engine, which would have its own settings for these.
+  Texts registry_mirrors, insecure_registries;
+  std::string registry_certs_dir = "/etc/docker/certs.d";
 
   bool remove_images = true, remove_containers = true;  // when no task needs them any more
   core::Duration image_delay = std::chrono::minutes(3);

@@ -39,8 +39,8 @@ constexpr std::array kOptions{
     kCheckedDrivers, kRawExec,       kRawExecNoCgroups,    kMockDriver,         kExec};
 
 // Drivers of all releases, and others that are often installed with them: lists may name these.
-const Names kDrivers{"raw_exec", "exec", "mock_driver", "docker", "java",
-                     "qemu",     "lxc",  "rkt",         "podman", "containerd-driver"};
+const Names kDrivers{"raw_exec", "exec",   "mock_driver",       "docker", "java", "qemu", "lxc",
+                     "rkt",      "podman", "containerd-driver", "oci"};
 const Names kFingerprints{
     "arch",   "cpu",   "memory", "storage", "host",    "network", "cgroup",    "bridge",           "cni",
     "consul", "nomad", "signal", "vault",   "env_aws", "env_gce", "env_azure", "env_digitalocean", "gpu"};
@@ -134,6 +134,8 @@ Status read_plugin_config(const Plugin& plugin, DriverSettings& out) {
     TRY(read_host_modes(config, out.qemu));
     return config.finish();
   }
+  if (plugin.name == "oci")
+    return core::invalid("plugin \"oci\": that driver has the settings of plugin \"docker\"");
   if (plugin.name == "docker") return read_docker_config(config, out.docker);
   if (plugin.name == "podman" || plugin.name == kPodmanPlugin) return read_docker_config(config, out.podman);
   if (plugin.name == "mock_driver") {
@@ -188,6 +190,9 @@ Result<DriverSettings> driver_settings(const Config& config) {
   bool exec = true;
   TRY(read(options, kExec, exec));
   if (!exec) out.drivers.denied.push_back("exec");
+  // Who has barred Docker has barred containers.
+  const auto allows_oci = std::ranges::count(out.drivers.allowed, "oci") > 0;
+  if (!out.drivers.has("docker") && !allows_oci) out.drivers.denied.push_back("oci");
   TRY(read_docker_options(options, out.docker));
   for (const auto& plugin : config.plugins) TRY(read_plugin_config(plugin, out));
   return out;

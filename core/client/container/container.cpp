@@ -202,6 +202,7 @@ void Container::on_inspected(const Result<Inspection>& found) {
   if (life_ == Life::starting && state.never_began()) return enter(Starting{});  // the request was lost
   // A container that has ended before it was seen running is reported as started first.
   if (state.running || life_ == Life::starting) return on_running(*found);
+  if (life_ == Life::attaching) out_.ended_unseen = *found;
   if (engine_was_away_ || kill_ || state.exit_code == 0) return on_exited(state);
   // An engine that shuts down stops its containers, and answers until they have ended. So the exit is the
   // task's own only if the engine is still there afterwards.

@@ -101,6 +101,7 @@ class Container {
     Calls<Request> calls;
     std::optional<Handle> uses_image;  // the container exists, and needs its image until the run has ended
     bool began_to_run = false;         // see inspection()
+    std::optional<Inspection> ended_unseen;  // while no agent ran; its output is still to be collected
     std::vector<client::Input> to_client;
   };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "agent/client/drivers/docker/policy.h"
+#include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/task_config.h"
 #include "core/base/fields.h"
 #include "core/base/text/integer.h"
@@ -347,7 +348,6 @@ Status say_files(Writer& w, const Making& making) {
 
 // ---- network -------------------------------------------------------------------------------------
 
-// The task's own dns options take precedence over those of its group.
 void say_network(Writer& w, const Making& making, const std::vector<Published>& ports) {
   const auto& options = making.options;
   if (!making.joins.empty())
@@ -355,13 +355,10 @@ void say_network(Writer& w, const Making& making, const std::vector<Published>& 
   say(w, "NetworkMode",
       options.network_mode.empty() ? std::string(making.podman ? "bridge" : "default")
                                    : options.network_mode);
-  const auto& mode = options.network_mode;
-  auto servers = options.dns_servers.empty() ? making.spec.network.dns.servers : options.dns_servers;
-  if (servers.empty() && (mode.empty() || mode == "default" || mode == "bridge"))
-    servers = making.spec.network.cluster_dns;
-  say(w, "Dns", servers);
-  say(w, "DnsSearch", options.dns_search.empty() ? making.spec.network.dns.searches : options.dns_search);
-  say(w, "DnsOptions", options.dns_options.empty() ? making.spec.network.dns.options : options.dns_options);
+  const auto dns = dns_of(making.spec, options);
+  say(w, "Dns", dns.servers);
+  say(w, "DnsSearch", dns.searches);
+  say(w, "DnsOptions", dns.options);
   say(w, "ExtraHosts", options.extra_hosts);
   if (ports.empty()) return;
   std::map<std::int64_t, std::vector<Published>> by_inside;

@@ -7,7 +7,7 @@
 #include "agent/client/drivers/docker/container.h"
 #include "agent/client/drivers/docker/container_end.h"
 #include "agent/client/drivers/docker/container_session.h"
-#include "agent/client/drivers/docker/policy.h"
+#include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/docker/use.h"
 #include "agent/client/drivers/session_run.h"
 #include "agent/client/networks/resolver.h"
@@ -103,6 +103,7 @@ void ContainerTask::carry_out(Container::Output& out) {
   if (const auto& held = out.uses_image)
     hub_.images.use(image_user_ = held->container, {held->image, held->image_name, held->fetched});
   if (out.began_to_run) follow_logs(*running());
+  if (out.ended_unseen && !logs_) follow_logs(*out.ended_unseen);
   const bool ended = machine_.machine().finished() && !out.to_client.empty();
   if (out.began_to_run || ended) release_pins();
   if (ended && !image_user_.empty()) hub_.images.release(std::exchange(image_user_, {}));
@@ -135,29 +136,11 @@ void ContainerTask::ask(CallId call, Engine::Asked asked,
   });
 }
 
-Images::Wanted wanted_image(ImageName name, const Options& options, const config::DockerSettings& settings) {
-  return {.name = std::move(name),
-          .archive = nullptr,
-          .force_pull = options.force_pull,
-          .timeout = options.image_pull_timeout > core::Duration::zero() ? options.image_pull_timeout
-                                                                         : settings.image_pull_timeout,
-          .login = options.auth,
-          .may_lack_login = options.auth_soft_fail};
-}
-
 void ContainerTask::begin(CallId call, const life::FetchImage&) {
-  const auto name = parse_image_name(options_.image);
-  if (!name.ok()) return reply(call, name.error());
-  std::shared_ptr<paths::Descriptor> archive;
-  if (!options_.load.empty()) {
-    auto opened = open_archive(options_.load, spec_.dirs);
-    if (!opened.ok()) return reply(call, core::within("Failed to load " + name->text(), opened.error()));
-    archive = std::make_shared<paths::Descriptor>(std::move(*opened));
-  }
-  auto wanted = wanted_image(*name, options_, hub_.settings);
-  wanted.archive = std::move(archive);
+  auto wanted = wanted_image(spec_, options_, hub_.settings);
+  if (!wanted.ok()) return reply(call, wanted.error());
   ticket_ = hub_.images.get(
-      std::move(wanted),
+      std::move(*wanted),
       [this](const std::string& text) {
         tell_client(cc::TaskRemark{spec_.id, "Driver", text});
       },
@@ -171,17 +154,9 @@ void ContainerTask::begin(CallId call, const life::FetchImage&) {
 // Each container gets a hosts file of its own, with the name that it has and its extra hosts.
 core::Status ContainerTask::add_hosts() {
   auto& network = spec_.network;
-  // Like the engine's default, the name is 12 hexadecimal digits.
-  if (network.hostname.empty())
-    network.hostname = spec_.id.alloc.text.substr(spec_.id.alloc.text.rfind('-') + 1);
-  auto text = hosts_text(network.ip, network.hostname);
-  for (const auto& host : options_.extra_hosts) {
-    const auto colon = host.find_first_of(":=");
-    if (colon == std::string::npos)
-      return core::invalid("extra_hosts must say \"name:address\", not " + core::quoted(host));
-    const auto address = host.substr(colon + 1);
-    text += (address == "host-gateway" ? network.gateway : address) + " " + host.substr(0, colon) + "\n";
-  }
+  network.hostname = group_hostname(spec_);
+  TRY(const auto extra, extra_hosts_text(options_, network.gateway));
+  const auto text = hosts_text(network.ip, network.hostname) + extra;
   TRY(posix::make_directories(spec_.dirs.control, 0700));
   // The container's user must be able to read it.
   TRY(write_to({spec_.dirs.control, "hosts"}, text, {.mode = 0644, .uid = {}, .gid = {}}));
@@ -196,11 +171,8 @@ core::Status ContainerTask::add_hosts() {
 void ContainerTask::begin(CallId call, const life::JoinNetwork&) {
   if (!is_in_group_network(spec_, options_)) return reply(call, life::Response());
   if (const auto added = add_hosts(); !added.ok()) return reply(call, added.error());
-  if (joins_.empty() && (!options_.hostname.empty() || !options_.dns_servers.empty() ||
-                         !options_.dns_search.empty() || !options_.dns_options.empty()))
-    tell_client(cc::TaskRemark{
-        spec_.id, "Driver",
-        "hostname and dns_* have no effect in a group's network: set them in its network block"});
+  if (auto remark = overridden_options(spec_, options_); remark && joins_.empty())
+    tell_client(std::move(*remark));
   joins_ = hub_.podman ? "ns:" + spec_.network.name_space : "container:" + Holders::name_of(spec_.id.alloc);
   if (hub_.podman) return reply(call, life::Response());
   hub_.holders.hold(

@@ -35,8 +35,6 @@ struct Hub {
   std::multiset<std::string> known = {};  // names of containers in use, or about to be created
 };
 
-Images::Wanted wanted_image(ImageName name, const Options& options, const config::DockerSettings& settings);
-
 class ContainerTask final : public RunningTask {
  public:
   // `options` must have passed check_rights().

@@ -3,9 +3,8 @@
 
 #include <cstdlib>
 
-#include "agent/client/drivers/docker/policy.h"
+#include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/processes.h"
-#include "core/client/env/env_ports.h"
 
 namespace agent::client {
 namespace {
@@ -25,9 +24,7 @@ class ImagePull final : public SetupStep {
         std::move(wanted), [](const std::string&) {},
         [this, done = outlets.done](const Result<docker::Images::Found>& found) {
           ticket_.reset();
-          if (!found.ok())
-            return done(SetupFailure{found.error(), found.error().code != core::Errc::not_found &&
-                                                        found.error().code != core::Errc::denied});
+          if (!found.ok()) return done(docker::prefetch_failure(found.error()));
           images_.use("prefetch", *found);
           images_.release("prefetch");
           done(std::nullopt);
@@ -123,44 +120,25 @@ void Docker::take(const docker::EngineFound& found) {
   changed_();
 }
 
-// If the task has a port_map, its environment contains the ports inside the container. The options may refer
-// to these variables, so they are read twice.
-Result<docker::Options> Docker::options_of(TaskSpec& spec) const {
-  auto config = docker::config_text(*spec.task);
-  TRY(const auto first, docker::read_options(config, true));
-  for (const auto& [label, port] : first.port_map)
-    spec.env.set("NOMAD_PORT_" + core::client::clean_name(label), std::to_string(port));
-  return docker::read_options(spec.env.replace(core::json::Raw{std::move(config)}).text, false);
-}
-
-// Options that cannot be read yet are left to the start, which has all variables.
 std::unique_ptr<SetupStep> Docker::prefetch(TaskSpec spec, SetupOutlets outlets) {
-  const auto written = docker::read_options(docker::config_text(*spec.task), true);
-  const auto options = options_of(spec);
-  if (!endpoint_.ok() || !written.ok() || !options.ok() || !options->load.empty() ||
-      !is_known_beforehand(written->image, options->image))
-    return nullptr;
-  if (options->auth && !is_known_beforehand("", options->auth->user + options->auth->password))
-    return nullptr;
-  const auto name = docker::parse_image_name(options->image);
-  if (!name.ok() || !docker::check_rights(*options, settings_).ok()) return nullptr;
-  return std::make_unique<ImagePull>(images_, docker::wanted_image(*name, *options, settings_), outlets);
+  auto wanted = docker::image_to_prefetch(std::move(spec), settings_);
+  if (!endpoint_.ok() || !wanted) return nullptr;
+  return std::make_unique<ImagePull>(images_, std::move(*wanted), outlets);
 }
 
 std::unique_ptr<RunningTask> Docker::start(TaskSpec spec, Tell tell) {
   if (!endpoint_.ok()) return refuse(loop_, spec, endpoint_.error(), false, std::move(tell));
-  auto options = options_of(spec);
+  auto options = docker::options_of(spec);
   if (!options.ok())
     return refuse(loop_, spec, core::within("failed to decode driver config", options.error()), true,
                   std::move(tell));
-  auto allowed = docker::check_rights(*options, settings_);
-  if (allowed.ok()) allowed = check_user(spec, denied_users_);
+  const auto allowed = docker::check_task(spec, *options, settings_, denied_users_);
   if (!allowed.ok()) return refuse(loop_, spec, allowed.error(), false, std::move(tell));
   return docker::ContainerTask::start(hub_, std::move(spec), std::move(*options), std::move(tell));
 }
 
 std::unique_ptr<RunningTask> Docker::attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) {
-  auto options = options_of(spec);
+  auto options = docker::options_of(spec);
   return docker::ContainerTask::attach(
       hub_, std::move(spec), options.ok() ? std::move(*options) : docker::Options{}, handle, std::move(tell));
 }

@@ -35,7 +35,6 @@ class Docker final : public Driver {
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 
  private:
-  core::Result<docker::Options> options_of(TaskSpec& spec) const;
   void look();
   void look_closely();
   void take(const docker::EngineFound& found);

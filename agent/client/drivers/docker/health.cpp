@@ -63,6 +63,15 @@ std::string known_to_both(const std::string& theirs) {
 
 }  // namespace
 
+std::map<std::string, std::string> common_attributes(const std::string& driver,
+                                                     const config::DockerSettings& settings) {
+  std::map<std::string, std::string> out{{driver, "1"}};
+  if (settings.allow_privileged) out[driver + ".privileged.enabled"] = "true";
+  if (settings.volumes) out[driver + ".volumes.enabled"] = "true";
+  if (settings.pids_limit > 0) out[driver + ".pids.limit"] = std::to_string(settings.pids_limit);
+  return out;
+}
+
 std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std::string driver,
                                                       const config::DockerSettings& settings) {
   const auto asking = [&](const char* target) {
@@ -88,12 +97,10 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
     out.info.detected = out.info.healthy = true;
     out.info.health_description = "Healthy";
     auto& attributes = out.info.attributes;
-    attributes[driver] = "1";
+    attributes = common_attributes(driver, settings);
+    attributes[driver + ".engine"] = driver.substr(driver.find('.') + 1);
     attributes[driver + ".version"] = said->version;
     attributes[driver + ".os_type"] = said->os;
-    if (settings.allow_privileged) attributes[driver + ".privileged.enabled"] = "true";
-    if (settings.volumes) attributes[driver + ".volumes.enabled"] = "true";
-    if (settings.pids_limit > 0) attributes[driver + ".pids.limit"] = std::to_string(settings.pids_limit);
     if (const auto more = info(); more.ok())
       if (const auto known = core::from_json<EngineInfo>(*more); known.ok() && !known->runtimes.empty()) {
         std::string names;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 
 #include "agent/client/drivers/docker/engine.h"
@@ -15,6 +16,10 @@ struct EngineFound {
   std::string api_version;  // empty: the engine does not answer
   core::model::DriverInfo info;
 };
+
+// The node's attributes that follow from the settings. `driver`: "driver.docker".
+std::map<std::string, std::string> common_attributes(const std::string& driver,
+                                                     const config::DockerSettings& settings);
 
 // Returns a function that asks the engine. It may block for a few seconds, so call it on a worker or before
 // the loop runs.

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/oci/containers.h"
+
+#include <utility>
+
+#include "agent/client/drivers/docker/task_options.h"
+#include "agent/client/drivers/oci/plan.h"
+#include "agent/client/networks/program.h"
+#include "agent/client/networks/resolver.h"
+#include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
+
+namespace agent::client::oci {
+namespace {
+
+constexpr const char* kContainerRecord = "record";
+
+std::string short_digest(const std::string& text, std::size_t digits) {
+  return core::oci::hex_of(core::oci::digest_of(text)).substr(0, digits);
+}
+
+NetworkOptions with_records(NetworkOptions options, std::string records) {
+  options.records = std::move(records);
+  return options;
+}
+
+}  // namespace
+
+Containers::Containers(const std::string& state_dir, const NetworkOptions& networks)
+    : state_dir_(state_dir),
+      run_dir_("/run/nomad-oci/" + short_digest(state_dir, 12)),
+      networks_(with_records(networks, run_dir_ + "/networks")) {}
+
+std::string Containers::id_of(const core::client::TaskId& task) {
+  return short_digest(task.alloc.text + "/" + task.task, 32);
+}
+
+std::vector<std::string> Containers::command(const std::string& runtime) const {
+  return {runtime, "--root", run_dir_ + runtime.substr(runtime.rfind('/'))};
+}
+
+core::Status Containers::write_etc(const Preparation& wanted) const {
+  const auto& network = wanted.network;
+  const bool on_host = wanted.options.network_mode == "host" ||
+                       (network.name_space.empty() && wanted.options.network_mode != "none");
+  const auto of_node = on_host ? posix::read_file("/etc/hosts") : core::Result<std::string>(core::Error{});
+  TRY(const auto extra,
+      docker::extra_hosts_text(wanted.options, network.gateway.empty() ? "127.0.0.1" : network.gateway));
+  const auto hosts = (of_node.ok() ? *of_node : hosts_text(network.ip, network.hostname)) + extra;
+  TRY(const auto root, paths::open_root(directory(wanted.id)));
+  TRY(const auto etc, paths::make_directory(root.number(), "etc", {.mode = 0700, .uid = {}, .gid = {}}));
+  const auto put = [&](const char* name, const std::string& text) {
+    return paths::replace_file(etc.number(), name, text, {.mode = 0644, .uid = {}, .gid = {}});
+  };
+  TRY(put("hostname", network.hostname + "\n"));
+  TRY(put("hosts", hosts));
+  return put("resolv.conf", resolver_text(node_resolver(!on_host), network.dns));
+}
+
+core::Result<ContainerLaunch> Containers::prepare(Preparation wanted) const {
+  const auto& id = wanted.id;
+  TRY(release(id));
+  TRY(const auto plan,
+      make_plan(wanted.body, wanted.record.image.config, wanted.cgroup, directory(id) + "/etc"));
+  for (const auto& path : {directory(id), bundle(id)}) TRY(posix::make_directories(path, 0700));
+  if (wanted.ports) {
+    TRY(const auto address, networks_.set_up_container(id, *wanted.ports));
+    wanted.record.ip = wanted.network.ip = address.ip;
+    wanted.network.gateway = address.gateway;
+    wanted.network.name_space = name_space(id);
+  }
+  TRY(posix::replace_file(directory(id), kContainerRecord, core::to_compact_json(wanted.record), false));
+  TRY(write_etc(wanted));
+  TRY(wanted.pins.mount());
+  return ContainerLaunch{wanted.record.runtime,
+                         command(wanted.record.runtime).back(),
+                         id,
+                         bundle(id),
+                         directory(id),
+                         state_dir_ + "/container_volumes",
+                         std::move(wanted.layers),
+                         core::to_compact_json(plan),
+                         wanted.options.tty,
+                         wanted.options.interactive};
+}
+
+// The container's directory goes last, so that ids() has it until all is gone.
+core::Status Containers::release(const std::string& id) const {
+  if (!posix::exists(directory(id)) && !posix::exists(bundle(id))) return core::ok_status();
+  if (const auto known = record(id); known && posix::exists(command(known->runtime).back() + "/" + id)) {
+    auto words = command(known->runtime);
+    const auto state = words.back() + "/" + id;
+    words.insert(words.end(), {"delete", "--force", id});
+    TRY(const auto end, run_program(words, {}));
+    if (end.code != 0 && posix::exists(state))
+      return core::Error{core::Errc::io, "delete the container: " + end.out};
+  }
+  TRY(networks_.take_down({id}));
+  TRY(paths::remove_tree(bundle(id)));
+  return paths::remove_tree(directory(id));
+}
+
+std::vector<std::string> Containers::ids() const { return posix::list(state_dir_ + "/containers"); }
+
+std::optional<Record> Containers::record(const std::string& id) const {
+  const auto text = posix::read_file(directory(id) + "/" + kContainerRecord);
+  auto read = text.ok() ? core::from_json<Record>(*text) : text.error();
+  if (!read.ok() || !read->runtime.starts_with('/')) return std::nullopt;
+  return std::move(*read);
+}
+
+bool Containers::is_running(const std::string& id) const {
+  const auto known = record(id);
+  if (!known) return false;
+  const auto text = posix::read_file(known->control_dir + "/" + kBegunFile);
+  const auto begun = text.ok() ? parse_begun(*text, posix::boot_id()) : text.error();
+  return begun.ok() && begun->start_ticks != 0 && posix::start_ticks(begun->pid) == begun->start_ticks;
+}
+
+}  // namespace agent::client::oci

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a container has on this node beside its processes: files, a network, and its runtime's state.
+// Blocking. Calls for one container must not overlap.
+//
+//   <state_dir>/containers/<id>/  record, etc/, and what the container writes
+//   /run/nomad-oci/<agent>/       bundles/<id>, networks/<id>, and a directory for each runtime
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/client/alloc_dir/pinned_mounts.h"
+#include "agent/client/drivers/docker/options.h"
+#include "agent/client/drivers/oci/images/files.h"
+#include "agent/client/drivers/oci/runtime.h"
+#include "agent/client/executor/wire.h"
+#include "agent/client/networks/group_networks.h"
+
+namespace agent::client::oci {
+
+struct Record {
+  images::Image image;
+  std::string runtime, control_dir;
+  std::string ip = {};  // in a network of its own
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Image", &Record::image);
+    visit("Runtime", &Record::runtime);
+    visit("ControlDir", &Record::control_dir);
+    visit("IP", &Record::ip);
+  }
+};
+
+struct Preparation {
+  std::string id;
+  Record record;
+  std::vector<std::string> layers;
+  std::string body, cgroup;  // see make_plan()
+  Pins pins;
+  docker::Options options;
+  TaskNetwork network;                            // with its hostname and DNS settings
+  std::optional<std::vector<PortMapping>> ports;  // set: it gets a network of its own
+};
+
+class Containers {
+ public:
+  Containers(const std::string& state_dir, const NetworkOptions& networks);
+
+  // The same for all runs of a task.
+  static std::string id_of(const core::client::TaskId& task);
+  std::string name_space(const std::string& id) const { return networks_.container_name_space(id); }
+  // How every command of that runtime begins.
+  std::vector<std::string> command(const std::string& runtime) const;
+
+  // Releases an earlier run first. After an error, release() removes what was made.
+  core::Result<ContainerLaunch> prepare(Preparation wanted) const;
+  // Kills what still runs. No error if nothing is left.
+  core::Status release(const std::string& id) const;
+
+  std::vector<std::string> ids() const;
+  std::optional<Record> record(const std::string& id) const;
+  bool is_running(const std::string& id) const;
+
+ private:
+  std::string directory(const std::string& id) const { return state_dir_ + "/containers/" + id; }
+  std::string bundle(const std::string& id) const { return run_dir_ + "/bundles/" + id; }
+  core::Status write_etc(const Preparation& wanted) const;
+
+  std::string state_dir_, run_dir_;
+  GroupNetworks networks_;
+};
+
+}  // namespace agent::client::oci

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MPL-2.0
+// Unpacks a layer: a tar archive, plain or compressed with gzip or zstd. Needs root.
+#pragma once
+
+#include <string>
+
+#include "core/base/result.h"
+
+namespace agent::client::images {
+
+// Creates `directory` with the archive's files. A child does the work: it has that directory as its root, no
+// network, and only the capabilities to give files their owners and modes. Device files are left out.
+// Errc::denied: an entry leads out of the archive. Errc::corrupt, too_large, no_space.
+core::Status unpack_confined(int archive, const std::string& directory, std::uint64_t bytes_max);
+
+// Creates `directory` as a layer for executor/rootfs.h.
+core::Status unpack_layer(int archive, const std::string& directory, std::uint64_t bytes_max);
+
+}  // namespace agent::client::images

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MPL-2.0
+// The messages between the agent and `nomad images`, as JSON. Both are the same program.
+#pragma once
+
+#include "core/base/fields.h"
+
+namespace agent::client::images {
+
+inline constexpr int kArchiveDescriptor = 3;
+
+// A registry or a mirror of it.
+struct Source {
+  std::string url;  // "https://registry.example"
+  std::string user = {}, password = {}, identity_token = {};
+  std::string authorities = {};  // as PEM; tried before the system's
+  bool insecure = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("URL", &Source::url);
+    visit("User", &Source::user);
+    visit("Password", &Source::password);
+    visit("IdentityToken", &Source::identity_token);
+    visit("Authorities", &Source::authorities);
+    visit("Insecure", &Source::insecure);
+  }
+};
+
+struct Order {
+  std::string store;
+  std::string name;             // "docker.io/library/nginx:1.25"
+  std::vector<Source> sources;  // in the order of trying; none: the image is in an archive
+  std::string repository, reference;
+  std::uint64_t layer_bytes_max = 0;  // unpacked
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Store", &Order::store);
+    visit("Name", &Order::name);
+    visit("Sources", &Order::sources);
+    visit("Repository", &Order::repository);
+    visit("Reference", &Order::reference);
+    visit("LayerBytesMax", &Order::layer_bytes_max);
+  }
+};
+
+// One a line. The last has `record` or `error`.
+struct Report {
+  std::uint64_t bytes = 0, total = 0;
+  std::string record = {};  // the name under which the image is stored
+  std::string error = {}, code = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Bytes", &Report::bytes);
+    visit("Total", &Report::total);
+    visit("Record", &Report::record);
+    visit("Error", &Report::error);
+    visit("Code", &Report::code);
+  }
+};
+
+}  // namespace agent::client::images

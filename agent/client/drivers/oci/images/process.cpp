@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/oci/images/process.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
+
+#include "agent/client/artifacts/checksum.h"
+#include "agent/client/artifacts/confinement.h"
+#include "agent/client/drivers/oci/images/files.h"
+#include "agent/client/drivers/oci/images/layer.h"
+#include "agent/client/drivers/oci/images/registry.h"
+#include "agent/client/executor/in_child.h"
+#include "agent/client/executor/inherited.h"
+#include "agent/client/paths/beneath.h"
+#include "agent/client/paths/remove_tree.h"
+#include "agent/client/posix.h"
+#include "core/base/text/ascii.h"
+
+namespace agent::client::images {
+namespace {
+
+namespace oci = core::oci;
+using core::Errc;
+using core::Error;
+using core::Result;
+using core::Status;
+using posix::Descriptor;
+
+constexpr std::size_t kLayersAtOnce = 3, kMessageMax = 64 << 20;
+
+void send_report(int to, const Report& report) {
+  (void)posix::write_all(to, core::to_compact_json(report) + "\n", "a report");
+}
+Report report_of(const Error& error) {
+  return {.error = error.detail, .code = std::string(to_string(error.code))};
+}
+
+Result<std::string> read_from_start(int file) {
+  ::lseek(file, 0, SEEK_SET);
+  return paths::read_all(file, kMessageMax, "a message");
+}
+
+Result<Descriptor> open_work(const std::string& path) {
+  Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (file.number() < 0) return posix::failure("open " + path);
+  return file;
+}
+
+class Pull {
+ public:
+  explicit Pull(Order order) : order_(std::move(order)), files_(order_.store) {}
+
+  Result<std::string> run() {
+    TRY(files_.create());
+    TRY(const auto image, order_.sources.empty() ? load() : fetch());
+    TRY(files_.record(image));
+    return image.name;
+  }
+
+ private:
+  // Another pull may be at the same layer. Without `wait`, that is no error and nothing is done.
+  Status with_layer_lock(const std::string& digest, bool wait, const std::function<Status()>& make) const {
+    if (files_.has_layer(digest)) return core::ok_status();
+    TRY(const auto lock, open_work(files_.work(digest) + ".lock"));
+    if (::flock(lock.number(), LOCK_EX | (wait ? 0 : LOCK_NB)) != 0)
+      return wait ? posix::failure("lock a layer") : core::ok_status();
+    const auto made = files_.has_layer(digest) ? core::ok_status() : make();
+    return made.ok() ? made : core::within("layer " + digest.substr(0, 19), made.error());
+  }
+
+  Status install(int blob, const std::string& digest) const {
+    const auto unpacked = files_.work(digest) + ".layer";
+    TRY(paths::remove_tree(unpacked));
+    auto done = unpack_layer(blob, unpacked, order_.layer_bytes_max);
+    if (done.ok()) done = files_.commit_layer(unpacked, digest);
+    (void)paths::remove_tree(unpacked);
+    return done;
+  }
+
+  // ---- from a registry
+
+  Status without_rights(const std::function<Status()>& step) const {
+    return in_child([&, parent = ::getpid()]() -> Status {
+      TRY(enter_fetching_root(order_.store + "/root", {}));
+      for (const int talk : {STDIN_FILENO, STDOUT_FILENO}) ::dup2(STDERR_FILENO, talk);
+      TRY(give_up_rights(Identity{kStranger, kStranger, {}}, parent, {}));
+      return step();
+    });
+  }
+
+  // The child writes the documents that it gets, and its authorization, each after a zero byte.
+  Result<oci::ResolvedImage> resolve() {
+    const Descriptor notes(::memfd_create("documents", MFD_CLOEXEC));
+    const auto note = [&](const std::string& text) {
+      return posix::write_all(notes.number(), '\0' + text, "a manifest");
+    };
+    TRY(without_rights([&]() -> Status {
+      Registry registry(source_, order_.repository, "");
+      TRY(oci::resolve_image(order_.reference, architecture(),
+                             [&](bool is_blob, const std::string& reference) -> Result<std::string> {
+                               TRY(auto text, registry.document(is_blob, reference));
+                               TRY(note(text));
+                               return text;
+                             }));
+      return note(registry.authorization());
+    }));
+    TRY(const auto all, read_from_start(notes.number()));
+    std::string_view rest = all;
+    const auto next = [&] {
+      rest.remove_prefix(std::min<std::size_t>(1, rest.size()));
+      const auto piece = rest.substr(0, rest.find('\0'));
+      rest.remove_prefix(piece.size());
+      return std::string(piece);
+    };
+    auto image = oci::resolve_image(order_.reference, architecture(),
+                                    [&](bool, const std::string&) { return Result<std::string>(next()); });
+    authorization_ = next();
+    return image;
+  }
+
+  // What was left by an earlier attempt may be wrong by itself, after a power failure.
+  Status fetch_layer(const oci::Descriptor& layer) const {
+    if (layer.size > order_.layer_bytes_max)
+      return Error{Errc::too_large, "it is larger than " + std::to_string(order_.layer_bytes_max) + " bytes"};
+    const auto path = files_.work(layer.digest) + ".blob";
+    TRY(const auto blob, open_work(path));
+    const bool resumed = ::lseek(blob.number(), 0, SEEK_END) > 0;
+    auto done = without_rights(
+        [&] { return Registry(source_, order_.repository, authorization_).download(layer, blob.number()); });
+    if (!done.ok() && done.error().code != Errc::corrupt && done.error().code != Errc::no_space) return done;
+    ::unlink(path.c_str());
+    if (done.ok()) done = compare_checksum(blob.number(), "sha256", oci::hex_of(layer.digest));
+    if (!done.ok() && done.error().code == Errc::corrupt && resumed) return fetch_layer(layer);
+    if (!done.ok() && done.error().code == Errc::corrupt)
+      return Error{Errc::corrupt, "it does not match its digest; " + done.error().detail};
+    return done.ok() ? install(blob.number(), layer.digest) : done;
+  }
+
+  [[noreturn]] void work_on(const std::vector<oci::Descriptor>& layers, int parent) const {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
+    if (::getppid() != parent) ::_exit(1);
+    for (const bool wait : {false, true})
+      for (const auto& layer : layers)
+        if (const auto done = with_layer_lock(layer.digest, wait, [&] { return fetch_layer(layer); });
+            !done.ok()) {
+          send_report(STDOUT_FILENO, report_of(done.error()));
+          ::_exit(1);
+        }
+    ::_exit(0);
+  }
+
+  Report progress(const std::vector<oci::Descriptor>& layers) const {
+    Report out;
+    for (const auto& layer : layers) {
+      struct stat info {};
+      const auto work = files_.work(layer.digest);
+      const bool whole = files_.has_layer(layer.digest) || posix::exists(work + ".layer");
+      out.total += layer.size;
+      out.bytes += whole                                          ? layer.size
+                   : ::stat((work + ".blob").c_str(), &info) == 0 ? static_cast<std::uint64_t>(info.st_size)
+                                                                  : 0;
+    }
+    return out;
+  }
+
+  // A worker that fails reports why itself; the agent takes the first error and ends this process.
+  Status fetch_layers(std::vector<oci::Descriptor> layers) const {
+    std::erase_if(layers, [&](const auto& layer) { return files_.has_layer(layer.digest); });
+    std::ranges::stable_sort(layers, std::ranges::greater(), &oci::Descriptor::size);
+    sigset_t ends;
+    ::sigemptyset(&ends);
+    ::sigaddset(&ends, SIGCHLD);
+    ::sigprocmask(SIG_BLOCK, &ends, nullptr);
+    std::size_t workers = 0;
+    for (const int self = ::getpid(); workers < std::min(kLayersAtOnce, layers.size()); ++workers) {
+      const int pid = ::fork();
+      if (pid < 0) return posix::failure("fork");
+      if (pid == 0) work_on(layers, self);
+    }
+    while (workers > 0) {
+      const timespec second{1, 0};
+      if (::sigtimedwait(&ends, nullptr, &second) < 0) send_report(STDOUT_FILENO, progress(layers));
+      for (int status = 0; ::waitpid(-1, &status, WNOHANG) > 0; --workers)
+        if (status != 0) return Error{Errc::unavailable, "the process that fetches a layer was ended"};
+    }
+    return core::ok_status();
+  }
+
+  // The last source is the registry itself, and its error counts; but not that of plain HTTP, if it spoke
+  // TLS.
+  Result<Image> fetch() {
+    Result<oci::ResolvedImage> found = Error{};
+    for (const auto& source : order_.sources) {
+      const bool same_host = !source_.url.empty() && source_.url.substr(source_.url.find(':')) ==
+                                                         source.url.substr(source.url.find(':'));
+      if (found.ok() || (same_host && found.error().code != Errc::unavailable)) break;
+      source_ = source;
+      found = resolve();
+    }
+    if (!found.ok()) return found.error();
+    TRY(fetch_layers(found->layers));
+    Image image{order_.name, found->digest, {}, found->config};
+    for (const auto& layer : found->layers) image.layers.push_back(layer.digest);
+    return image;
+  }
+
+  // ---- from an archive
+
+  static Result<Descriptor> open_member(const std::string& directory, const std::string& path) {
+    TRY(const auto root, paths::open_root(directory));
+    return paths::open_file(root.number(), path, O_RDONLY, paths::Links::follow);
+  }
+  static Result<std::string> read_member(const std::string& directory, const std::string& path) {
+    TRY(const auto file, open_member(directory, path));
+    return paths::read_all(file.number(), oci::kManifestBytesMax, path);
+  }
+
+  // The image's layers are paths in the archive at first.
+  Result<Image> saved_image(const std::string& directory, const std::string& manifest) const {
+    TRY(const auto all, core::from_json<std::vector<oci::SavedImage>>(manifest));
+    const auto is_wanted = [&](const std::string& tag) {
+      const auto name = docker::parse_image_name(tag);
+      return name.ok() && full_name(*name) == order_.name;
+    };
+    for (const auto& saved : all) {
+      if (std::ranges::none_of(saved.tags, is_wanted) || saved.layers.size() > oci::kLayersMax) continue;
+      TRY(const auto text, read_member(directory, saved.config));
+      TRY(auto config, oci::parse_config(text, architecture()));
+      return Image{"", oci::digest_of(text), saved.layers, std::move(config)};
+    }
+    return core::invalid("the archive holds no image of that name");
+  }
+
+  static Result<Image> image_in_layout(const std::string& directory) {
+    const auto path_of = [](const std::string& digest) { return "blobs/sha256/" + oci::hex_of(digest); };
+    TRY(auto found, oci::resolve_image("index", architecture(), [&](bool, const std::string& reference) {
+          return read_member(directory, reference == "index" ? "index.json" : path_of(reference));
+        }));
+    Image image{"", found.digest, {}, std::move(found.config)};
+    for (const auto& layer : found.layers) image.layers.push_back(path_of(layer.digest));
+    return image;
+  }
+
+  // The record's name has what the archive really holds, so a job cannot pass its image off as another's.
+  Result<Image> load_from(const std::string& directory) const {
+    TRY(unpack_confined(kArchiveDescriptor, directory, order_.layer_bytes_max));
+    const auto manifest = read_member(directory, "manifest.json");
+    if (!manifest.ok() && !read_member(directory, "index.json").ok())
+      return core::invalid("the archive holds no image");
+    TRY(auto image, manifest.ok() ? saved_image(directory, *manifest) : image_in_layout(directory));
+    for (auto& layer : image.layers) {
+      TRY(const auto blob, open_member(directory, layer));
+      TRY(const auto sum, checksum_of(blob.number(), "sha256"));
+      layer = "sha256:" + sum;
+      TRY(with_layer_lock(layer, true, [&] { return install(blob.number(), layer); }));
+    }
+    image.name =
+        order_.name + " (archive " + oci::hex_of(oci::digest_of(core::to_json(image))).substr(0, 32) + ")";
+    return image;
+  }
+
+  Result<Image> load() const {
+    const auto directory = order_.store + "/work/archive-" + std::to_string(::getpid());
+    TRY(paths::remove_tree(directory));
+    auto image = load_from(directory);
+    (void)paths::remove_tree(directory);
+    return image;
+  }
+
+  Order order_;
+  Files files_;
+  Source source_;  // that has the manifest
+  std::string authorization_;
+};
+
+}  // namespace
+
+std::string architecture() {
+  utsname system{};
+  ::uname(&system);
+  const std::string machine = system.machine;
+  return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine;
+}
+
+std::string repository_of(const docker::ImageName& name) {
+  const auto slash = name.repository.find('/');
+  const auto first = name.repository.substr(0, slash == std::string::npos ? 0 : slash);
+  const bool is_host = first == "localhost" || first.find_first_of(".:") != std::string::npos;
+  const auto path = name.repository.substr(is_host ? slash + 1 : 0);
+  return name.registry() == "docker.io" && path.find('/') == std::string::npos ? "library/" + path : path;
+}
+
+std::string full_name(const docker::ImageName& name) {
+  return name.registry() + "/" + repository_of(name) + name.text().substr(name.repository.size());
+}
+
+int images_main() {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
+  ::prctl(PR_SET_NAME, "nomad-images", 0, 0, 0);
+  ::signal(SIGPIPE, SIG_IGN);
+  shed_privileged_treatment();
+  leave_keyring();
+  ::umask(022);
+  const auto text = paths::read_all(STDIN_FILENO, kMessageMax, "the order");
+  auto order = text.ok() ? core::from_json<Order>(*text) : text.error();
+  if (!order.ok()) return std::fputs("nomad images is started by the agent, not by hand\n", stderr), 1;
+  const auto record = Pull(std::move(*order)).run();
+  send_report(STDOUT_FILENO, record.ok() ? Report{.record = *record} : report_of(record.error()));
+  return 0;
+}
+
+}  // namespace agent::client::images

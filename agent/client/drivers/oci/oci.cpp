@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/oci/oci.h"
+
+#include "agent/client/drivers/docker/health.h"
+#include "agent/client/drivers/docker/task_options.h"
+#include "agent/client/drivers/oci/oci_task.h"
+#include "agent/client/drivers/processes.h"
+#include "core/model/job/containers.h"
+
+namespace agent::client::oci {
+
+core::model::DriverInfo Oci::fingerprint() {
+  core::model::DriverInfo info;
+  const auto& runtime = hub_.runtime();
+  info.detected = info.healthy = runtime.ok();
+  info.health_description = runtime.ok() ? "Healthy" : runtime.error().detail;
+  if (!runtime.ok() && name_ != core::model::kOciDriver)
+    info.health_description = "there is no engine, and without one: " + info.health_description;
+  if (!runtime.ok()) return info;
+  const auto driver = "driver." + name_;
+  info.attributes = docker::common_attributes(driver, settings_);
+  info.attributes[driver + ".os_type"] = "linux";
+  info.attributes[driver + ".engine"] = core::model::kBuiltinEngine;
+  info.attributes[driver + ".runtimes"] = runtime->name;
+  info.attributes[driver + ".runtime.version"] = runtime->version;
+  return info;
+}
+
+std::unique_ptr<SetupStep> Oci::prefetch(TaskSpec spec, SetupOutlets outlets) {
+  auto wanted = docker::image_to_prefetch(std::move(spec), settings_);
+  if (!wanted) return nullptr;
+  return hub_.images().get(
+      std::move(*wanted), [](const std::string&) {},
+      [done = outlets.done](const core::Result<images::ImageStore::Held>& image) {
+        done(image.ok() ? std::nullopt : std::optional(docker::prefetch_failure(image.error())));
+      });
+}
+
+std::unique_ptr<RunningTask> Oci::start(TaskSpec spec, Tell tell) {
+  const auto fail = [&](core::Error error, bool invalid) {
+    return refuse(hub_.loop(), spec, std::move(error), invalid, std::move(tell));
+  };
+  if (!hub_.runtime().ok()) return fail(hub_.runtime().error(), false);
+  auto options = docker::options_of(spec);
+  if (!options.ok()) return fail(core::within("failed to decode driver config", options.error()), true);
+  if (const auto allowed = docker::check_task(spec, *options, settings_, denied_users_); !allowed.ok())
+    return fail(allowed.error(), false);
+  // The scheduler could not judge values with variables, and that of an earlier release does not look.
+  auto config = spec.task->config;
+  for (auto& [name, value] : config) value = spec.env.replace(value);
+  auto option = core::model::engine_only_option(config);
+  if (option.empty() && !options->logging.given() && !settings_.logging_type.empty())
+    option = core::model::engine_only_option(
+        {{"logging", {core::to_json(docker::TextMap{{"type", settings_.logging_type}})}}});
+  if (!option.empty())
+    return fail({core::Errc::unsupported, option + " needs a container engine, and this node uses none"},
+                false);
+  auto task =
+      std::make_unique<OciTask>(hub_, settings_, std::move(spec), std::move(*options), std::move(tell));
+  task->start();
+  return task;
+}
+
+std::unique_ptr<RunningTask> Oci::attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) {
+  auto options = docker::options_of(spec);
+  auto task =
+      std::make_unique<OciTask>(hub_, settings_, std::move(spec),
+                                options.ok() ? std::move(*options) : docker::Options{}, std::move(tell));
+  task->attach(handle);
+  return task;
+}
+
+}  // namespace agent::client::oci

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MPL-2.0
+// The driver for containers without an engine. It is `oci`, and stands in for `docker` and `podman`.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "agent/client/driver.h"
+#include "agent/client/drivers/oci/hub.h"
+
+namespace agent::client::oci {
+
+class Oci final : public Driver {
+ public:
+  Oci(Hub& hub, std::string name, config::DockerSettings settings, docker::Texts denied_users)
+      : hub_(hub),
+        name_(std::move(name)),
+        settings_(std::move(settings)),
+        denied_users_(std::move(denied_users)) {}
+
+  std::string_view name() const override { return name_; }
+  core::model::DriverInfo fingerprint() override;
+  void begin(const core::NodeId&, std::function<void()> changed) override {
+    hub_.on_change(std::move(changed));
+  }
+  bool has_own_root() const override { return true; }
+  bool has_own_image() const override { return true; }
+  std::unique_ptr<SetupStep> prefetch(TaskSpec spec, SetupOutlets outlets) override;
+  std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
+  std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
+
+ private:
+  Hub& hub_;
+  std::string name_;
+  config::DockerSettings settings_;
+  docker::Texts denied_users_;
+};
+
+}  // namespace agent::client::oci

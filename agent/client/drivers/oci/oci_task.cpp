@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/oci/oci_task.h"
+
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <utility>
+
+#include "agent/client/drivers/docker/container.h"
+#include "agent/client/drivers/docker/task_options.h"
+#include "agent/client/drivers/inside_session.h"
+#include "agent/client/drivers/processes.h"
+#include "agent/client/drivers/session_run.h"
+#include "agent/client/drivers/signals.h"
+#include "agent/client/executor/inside.h"
+
+namespace agent::client::oci {
+namespace {
+
+std::string node_hostname() {
+  std::array<char, 256> name{};
+  (void)::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
+
+}  // namespace
+
+OciTask::OciTask(Hub& hub, const config::DockerSettings& settings, TaskSpec spec, docker::Options options,
+                 Tell tell)
+    : hub_(hub),
+      settings_(settings),
+      spec_(std::move(spec)),
+      options_(std::move(options)),
+      tell_(std::move(tell)),
+      id_(Containers::id_of(spec_.id)),
+      machine_(
+          hub.loop(), [this](Run::Output& out) { carry_out(out); }, spec_.id, spec_.run) {
+  hub_.claim(id_);
+}
+
+OciTask::~OciTask() { hub_.give_up(id_); }
+
+void OciTask::start() {
+  const auto& runtime = *hub_.runtime();
+  if (spec_.run <= 1)
+    tell_client(core::client::TaskRemark{
+        spec_.id, "Driver", "Runs without a container engine, with " + runtime.name + " " + runtime.version});
+  machine_.tell(Run::StartAsked{});
+}
+
+void OciTask::attach(const core::json::Raw& handle) {
+  handle_ = handle;
+  record_ = hub_.containers().record(id_);
+  machine_.tell(Run::AttachAsked{});
+}
+
+void OciTask::kill(int signal, core::Duration grace) { machine_.tell(Run::KillAsked{signal, grace}); }
+
+void OciTask::give_up_start() { machine_.tell(Run::AbortStart{}); }
+
+// ---- carrying out
+
+void OciTask::carry_out(Run::Output& out) {
+  if (!out.calls.cancelled.empty()) pull_.reset();
+  for (const auto& call : out.calls.started) {
+    if (call.request == Run::Request::fetch_image) fetch_image(call.id);
+    if (call.request == Run::Request::prepare) prepare(call.id);
+    if (call.request == Run::Request::release) release(call.id);
+  }
+  if (out.launch) launch();
+  if (out.attach)
+    supervised_ = Supervised::attach(hub_.loop(), spec_.id, spec_.run, spec_.dirs.control,
+                                     cgroup_name(spec_.id), handle_, to_machine());
+  if (out.kill) {
+    const auto of_image = record_ ? signal_number(record_->image.config.stop_signal) : std::nullopt;
+    const bool own = !spec_.task->kill_signal.empty() || out.kill->signal == SIGKILL;
+    supervised_->kill(own ? out.kill->signal : of_image.value_or(SIGTERM), out.kill->grace);
+  }
+  if (out.began_to_run) release_pins();
+  for (auto& input : out.to_client) tell_client(std::move(input));
+}
+
+Tell OciTask::to_machine() {
+  return [this](core::client::Input report) { machine_.tell(Run::SupervisorSaid{std::move(report)}); };
+}
+
+// In the next turn of the loop: the client may destroy this object.
+void OciTask::tell_client(core::client::Input input) {
+  hub_.loop().defer(lifetime_.guard([tell = tell_, input = std::move(input)] { tell(input); }));
+}
+
+void OciTask::fetch_image(core::CallId call) {
+  auto wanted = docker::wanted_image(spec_, options_, settings_);
+  if (!wanted.ok()) return machine_.tell_soon(Run::Replied{call, wanted.error()});
+  pull_ = hub_.images().get(
+      std::move(*wanted),
+      [this](const std::string& text) {
+        tell_client(core::client::TaskRemark{spec_.id, "Driver", text});
+      },
+      [this, call](const core::Result<images::ImageStore::Held>& image) {
+        pull_.reset();
+        if (!image.ok()) return machine_.tell(Run::Replied{call, image.error()});
+        image_ = *image;
+        machine_.tell(Run::Replied{call, core::ok_status()});
+      });
+}
+
+// The request names the network as Podman's does, which can join a namespace by its file.
+core::Result<Preparation> OciTask::preparation() {
+  Preparation out{id_,
+                  {*image_, hub_.runtime()->program, spec_.dirs.control},
+                  {},
+                  {},
+                  cgroup_name(spec_.id),
+                  Pins(spec_.dirs.alloc(), spec_.id.task),
+                  options_,
+                  spec_.network,
+                  {}};
+  for (const auto& digest : image_->layers) out.layers.push_back(hub_.images().files().layer(digest));
+  auto& network = out.network;
+  auto joins = options_.network_mode;
+  if (docker::is_in_group_network(spec_, options_)) {
+    if (auto remark = docker::overridden_options(spec_, options_)) tell_client(std::move(*remark));
+    joins = "ns:" + network.name_space;
+    network.hostname = docker::group_hostname(spec_);
+  } else {
+    network = {};
+    network.dns = docker::dns_of(spec_, options_);
+    network.hostname = !options_.hostname.empty() ? options_.hostname
+                       : joins == "host"          ? node_hostname()
+                                                  : id_.substr(0, 12);
+    if (joins != "host" && joins != "none") {
+      joins = "ns:" + hub_.containers().name_space(id_);
+      TRY(const auto published, docker::published_ports(spec_, options_));
+      out.ports.emplace();
+      for (const auto& port : published)
+        for (const char* protocol : {"tcp", "udp"})
+          out.ports->push_back({port.outside, port.inside, protocol, port.ip});
+    }
+  }
+  auto spec = spec_;
+  spec.network = {};
+  spec.network.hostname = network.hostname;
+  TRY(out.body, docker::create_body({.spec = spec,
+                                     .options = options_,
+                                     .settings = settings_,
+                                     .image = image_->name,
+                                     .joins = joins,
+                                     .podman = true,
+                                     .pins = out.pins}));
+  return out;
+}
+
+void OciTask::prepare(core::CallId call) {
+  auto wanted = preparation();
+  const auto prepared = [this, call](core::Result<ContainerLaunch> container) {
+    if (!container.ok()) return machine_.tell_soon(Run::Replied{call, container.error()});
+    prepared_ = std::move(*container);
+    machine_.tell(Run::Replied{call, core::ok_status()});
+  };
+  if (!wanted.ok()) return prepared(wanted.error());
+  const auto submitted = hub_.worker(id_).submit(
+      [&containers = hub_.containers(), wanted = std::move(*wanted)]() mutable {
+        return containers.prepare(std::move(wanted));
+      },
+      lifetime_.guard(prepared));
+  if (!submitted.ok()) prepared(submitted.error());
+}
+
+void OciTask::launch() {
+  auto order = supervision_of(spec_);
+  order.cgroup = cgroup_name(spec_.id);
+  order.container = std::exchange(prepared_, std::nullopt);
+  if (!settings_.collect_logs || options_.logging.type == "none") order.log_files_max = 0;
+  record_ = hub_.containers().record(id_);
+  supervised_ = Supervised::start(hub_.loop(), hub_.launcher(), spec_.id, std::move(order), to_machine());
+}
+
+// What cannot be released now is released with the allocation's directory.
+void OciTask::release_pins() {
+  (void)hub_.worker(id_).submit([pins = Pins(spec_.dirs.alloc(), spec_.id.task)] { return pins.release(); },
+                                {});
+}
+
+// The image's time without a user begins now.
+void OciTask::release(core::CallId call) {
+  release_pins();
+  if (record_) hub_.images().files().touch(record_->image.name);
+  hub_.release(id_, lifetime_.guard([this, call] {
+    image_.reset();
+    machine_.tell(Run::Replied{call, core::ok_status()});
+  }));
+}
+
+// ---- the running container
+
+core::Status OciTask::signal(int signal) {
+  return running() ? supervised_->signal(signal) : core::Error{core::Errc::not_found, "task is not running"};
+}
+
+void OciTask::confine(const std::string& cores) {
+  if (running() && options_.cpuset.empty()) supervised_->confine(cores);
+}
+
+ReadUse OciTask::use() const { return running() ? supervised_->use() : nullptr; }
+
+// Addresses on the bridge work only on this node, so services do not advertise them.
+std::optional<TaskAddress> OciTask::address() const {
+  if (!running() || !record_) return std::nullopt;
+  if (options_.network_mode == "host")
+    return TaskAddress{.ip = spec_.env.replace("${attr.unique.network.ip-address}")};
+  if (record_->ip.empty()) return std::nullopt;
+  TaskAddress out{.ip = record_->ip};
+  if (const auto ports = docker::published_ports(spec_, options_); ports.ok())
+    for (const auto& port : *ports) out.ports[port.label] = static_cast<std::uint16_t>(port.inside);
+  return out;
+}
+
+core::Result<std::unique_ptr<CommandRun>> OciTask::run_inside(const InsideCommand& command,
+                                                              std::function<void(CommandEnd)> done) {
+  return SessionRun::start(hub_.loop(), command, std::move(done), [&](SessionOutlets outlets) {
+    return open_inside(command, false, std::move(outlets));
+  });
+}
+
+// The runtime gives the command the container's environment, user, capabilities and seccomp filter.
+core::Result<std::unique_ptr<CommandSession>> OciTask::open_inside(const InsideCommand& command,
+                                                                   bool terminal, SessionOutlets outlets) {
+  if (!running() || !record_) return core::Error{core::Errc::not_found, "the task does not run"};
+  InsideCommand exec{hub_.containers().command(record_->runtime), {}};
+  exec.words.emplace_back("exec");
+  if (terminal) exec.words.insert(exec.words.end(), {"--tty", "--env", "TERM=xterm"});
+  exec.words.push_back(id_);
+  exec.words.insert(exec.words.end(), command.words.begin(), command.words.end());
+  return InsideSession::start(hub_.loop(), {kOnNode, "", std::nullopt}, exec, terminal, std::move(outlets));
+}
+
+}  // namespace agent::client::oci

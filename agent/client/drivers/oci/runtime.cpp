@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/oci/runtime.h"
+
+#include <unistd.h>
+
+#include <chrono>
+#include <cstdlib>
+
+#include "agent/client/executor/cgroup.h"
+#include "agent/client/networks/program.h"
+#include "agent/client/posix.h"
+#include "core/base/text/ascii.h"
+
+namespace agent::client::oci {
+
+std::string find_program(std::initializer_list<const char*> names) {
+  const char* own = std::getenv("PATH");
+  const auto directories =
+      std::string(own == nullptr ? "" : own) + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
+  for (const char* name : names)
+    for (const auto directory : core::ascii::fields(directories, ":"))
+      if (auto path = std::string(directory) + "/" + name;
+          path.starts_with('/') && ::access(path.c_str(), X_OK) == 0)
+        return path;
+  return "";
+}
+
+core::Result<Runtime> find_runtime() {
+  // crun refuses hosts that have both versions of control groups.
+  const bool unified = find_cgroup_tree().v2();
+  Runtime out{unified ? find_program({"crun", "runc"}) : find_program({"runc", "crun"}), "", ""};
+  if (out.program.empty())
+    return core::Error{core::Errc::unsupported, std::string("this node has no OCI runtime (Debian package ") +
+                                                    (unified ? "crun)" : "runc)")};
+  if (!posix::exists(kSeccompProfile))
+    return core::Error{
+        core::Errc::unsupported,
+        "this node has no seccomp profile for containers (Debian package golang-github-containers-common)"};
+  TRY(const auto said,
+      run_program({out.program, "--version"}, {}, "", {.patience = std::chrono::seconds(10)}));
+  const auto words = core::ascii::fields(said.out);  // "crun version 1.8.1"
+  if (said.code != 0 || words.size() < 3)
+    return core::Error{core::Errc::unsupported, out.program + " does not tell its version"};
+  out.name = out.program.substr(out.program.rfind('/') + 1);
+  out.version = words[2];
+  return out;
+}
+
+core::Result<std::string> find_init() {
+  auto program = find_program({"docker-init", "tini-static", "catatonit"});
+  if (program.empty())
+    return core::Error{core::Errc::unsupported,
+                       "init = true needs tini-static on this node (Debian package tini)"};
+  return program;
+}
+
+}  // namespace agent::client::oci

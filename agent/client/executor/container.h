@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MPL-2.0
+// Starts a container with an OCI runtime. The runtime detaches, and the container's first process becomes the
+// supervisor's child, as that of any other task is.
+#pragma once
+
+#include "agent/client/executor/wire.h"
+#include "agent/client/posix.h"
+
+namespace agent::client {
+
+// In the supervisor's child: mounts the root file system where the host does not see it, writes the bundle,
+// and becomes the runtime. Returns only an error.
+core::Error become_runtime(const ContainerLaunch& container);
+
+// In the supervisor: waits until the runtime has ended, and returns the container's process.
+core::Result<int> await_runtime(const ContainerLaunch& container, int runtime);
+
+// The runtime sends a container's terminal to this socket.
+core::Result<posix::Descriptor> listen_for_terminal(const ContainerLaunch& container);
+core::Result<posix::Descriptor> receive_terminal(int listener);
+
+}  // namespace agent::client

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MPL-2.0
+// Makes a container's root file system of its layers. The paths are the agent's own, and links in the layers
+// are never followed. Needs root.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/base/result.h"
+
+namespace agent::client {
+
+// In a layer's directory: its files; their size, as text; and a mark that overlayfs cannot use it.
+inline constexpr const char *kLayerTree = "fs", *kLayerBytes = "bytes", *kLayerCopyOnly = "copy-only";
+// How a layer deletes what is below it: in its archive, and for overlayfs.
+inline constexpr std::string_view kWhiteout = ".wh.", kOpaqueMarker = ".wh..wh..opq";
+inline constexpr const char* kOpaqueAttribute = "trusted.overlay.opaque";
+
+// `layers` begin at the bottom. What the container writes goes below `scratch`, which is copied to if
+// overlayfs cannot be used. Changes the working directory.
+core::Status mount_rootfs(const std::vector<std::string>& layers, const std::string& scratch,
+                          const std::string& target);
+
+// Applies one directory to another as a layer, with owners, modes, times, attributes and hard links.
+core::Status copy_layer(const std::string& from, const std::string& to);
+
+}  // namespace agent::client
