@@ -1,11 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# What a newcomer sees first: a dev agent in a directory of its own runs a web server and a batch job, shows the page
-# of the one and the result of the other, and leaves nothing behind. Usage: tests/demo.sh <nomad binary>
+# What a newcomer sees first: a dev agent in a directory of its own runs a web server, a batch job and a
+# container, shows what they give, and leaves nothing behind. Usage: tests/demo.sh <nomad binary>
 set -eu
 nomad=$1
 here=$(dirname "$0")/demo
 work=$(mktemp -d)
+images=$(mktemp -d)
+chmod 755 "$images"
 port=$((20000 + $$ % 10000))
 export NOMAD_ADDR="http://127.0.0.1:$port"
 agent=""
@@ -18,7 +20,7 @@ finish() {
     wait "$agent" 2>/dev/null || true
   fi
   [ "$code" = 0 ] || { echo "demo failed; the agent said:" >&2; tail -n 40 "$work/agent.log" >&2; }
-  rm -rf "$work"
+  rm -rf "$work" "$images"
   exit "$code"
 }
 trap finish EXIT INT TERM
@@ -43,6 +45,13 @@ hello() { curl -sf "http://$(address)/" | grep -q hello; }
 dead() { [ "$(status_of "$1")" = dead ]; }
 ready() { [ "$("$nomad" node status -t '{{range .}}{{.Status}}{{end}}')" = ready ]; }
 
+# Another runtime is not installed beside one that is there: its package may replace that of Docker.
+if [ "$(id -u)" = 0 ]; then
+  runtime=runc
+  ! { command -v runc || command -v crun; } >/dev/null || runtime=""
+  "$here/../deps.sh" golang-github-containers-common ${runtime:+"$runtime"}
+fi
+
 cat >"$work/agent.hcl" <<CONFIG
 ports { http = $port rpc = $((port + 1)) serf = $((port + 2)) }
 CONFIG
@@ -66,6 +75,18 @@ show job run "$here/primes.nomad"
 await "the job is done" dead primes
 result=$(alloc_of primes)
 show alloc logs "$result"
+
+driver=""
+for one in docker oci; do
+  [ "$("$nomad" node status -self -t "{{.Drivers.$one.Healthy}}")" != true ] || driver=$one
+done
+if [ -n "$driver" ]; then
+  say "A container, with or without Docker."
+  "$here/pack_busybox.sh" "$images/shell.tar"
+  show job run -wait -var "driver=$driver" -var "archive=$images/shell.tar" "$here/inside.nomad"
+else
+  say "skipped: a container needs Docker, or root and: apt-get install crun golang-github-containers-common"
+fi
 
 say "All of it is in a database that anybody can read."
 echo; echo "\$ sqlite3 state.db \"select job_id, name, status from allocations\""

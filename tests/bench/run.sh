@@ -23,6 +23,7 @@ fi
 rm -f "$table"
 BENCH_TABLE=$table NOMAD_BIN=$ours build/release/nomad-load
 BENCH_TABLE=$table build/release/bench --benchmark-samples 30
+NOMAD_BIN=$ours python3 -B tests/bench/containers.py
 if [ "$mode" = bench-save ]; then
   cp "$table" "$baseline"
   echo "saved as the baseline"

@@ -1,4 +1,4 @@
-# A service in a container: a web server on port 8080 of the node. Needs a running Docker engine.
+# A service in a container: a web server on port 8080 of the node. Needs Docker, or root and crun.
 job "container" {
   group "site" {
     network {

@@ -21,6 +21,7 @@ std::vector<Target> text_targets();
 std::vector<Target> message_targets();
 std::vector<Target> file_targets();
 std::vector<Target> connection_targets();
+std::vector<Target> image_targets();
 
 // All string literals in the unit tests below tests/unit/`path`: most are input of a parser, valid or not.
 // REQUIRES: the working directory is the checkout.

@@ -147,6 +147,19 @@ export HOME=/root
 part=$(cat /var/part 2>/dev/null || echo 1)
 echo $((part + 1)) >/var/part
 sync /var/part
+container() {
+  ./pack_busybox.sh /srv/shell.tar
+  nomad job run -detach jobs/boxed.nomad >/dev/null
+  becomes "a container runs without an engine" boxed curl -s -m 5 10.0.2.15:8080
+  ok "... with crun" crun "$(nomad node status -self -t '{{index .Attributes "driver.docker.runtimes"}}')"
+  ok "... and its memory limit" $((32 << 20)) "$(nomad alloc exec -i=false -job boxed busybox cat /sys/fs/cgroup/memory.max)"
+  local before
+  before=$(pgrep httpd)
+  systemctl restart nomad
+  becomes "... which answers after a restart of the agent" here nomad alloc exec -i=false -job boxed sh -c 'echo here'
+  ok "... as the same process" "$before" "$(pgrep httpd)"
+}
+
 echo "== start $part of the machine, after $(cut -d ' ' -f 1 /proc/uptime) s"
 case $part in
   1)
@@ -171,10 +184,12 @@ case $part in
     removing
     foreign
     secured
+    container
     systemctl reboot
     ;;
   4)
     becomes "after a reboot the secured cluster is there" 1 sh -c 'nomad job status example | grep -c " run  *running "'
+    becomes "... with its container" boxed curl -s -m 5 10.0.2.15:8080
     ok "... and doctor finds no failure" 0 "$(nomad doctor | grep -c ^failure)"
     one_file
     echo "all checks were made"

@@ -33,6 +33,7 @@ cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
 needed=$(dpkg-deb -f "$old" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//')
+needed="$needed crun golang-github-containers-common containernetworking-plugins iptables busybox-static"
 made_of=$(cat tests/guest/machine.sh - <<<"$needed" | sha256sum)
 if [ "$(cat "$folder/machine/made-of" 2>/dev/null)" != "$made_of" ]; then
   tests/guest/machine.sh make "$folder/machine" $needed >"$folder/make.log" 2>&1 ||
@@ -42,7 +43,7 @@ fi
 
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
-tests/guest/machine.sh run "$folder/machine" tests/guest/checks.sh "$packages"/{old,new}.deb tests/guest/jobs | tr -d '\r' | tee "$out"
+tests/guest/machine.sh run "$folder/machine" tests/guest/checks.sh "$packages"/{old,new}.deb tests/guest/jobs tests/demo/pack_busybox.sh | tr -d '\r' | tee "$out"
 passed=$(grep -c '^ok ' "$out")
 failed=$(grep -c '^FAILED ' "$out")
 grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $folder/machine/console"; failed=$((failed + 1)); }

@@ -133,7 +133,7 @@ class Agent:
         try:
             return host.until(f'{job} is {statuses[0]} on {self.name}', reached)
         except TimeoutError as error:
-            failed = [one['FailedTGAllocs'] for one in self.get(f'/v1/job/{job}/evaluations')]
+            failed = [one.get('FailedTGAllocs') for one in self.get(f'/v1/job/{job}/evaluations')]
             raise TimeoutError(f'{error}: {[last_events(one) for one in self.allocations(job)] or failed}') from None
 
     def logs(self, allocation: Any, task: str) -> str:

@@ -13,7 +13,8 @@ CONDA = {'nomad': '1.11.2', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7
 CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
-          'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager'}
+          'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
+          'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
 
 
 def prefix(name: str) -> pathlib.Path:
@@ -23,6 +24,8 @@ def prefix(name: str) -> pathlib.Path:
 def find(name: str) -> str | None:
     if name in CONDA and (named := os.environ.get(f'OFFICIAL_{name.upper()}')):
         return named
+    if name == 'seccomp.json':
+        return next(iter(glob.glob('/usr/share/containers/seccomp.json')), None)
     folders = [str(prefix(name) / 'bin')] if name in CONDA else []
     if name != 'nomad':  # that on the PATH may be ours
         folders += [os.environ['PATH'], '/usr/sbin', *glob.glob('/usr/lib/postgresql/*/bin')]

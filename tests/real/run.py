@@ -14,7 +14,9 @@ import breakages
 import changes
 import cluster
 import comparison
+import containers
 import host
+import images
 import logins
 import mesh
 import moving
@@ -27,7 +29,7 @@ import tools
 
 SCENARIOS = [*tasks.SCENARIOS, *templates.SCENARIOS, *logins.SCENARIOS, *mesh.SCENARIOS, *tools.SCENARIOS,
              *neighbours.SCENARIOS, *cluster.SCENARIOS, *moving.SCENARIOS, *breakages.SCENARIOS, *alerts.SCENARIOS,
-             *changes.SCENARIOS, *reaching.SCENARIOS]
+             *changes.SCENARIOS, *reaching.SCENARIOS, *containers.SCENARIOS, *images.SCENARIOS]
 INSIDE = '--inside'
 NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 
