@@ -103,16 +103,17 @@ class Pull {
     const auto note = [&](const std::string& text) {
       return posix::write_all(notes.number(), '\0' + text, "a manifest");
     };
-    TRY(without_rights([&]() -> Status {
+    const auto fetch_documents = [&]() -> Status {
       Registry registry(source_, order_.repository, "");
-      TRY(oci::resolve_image(order_.reference, architecture(),
-                             [&](bool is_blob, const std::string& reference) -> Result<std::string> {
-                               TRY(auto text, registry.document(is_blob, reference));
-                               TRY(note(text));
-                               return text;
-                             }));
+      const auto get = [&](bool is_blob, const std::string& reference) -> Result<std::string> {
+        TRY(auto text, registry.document(is_blob, reference));
+        TRY(note(text));
+        return text;
+      };
+      TRY(oci::resolve_image(order_.reference, architecture(), get));
       return note(registry.authorization());
-    }));
+    };
+    TRY(without_rights(fetch_documents));
     TRY(const auto all, read_from_start(notes.number()));
     std::string_view rest = all;
     const auto next = [&] {
