@@ -104,6 +104,8 @@ std::vector<Interface> interfaces() {
   const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owned(list, &::freeifaddrs);
   for (const auto* entry = list; entry != nullptr; entry = entry->ifa_next) {
     if (entry->ifa_addr == nullptr || (entry->ifa_flags & IFF_UP) == 0) continue;
+    // The address of the DNS server for tasks is the same on every node, and none of the node's own.
+    if (std::string_view(entry->ifa_name) == "lo:nomad") continue;
     auto subnet = subnet_of(*entry);
     if (!subnet) continue;
     // An alias ("eth0:1") is another address of the same interface.

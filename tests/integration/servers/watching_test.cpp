@@ -55,8 +55,8 @@ TEST_CASE("services, checks, DNS and templates outlast the loss of the leader an
   Directory data;
   Agent client({.arguments = {},
                 .config = client_block("  network_interface = \"lo\"\n  servers = [" + addresses + "]\n") +
-                          absent_consul() + "dns {\n  enabled = true\n  port = " + std::to_string(dns) +
-                          "\n}\n",
+                          absent_consul() + "dns {\n  enabled = true\n  tasks = false\n  port = " +
+                          std::to_string(dns) + "\n}\n",
                 .data_dir = data.path(),
                 .ports = {}});
   client.start();
