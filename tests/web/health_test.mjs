@@ -50,7 +50,7 @@ export default {
       await tab.until(`${heading}.includes("down")`);
       await lookAt(tab, 'failing-check');
       await tab.click('document.querySelector(".causes a")');
-      await tab.shows('shop\talive\tfailing\tpassword refused');
+      await tab.until('/shop\\salive\\sfailing\\spassword refused/.test(document.body.innerText)');
       await tab.until(`${heading}.includes("failing checks")`);
       await lookAt(tab, 'failing-allocation');
       status = 200;
