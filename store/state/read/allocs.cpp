@@ -12,8 +12,13 @@ namespace {
 std::string stub_columns() { return "SELECT " + columns(kAllocTable, "a") + " FROM alloc a"; }
 
 constexpr std::string_view kNoTransition =
-    R"({"Migrate":null,"Reschedule":null,"ForceReschedule":null,"NoShutdownDelay":null,"Elsewhere":null,)"
-    R"("Surge":null,"Prefetch":null})";
+    R"({"Migrate":null,"Reschedule":null,"ForceReschedule":null,"NoShutdownDelay":null,"Elsewhere":null})";
+
+// With the members that a row has only when they are set.
+std::string whole_transition(std::string_view stored) {
+  if (stored.find(R"("Surge":)") != stored.npos) return std::string(stored);
+  return std::string(stored.substr(0, stored.size() - 1)) + R"(,"Surge":null,"Prefetch":null})";
+}
 
 void append_stub(std::string& out, const AllocRow& row, bool task_states) {
   core::json::Writer w;
@@ -30,7 +35,7 @@ void append_stub(std::string& out, const AllocRow& row, bool task_states) {
       .text("TaskGroup", row.task_group)
       .text("DesiredStatus", row.desired_status)
       .text("DesiredDescription", row.desired_description)
-      .raw("DesiredTransition", row.desired_transition.value_or(kNoTransition))
+      .raw("DesiredTransition", whole_transition(row.desired_transition.value_or(kNoTransition)))
       .text("ClientStatus", row.client_status)
       .text("ClientDescription", row.client_description)
       .raw("TaskStates", task_states ? row.task_states.value_or("") : Text())

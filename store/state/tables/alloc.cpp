@@ -41,6 +41,14 @@ bool any(const model::DesiredTransition& t) {
          t.prefetch;
 }
 
+// Members of level 3 are stored only when set, so that a row has the digest that the last release gives it.
+std::optional<std::string> transition_json(const model::DesiredTransition& transition) {
+  auto text = json_if(any(transition), transition);
+  if (text && !transition.surge && !transition.prefetch)
+    text = text->substr(0, text->find(R"(,"Surge":)")) + "}";
+  return text;
+}
+
 Result<std::int64_t> put_alloc(RowWriter& rows, const model::Allocation& a, Put how) {
   return rows.put(how, kAllocTable,
                   {.id = a.id.text,
@@ -56,7 +64,7 @@ Result<std::int64_t> put_alloc(RowWriter& rows, const model::Allocation& a, Put 
                    .task_group = a.task_group,
                    .desired_status = core::to_word(a.desired_status),
                    .desired_description = *a.desired_description,
-                   .desired_transition = json_if(any(a.desired_transition), a.desired_transition),
+                   .desired_transition = transition_json(a.desired_transition),
                    .client_status = core::to_word(a.client_status),
                    .client_description = a.client_description,
                    .task_states = states_json(a),
