@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MPL-2.0
 """Containers with Docker and without an engine, in one run: time to start, memory, a first pull, and disk. Needs root."""
+import contextlib
 import os
 import pathlib
 import random
@@ -30,8 +31,12 @@ def started(api: Member, name: str, count: int, image: str, config: str = '') ->
 
 def memory(names: str) -> float:
     """Proportional set size in MB of the processes with these names."""
-    processes = [one for one in pathlib.Path('/proc').glob('[0-9]*') if re.match(names, (one / 'comm').read_text())]
-    return sum(int(kb) for one in processes for kb in re.findall(r'^Pss: +(\d+)', (one / 'smaps_rollup').read_text(), re.M)) / 1000
+    kilobytes = 0
+    for one in pathlib.Path('/proc').glob('[0-9]*'):
+        with contextlib.suppress(OSError):  # it has ended
+            if re.match(names, (one / 'comm').read_text()):
+                kilobytes += sum(map(int, re.findall(r'^Pss: +(\d+)', (one / 'smaps_rollup').read_text(), re.M)))
+    return kilobytes / 1000
 
 
 def used() -> float:
