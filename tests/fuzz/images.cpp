@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // What a registry sends.
-#include <archive.h>
-#include <archive_entry.h>
+#include <fmt/format.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#include <numeric>
 
 #include "agent/client/drivers/oci/images/layer.h"
 #include "agent/client/executor/rootfs.h"
@@ -42,25 +42,23 @@ void image_documents(core::ByteView in) {
 void write_layer(core::ByteView in, int file, const std::string& outside) {
   const std::string names[] = {
       "a", "b", "a/b", "..", ".", ".wh.a", ".wh.b", ".wh..wh..opq", "../../outside", outside, ".wh...", ""};
-  constexpr unsigned kTypes[] = {AE_IFREG, AE_IFDIR, AE_IFLNK, AE_IFIFO, AE_IFCHR, 0};
-  auto* out = archive_write_new();
-  archive_write_set_format_pax_restricted(out);
-  archive_write_open_fd(out, file);
+  constexpr std::string_view kTypes = "052631";  // file, directory, link, FIFO, device, hard link
+  std::string archive;
   for (; in.size() >= 4; in.remove_prefix(4)) {
     const auto name = [&](std::size_t i) {
       return names[static_cast<unsigned char>(in[i]) % std::size(names)];
     };
-    const auto type = kTypes[static_cast<unsigned char>(in[0]) % std::size(kTypes)];
-    auto* entry = archive_entry_new();
-    archive_entry_set_pathname(entry, (name(1) + "/" + name(2)).c_str());
-    archive_entry_set_mode(entry, (type == 0 ? AE_IFREG : type) | 0755U);
-    archive_entry_set_size(entry, 0);
-    if (type == AE_IFLNK) archive_entry_set_symlink(entry, name(3).c_str());
-    if (type == 0) archive_entry_set_hardlink(entry, name(3).c_str());
-    archive_write_header(out, entry);
-    archive_entry_free(entry);
+    std::string header(512, '\0');
+    const auto put = [&](std::size_t at, const std::string& text) { header.replace(at, text.size(), text); };
+    put(0, name(1) + "/" + name(2));
+    for (const std::size_t number : {108, 116, 124, 136}) put(number, "0");
+    put(100, "755");
+    put(148, std::string(8, ' ') + kTypes[static_cast<unsigned char>(in[0]) % kTypes.size()] + name(3));
+    put(257, std::string("ustar\00000", 8));
+    put(148, fmt::format("{:06o}", std::accumulate(header.begin(), header.end(), 0)) + '\0');
+    archive += header;
   }
-  archive_write_free(out);
+  ASSERT(posix::write_all(file, archive + std::string(1024, '\0'), "a layer").ok());
 }
 
 // Two layers are unpacked and applied, and nothing beside them changes. Without root none is unpacked.
