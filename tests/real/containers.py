@@ -185,6 +185,21 @@ def without_engine(results: Results) -> None:
     results.equal('rules for their ports', re.findall('CNI-DN-.*', host.shell('iptables -t nat -S')), [])
 
 
+def allowed_more(results: Results) -> None:
+    push_tools()
+    podman = 'plugin "podman" {\nconfig { engine = "builtin" }\n}\n'
+    config = NODE.format(engine='builtin', docker=host.DOCKER, settings='allow_privileged = true\nvolumes { enabled = true }', client='')
+    api = Member('builtin', 5000, podman + config.replace('"podman"', '"java"'), '')
+    host.until('the node is ready', lambda: api.get('/v1/nodes'))
+    batch(api, 'podman', 'echo $$', driver='podman')
+    results.equal('the driver podman', outcome(api, 'podman'), '1')
+    batch(api, 'privileged', 'mount -t tmpfs none /tmp && grep -c Seccomp:.0 /proc/self/status', 'privileged = true')
+    results.equal('a privileged container', outcome(api, 'privileged'), '1')
+    for name, wanted in (('first', 'seed+'), ('second', 'seed++')):
+        batch(api, name, 'printf + >>/data/seed; cat /data/seed', 'mount {\nsource = "kept"\ntarget = "/data"\n}', image=f'{registry.ADDRESS}/app:1')
+        results.equal(f'a named volume for its {name} user', outcome(api, name), wanted)
+
+
 PROBE = r"""echo id=$(id) home=$HOME dir=$PWD umask=$(umask) first=$(($$ == 1)) name=$(hostname | sed 's/[0-9a-f]\{12\}/ID/')
 grep -E '^(Cap|NoNewPrivs|Seccomp:)' /proc/self/status; cat /proc/self/oom_score_adj /proc/sys/net/ipv4/ip_unprivileged_port_start
 env | grep -v '^NOMAD_\|^HOSTNAME' | sort; ls /dev | grep -v core | xargs; ulimit -Sn; ulimit -Hn; tty; cat /data/seed; stat -c %u /data
@@ -262,4 +277,5 @@ def servers(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('no-engine', NEEDS, without_engine), Scenario('both-engines', [*NEEDS, 'dockerd'], with_engine),
+             Scenario('container-rights', NEEDS, allowed_more),
              Scenario('container-servers', [*NEEDS, 'nginx', 'redis-server', 'postgres'], servers)]
