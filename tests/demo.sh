@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
 # What a newcomer sees first: a dev agent in a directory of its own runs a web server, a batch job and a
-# container, shows what they give, and leaves nothing behind. Usage: tests/demo.sh <nomad binary>
+# container, shows what they give, and removes its data. Usage: tests/demo.sh <nomad binary>
 set -eu
 nomad=$1
 here=$(dirname "$0")/demo
