@@ -72,7 +72,8 @@ Loop::~Loop() {
   state_->lookups.reset();
   // Deleting a handle's block may destroy further handles that its callback owned: these close in the next
   // round.
-  while (take_census(state_->loop).closing > 0) uv_run(&state_->loop, UV_RUN_NOWAIT);
+  for (state_->unreaped.clear(); take_census(state_->loop).closing > 0; state_->unreaped.clear())
+    uv_run(&state_->loop, UV_RUN_NOWAIT);
   ASSERT(take_census(state_->loop).open == 0);  // fails if an object on this loop outlived it
   uv_run(&state_->loop, UV_RUN_DEFAULT);
   ASSERT(uv_loop_close(&state_->loop) == 0);

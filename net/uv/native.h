@@ -9,6 +9,7 @@
 
 #include <array>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "core/base/limits.h"
@@ -47,6 +48,7 @@ struct Loop::State {
   std::vector<Entry> waiting;        // runs next turn
   std::vector<Entry> running;        // runs now; entries are cleared when their owner is destroyed
   std::shared_ptr<Lookups> lookups;  // made on first use; shared because Lookups is incomplete here
+  std::map<const void*, std::shared_ptr<void>> unreaped;  // children whose Process is destroyed
   // All streams and sockets read into this one buffer: each callback consumes the data before libuv reads
   // again, so idle connections need no buffer.
   std::array<char, 64 * core::limits::kKiB> read_buffer;

@@ -16,7 +16,8 @@ struct Process::State {
 
   void finish(std::int64_t status, int signal) {
     exited = true;
-    if (!detached) on_exit({signal == 0 ? status : 0, signal});
+    if (!detached) return on_exit({signal == 0 ? status : 0, signal});
+    loop_of(reinterpret_cast<uv_handle_t*>(&handle)).unreaped.erase(this);
   }
 };
 
@@ -78,8 +79,22 @@ core::Result<Process> Process::spawn(Loop& loop, const ProcessOptions& options,
 
 Process::Process(Owned<State> state) : state_(std::move(state)) {}
 Process::Process(Process&&) noexcept = default;
-Process& Process::operator=(Process&&) noexcept = default;
-Process::~Process() = default;
+Process& Process::operator=(Process&& other) noexcept {
+  if (this == &other) return *this;
+  abandon();
+  state_ = std::move(other.state_);
+  return *this;
+}
+Process::~Process() { abandon(); }
+
+// libuv does not reap the child of a handle that is closed.
+void Process::abandon() {
+  if (!state_ || state_->exited) return;
+  auto* const handle = reinterpret_cast<uv_handle_t*>(&state_->handle);
+  state_->detached = true;
+  uv_unref(handle);
+  loop_of(handle).unreaped[handle->data] = std::move(state_);
+}
 
 int Process::pid() const { return uv_process_get_pid(&state_->handle); }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // A child process, started from an argument vector (no shell). Destroying a Process neither kills the child
-// nor waits for it.
+// nor waits for it; the loop still reaps it.
 #pragma once
 
 #include <cstdint>
@@ -50,6 +50,8 @@ class Process {
 
  private:
   explicit Process(Owned<State> state);
+  void abandon();
+
   Owned<State> state_;
 };
 

@@ -49,6 +49,19 @@ TEST_CASE("a killed child says which signal it was", "[uv][process]") {
   CHECK(exit == ProcessExit{0, SIGKILL});
 }
 
+TEST_CASE("a child whose owner is destroyed leaves no zombie, and its end is not told", "[uv][process]") {
+  TestLoop t;
+  int pid = 0;
+  {
+    auto child = Process::spawn(t.loop, shell("exit 0"), [](ProcessExit) { FAIL("its end was told"); });
+    REQUIRE(child.ok());
+    pid = child->pid();
+  }
+  net::uv::Timer look(t.loop, [&] { ::kill(pid, 0) == 0 ? look.arm(t.loop.now()) : t.stop(); });
+  look.arm(t.loop.now());
+  t.run();
+}
+
 TEST_CASE("a child sees its environment, directory and pipes, and only those", "[uv][process]") {
   TestLoop t;
   auto in = net::uv::pipe_to_child(t.loop);
