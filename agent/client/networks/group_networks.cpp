@@ -251,6 +251,8 @@ Result<GroupNetworks::Record> GroupNetworks::run_plugins(const CniList& list, Re
 Status GroupNetworks::take_down(const core::AllocId& alloc) const {
   const auto record = read(alloc);
   if (!record.ok()) return paths::remove_tree(directory(alloc));
+  // After a crash the file may be there without a namespace. Plugins fail on that, but not on a missing one.
+  if (!is_name_space(record->who.name_space)) TRY(remove_name_space(record->who.name_space));
   Status removed = core::ok_status();
   for (int tries = 0; tries < kTries; ++tries) {
     removed = cni_.remove(record->plugins(), record->who, record->result);
