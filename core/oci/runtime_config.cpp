@@ -22,13 +22,14 @@ Result<Texts> arguments_of(const Plan& plan) {
   return out;
 }
 
-Texts environment_of(const Plan& plan) {
+Texts environment_of(const Plan& plan, const User& user) {
   std::map<std::string, std::string> all{{"PATH", kUsualPath}, {"HOSTNAME", plan.request.hostname}};
   if (plan.request.tty) all["TERM"] = "xterm";
   for (const auto* list : {&plan.image.env, &plan.request.env})
     for (const auto& entry : *list)
       if (const auto equals = entry.find('='); equals != std::string::npos && equals > 0)
         all[entry.substr(0, equals)] = entry.substr(equals + 1);
+  if (all["HOME"].empty()) all["HOME"] = user.home;
   Texts out;
   for (const auto& [name, value] : all) out.push_back(name + "=" + value);
   return out;
@@ -60,7 +61,7 @@ Status write_process(json::Writer& w, const Plan& plan, const SecurityOptions& s
     return invalid("work_dir must be an absolute path");
   const auto& directory = asked.working_dir.empty() ? plan.image.working_dir : asked.working_dir;
   JsonMembers out(w);
-  out.add("terminal", asked.tty).add("args", arguments).add("env", environment_of(plan));
+  out.add("terminal", asked.tty).add("args", arguments).add("env", environment_of(plan, user));
   out.add("cwd", directory.starts_with('/') ? directory : "/" + directory);
   JsonMembers(out.under("user")).add("uid", user.uid).add("gid", user.gid).add("additionalGids", user.groups);
   JsonMembers(out.under("capabilities"))
@@ -237,6 +238,19 @@ Result<std::string> runtime_config(const Plan& plan, const UserFiles& files) {
     TRY(write_linux(out.under("linux"), plan, security));
   }
   return w.take();
+}
+
+Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal) {
+  using Members = std::map<std::string, json::Raw>;
+  TRY(auto all, from_json<Members>(config, {.bytes = config.size()}));
+  TRY(auto process, from_json<Members>(all["process"].text, {.bytes = config.size()}));
+  TRY(auto env, from_json<Texts>(process["env"].text, {.bytes = config.size()}));
+  if (terminal && std::ranges::none_of(env, [](const auto& entry) { return entry.starts_with("TERM="); }))
+    env.emplace_back("TERM=xterm");
+  process["env"] = {to_json(env)};
+  process["args"] = {to_json(command)};
+  process["terminal"] = {to_json(terminal)};
+  return to_json(process);
 }
 
 }  // namespace core::oci

@@ -63,4 +63,8 @@ Result<SecurityOptions> security_options(const HostConfig& request);
 // The root file system is "rootfs" in the bundle. REQUIRES: no mount is a volume any more.
 Result<std::string> runtime_config(const Plan& plan, const UserFiles& files);
 
+// The process.json for a further command in the container that has this config.json: the same user, rights,
+// limits, directory and environment.
+Result<std::string> exec_process(std::string_view config, const Texts& command, bool terminal);
+
 }  // namespace core::oci

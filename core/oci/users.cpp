@@ -10,8 +10,8 @@
 namespace core::oci {
 namespace {
 
-// Name, password, number, and the user's group or the group's members.
-using UserLine = std::array<std::string_view, 4>;
+// Name, password, number, and the user's group or the group's members; then a user's comment and home.
+using UserLine = std::array<std::string_view, 6>;
 
 std::vector<UserLine> user_lines(std::string_view file) {
   std::vector<UserLine> out;
@@ -50,6 +50,7 @@ Result<User> resolve_user(std::string_view user, const Texts& more_groups, const
   User out{entry == users.end() ? *number : *id_in((*entry)[2]),
            entry == users.end() ? 0 : *id_in((*entry)[3]),
            {}};
+  if (entry != users.end() && !(*entry)[5].empty()) out.home = (*entry)[5];
   if (!group.empty()) {
     TRY(out.gid, group_id(group, groups));
   } else if (entry != users.end()) {

@@ -9,6 +9,7 @@ namespace core::oci {
 struct User {
   std::uint32_t uid = 0, gid = 0;
   std::vector<std::uint32_t> groups;  // with `gid`
+  std::string home = "/";
 };
 
 struct UserFiles {

@@ -106,6 +106,15 @@ void take_terminal(int terminal) {
   for (int fd = 0; fd < 3; ++fd) ::dup2(terminal, fd);
 }
 
+void pass_input_through(int terminal) {
+  termios mode{};
+  if (::tcgetattr(terminal, &mode) != 0) return;
+  const auto output = mode.c_oflag;  // runc leaves line ends to this terminal
+  ::cfmakeraw(&mode);
+  mode.c_oflag = output;
+  ::tcsetattr(terminal, TCSANOW, &mode);
+}
+
 int open_life(std::int32_t pid) { return static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)); }
 
 int attend(const Attended& command) {

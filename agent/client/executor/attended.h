@@ -25,6 +25,9 @@ struct TerminalPair {
 core::Result<TerminalPair> open_terminal(std::uint32_t user);
 // Makes it the controlling terminal of the calling process, which must lead its session.
 void take_terminal(int terminal);
+// For a command that relays to a terminal of its own: what is typed, also before it has started, reaches that
+// one unchanged and without an echo.
+void pass_input_through(int terminal);
 
 // Returns a descriptor (pidfd) that becomes readable when the process ends; -1 if it has ended or the kernel
 // has no pidfds.

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -61,7 +62,7 @@ core::Result<std::string> user_file(int root, const std::string& path) {
   return paths::read_all(file.number(), kUserFileBytesMax, path);
 }
 
-// It gets its name only when it is filled, as another container may want it at the same time.
+// It gets its name only when it is filled and synced, as another container may want it at the same time.
 core::Result<std::string> named_volume(const ContainerLaunch& container, const core::oci::Mount& mount,
                                        int root) {
   auto path = container.volumes + "/" + mount.source;
@@ -73,6 +74,8 @@ core::Result<std::string> named_volume(const ContainerLaunch& container, const c
   if (const auto seed = paths::find(root, mount.target + "/.", paths::Links::in_root);
       mount.fill && seed.ok())
     TRY(copy_layer(paths::through(seed->number()), fresh));
+  if (const Descriptor filled(::open(fresh.c_str(), O_RDONLY | O_CLOEXEC)); ::syncfs(filled.number()) != 0)
+    return posix::failure("sync " + fresh);
   if (::rename(fresh.c_str(), path.c_str()) != 0 && !posix::exists(path))
     return posix::failure("rename " + fresh);
   TRY(paths::remove_tree(fresh));
@@ -170,6 +173,23 @@ core::Result<int> await_runtime(const ContainerLaunch& container, int runtime) {
   const auto pid = text.ok() ? core::parse_integer<int>(text->substr(0, text->find('\n'))) : std::nullopt;
   if (status != 0 || pid.value_or(0) <= 1) return runtime_failure(container);
   return *pid;
+}
+
+// Without --process, crun takes only a part of the container's settings, and runtimes differ in which.
+core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool terminal) {
+  constexpr std::size_t kBundle = 3;
+  if (words.size() < kBundle + 2) return core::invalid("there is no command");
+  const auto bundle = words[kBundle];
+  TRY(const auto config, posix::read_file(bundle + "/config.json"));
+  TRY(const auto text, core::oci::exec_process(config, {words.begin() + kBundle + 1, words.end()}, terminal));
+  Descriptor process(::memfd_create("process.json", MFD_CLOEXEC));
+  TRY(posix::write_all(process.number(), text, "process.json"));
+  words.resize(kBundle);
+  words.insert(
+      words.end(),
+      {"exec", "--process", "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(process.number()),
+       bundle.substr(bundle.rfind('/') + 1)});
+  return RuntimeExec{std::move(process), std::move(words)};
 }
 
 core::Result<Descriptor> listen_for_terminal(const ContainerLaunch& container) {

@@ -15,6 +15,14 @@ core::Error become_runtime(const ContainerLaunch& container);
 // In the supervisor: waits until the runtime has ended, and returns the container's process.
 core::Result<int> await_runtime(const ContainerLaunch& container, int runtime);
 
+// A call of the runtime that runs a command in a container. It reads `process` from this process.
+struct RuntimeExec {
+  posix::Descriptor process;
+  std::vector<std::string> words;
+};
+// `words`: RUNTIME --root STATES BUNDLE COMMAND [ARG...]. The bundle has the container's id as its name.
+core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool terminal);
+
 // The runtime sends a container's terminal to this socket.
 core::Result<posix::Descriptor> listen_for_terminal(const ContainerLaunch& container);
 core::Result<posix::Descriptor> receive_terminal(int listener);

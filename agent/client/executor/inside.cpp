@@ -19,6 +19,7 @@
 #include "agent/client/executor/attended.h"
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/executor/child.h"
+#include "agent/client/executor/container.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/executor/signals.h"
@@ -193,6 +194,17 @@ int wait_for(int child, long seconds) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
+// A runtime that is killed or fails leaves its command behind, as our child. A container cannot end while one
+// of its processes is a zombie, and the node's first process may not reap.
+void end_children() {
+  for (auto left = children(); !left.empty(); left = children())
+    for (const int child : left) {
+      signal_process_group(child, SIGKILL);
+      signal_process(child, SIGKILL);
+      ::waitpid(child, nullptr, 0);
+    }
+}
+
 }  // namespace
 
 int run_inside(int argc, char** argv) {
@@ -227,18 +239,23 @@ int run_inside(int argc, char** argv) {
     auto made = open_terminal(rights->user.uid);
     if (!made.ok()) fail(made.error());
     terminal.emplace(std::move(*made));
+    if (of_runtime) pass_input_through(terminal->command.number());
   }
   if (attended) ::fcntl(kTalk, F_SETFD, FD_CLOEXEC);
+  std::vector<std::string> words(argv + 4, argv + argc);
+  auto exec = of_runtime ? runtime_exec(words, how == kTerminal) : RuntimeExec{Descriptor(-1), words};
+  if (!exec.ok()) fail(exec.error());
+  std::vector<char*> command;
+  for (auto& word : exec->words) command.push_back(word.data());
+  command.push_back(nullptr);
   const int child = ::fork();
   if (child < 0) fail(posix::failure("fork"));
-  if (child == 0) execute_inside(*rights, argv + 4, terminal ? terminal->command.number() : -1);
+  if (child == 0) execute_inside(*rights, command.data(), terminal ? terminal->command.number() : -1);
   if (!attended) return wait_for(child, *seconds);
   if (terminal) terminal->command = Descriptor(-1);
   const int code =
       attend({.child = child, .task = life.number(), .terminal = terminal ? terminal->ours.number() : -1});
-  // A runtime that is killed leaves its command behind, as our child.
-  for (const int left : of_runtime ? children() : std::vector<int>())
-    signal_process_group(left, SIGKILL), signal_process(left, SIGKILL);
+  if (of_runtime) end_children();
   return code;
 }
 

@@ -12,7 +12,7 @@
 namespace agent::client {
 
 inline constexpr const char* kInside = "inside";
-// As PID: nothing is entered, for the `exec` of an OCI runtime, which does that by its own rules.
+// As PID: an OCI runtime enters the task by its own rules. COMMAND is then as for runtime_exec().
 inline constexpr int kOnNode = 0;
 inline constexpr const char* kPipes = "pipes";
 inline constexpr const char* kTerminal = "terminal";

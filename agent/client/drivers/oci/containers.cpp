@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/oci/containers.h"
 
+#include <unistd.h>
+
 #include <utility>
 
 #include "agent/client/drivers/docker/task_options.h"
@@ -30,6 +32,12 @@ Containers::Containers(const std::string& state_dir, const NetworkOptions& netwo
     : state_dir_(state_dir),
       run_dir_("/run/nomad-oci/" + short_digest(state_dir, 12)),
       networks_(with_records(networks, run_dir_ + "/networks")) {}
+
+Containers::~Containers() {
+  if (!posix::list(run_dir_ + "/bundles").empty()) return;
+  for (const auto& name : posix::list(run_dir_)) ::rmdir((run_dir_ + "/" + name).c_str());
+  ::rmdir(run_dir_.c_str());
+}
 
 std::string Containers::id_of(const core::client::TaskId& task) {
   return short_digest(task.alloc.text + "/" + task.task, 32);

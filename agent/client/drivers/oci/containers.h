@@ -46,10 +46,13 @@ struct Preparation {
 class Containers {
  public:
   Containers(const std::string& state_dir, const NetworkOptions& networks);
+  // Removes the directory in /run if no container is left.
+  ~Containers();
 
   // The same for all runs of a task.
   static std::string id_of(const core::client::TaskId& task);
   std::string name_space(const std::string& id) const { return networks_.container_name_space(id); }
+  std::string bundle(const std::string& id) const { return run_dir_ + "/bundles/" + id; }
   // How every command of that runtime begins.
   std::vector<std::string> command(const std::string& runtime) const;
 
@@ -64,7 +67,6 @@ class Containers {
 
  private:
   std::string directory(const std::string& id) const { return state_dir_ + "/containers/" + id; }
-  std::string bundle(const std::string& id) const { return run_dir_ + "/bundles/" + id; }
   core::Status write_etc(const Preparation& wanted) const;
 
   std::string state_dir_, run_dir_;

@@ -224,14 +224,11 @@ core::Result<std::unique_ptr<CommandRun>> OciTask::run_inside(const InsideComman
   });
 }
 
-// The runtime gives the command the container's environment, user, capabilities and seccomp filter.
 core::Result<std::unique_ptr<CommandSession>> OciTask::open_inside(const InsideCommand& command,
                                                                    bool terminal, SessionOutlets outlets) {
   if (!running() || !record_) return core::Error{core::Errc::not_found, "the task does not run"};
   InsideCommand exec{hub_.containers().command(record_->runtime), {}};
-  exec.words.emplace_back("exec");
-  if (terminal) exec.words.insert(exec.words.end(), {"--tty", "--env", "TERM=xterm"});
-  exec.words.push_back(id_);
+  exec.words.push_back(hub_.containers().bundle(id_));
   exec.words.insert(exec.words.end(), command.words.begin(), command.words.end());
   return InsideSession::start(hub_.loop(), {kOnNode, "", std::nullopt}, exec, terminal, std::move(outlets));
 }

@@ -6,7 +6,6 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "agent/client/executor/cgroup.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
@@ -26,12 +25,14 @@ std::string find_program(std::initializer_list<const char*> names) {
 }
 
 core::Result<Runtime> find_runtime() {
-  // crun refuses hosts that have both versions of control groups.
-  const bool unified = find_cgroup_tree().v2();
-  Runtime out{unified ? find_program({"crun", "runc"}) : find_program({"runc", "crun"}), "", ""};
+  const auto beside_v1 = posix::read_file("/sys/fs/cgroup/unified/cgroup.controllers");
+  const bool crun_refuses = beside_v1.ok() && !beside_v1->empty();
+  Runtime out{crun_refuses ? find_program({"runc"}) : find_program({"crun", "runc"}), "", ""};
   if (out.program.empty())
-    return core::Error{core::Errc::unsupported, std::string("this node has no OCI runtime (Debian package ") +
-                                                    (unified ? "crun)" : "runc)")};
+    return core::Error{core::Errc::unsupported,
+                       crun_refuses ? "this node needs the Debian package runc: crun refuses control groups "
+                                      "with controllers in both versions"
+                                    : "this node has no OCI runtime (Debian package crun)"};
   if (!posix::exists(kSeccompProfile))
     return core::Error{
         core::Errc::unsupported,

@@ -153,3 +153,17 @@ TEST_CASE("options that only an engine has are named", "[oci]") {
   CHECK(option("logging", R"([{"type":"json-file"}])").empty());
   CHECK(option("network_mode", R"("${meta.network}")").empty());
 }
+
+TEST_CASE("a further command has the settings of the container's first process", "[oci]") {
+  const auto config = runtime_config(plan_of(R"({"User":"7:8","WorkingDir":"/w","Env":["A=b"],"HostConfig":{
+    "SecurityOpt":["no-new-privileges"],"Ulimits":[{"Name":"core","Soft":-1,"Hard":-1}]}})"),
+                                     {})
+                          .value();
+  const auto process = exec_process(config, {"--user=0", "id"}, true).value();
+  for (const auto* part :
+       {R"("args":["--user=0","id"])", R"("terminal":true)", R"("uid":7)", R"("cwd":"/w")", "A=b",
+        "TERM=xterm", R"("noNewPrivileges":true)", R"("hard":18446744073709551615)"})
+    CHECK_THAT(process, Catch::Contains(part));
+  CHECK_FALSE(mentions(exec_process(config, {"id"}, false).value(), "TERM"));
+  CHECK_FALSE(exec_process("{}", {"id"}, false).ok());
+}
