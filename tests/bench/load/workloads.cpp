@@ -146,7 +146,7 @@ void containers() {
     }
   });
   engine.docker(remove);
-  const DevNode node(kLargeNode, engine.endpoint());
+  const DevNode node(kLargeNode, engine.config());
   const auto before = own_memory_mb(node.agent);
   const double ours = seconds_of([&] { run_many(node.agent, "docker", kCount); });
   row("50 docker tasks submitted until all run", ours, "s");
@@ -160,7 +160,7 @@ void containers() {
 void reattach() {
   const auto& engine = integration::shared_engine();
   if (integration::skipped(engine.missing())) return;
-  DevNode node(kLargeNode, engine.endpoint());
+  DevNode node(kLargeNode, engine.config());
   auto& agent = node.agent;
   run_many(agent, "docker", 50);
   run_many(agent, "exec", 225);

@@ -12,7 +12,7 @@
 #include <random>
 #include <thread>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/work.h"
 
@@ -71,12 +71,10 @@ class Tasks {
 
 TEST_CASE("kills of the agent leave no orphan, start no task twice and lose no exit status",
           "[integration][tasks][docker]") {
-  auto& engine = shared_engine();
-  if (skipped(engine.missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   const char* asked = std::getenv("AGENT_KILLS");
   const int kills = asked == nullptr ? 20 : std::atoi(asked);
-  DevNode node("gc_max_allocs = 100000\ncpu_total_compute = 10000\nmemory_total_mb = 10000",
-               engine.endpoint());
+  DevNode node("gc_max_allocs = 100000\ncpu_total_compute = 10000\nmemory_total_mb = 10000", on.config());
   if (skipped(isolation_missing(node.agent))) return;
   std::mt19937 random(std::random_device{}());
   const auto kill_soon = [&] {
@@ -119,8 +117,7 @@ TEST_CASE("kills of the agent leave no orphan, start no task twice and lose no e
           1);
   }
   CHECK(tasks.processes() == 0);
-  const auto own = "label=com.hashicorp.nomad.node_id=" + node_id_of(node.agent);
-  CHECK(await([&] { return engine.docker({"ps", "-aq", "--filter", own}).empty(); }));
+  CHECK(await([&] { return on.containers(node.agent, node.data) == 0; }));
   const auto open_files =
       "ls -l /proc/[0-9]*/fd 2>/dev/null | grep -c '" + node.data.path() + "/alloc/.*/logs'";
   CHECK(await([&] { return run({"sh", "-c", open_files}).out == "0\n"; }));  // no executor is left

@@ -68,7 +68,7 @@ TEST_CASE("an image that does not fit on the engine's disk fails its task, and i
   engine.docker({"rmi", image});
   auto task = shell_task("t", "docker", "test -s /large", kSmallLogs);
   task.replace(task.find("busy:1"), 6, image);
-  const DevNode node("", engine.endpoint());
+  const DevNode node("", engine.config());
 
   engine.cramp_downloads(true);
   run_job(node.agent, persistent("cramped", task));

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/work.h"
 
@@ -13,7 +13,7 @@ using Catch::Contains;
 
 namespace {
 
-void mount_volumes(const std::string& driver, const std::string& engine) {
+void mount_volumes(const std::string& driver, const std::string& docker) {
   const Directory host;
   std::string offered;
   for (const std::string name : {"own[0]", "own[1]", "fixed", "open"}) {
@@ -24,7 +24,7 @@ void mount_volumes(const std::string& driver, const std::string& engine) {
                "\"\n read_only = " + (name == "fixed" ? "true" : "false") + "\n}\n";
   }
   host.file("fixed/word", "fixed\n");
-  const DevNode node(offered, engine);
+  const DevNode node(offered, docker);
   if (driver == "exec" && skipped(isolation_missing(node.agent))) return;
   const auto volume = [](const std::string& name, const std::string& source, const std::string& more = "") {
     return "volume \"" + name + "\" {\n type = \"host\"\n source = \"" + source + "\"\n" + more + "\n}\n";
@@ -73,6 +73,6 @@ TEST_CASE("an isolated task gets host volumes by its index, and read-only where 
 
 TEST_CASE("a container gets host volumes by its index, and read-only where that is asked",
           "[integration][volumes][docker]") {
-  if (skipped(shared_engine().missing())) return;
-  mount_volumes("docker", shared_engine().endpoint());
+  ON_BOTH_BACK_ENDS(on);
+  mount_volumes("docker", on.config());
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a job's author cannot get from a node, with the real agent and a real container engine.
+// What a job's author cannot get from a node, with the real agent and real containers.
 #include <catch2/catch.hpp>
 
 #include <filesystem>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/work.h"
 
@@ -12,8 +12,8 @@ using namespace integration;
 
 TEST_CASE("a container gets no directory of the node through a link that another task has left",
           "[integration][docker][confine]") {
-  if (skipped(shared_engine().missing())) return;
-  const DevNode node("", shared_engine().endpoint());
+  ON_BOTH_BACK_ENDS(on);
+  const DevNode node("", on.config());
   const Directory closed;
   closed.file("key", "only for root");
   const auto first =

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a node asks of a real Docker engine: images that come and go, stray containers, and options.
+// Images that come and go, stray containers, and options, with a real Docker engine and without one.
 #include <catch2/catch.hpp>
 
-#include <chrono>
-
 #include "core/base/json_text.h"
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/work.h"
 
@@ -19,11 +17,8 @@ ContainerEngine& engine() { return shared_engine(); }
 
 struct Node {
   // `settings`: HCL for the plugin's block.
-  explicit Node(const std::string& settings = "")
-      : agent({.arguments = {"-dev"},
-               .config = engine().config(settings),
-               .data_dir = data.path(),
-               .ports = {}}) {
+  explicit Node(const BackEnd& on, const std::string& settings = "")
+      : agent({.arguments = {"-dev"}, .config = on.config(settings), .data_dir = data.path(), .ports = {}}) {
     agent.start();
     REQUIRE(ready(agent));
   }
@@ -69,11 +64,13 @@ std::string published_image(int port, const std::string& script = "") {
   return name;
 }
 
-// A line for each pull of the image, also for those that found it up to date.
-std::string pulls_of(const std::string& image) {
-  const auto next_second = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()) + 1;
-  return engine().docker({"events", "--since=1", "--until=" + std::to_string(next_second), "--filter",
-                          "event=pull", "--filter", "image=" + image, "--format", "{{.Action}}"});
+// How often the manifest of that registry's image was fetched, also by pulls that found it up to date.
+std::size_t pulls_from(const BackEnd& on, int port) {
+  const auto asked = run({"grep", "-cE",
+                          on.builtin() ? R"("GET /v2/published/manifests/1 HTTP.*"nomad"$)"
+                                       : R"("HEAD /v2/published/manifests/1 HTTP)",
+                          engine().registry_log(port)});
+  return std::stoul(asked.out);
 }
 
 // A running container that no agent has started.
@@ -97,8 +94,8 @@ std::string dangling(const std::string& more) {
 }  // namespace
 
 TEST_CASE("an image is loaded from an archive in the task's directory", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  const Node node;
+  ON_BOTH_BACK_ENDS(on);
+  const Node node(on);
   const auto archive = node.data.path() + "/image.tar";
   make_image("archived:1");
   engine().docker({"save", "-o", archive, "archived:1"});
@@ -116,24 +113,26 @@ TEST_CASE("an image is loaded from an archive in the task's directory", "[integr
 }
 
 TEST_CASE("four tasks that start together cause one pull, and force_pull another", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   const auto image = published_image(5111);
-  const Node node;
+  const auto before = pulls_from(on, 5111);
+  const Node node(on);
   run_job(node.agent, group_job("four", "batch", "count = 4\n" + container(image, "true")));
   REQUIRE(await(
       [&] { return node.agent.get("/v1/job/four/summary").body.find("\"Complete\":4") != std::string::npos; },
       60s));
-  CHECK(pulls_of(image) == "pull");
+  CHECK(pulls_from(on, 5111) == before + 1);
   node.output_of("forced", container(image, "true", "force_pull = true"));
-  CHECK(pulls_of(image) == "pull\npull");
+  CHECK(pulls_from(on, 5111) == before + 2);
 }
 
 TEST_CASE("a pulled image is removed after its last task, and one that the node had before is kept",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  const BackEnd on(false);
+  if (skipped(on.missing())) return;
   const auto pulled = published_image(5112);
   make_image("homemade:1");
-  const Node node("gc { image_delay = \"100ms\" }");
+  const Node node(on, "gc { image_delay = \"100ms\" }");
   CHECK(node.output_of("first", container("homemade:1", "echo $IMAGE")) == "homemade:1\n");
   CHECK(node.output_of("second", container(pulled, "echo $IMAGE")) == pulled + "\n");
   CHECK(await([&] { return !has_image(pulled); }, 60s));
@@ -141,20 +140,20 @@ TEST_CASE("a pulled image is removed after its last task, and one that the node 
 }
 
 TEST_CASE("a pulled image is kept if the gc options say so", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   const auto kept = published_image(5121), removed = published_image(5122);
-  const Node keeping("gc {\nimage = false\nimage_delay = \"100ms\"\n}"),
-      tidy("gc { image_delay = \"100ms\" }");
+  const Node keeping(on, "gc {\nimage = false\nimage_delay = \"100ms\"\n}"),
+      tidy(on, "gc { image_delay = \"100ms\" }");
   keeping.output_of("first", container(kept, "true"));
   tidy.output_of("second", container(removed, "true"));
-  CHECK(await([&] { return !has_image(removed); }, 60s));
-  CHECK(has_image(kept));  // its task ended earlier
+  CHECK(await([&] { return !on.has_image(tidy.agent, removed); }, 60s));
+  CHECK(on.has_image(keeping.agent, kept));  // its task ended earlier
 }
 
 TEST_CASE("a task event tells how far a slow pull is", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   const auto image = published_image(5123, "head -c 3200000 /dev/urandom >/noise");
-  const Node node;
+  const Node node(on);
   const auto slowed = engine().within({"tc", "qdisc", "add", "dev", "lo", "root", "tbf", "rate", "800kbit",
                                        "burst", "200kb", "latency", "5s"});
   if (skipped(slowed.code == 0 ? "" : "this kernel cannot slow down a network device")) return;
@@ -162,14 +161,16 @@ TEST_CASE("a task event tells how far a slow pull is", "[integration][docker]") 
   const auto events = [&] { return node.agent.get("/v1/job/slow/allocations").body; };
   await([&] { return events().find("Pulling image") != std::string::npos; }, 60s);
   engine().within({"tc", "qdisc", "del", "dev", "lo", "root"});
-  CHECK_THAT(events(), Contains("Pulling image " + image + ": ") && Contains(" layers"));
+  CHECK_THAT(events(),
+             Contains("Pulling image " + image + ": ") && Contains(on.builtin() ? " MiB" : " layers"));
   CHECK(reaches(node.agent, "slow", "complete"));
 }
 
 TEST_CASE("a name that an operator gave to a pulled image is kept", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  const BackEnd on(false);
+  if (skipped(on.missing())) return;
   const auto pulled = published_image(5119);
-  const Node node("gc { image_delay = \"100ms\" }");
+  const Node node(on, "gc { image_delay = \"100ms\" }");
   run_job(node.agent, group_job("first", "service", container(pulled, "exec sleep 600")));
   REQUIRE(reaches(node.agent, "first", "running"));
   engine().docker({"tag", pulled, "mine:1"});
@@ -182,8 +183,9 @@ TEST_CASE("a name that an operator gave to a pulled image is kept", "[integratio
 // Two nodes share the wait, because creation_grace is at least a minute.
 TEST_CASE("a node removes only its own containers that belong to no task, and with dry_run only logs them",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  const Node tidy(dangling("")), timid(dangling("dry_run = true"));
+  const BackEnd on(false);
+  if (skipped(on.missing())) return;
+  const Node tidy(on, dangling("")), timid(on, dangling("dry_run = true"));
   run_job(tidy.agent,
           group_job("known", "service", container("busy:1", "trap exit TERM; sleep 1000 & wait")));
   REQUIRE(reaches(tidy.agent, "known", "running"));
@@ -204,8 +206,9 @@ TEST_CASE("a node removes only its own containers that belong to no task, and wi
 }
 
 TEST_CASE("an ended container is kept if the gc options say so", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  const Node node("gc { container = false }");
+  const BackEnd on(false);
+  if (skipped(on.missing())) return;
+  const Node node(on, "gc { container = false }");
   node.output_of("ended", container("busy:1", "true"));
   const auto name = "t-" + newest_alloc(node.agent, "ended");
   CHECK(engine().docker({"inspect", "-f", "{{.State.Status}}", name}) == "exited");
@@ -214,8 +217,8 @@ TEST_CASE("an ended container is kept if the gc options say so", "[integration][
 
 TEST_CASE("a container sees the effect of its options for network, files and limits",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  const Node node;
+  ON_BOTH_BACK_ENDS(on);
+  const Node node(on);
   const auto script = R"sh(
     echo interfaces $(ip -o -4 addr | awk '{ print $2 }')
     cat /etc/resolv.conf

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Tasks in containers, with a real Docker engine.
+// Tasks in containers, with a real Docker engine and without one.
 #include <catch2/catch.hpp>
 
 #include <csignal>
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/network.h"
 #include "tests/integration/harness/work.h"
@@ -62,9 +62,8 @@ ContainerEngine& engine() { return shared_engine(); }
 struct Node {
   Directory data;
   Agent agent;
-  explicit Node(const std::string& more = "volumes { enabled = false }")
-      : agent(
-            {.arguments = {"-dev"}, .config = engine().config(more), .data_dir = data.path(), .ports = {}}) {
+  explicit Node(const BackEnd& on, const std::string& more = "volumes { enabled = false }")
+      : agent({.arguments = {"-dev"}, .config = on.config(more), .data_dir = data.path(), .ports = {}}) {
     agent.start();
     REQUIRE(ready(agent));
   }
@@ -74,30 +73,29 @@ struct Node {
 
 TEST_CASE("a container serves on its port, sees its directories and is gone with its job",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   submit(
       node.agent,
       container_job(
           "web", shell("echo from $NOMAD_TASK_DIR >/local/word; exec httpd -f -p $NOMAD_PORT_http -h /www") +
                      "\nports = [\"http\"]"));
   REQUIRE(await([&] { return client_status(node.agent, "web") == "running"; }));
-  const auto port =
-      engine().docker({"inspect", "-f", "{{(index (index .NetworkSettings.Ports \"8080/tcp\") 0).HostPort}}",
-                       "t-" + newest_alloc(node.agent, "web")});
-  CHECK(await([&] { return engine().within({"curl", "-s", "http://127.0.0.1:" + port}).out == "hello\n"; }));
+  const auto status = story(node.agent, "web");
+  const auto url = "http://" + status.substr(status.find("127.0.0.1:"), 15);
+  CHECK(await([&] { return engine().within({"curl", "-s", url}).out == "hello\n"; }));
   CHECK(node.agent.cli({"alloc", "fs", newest_alloc(node.agent, "web"), "t/local/word"}).out ==
         "from /local\n");
-  CHECK(engine().docker({"ps", "--format", "{{.Image}}", "--filter",
-                         "name=" + newest_alloc(node.agent, "web")}) == "busy:1");
+  CHECK(on.containers(node.agent, node.data) == 1);
+  CHECK((status.find("Runs without a container engine") != std::string::npos) == on.builtin());
   CHECK(node.agent.cli({"job", "stop", "-detach", "web"}).code == 0);
   CHECK(await([&] { return client_status(node.agent, "web") == "complete"; }));
-  CHECK(engine().docker({"ps", "-aq", "--filter", "name=" + newest_alloc(node.agent, "web")}).empty());
+  CHECK(on.containers(node.agent, node.data) == 0);
 }
 
 TEST_CASE("what a container prints and how it ends is told", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   submit(node.agent, container_job("once", shell("echo out; echo err >&2; exit 3"), "", "batch"));
   REQUIRE(await([&] { return client_status(node.agent, "once") == "failed"; }));
   CHECK(logs(node.agent, "once") == "out\nout\n");  // the task ran twice
@@ -106,8 +104,8 @@ TEST_CASE("what a container prints and how it ends is told", "[integration][dock
 }
 
 TEST_CASE("the output of a container is discarded if its logs are disabled", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  DevNode node("", engine().endpoint());
+  ON_BOTH_BACK_ENDS(on);
+  DevNode node("", on.config());
   const auto script = "echo out; echo err >&2";
   run_job(node.agent, group_job("two", "batch",
                                 shell_task("kept", "docker", script) +
@@ -120,9 +118,9 @@ TEST_CASE("the output of a container is discarded if its logs are disabled", "[i
 }
 
 TEST_CASE("the container of the README's tour serves its page", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  engine().docker({"tag", "busy:1", "busybox:1.36"});  // so that nothing is pulled
-  DevNode node("", engine().endpoint());
+  ON_BOTH_BACK_ENDS(on);
+  on.name_image("busybox:1.36");
+  DevNode node("", on.config());
   run_job(node.agent, text_of_file("tests/demo/container.nomad"));
   REQUIRE(reaches(node.agent, "container", "running"));
   CHECK(await([&] {
@@ -133,15 +131,13 @@ TEST_CASE("the container of the README's tour serves its page", "[integration][d
 
 TEST_CASE("a container outlives its agent, and not a line of its output is lost or told twice",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   submit(node.agent,
          container_job(
              "count",
              shell("i=0; while [ $i -lt 60 ]; do i=$((i+1)); echo $i; sleep 0.1; done; exec sleep 1000")));
   REQUIRE(await([&] { return logs(node.agent, "count").find("5\n") != std::string::npos; }));
-  const auto container =
-      engine().docker({"ps", "-q", "--filter", "name=" + newest_alloc(node.agent, "count")});
   node.agent.signal(SIGKILL);
   node.agent.wait();
   node.agent.start();
@@ -149,17 +145,18 @@ TEST_CASE("a container outlives its agent, and not a line of its output is lost 
   std::string all;
   for (int i = 1; i <= 60; ++i) all += std::to_string(i) + "\n";
   CHECK(await([&] { return logs(node.agent, "count") == all; }));
-  CHECK(engine().docker({"ps", "-q", "--filter", "name=" + newest_alloc(node.agent, "count")}) == container);
+  CHECK(on.containers(node.agent, node.data) == 1);
+  CHECK_THAT(story(node.agent, "count"), Catch::Contains("Total Restarts = 0"));
   CHECK(client_status(node.agent, "count") == "running");
 }
 
 TEST_CASE("an image comes from a registry once for all who want it", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   engine().start_registry(5101, false);
   engine().docker({"tag", "busy:1", "127.0.0.1:5101/team/busy:7"});
   engine().docker({"push", "127.0.0.1:5101/team/busy:7"});
   engine().docker({"rmi", "127.0.0.1:5101/team/busy:7"});
-  Node node;
+  Node node(on);
   const auto config = "image = \"127.0.0.1:5101/team/busy:7\"\ncommand = \"true\"";
   submit(node.agent, container_job("one", config, "", "batch"));
   submit(node.agent, container_job("two", config, "", "batch"));
@@ -171,7 +168,7 @@ TEST_CASE("an image comes from a registry once for all who want it", "[integrati
 
 TEST_CASE("why an image cannot be had is told, and a wrong login is not tried again",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   engine().start_registry(5102, true);
   engine().within(
       {"sh", "-c",
@@ -179,7 +176,7 @@ TEST_CASE("why an image cannot be had is told, and a wrong login is not tried ag
            "'; $d login -u crane -p stork 127.0.0.1:5102; $d tag busy:1 127.0.0.1:5102/busy:1; $d push "
            "127.0.0.1:5102/busy:1; "
            "$d rmi 127.0.0.1:5102/busy:1; rm -r $DOCKER_CONFIG"});
-  Node node;
+  Node node(on);
   const auto login = [](const std::string& password) {
     return "auth {\n username = \"crane\"\n password = \"" + password + "\"\n}\n";
   };
@@ -205,7 +202,7 @@ TEST_CASE("why an image cannot be had is told, and a wrong login is not tried ag
 
 TEST_CASE("a login may come from the node's config.json, or from a helper that it names",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   engine().start_registry(5103, true);
   engine().within({"sh", "-c",
                    "DOCKER_CONFIG=$(mktemp -d); export DOCKER_CONFIG; d='/usr/bin/docker -H " +
@@ -220,7 +217,7 @@ TEST_CASE("a login may come from the node's config.json, or from a helper that i
   const auto pulls = [&](const std::string& image, const std::string& stored) {
     const std::string path = std::getenv("PATH");
     ::setenv("PATH", (files.path() + ":" + path).c_str(), 1);
-    Node node("auth { config = \"" + files.file("config.json", stored) + "\" }");
+    Node node(on, "auth { config = \"" + files.file("config.json", stored) + "\" }");
     ::setenv("PATH", path.c_str(), 1);
     submit(node.agent,
            container_job("j", "image = \"127.0.0.1:5103/" + image + "\"\ncommand = \"true\"", "", "batch"));
@@ -232,14 +229,14 @@ TEST_CASE("a login may come from the node's config.json, or from a helper that i
 
 TEST_CASE("a pull fails without the node's login unless it may, and when it takes too long",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   engine().start_registry(5105, false);
   for (const std::string image : {"127.0.0.1:5105/open:1", "127.0.0.1:5105/slow:1"}) {
     engine().docker({"tag", "busy:1", image});
     REQUIRE_THAT(engine().docker({"push", image}), Catch::Contains("digest: "));
     engine().docker({"rmi", image});
   }
-  Node node("auth { helper = \"absent\" }");
+  Node node(on, "auth { helper = \"absent\" }");
   const auto ends = [&](const std::string& job, const std::string& config, const std::string& status) {
     submit(node.agent, container_job(job, "command = \"true\"\n" + config, "", "batch"));
     CHECK(reaches(node.agent, job, status));
@@ -255,25 +252,32 @@ TEST_CASE("a pull fails without the node's login unless it may, and when it take
 }
 
 TEST_CASE("allow_privileged lets a container share the node's processes", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node("allow_privileged = true");
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on, "allow_privileged = true");
   submit(node.agent, container_job("host", shell("test $$ != 1") + "\npid_mode = \"host\"", "", "batch"));
   CHECK(reaches(node.agent, "host", "complete"));
 }
 
 TEST_CASE("what the operator does not allow is refused by name", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   const std::string image = "image = \"busy:1\"\ncommand = \"true\"\n";
-  const std::vector<std::pair<std::string, std::string>> refused = {
+  std::vector<std::pair<std::string, std::string>> refused = {
       {"privileged = true", "privileged mode is disabled"},
       {"cap_add = [\"sys_admin\"]", "does not allow the following capabilities: SYS_ADMIN"},
       {"volumes = [\"/etc:/x\"]", "volumes are not enabled; cannot mount host path: /etc"},
       {"volumes = [\"../../../x:/x\"]", "volumes are not enabled; cannot mount host path: ../../../x"},
       {"mount {\n type = \"volume\"\n source = \"v\"\n target = \"/x\"\n}",
        "volumes are not enabled; cannot mount volume"},
-      {"pid_mode = \"host\"", "pid_mode = \"host\" is not allowed"},
-      {"runtime = \"other\"", "requested runtime \"other\" is not allowed"}};
+      {"pid_mode = \"host\"", "pid_mode = \"host\" is not allowed"}};
+  if (on.builtin())
+    CHECK_THAT(
+        node.agent
+            .cli({"job", "run", "-"}, container_job("other", image + "runtime = \"other\"", "", "batch"))
+            .out,
+        Catch::Contains("runtime \"other\" needs a container engine"));
+  else
+    refused.emplace_back("runtime = \"other\"", "requested runtime \"other\" is not allowed");
   for (std::size_t i = 0; i < refused.size(); ++i)
     submit(node.agent, container_job("no" + std::to_string(i), image + refused[i].first, "", "batch"));
   for (std::size_t i = 0; i < refused.size(); ++i) {
@@ -286,8 +290,8 @@ TEST_CASE("what the operator does not allow is refused by name", "[integration][
 
 TEST_CASE("a link that a task made does not lead its next container out of the allocation",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   submit(node.agent, container_job("link",
                                    shell("rmdir /alloc/out; ln -s /etc /alloc/out; exit 1") +
                                        "\nvolumes = [\"../alloc/out:/x\"]",
@@ -297,8 +301,8 @@ TEST_CASE("a link that a task made does not lead its next container out of the a
 }
 
 TEST_CASE("a port that somebody else has is named, and tried again", "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   const auto other = engine().docker({"run", "-d", "-p", "127.0.0.1:28080:1", "busy:1", "sleep", "1000"});
   auto job =
       container_job("taken", "image = \"busy:1\"\ncommand = \"true\"\nports = [\"http\"]", "", "batch");
@@ -312,8 +316,9 @@ TEST_CASE("a port that somebody else has is named, and tried again", "[integrati
 
 TEST_CASE("an engine that goes away takes the node's health with it, and finds its tasks again",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  const BackEnd on(false);
+  if (skipped(on.missing())) return;
+  Node node(on);
   const auto healthy = [&] { return driver_is_healthy(node.agent); };
   submit(node.agent, container_job("stays", shell("echo began; exec sleep 1000")));
   REQUIRE(await([&] { return logs(node.agent, "stays") == "began\n"; }));
@@ -330,7 +335,7 @@ TEST_CASE("an engine that goes away takes the node's health with it, and finds i
 
 TEST_CASE("a task runs exactly once after its engine was killed and started again", "[integration][docker]") {
   if (skipped(engine().missing())) return;
-  DevNode node("", engine().endpoint());
+  DevNode node("", engine().config());
   const auto marker = "crash-" + std::to_string(node.agent.ports().http);
   run_job(node.agent,
           group_job(
@@ -354,8 +359,8 @@ TEST_CASE("a task runs exactly once after its engine was killed and started agai
 
 TEST_CASE("a container that needs more memory than it has is told to have been killed for it",
           "[integration][docker]") {
-  if (skipped(engine().missing())) return;
-  Node node;
+  ON_BOTH_BACK_ENDS(on);
+  Node node(on);
   submit(node.agent,
          container_job("greedy", shell("dd if=/dev/zero of=/dev/null bs=200M count=1"), "", "batch"));
   REQUIRE(await([&] { return client_status(node.agent, "greedy") == "failed"; }));
@@ -363,11 +368,12 @@ TEST_CASE("a container that needs more memory than it has is told to have been k
 }
 
 TEST_CASE("podman runs the same job under its own name", "[integration][docker][podman]") {
-  if (skipped(engine().missing())) return;
+  const BackEnd on(false);
+  if (skipped(on.missing())) return;
   const auto endpoint = engine().start_podman();
   if (skipped(endpoint.empty() ? "podman does not start here" : "")) return;
-  Node node("volumes { enabled = false }\n  }\n}\nplugin \"podman\" {\n  config {\n    endpoint = \"" +
-            endpoint + "\"");
+  Node node(on, "volumes { enabled = false }\n  }\n}\nplugin \"podman\" {\n  config {\n    endpoint = \"" +
+                    endpoint + "\"");
   auto job = container_job("pod", shell("echo one; sleep 0.1; echo two; exec sleep 1000"));
   job.replace(job.find("\"docker\""), 8, "\"podman\"");
   submit(node.agent, job);
@@ -379,7 +385,7 @@ TEST_CASE("podman runs the same job under its own name", "[integration][docker][
 
 TEST_CASE("containers of a group that has its own network share it, and are reached through it",
           "[integration][docker][network]") {
-  if (skipped(engine().missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   Network network(1);
   if (skipped(network.missing())) return;
   if (skipped(run({"test", "-x", "/usr/lib/cni/bridge"}).code == 0
@@ -390,13 +396,14 @@ TEST_CASE("containers of a group that has its own network share it, and are reac
   const auto address = network.address(0);
   Agent agent(
       {.arguments = {},
-       .config = engine().config() + "bind_addr = \"" + address +
+       .config = on.config() + "bind_addr = \"" + address +
                  "\"\nserver {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n"
                  "  network_interface = \"eth0\"\n}\n",
        .data_dir = data.path(),
        .ports = {4646, 4647, 4648},
        .host = address});
-  network.on_host(0, [&] { agent.start(); });
+  std::unique_ptr<OtherProcess> mirror;
+  network.on_host(0, [&] { mirror = on.mirror_here(), agent.start(); });
   REQUIRE(ready(agent));
   auto job = container_job("group", shell("echo found >/tmp/index.html; exec httpd -f -p 8080 -h /tmp"));
   job.replace(job.find("port \"http\" { to = 8080 }"), 25,
@@ -420,5 +427,5 @@ TEST_CASE("containers of a group that has its own network share it, and are reac
   CHECK(await([&] { return agent.cli({"alloc", "logs", alloc, "beside"}).out == "found\n10.9.8.7 db\n"; }));
   CHECK(agent.cli({"job", "stop", "-detach", "group"}).code == 0);
   CHECK(await([&] { return client_status(agent, "group") == "complete"; }));
-  CHECK(await([&] { return engine().docker({"ps", "-aq", "--filter", "name=" + alloc}).empty(); }));
+  CHECK(await([&] { return on.containers(agent, data) == 0; }));
 }

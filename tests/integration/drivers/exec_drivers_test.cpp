@@ -8,9 +8,8 @@
 
 #include <cstdlib>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
-#include "tests/integration/harness/other_process.h"
 #include "tests/integration/harness/runtimes.h"
 #include "tests/integration/harness/work.h"
 
@@ -121,18 +120,22 @@ void try_terminal(const Agent& agent, const std::string& job) {
 
 TEST_CASE("with every driver a command in a task gets its input, the size of the terminal, and Ctrl-C",
           "[integration][exec][docker][podman][java][qemu]") {
-  auto& engine = shared_engine();
-  if (skipped(engine.missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   const std::string image = "image = \"busy:1\"";
-  std::vector<Row> rows{shell_row("raw_exec"), shell_row("exec"), shell_row("docker", image)};
-  auto config = engine.config() + "client { memory_total_mb = 10000 }\n";
-  if (const auto podman = engine.start_podman();
-      !skipped(podman.empty() ? "podman does not start here" : "")) {
-    rows.push_back(shell_row("podman", image));
-    config += "plugin \"podman\" {\n config { endpoint = \"" + podman + "\" }\n}\n";
+  std::vector<Row> rows{shell_row("docker", image)};
+  auto config = on.config() + "client { memory_total_mb = 10000 }\n";
+  if (on.builtin()) {
+    rows.push_back(shell_row("oci", image));
+  } else {
+    rows.insert(rows.end(), {shell_row("raw_exec"), shell_row("exec")});
+    if (const auto podman = shared_engine().start_podman();
+        !skipped(podman.empty() ? "podman does not start here" : "")) {
+      rows.push_back(shell_row("podman", image));
+      config += "plugin \"podman\" {\n config { endpoint = \"" + podman + "\" }\n}\n";
+    }
+    if (!skipped(without_java())) rows.push_back(java_row());
+    if (!skipped(without_qemu())) rows.push_back(qemu_row());
   }
-  if (!skipped(without_java())) rows.push_back(java_row());
-  if (!skipped(without_qemu())) rows.push_back(qemu_row());
   const Directory data;
   Agent agent({.arguments = {"-dev"}, .config = config, .data_dir = data.path(), .ports = {}});
   agent.start();

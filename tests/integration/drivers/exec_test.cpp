@@ -4,7 +4,7 @@
 
 #include <unistd.h>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 
 using namespace integration;
@@ -91,13 +91,15 @@ TEST_CASE("a command runs in a task of exec as its user, and sees what it sees",
 }
 
 TEST_CASE("a command runs in a container", "[integration][exec][docker]") {
-  ContainerEngine engine;
-  if (skipped(engine.missing())) return;
-  Place place(engine.config(), "docker", "image = \"busy:1\"\ncommand = \"sleep\"\nargs = [\"1000\"]");
+  ON_BOTH_BACK_ENDS(on);
+  Place place(on.config(), "docker", "image = \"busy:1\"\ncommand = \"sleep\"\nargs = [\"1000\"]");
   try_all(place);
   // When a check times out, its processes in the container are killed, too.
-  const auto sleepers = [&] { return engine.docker({"top", "t-" + newest_alloc(place.agent, "box")}); };
-  CHECK(await([&] { return sleepers().find("sleep 4713") == std::string::npos; }));
+  const auto sleepers = [&] { return place.exec({"ps"}).out; };
+  CHECK(await([&] {
+    const auto all = sleepers();
+    return all.find("sleep 1000") != all.npos && all.find("sleep 4713") == all.npos;
+  }));
 }
 
 TEST_CASE("an operator may forbid commands in tasks", "[integration][exec]") {

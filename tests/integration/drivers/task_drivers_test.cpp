@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "core/base/json_text.h"
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/runtimes.h"
 #include "tests/integration/harness/work.h"
@@ -32,7 +32,7 @@ struct Row {
   std::string stopped = "Exit Code: 137";  // and when it is stopped: it ignores the first signal
 
   std::string failing_job() const { return driver + "-failing"; }
-  bool in_container() const { return driver == "docker" || driver == "podman"; }
+  bool in_container() const { return driver == "docker" || driver == "podman" || driver == "oci"; }
 };
 
 Row shell_row(const std::string& driver) {
@@ -118,11 +118,9 @@ long memory_limit_of(pid_t pid) {
 
 // The servers are jobs that are named like their drivers.
 struct EveryDriver {
-  EveryDriver(const ContainerEngine& with, const std::string& podman)
-      : engine(with),
-        agent({.arguments = {"-dev"},
-               .config = engine.config() + "plugin \"podman\" {\n config { endpoint = \"" + podman +
-                         "\" }\n}\nclient { memory_total_mb = 10000 }\n",
+  explicit EveryDriver(const std::string& plugins)
+      : agent({.arguments = {"-dev"},
+               .config = plugins + "client { memory_total_mb = 10000 }\n",
                .data_dir = data.path(),
                .ports = {}}) {
     agent.start();
@@ -157,11 +155,11 @@ struct EveryDriver {
     const auto address = status.substr(status.find("127.0.0.1:"), 15);
     const std::vector<std::string> curl{
         "curl", "-s", "-m", "1", "-w", "%{num_connects}", "http://" + address};
-    return await(
-        [&] { return (row.in_container() ? engine.within(curl) : run(curl)).out == row.greeting + "1"; });
+    return await([&] {
+      return (row.in_container() ? shared_engine().within(curl) : run(curl)).out == row.greeting + "1";
+    });
   }
 
-  const ContainerEngine& engine;
   Directory data;
   Agent agent;
 };
@@ -170,14 +168,22 @@ struct EveryDriver {
 
 TEST_CASE("every driver starts, limits, publishes, signals, restarts and kills a task, and finds it again",
           "[integration][tasks][docker][podman][java][qemu]") {
-  auto& engine = shared_engine();
-  if (skipped(engine.missing())) return;
-  std::vector<Row> rows{shell_row("raw_exec"), shell_row("exec"), shell_row("docker")};
-  const auto podman = engine.start_podman();
-  if (!skipped(podman.empty() ? "podman does not start here" : "")) rows.push_back(shell_row("podman"));
-  if (!skipped(without_java())) rows.push_back(java_row());
-  if (!skipped(without_qemu())) rows.push_back(qemu_row());
-  EveryDriver node(engine, podman);
+  ON_BOTH_BACK_ENDS(on);
+  std::vector<Row> rows{shell_row("docker")};
+  auto plugins = on.config();
+  if (on.builtin()) {
+    rows.push_back(shell_row("oci"));
+  } else {
+    rows.insert(rows.end(), {shell_row("raw_exec"), shell_row("exec")});
+    if (const auto podman = shared_engine().start_podman();
+        !skipped(podman.empty() ? "podman does not start here" : "")) {
+      rows.push_back(shell_row("podman"));
+      plugins += "plugin \"podman\" {\n config { endpoint = \"" + podman + "\" }\n}\n";
+    }
+    if (!skipped(without_java())) rows.push_back(java_row());
+    if (!skipped(without_qemu())) rows.push_back(qemu_row());
+  }
+  EveryDriver node(plugins);
   auto& agent = node.agent;
   if (skipped(isolation_missing(agent))) return;
 

@@ -186,7 +186,13 @@ std::string ContainerEngine::start_podman() {
   return endpoint;
 }
 
-void ContainerEngine::start_registry(int port, bool closed) {
+std::vector<std::string> ContainerEngine::registry_command(int port) const {
+  return {"/usr/bin/docker-registry", "serve",
+          directory_.path() + "/registry" + std::to_string(port) + ".yml"};
+}
+
+bool ContainerEngine::start_registry(int port, bool closed) {
+  if (!registries_.insert(port).second) return false;
   const auto name = directory_.path() + "/registry" + std::to_string(port);
   std::filesystem::create_directories(name);
   std::string config = "version: 0.1\nstorage:\n  filesystem:\n    rootdirectory: " + name +
@@ -195,14 +201,15 @@ void ContainerEngine::start_registry(int port, bool closed) {
     const auto users = directory_.file("users", run({"htpasswd", "-Bbn", "crane", "stork"}).out);
     config += "auth:\n  htpasswd:\n    realm: here\n    path: " + users + "\n";
   }
-  const auto file = directory_.file("registry" + std::to_string(port) + ".yml", config);
-  others_.push_back(
-      launch({"nsenter", "-t", std::to_string(network_), "-n", "/usr/bin/docker-registry", "serve", file},
-             "registry" + std::to_string(port) + ".log"));
+  directory_.file("registry" + std::to_string(port) + ".yml", config);
+  auto command = registry_command(port);
+  command.insert(command.begin(), {"nsenter", "-t", std::to_string(network_), "-n"});
+  others_.push_back(launch(command, "registry" + std::to_string(port) + ".log"));
   await([&] {
     return within({"curl", "-s", "-o", "/dev/null", "http://127.0.0.1:" + std::to_string(port) + "/v2/"})
                .code == 0;
   });
+  return true;
 }
 
 ContainerEngine& shared_engine() {

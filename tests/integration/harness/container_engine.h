@@ -5,6 +5,7 @@
 
 #include <sys/types.h>
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,10 +39,17 @@ class ContainerEngine {
   std::string running() const;
   // Runs a program in the engine's network namespace.
   Ran within(std::vector<std::string> command) const;
+  std::string network_file() const { return "/proc/" + std::to_string(network_) + "/ns/net"; }
   // While set, the disk on which the engine keeps its downloads has room for 64 KiB.
   void cramp_downloads(bool cramped) const;
   // Starts a registry on this port; if `closed`, it requires the user "crane" with the password "stork".
-  void start_registry(int port, bool closed);
+  // Returns false if it runs already.
+  bool start_registry(int port, bool closed);
+  // How that registry is started, and what it has printed.
+  std::vector<std::string> registry_command(int port) const;
+  std::string registry_log(int port) const {
+    return directory_.path() + "/registry" + std::to_string(port) + ".log";
+  }
 
  private:
   pid_t launch(std::vector<std::string> command, const std::string& log) const;
@@ -51,6 +59,7 @@ class ContainerEngine {
   std::string missing_;
   pid_t engine_ = -1, network_ = -1;
   std::vector<pid_t> others_;  // registries, Podman
+  std::set<int> registries_;   // their ports
 };
 
 // One engine for all tests of a process, started when the first one needs it.

@@ -31,14 +31,14 @@ void remove_leftovers() {
   }
 }
 
-bool switch_to(const std::string& path) {
+}  // namespace
+
+bool enter_network(const std::string& path) {
   const int space = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   const bool entered = space >= 0 && ::setns(space, CLONE_NEWNET) == 0;
   if (space >= 0) ::close(space);
   return entered;
 }
-
-}  // namespace
 
 std::string Network::address(int host) const { return inside(host, ends_[static_cast<std::size_t>(host)]); }
 std::string Network::space(int host) const {
@@ -72,7 +72,7 @@ bool Network::ip(std::vector<std::string> arguments) {
   return ran.code == 0;
 }
 
-bool Network::enter(const std::string& space) const { return switch_to("/run/netns/" + space); }
+bool Network::enter(const std::string& space) const { return enter_network("/run/netns/" + space); }
 
 bool Network::make_host(int host) {
   const auto name = space(host), cable = port(host);

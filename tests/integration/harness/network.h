@@ -10,6 +10,9 @@
 
 namespace integration {
 
+// Moves the calling thread into the network namespace of this file.
+bool enter_network(const std::string& path);
+
 class Network {
  public:
   explicit Network(int hosts);

@@ -25,18 +25,18 @@ void start_node(Agent& agent, int nodes) {
 
 }  // namespace
 
-std::string sealed_config(const std::string& engine) {
+std::string sealed_config(const std::string& docker) {
   const auto plugin = [](const std::string& name, const std::string& endpoint) {
     return "plugin \"" + name + "\" {\n  config { endpoint = \"" + endpoint + "\" }\n}\n";
   };
   const std::string none = "unix:///nonexistent/engine.sock";
   return "consul { address = \"127.0.0.1:" + std::to_string(free_ports().http) + "\" }\n" +
-         plugin("docker", engine.empty() ? none : engine) + plugin("podman", none);
+         (docker.empty() ? plugin("docker", none) : docker) + plugin("podman", none);
 }
 
-DevNode::DevNode(const std::string& client, const std::string& engine)
+DevNode::DevNode(const std::string& client, const std::string& docker)
     : agent({.arguments = {"-dev"},
-             .config = sealed_config(engine) + client_block(client, !engine.empty()),
+             .config = sealed_config(docker) + client_block(client, !docker.empty()),
              .data_dir = data.path(),
              .ports = {}}) {
   start_node(agent, 1);

@@ -8,13 +8,13 @@
 
 namespace integration {
 
-// HCL that keeps an agent away from this machine's Consul and container engines. `engine`: the endpoint of
-// the test's own Docker, if it has one.
-std::string sealed_config(const std::string& engine = "");
+// HCL that keeps an agent away from this machine's Consul and container engines. `docker`: the block of
+// that plugin, if the test runs containers.
+std::string sealed_config(const std::string& docker = "");
 
 struct DevNode {
   // Starts it and waits until it is ready. `client`: HCL for its client block.
-  explicit DevNode(const std::string& client = "", const std::string& engine = "");
+  explicit DevNode(const std::string& client = "", const std::string& docker = "");
   // The directory of an allocation on this node.
   std::string dir(const std::string& alloc) const { return data.path() + "/alloc/" + alloc; }
   // Kills the agent and starts it again; its tasks keep running.

@@ -5,7 +5,7 @@
 #include <csignal>
 #include <filesystem>
 
-#include "tests/integration/harness/container_engine.h"
+#include "tests/integration/harness/back_end.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/network.h"
 #include "tests/integration/harness/secluded.h"
@@ -20,10 +20,10 @@ namespace {
 // A server with a client, on the first host of the network.
 struct HostedNode {
   // `client`: HCL for its client block.
-  HostedNode(const Network& network, const std::string& client, const std::string& engine = "")
+  HostedNode(const Network& network, const std::string& client, const std::string& docker = "")
       : agent({.arguments = {"-server", "-bootstrap-expect=1", "-client", "-bind=" + network.address(0),
                              "-network-interface=eth0"},
-               .config = sealed_config(engine) +
+               .config = sealed_config(docker) +
                          "client {\noptions = { \"driver.raw_exec.enable\" = \"true\" }\n" + client + "\n}\n",
                .data_dir = data.path(),
                .ports = {},
@@ -60,14 +60,15 @@ std::string waiting_task(const std::string& marker) {
 
 TEST_CASE("isolated tasks and containers get the hostname and dns of their group's network",
           "[integration][network][docker]") {
-  const auto& engine = shared_engine();
-  if (skipped(engine.missing())) return;
+  ON_BOTH_BACK_ENDS(on);
   const Network network(1);
   if (skipped(network.missing())) return;
   if (skipped(std::filesystem::exists("/usr/lib/cni/bridge") ? ""
                                                              : "CNI plugins (containernetworking-plugins)"))
     return;
-  const HostedNode node(network, "", engine.endpoint());
+  std::unique_ptr<OtherProcess> mirror;
+  network.on_host(0, [&] { mirror = on.mirror_here(); });
+  const HostedNode node(network, "", on.config());
   if (skipped(isolation_missing(node.agent))) return;
   const auto script = "echo name $(cat /proc/sys/kernel/hostname); cat /etc/resolv.conf /etc/hosts";
   const auto alloc = completed(node.agent, "named", R"(
@@ -89,7 +90,7 @@ TEST_CASE("isolated tasks and containers get the hostname and dns of their group
       CHECK_THAT(seen, Contains(line));
     CHECK_THAT(seen.substr(seen.find('\n') + 1), Contains("web-0\n"));  // in /etc/hosts
   }
-  CHECK(await([&] { return engine.docker({"ps", "-aq", "--filter", "name=" + alloc}).empty(); }, 60s));
+  CHECK(await([&] { return on.containers(node.agent, node.data) == 0; }, 60s));
   CHECK(await([&] { return !std::filesystem::exists("/var/run/netns/" + alloc); }, 60s));
 }
 
