@@ -15,7 +15,7 @@ import host  # noqa: E402
 import programs  # noqa: E402
 import registry  # noqa: E402
 import run  # noqa: E402
-from containers import NEEDS, container, node, stop  # noqa: E402
+from containers import NEEDS, container, node, stop, use_crun  # noqa: E402
 from fleet import Member, running, submit  # noqa: E402
 
 COUNT = 50
@@ -44,8 +44,8 @@ def used() -> float:
     return (disk.f_blocks - disk.f_bfree) * disk.f_frsize / 1e6
 
 
-def measure(engine: str, small: str, large: str) -> dict[str, float]:
-    api, out = node(engine), {}
+def measure(engine: str, name: str, small: str, large: str) -> dict[str, float]:
+    api, out = node(engine, name=name), {}
     started(api, 'warm', 1, small)
     stop(api, 'warm')
     for network in ('bridge', 'host'):
@@ -71,18 +71,20 @@ def compare() -> None:
     small = registry.push('small', [registry.base()])
     large = registry.push('large', [registry.base(), *(registry.layer(
         registry.entry(f'{part}/{i}', chance.randbytes(20_000) + bytes(30_000)) for i in range(1000)) for part in range(4))])
-    ours = measure('builtin', small, large)
+    runc = measure('builtin', 'runc', small, large)
+    use_crun()
+    ours = measure('builtin', 'crun', small, large)
     host.start_docker('--storage-driver', 'overlay2')
-    theirs = measure('docker', small, large)
-    print(f'{"":48}{"built in":>10}{"Docker":>10}{"ratio":>8}')
+    theirs = measure('docker', 'docker', small, large)
+    print(f'{"":48}{"runc":>10}{"crun":>10}{"Docker":>10}{"crun/Docker":>13}')
     for name, figure in ours.items():
-        print(f'{name:48}{figure:10.2f}{theirs[name]:10.2f}{figure / theirs[name]:8.2f}')
+        print(f'{name:48}{runc[name]:10.2f}{figure:10.2f}{theirs[name]:10.2f}{figure / theirs[name]:13.2f}')
 
 
 if __name__ == '__main__':
     if sys.argv[1:] == [run.INSIDE]:
         compare()
-    elif missing := programs.install([*NEEDS, 'dockerd']) if os.geteuid() == 0 else 'it needs root':
+    elif missing := programs.install([*NEEDS, 'crun', 'dockerd']) if os.geteuid() == 0 else 'it needs root':
         print(f'skipped: containers without an engine: {missing}')
     else:
         sys.exit(subprocess.call([*run.NAMESPACES, sys.executable, '-B', __file__, run.INSIDE]))

@@ -48,6 +48,13 @@ def node(engine: str, settings: str = '', client: str = '', name: str = '') -> M
     return api
 
 
+def use_crun() -> None:
+    """crun refuses controllers in both versions of control groups, so the scenario does not see those of the second."""
+    if os.path.ismount('/sys/fs/cgroup/unified'):
+        host.shell('umount /sys/fs/cgroup/unified')
+    os.environ['PATH'] += ':' + os.path.dirname(programs.path('crun'))
+
+
 def container(name: str, script: str, config: str = '', image: str = IMAGE, driver: str = 'docker', **more: Any) -> str:
     command = f'command = "sh"\nargs = ["-c", {json.dumps(script)}]\n' if script else ''
     return job(name, driver=driver, config=f'image = "{image}"\n{command}{config}', **more)
@@ -105,6 +112,8 @@ def serving(results: Results, api: Member) -> None:
     results.equal('alloc exec', (code, said), (3, 'web\n1\n'))
     said = on_terminal(api, 'alloc', 'exec', web['ID'], 'tty')
     results.check(bool(re.search(r'/dev/pts/\d\s+0$', said)), f'alloc exec on a terminal says {said!r}')
+    typed = subprocess.run([api.program, 'alloc', 'exec', '-t', web['ID'], 'wc', '-l'], env={'NOMAD_ADDR': api.url}, input=b'a\nb\n', capture_output=True, timeout=60)
+    results.equal('input and its end before the terminal is there', typed.stdout.split(), [b'a', b'b', b'2'])
     api.command('alloc', 'signal', '-s', 'HUP', web['ID'])
     host.until('the signal has arrived', lambda: 'hup' in api.logs(web, 't'))
     host.until('it uses memory', lambda: api.get(f'/v1/client/allocation/{web["ID"]}/stats')['ResourceUsage']['MemoryStats']['Usage'] > 0)
@@ -112,6 +121,38 @@ def serving(results: Results, api: Member) -> None:
     host.until('it has restarted', lambda: [one['TaskStates']['t']['Restarts'] for one in running(api, 'web')] == [1] and host.http(url)[0] == 200)
     stop(api, 'web')
     results.equal('the port of a stopped job', host.http(url)[0], 0)
+
+
+RIGHTS = """id; pwd; grep -E '^(Cap|NoNewPrivs|Seccomp:)' /proc/self/status; ulimit -Hn; cat /proc/self/oom_score_adj; echo $HOME $A; echo end"""
+SLOW_CHECK = """service {
+  name     = "closed"
+  provider = "nomad"
+  check {
+    type     = "script"
+    command  = "sh"
+    args     = ["-c", "echo >>/tmp/runs; exec sleep 4713"]
+    interval = "1s"
+    timeout  = "1s"
+  }
+}"""
+
+
+def commands(results: Results, api: Member) -> None:
+    """Nothing reaps orphans in a scenario, and a container with a zombie could not end."""
+    submit(api, container('closed', f'trap exit TERM; {RIGHTS}; sleep 1000 & wait', task=f'user = "app"\nenv {{ A = "b" }}\n{SLOW_CHECK}', config="""
+        cap_drop = ["all"]\ncap_add = ["chown"]\nsecurity_opt = ["no-new-privileges"]\nwork_dir = "/tmp"\ngroup_add = ["33"]
+        ulimit { nofile = "100:200" }"""))
+    closed = api.wait('closed', 'running')[0]
+
+    def inside(*words: str) -> tuple[int, str]:
+        return api.command('alloc', 'exec', '-i=false', closed['ID'], *words)
+    own = host.until('it has printed', lambda: (text := api.logs(closed, 't')).endswith('end\n') and text)
+    results.equal('the rights of a command', inside('sh', '-c', RIGHTS), (0, own))
+    results.check(inside('--user=0', 'id')[0] != 0, 'a command is taken for an option')
+    host.until('checks have timed out', lambda: inside('cat', '/tmp/runs')[1].startswith('\n' * 3))
+    results.check(inside('ps')[1].count('sleep 4713') <= 1, 'a check outlives its timeout')
+    stop(api, 'closed')
+    host.until('the agent has no zombie', lambda: 'Z' not in host.shell(f'ps -o stat= --ppid {api.process.pid} || true'))
 
 
 def endings(results: Results, api: Member) -> None:
@@ -130,6 +171,17 @@ def endings(results: Results, api: Member) -> None:
     host.until('it has printed', lambda: 'entrypoint' in api.logs(app, 't'))
     stop(api, 'app')
     results.equal("the output with the image's stop signal", api.logs(app, 't'), 'entrypoint\nquit\n')
+
+
+def update(results: Results, api: Member) -> None:
+    def version(image: str) -> tuple[int, str]:
+        return submit(api, container('site', 'trap exit TERM; sleep 1000 & wait', image=image, top='update { min_healthy_time = "0s" }'), '-verbose=false')
+    version(IMAGE)
+    code, said = version(f'{registry.ADDRESS}/absent:1')
+    results.check(code != 0 and 'absent:1' in said, f'an update to an image that is not there: {code} {said}')
+    results.equal('the allocations after it', [one['ClientStatus'] for one in api.allocations('site')], ['running'])
+    results.equal('an update to one that is', version(f'{registry.ADDRESS}/app:1')[0], 0)
+    stop(api, 'site')
 
 
 def agent_kills(results: Results, api: Member) -> None:
@@ -163,15 +215,19 @@ def agent_kills(results: Results, api: Member) -> None:
 
 def life(results: Results, api: Member) -> None:
     serving(results, api)
+    commands(results, api)
+    update(results, api)
     endings(results, api)
     agent_kills(results, api)
 
 
-def without_engine(results: Results) -> None:
+def without_engine(results: Results, crun: bool = False) -> None:
+    if crun:
+        use_crun()
     push_tools()
     api = node('builtin')
     life(results, api)
-    results.check('without a container engine' in events(api, 'code'), 'no event says that there is no engine')
+    results.check(f'without a container engine, with {"crun" * crun}' in events(api, 'code'), 'no event says that there is no engine')
     attributes = api.get(f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}')['Attributes']
     results.equal('the engines', [attributes.get(f'driver.{name}.engine') for name in ('docker', 'oci')], ['builtin'] * 2)
     batch(api, 'own', 'echo $$', driver='oci')
@@ -180,6 +236,10 @@ def without_engine(results: Results) -> None:
     host.until('the reason is told', lambda: 'logging type "fluentd" needs a container engine' in api.command('job', 'status', 'fluent')[1])
     batch(api, 'named', 'id', 'network_mode = "${NOMAD_JOB_NAME}"')
     results.check('"named" needs a container engine' in outcome(api, 'named'), events(api, 'named'))
+    submit(api, container('torn', 'trap exit TERM; sleep 1000 & wait'))
+    api.wait('torn', 'running')
+    host.shell('umount /run/netns/*')  # as after a crash between making the file of a namespace and mounting it
+    stop(api, 'torn')
     left = [*glob.glob(f'{host.WORK}/builtin/client/containers/*'), *glob.glob('/run/nomad-oci/*/*/*'), *glob.glob('/run/netns/*')]
     results.equal('what ended containers have left', left, [])
     results.equal('rules for their ports', re.findall('CNI-DN-.*', host.shell('iptables -t nat -S')), [])
@@ -203,7 +263,7 @@ def allowed_more(results: Results) -> None:
 PROBE = r"""echo id=$(id) home=$HOME dir=$PWD umask=$(umask) first=$(($$ == 1)) name=$(hostname | sed 's/[0-9a-f]\{12\}/ID/')
 grep -E '^(Cap|NoNewPrivs|Seccomp:)' /proc/self/status; cat /proc/self/oom_score_adj /proc/sys/net/ipv4/ip_unprivileged_port_start
 env | grep -v '^NOMAD_\|^HOSTNAME' | sort; ls /dev | grep -v core | xargs; ulimit -Sn; ulimit -Hn; tty; cat /data/seed; stat -c %u /data
-awk '$2 !~ /^.sys.fs.cgroup.|^.proc.interrupts|powercap/ { print $2, substr($4, 1, 2) }' /proc/mounts | sort; df -k /dev/shm | awk '{ print $2 }'
+awk '$2 !~ /^.sys.fs.cgroup.|^.proc.interrupts|powercap/ { print $2, $2 ~ /keys|timer_|kcore|_stats|_debug/ ? "masked" : substr($4, 1, 2) }' /proc/mounts | sort; df -k /dev/shm | awk '{ print $2 }'
 cd /sys/fs/cgroup; cat memory.max memory/memory.limit_in_bytes pids.max pids/pids.max cpu/cpu.shares cpu/cpu.cfs_quota_us 2>/dev/null
 for file in /x /data/x /local/x /etc/hosts; do touch $file 2>/dev/null && echo writes $file; done
 unshare -U true 2>/dev/null && echo unshares; mknod /tmp/disk b 7 0 2>/dev/null && head -c1 /tmp/disk 2>&1
@@ -225,7 +285,7 @@ def probed(api: Member) -> dict[str, list[str]]:
     return {name: outcome(api, f'probe-{name}').splitlines() for name in PROBES}
 
 
-def with_engine(results: Results) -> None:
+def with_engine(results: Results, crun: bool = False) -> None:
     push_tools()
     host.start_docker()
     api = node('docker')
@@ -234,6 +294,8 @@ def with_engine(results: Results) -> None:
     submit(api, container('stays', 'trap exit TERM; sleep 1000 & wait'))
     api.wait('stays', 'running')
     api.stop()
+    if crun:
+        use_crun()
     api = node('builtin', name='docker')
     for name in PROBES:
         api.ask(f'/v1/job/probe-{name}?purge=true', method='DELETE')
@@ -277,5 +339,7 @@ def servers(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('no-engine', NEEDS, without_engine), Scenario('both-engines', [*NEEDS, 'dockerd'], with_engine),
+             Scenario('crun', [*NEEDS, 'crun'], lambda results: without_engine(results, True)),
+             Scenario('crun-and-docker', [*NEEDS, 'crun', 'dockerd'], lambda results: with_engine(results, True)),
              Scenario('container-rights', NEEDS, allowed_more),
              Scenario('container-servers', [*NEEDS, 'nginx', 'redis-server', 'postgres'], servers)]

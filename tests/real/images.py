@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The store of images: layers, logins, mirrors, registries that misbehave, a full disk, and removal."""
+"""The store of images: layers, logins, mirrors, registries that misbehave, a full disk, power cuts, and removal."""
 import base64
+import fcntl
 import gzip
+import hashlib
 import json
 import os
 import pathlib
 import random
 import re
+import struct
 import subprocess
 import tarfile
+import time
 import urllib.request
 
 import host
@@ -167,4 +171,36 @@ def images(results: Results) -> None:
     removal(results, api, store)
 
 
-SCENARIOS = [Scenario('images', [*NEEDS, 'zstd', 'openssl'], images)]
+def cut_power(mount: pathlib.Path) -> None:
+    """Ends all writing to this ext4 file system. Its journal is written first, but not the content of files."""
+    shutdown, flush_only_journal = 0x8004587d, struct.pack('I', 1)
+    assert os.path.ismount(mount)
+    folder = os.open(mount, os.O_RDONLY)
+    fcntl.ioctl(folder, shutdown, flush_only_journal)
+    os.close(folder)
+
+
+def power_cuts(results: Results) -> None:
+    registry.start()
+    store, disk = host.WORK / 'builtin/client/images', host.WORK / 'disk'
+    host.shell(f'mkdir -p {store}; truncate -s 500M {disk}; {programs.path("mkfs.ext4")} -q {disk}; mount -o loop {disk} {store}')
+    api = node('builtin')
+    for seed, step in enumerate(('work/{layer}.blob', 'work/{layer}.layer/fs/noise', 'layers/{layer}', 'records/{record}')):
+        name, content = f'cut-{seed}', random.Random(seed).randbytes(20 << 20)
+        top = layer([entry('noise', content)])
+        image = push(name, [registry.base(), top], pack=lambda data: data)
+        names = {'layer': hashlib.sha256(top).hexdigest(), 'record': hashlib.sha256(image.encode()).hexdigest()}
+        batch(api, name, 'true', image=image)
+        deadline = time.monotonic() + 60
+        while not any((store / path.format(**names)).exists() for path in (step, 'records/{record}')):
+            assert time.monotonic() < deadline, f'the pull has not reached {step}'
+        cut_power(store)
+        outcome(api, name)
+        api.stop()
+        host.until('the disk is free', lambda: subprocess.call(['umount', store]) == 0)
+        host.shell(f'mount -o loop {disk} {store}')
+        api = node('builtin')
+        expect(results, api, {f'after-{name}': (image, '', f'^{hashlib.sha256(content).hexdigest()} ')}, 'sha256sum /noise')
+
+
+SCENARIOS = [Scenario('images', [*NEEDS, 'zstd', 'openssl'], images), Scenario('power-cuts', [*NEEDS, 'mkfs.ext4'], power_cuts)]

@@ -5,6 +5,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
@@ -14,7 +15,9 @@ CONDA_PACKAGES = {'minio': 'minio-server'}
 DEBIAN = {'dockerd': 'docker.io', 'podman': 'podman', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
           'faketime': 'faketime', 'prometheus-alertmanager': 'prometheus-alertmanager', 'runc': 'runc', 'zstd': 'zstd',
-          'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
+          'mkfs.ext4': 'e2fsprogs', 'tini-static': 'tini', 'docker-registry': 'docker-registry', 'seccomp.json': 'golang-github-containers-common'}
+# Unpacked and not installed: Podman would take it, also on a machine that crun refuses.
+CRUN = ROOT / 'build/others/crun/usr/bin/crun'
 
 
 def prefix(name: str) -> pathlib.Path:
@@ -24,6 +27,8 @@ def prefix(name: str) -> pathlib.Path:
 def find(name: str) -> str | None:
     if name in CONDA and (named := os.environ.get(f'OFFICIAL_{name.upper()}')):
         return named
+    if name == 'crun' and CRUN.exists():
+        return str(CRUN)
     if name == 'seccomp.json':
         return next(iter(glob.glob('/usr/share/containers/seccomp.json')), None)
     folders = [str(prefix(name) / 'bin')] if name in CONDA else []
@@ -38,12 +43,21 @@ def path(name: str) -> str:
     return found
 
 
+def unpack_crun() -> None:
+    CRUN.parents[3].mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.call(['sh', '-c', '"$0" libyajl2 && { apt-get download -qq crun || { apt-get update -qq && apt-get download -qq crun; }; } '
+                         '2>/dev/null && dpkg -x crun_*.deb "$1"', ROOT / 'tests/deps.sh', CRUN.parents[2]], cwd=folder)
+
+
 def install(names: list[str]) -> str:
     """Returns why a program cannot be had; empty if all are there."""
     for name in names:
         if find(name):
             continue
-        if name in DEBIAN:
+        if name == 'crun':
+            unpack_crun()
+        elif name in DEBIAN:
             subprocess.call([ROOT / 'tests/deps.sh', DEBIAN[name]])
         elif shutil.which('micromamba'):
             subprocess.call(['micromamba', 'create', '-y', '-q', '-p', prefix(name),
