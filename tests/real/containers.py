@@ -310,6 +310,27 @@ def with_engine(results: Results, crun: bool = False) -> None:
     results.equal("the engine's containers after the stop", host.shell(f'docker -H {host.DOCKER} ps -q'), '')
 
 
+def beside_remapped_users(results: Results) -> None:
+    def oci(api: Member) -> str:
+        return str(api.get('/v1/nodes')[0]['Drivers']['oci']['HealthDescription'])
+    host.shell(f"""cp -a /etc {host.WORK}/etc; mount --bind {host.WORK}/etc /etc; mkdir -p /etc/docker; rm -f /etc/docker/daemon.json
+        echo daemon:500000:65536 | tee /etc/subuid > /etc/subgid""")
+    api = node('docker')
+    results.equal('oci while the engine is unknown', oci(api), 'Healthy')
+    engine = host.start_docker('--userns-remap', 'daemon')
+    host.until('oci is withdrawn', lambda: 'userns-remap' in oci(api))
+    results.equal('the exit code of a job for oci', submit(api, container('root', 'id', driver='oci', top='type = "batch"'), '-verbose=false')[0], 2)
+    api.stop()
+    engine.terminate()
+    engine.wait()
+    pathlib.Path('/etc/docker/daemon.json').write_text('{"userns-remap": "daemon"}')
+    api = node('docker', name='early')
+    results.check('userns-remap' in oci(api), f'before the engine has started, oci is {oci(api)}')
+    api.stop()
+    api = Member('allowed', 5000, NODE.format(engine='docker', docker=host.DOCKER, settings='', client='').replace('denylist" = "podman', 'allowlist" = "docker,oci'), '')
+    host.until('oci is there by name', lambda: api.get('/v1/nodes') and oci(api) == 'Healthy')
+
+
 def servers(results: Results) -> None:
     registry.start()
     postgres = pathlib.Path(max(glob.glob('/usr/lib/postgresql/*/bin')))
@@ -341,5 +362,6 @@ def servers(results: Results) -> None:
 SCENARIOS = [Scenario('no-engine', NEEDS, without_engine), Scenario('both-engines', [*NEEDS, 'dockerd'], with_engine),
              Scenario('crun', [*NEEDS, 'crun'], lambda results: without_engine(results, True)),
              Scenario('crun-and-docker', [*NEEDS, 'crun', 'dockerd'], lambda results: with_engine(results, True)),
+             Scenario('oci-and-userns-remap', [*NEEDS, 'dockerd'], beside_remapped_users),
              Scenario('container-rights', NEEDS, allowed_more),
              Scenario('container-servers', [*NEEDS, 'nginx', 'redis-server', 'postgres'], servers)]

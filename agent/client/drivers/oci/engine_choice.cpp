@@ -19,6 +19,23 @@ bool has_engine(const Docker::Kind& kind, const config::DockerSettings& settings
          !find_program({kind.name == "docker" ? "dockerd" : "podman"}).empty();
 }
 
+// The engine may start later than the agent, and tasks are started before it answers.
+void EngineChoice::on_remapped_users(std::function<void()> found) {
+  if (&chosen_ != engine_.get()) return;
+  remapped_ = std::move(found);
+  const auto text = posix::read_file("/etc/docker/daemon.json");
+  const auto settings = text.ok() ? core::json::parse(*text) : text.error();
+  if (!settings.ok() || settings->root().kind() != core::json::Kind::object) return;
+  if (const auto remap = settings->root().find("userns-remap"); remap.present && remap.value.text() != "\"\"")
+    remapped_();
+}
+
+core::model::DriverInfo EngineChoice::fingerprint() {
+  auto info = chosen_.fingerprint();
+  if (remapped_ && info.attributes.contains("driver.docker.userns_remap")) remapped_();
+  return info;
+}
+
 // Only a task without an engine has a supervisor, whose lock file tells the two kinds apart.
 std::unique_ptr<RunningTask> EngineChoice::start(TaskSpec spec, Tell tell) {
   if (&chosen_ == engine_.get())

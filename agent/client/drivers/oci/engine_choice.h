@@ -22,7 +22,7 @@ class EngineChoice final : public Driver {
         chosen_(uses_engine ? *engine_ : *builtin_) {}
 
   std::string_view name() const override { return chosen_.name(); }
-  core::model::DriverInfo fingerprint() override { return chosen_.fingerprint(); }
+  core::model::DriverInfo fingerprint() override;
   void begin(const core::NodeId& node, std::function<void()> changed) override {
     chosen_.begin(node, std::move(changed));
   }
@@ -34,9 +34,13 @@ class EngineChoice final : public Driver {
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 
+  // Called whenever the engine turns out to have userns-remap, also at once if its settings say so.
+  void on_remapped_users(std::function<void()> found);
+
  private:
   std::unique_ptr<Driver> engine_, builtin_;
   Driver& chosen_;
+  std::function<void()> remapped_;
 };
 
 }  // namespace agent::client::oci

@@ -9,14 +9,25 @@
 
 namespace agent::client::oci {
 
+void Oci::withdraw(std::string reason) {
+  const bool first = std::exchange(withdrawn_, std::move(reason)).empty();
+  if (first && changed_) hub_.loop().defer(lifetime_.guard(changed_));
+}
+
+core::Status Oci::usable() {
+  if (!withdrawn_.empty()) return core::Error{core::Errc::denied, withdrawn_};
+  return hub_.runtime().ok() ? core::ok_status() : hub_.runtime().error();
+}
+
 core::model::DriverInfo Oci::fingerprint() {
   core::model::DriverInfo info;
-  const auto& runtime = hub_.runtime();
-  info.detected = info.healthy = runtime.ok();
-  info.health_description = runtime.ok() ? "Healthy" : runtime.error().detail;
-  if (!runtime.ok() && name_ != core::model::kOciDriver)
+  const auto works = usable();
+  info.detected = info.healthy = works.ok();
+  info.health_description = works.ok() ? "Healthy" : works.error().detail;
+  if (!works.ok() && name_ != core::model::kOciDriver)
     info.health_description = "there is no engine, and without one: " + info.health_description;
-  if (!runtime.ok()) return info;
+  if (!works.ok()) return info;
+  const auto& runtime = hub_.runtime();
   const auto driver = "driver." + name_;
   info.attributes = docker::common_attributes(driver, settings_);
   info.attributes[driver + ".os_type"] = "linux";
@@ -40,7 +51,7 @@ std::unique_ptr<RunningTask> Oci::start(TaskSpec spec, Tell tell) {
   const auto fail = [&](core::Error error, bool invalid) {
     return refuse(hub_.loop(), spec, std::move(error), invalid, std::move(tell));
   };
-  if (!hub_.runtime().ok()) return fail(hub_.runtime().error(), false);
+  if (const auto works = usable(); !works.ok()) return fail(works.error(), false);
   auto options = docker::options_of(spec);
   if (!options.ok()) return fail(core::within("failed to decode driver config", options.error()), true);
   if (const auto allowed = docker::check_task(spec, *options, settings_, denied_users_); !allowed.ok())

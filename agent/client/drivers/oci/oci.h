@@ -22,7 +22,7 @@ class Oci final : public Driver {
   std::string_view name() const override { return name_; }
   core::model::DriverInfo fingerprint() override;
   void begin(const core::NodeId&, std::function<void()> changed) override {
-    hub_.on_change(std::move(changed));
+    hub_.on_change(changed_ = std::move(changed));
   }
   bool has_own_root() const override { return true; }
   bool has_own_image() const override { return true; }
@@ -30,11 +30,19 @@ class Oci final : public Driver {
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 
+  // From now on it starts no task, and says why.
+  void withdraw(std::string reason);
+
  private:
+  core::Status usable();
+
   Hub& hub_;
   std::string name_;
   config::DockerSettings settings_;
   docker::Texts denied_users_;
+  std::string withdrawn_;
+  std::function<void()> changed_;
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::client::oci
