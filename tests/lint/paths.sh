@@ -18,7 +18,7 @@ allowed="$allowed|alloc_dir/host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.
 allowed="$allowed|executor/isolation.cpp:.*(::open\(file|::mount\(nullptr, \"/\"|umount2\(\"\.\"|chdir\(\"/\"\))"
 allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(candidate|::chdir\(directory)" # only looks, or as the task's user
 allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:"
-allowed="$allowed|drivers/oci/engine_choice.cpp:.*kind.endpoint|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
+allowed="$allowed|drivers/oci/engine_choice.cpp:.*(kind.endpoint|\"/etc/docker/)|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
 allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"
 
 found() { grep -rnE "$1" $client --include='*.h' --include='*.cpp' | grep -vE '^[^:]+:[0-9]+: *//|^agent/client/paths/'; }
