@@ -17,7 +17,9 @@ def clients(results: Results) -> None:
         agent.run('periodic')
         seen: dict[str, Any] = {}
         for text in FILTERS:
-            seen[text] = [job['ID'] for job in agent.get('/v1/jobs?filter=' + urllib.parse.quote(text))]
+            status, jobs = agent.ask('/v1/jobs?filter=' + urllib.parse.quote(text))
+            assert status == 200, f'{agent.name} answers {text} with {status}: {jobs}'
+            seen[text] = [job['ID'] for job in jobs]
         for words in (['job', 'dispatch', '-detach', 'dispatched'], ['job', 'periodic', 'force', '-detach', 'periodic']):
             seen[' '.join(words)] = agent.command(*words, program=programs.path('nomad'))[0]
         seen['validate'] = agent.command('job', 'validate', '-address=http://127.0.0.1:4646', JOBS / 'periodic.nomad')[0]
