@@ -50,7 +50,7 @@ core::model::Node node_of(std::size_t number, std::int64_t cpu) {
   return node;
 }
 
-// One in five fails. A client that reports the end again, having seen an older state, must say the same.
+// One in five fails.
 ClientStatus end_of(const core::AllocId& batch) {
   return core::checksum(batch.text) % 5 == 0 ? ClientStatus::failed : ClientStatus::complete;
 }
@@ -268,6 +268,9 @@ void Workload::report(const core::model::Node& self, const core::model::StateVie
       next = end_of(alloc->id);
     else if (alloc->job->type == core::model::JobType::service && users_ && rng_.chance(10))
       next = ClientStatus::failed;
+    // A client that reports an end again, because it has not seen its report arrive, says the same.
+    if (next == ClientStatus::complete || next == ClientStatus::failed)
+      next = ends_.try_emplace(alloc->id, next).first->second;
     const bool judged = next == ClientStatus::running && alloc->client_status == next &&
                         (!alloc->deployment_id->empty() || core::model::is_replacement(*alloc)) &&
                         !alloc->health.healthy;

@@ -73,6 +73,7 @@ class Workload {
   std::map<core::JobId, Known> known_jobs_;
   std::set<core::NodeId> known_nodes_;
   std::map<core::NodeId, core::Index> seen_;  // clients ignore states older than they have seen
+  std::map<core::AllocId, core::model::ClientStatus> ends_;  // as first reported
 };
 
 }  // namespace sim

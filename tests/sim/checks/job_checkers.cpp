@@ -178,8 +178,15 @@ std::string check_chain(const core::model::Job& job, const core::model::StateVie
       const bool ran = std::any_of(allocs.begin(), allocs.end(), [](const auto& alloc) {
         return alloc->client_status == core::model::ClientStatus::complete;
       });
-      if (made > (ran ? 1U : 0U) || (due && made == 0))
-        return job.id.text + " was dispatched " + std::to_string(made) + " times after " + child->id.text;
+      if (made <= (ran ? 1U : 0U) && (!due || made > 0)) continue;
+      auto breach =
+          job.id.text + " was dispatched " + std::to_string(made) + " times after " + child->id.text;
+      for (const auto& group : child->groups)
+        breach += "; " + group.name + " wants " + std::to_string(group.count.value_or(1));
+      for (const auto& alloc : allocs)
+        breach += "; " + alloc->id.text + " from entry " + core::to_string(alloc->create_index) + " is " +
+                  std::string(core::to_word(alloc->client_status));
+      return breach;
     }
   return "";
 }
