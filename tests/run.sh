@@ -11,6 +11,9 @@ trap 'rm -f "$out" "$notes"' EXIT
 for program in "$@"; do
   echo "== $(basename "$program")"
   case $program in
+  */test-agent*) [ -z "${EMULATOR:-}" ] || { echo "skipped: the agent's tests need system calls that an emulator lacks, such as openat2" | tee -a "$notes"; continue; } ;;
+  esac
+  case $program in
   */integration | */integration-*) tests/integration/shards.sh "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
   */test-*) ${EMULATOR:-} "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
   *) "$program" >"$out" 2>&1 ;;
