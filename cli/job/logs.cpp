@@ -7,6 +7,7 @@
 #include "cli/moment.h"
 #include "cli/text/plain_text.h"
 #include "core/base/text/integer.h"
+#include "core/model/job/job.h"
 
 namespace cli {
 namespace {
