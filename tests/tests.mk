@@ -92,11 +92,13 @@ TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(OUT)/sim $(INTEGRATION)
 test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
 test: test-programs | $(RELEASED)
 	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
-	  tests/surface/commands.py tests/cluster.sh tests/install.sh \
+	  tests/surface/commands.py tests/scenarios/run.py tests/install.sh \
 	  tests/web/pages.sh
 
+scenarios: build/nomad
+	@NOMAD_BIN=build/nomad tests/scenarios/run.py --all $(ONLY)
 test-real: build/nomad
-	@NOMAD_BIN=build/nomad PYTHONDONTWRITEBYTECODE=1 tests/real/run.py $(ONLY)
+	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
 
 guest-test: deb
 	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH)
@@ -145,4 +147,4 @@ check-all:
 	@tests/check_all.sh
 
 .PHONY: unit sim sim-gossip sim-client mutants integration test-programs test \
-  test-real guest-test dist-test fuzz bench bench-save bench-compare lint standalone check-all
+  scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare lint standalone check-all

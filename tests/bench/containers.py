@@ -10,11 +10,11 @@ import subprocess
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'real'))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'scenarios'))
 import host  # noqa: E402
 import programs  # noqa: E402
 import registry  # noqa: E402
-import run  # noqa: E402
+import runner  # noqa: E402
 from containers import NEEDS, container, node, stop, use_crun  # noqa: E402
 from fleet import Member, running, submit  # noqa: E402
 
@@ -82,9 +82,9 @@ def compare() -> None:
 
 
 if __name__ == '__main__':
-    if sys.argv[1:] == [run.INSIDE]:
+    if sys.argv[1:] == ['--inside']:
         compare()
     elif missing := programs.install([*NEEDS, 'crun', 'dockerd']) if os.geteuid() == 0 else 'it needs root':
         print(f'skipped: containers without an engine: {missing}')
     else:
-        sys.exit(subprocess.call([*run.NAMESPACES, sys.executable, '-B', __file__, run.INSIDE]))
+        sys.exit(subprocess.call([*runner.NAMESPACES, sys.executable, '-B', __file__, '--inside']))

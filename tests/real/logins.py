@@ -11,8 +11,7 @@ from typing import Any
 import host
 import programs
 from agent import Agent
-from comparison import Results, Scenario
-from templates import CONSUL
+from scenario import Results, Scenario
 
 ROOT = '11111111-1111-1111-1111-111111111111'
 ACL = f'acl {{\nenabled = true\ndefault_policy = "deny"\ntokens {{\nmaster = "{ROOT}"\nagent = "{ROOT}"\n}}\n}}'
@@ -21,7 +20,7 @@ AGENT_RULES = 'agent_prefix "" { policy = "read" }\nnode_prefix "" { policy = "w
 
 
 def consul(path: str, body: Any = None, token: str = ROOT) -> Any:
-    return host.http(CONSUL + path, body, headers={'X-Consul-Token': token})[1]
+    return host.http(host.CONSUL + path, body, headers={'X-Consul-Token': token})[1]
 
 
 class Reviewer(http.server.BaseHTTPRequestHandler):
@@ -100,7 +99,7 @@ def with_consul(results: Results) -> None:
         agent.start()
         follows('market')
         results.equal('the logins after a restart', logins(), before)
-        host.http(f'{CONSUL}/acl/token/{before["task"]}', method='DELETE', headers={'X-Consul-Token': ROOT})
+        host.http(f'{host.CONSUL}/acl/token/{before["task"]}', method='DELETE', headers={'X-Consul-Token': ROOT})
         consul('/kv/shop/name', b'ends the blocking query')
         host.until('the task logs in again', lambda: 'task' in logins())
         follows('mall')

@@ -10,9 +10,9 @@ import threading
 from typing import Any
 
 import host
-import templates
 from agent import Agent, cni_plugins
-from comparison import Results, Scenario
+from comparison import compare
+from scenario import Results, Scenario
 
 BEHIND = 18500
 # Prints its arguments as the bootstrap file.
@@ -69,7 +69,7 @@ def flat(value: Any, key: str) -> dict[str, str]:
 
 
 def gateways(results: Results) -> None:
-    templates.start_consul(BEHIND)
+    host.start_consul(BEHIND)
     threading.Thread(target=http.server.ThreadingHTTPServer(('127.0.0.1', 8500), Recorder).serve_forever, daemon=True).start()
     (host.WORK / 'bin').mkdir()
     host.write('bin/consul', PROGRAM).chmod(0o755)
@@ -88,8 +88,8 @@ def gateways(results: Results) -> None:
             seen |= flat(dict(re.findall(r'-(gateway|proxy-id) (\S+)', file.read_text())), task)
         rules = re.search('CONSUL_IPTABLES_CONFIG=([^;\n]*)', (host.WORK / 'redirect').read_text())
         return seen | flat(written, 'consul') | flat(json.loads(rules[1]) if rules else 'none', 'rules')
-    results.compare(observe, {r'.*\.Meta\.nomad-node.*': 'the `Meta` of a service in Consul',
-                              '.*LocalServicePort': 'where a proxy sends requests without `local_service_port`'})
+    compare(results, observe, {r'.*\.Meta\.nomad-node.*': 'the `Meta` of a service in Consul',
+                               '.*LocalServicePort': 'where a proxy sends requests without `local_service_port`'})
 
 
 SCENARIOS = [Scenario('mesh', ['nomad', 'consul'], gateways)]

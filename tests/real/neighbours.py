@@ -6,7 +6,7 @@ import subprocess
 import host
 import programs
 from agent import URL, Agent
-from comparison import Results, Scenario
+from scenario import Results, Scenario
 
 
 def debian_servers(results: Results) -> None:

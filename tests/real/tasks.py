@@ -9,7 +9,8 @@ from typing import Any
 
 import host
 from agent import SMALL_ROOT, Agent
-from comparison import Results, Scenario
+from comparison import compare
+from scenario import Results, Scenario
 
 
 def make_etc() -> None:
@@ -45,7 +46,7 @@ def processes(results: Results) -> None:
         attributes = agent.get('/v1/node/' + agent.get('/v1/nodes')[0]['ID'])['Attributes']
         names = ['kernel.arch', 'cpu.usablecompute', 'os.cgroups.version', 'nomad.service_discovery']
         return agent.output('processes') | {name: attributes.get(name) for name in names}
-    results.compare(observe, {'.*/own_home/HOME': '`HOME` or `USER` in the `env` block of an `exec` task',
+    compare(results, observe, {'.*/own_home/HOME': '`HOME` or `USER` in the `env` block of an `exec` task',
                               '.*/capabilities': 'capabilities of an `exec` task that is not root'},
                     client=f'{SMALL_ROOT}\nhost_volume "certs" {{ path = "{host.WORK}/certs" }}')
 
@@ -61,7 +62,7 @@ def containers(results: Results) -> None:
         if agent.name == 'ours':  # HashiCorp Nomad sometimes loses it
             results.equal('a last line without a newline', last, 'kept')
         return seen
-    results.compare(observe, client='bridge_network_hairpin_mode = true\nbridge_network_subnet_ipv6 = "fd00:a110:c8::/80"')
+    compare(results, observe, client='bridge_network_hairpin_mode = true\nbridge_network_subnet_ipv6 = "fd00:a110:c8::/80"')
 
 
 def remapped_users(results: Results) -> None:
@@ -75,7 +76,7 @@ def remapped_users(results: Results) -> None:
         seen = agent.output('remapped')
         results.equal('the users', seen.get('remapped/bridge/task/users', seen), '0 500000 65536')
         return seen
-    results.compare(observe)
+    compare(results, observe)
 
 
 def placement(results: Results) -> None:
@@ -92,7 +93,7 @@ def placement(results: Results) -> None:
         return {'port': (port['HostIP'], 40000 <= port['Value'] <= 40010), 'scaling in a deployment': scaling,
                 'tags': host.until('the service is there', lambda: agent.get('/v1/service/shop'))[0]['Tags'],
                 'other affinity and spread': update('weight=30'), 'logs disabled': update('quiet=true')}
-    results.compare(observe, client="""min_dynamic_port = 40000
+    compare(results, observe, client="""min_dynamic_port = 40000
         max_dynamic_port = 40010
         meta { side = "inner" }
         host_network "inner" { cidr = "127.0.0.1/32" }""")

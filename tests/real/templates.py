@@ -6,9 +6,9 @@ from typing import Any
 import host
 import programs
 from agent import URL, Agent
-from comparison import Results, Scenario
+from comparison import compare
+from scenario import Results, Scenario
 
-CONSUL = 'http://127.0.0.1:8500/v1'
 VAULT_SERVER = """
 disable_mlock = true
 api_addr      = "https://127.0.0.1:82{n}0"
@@ -105,25 +105,19 @@ def from_vault(results: Results) -> None:
         agent.ask('/v1/var/nomad/jobs/vault', {'Items': {'colour': 'green'}})
         agent.run('vault')
         return agent.output('vault')
-    results.compare(observe, more=VAULT_BLOCK)
-
-
-def start_consul(port: int = 8500) -> None:
-    host.start('consul', programs.path('consul'), 'agent', '-dev', '-node', 'one', '-http-port', str(port),
-               '-log-level', 'warn', '-hcl', 'disable_update_check = true')
-    host.until('Consul has a CA', lambda: 'RootCert' in str(host.http(f'http://127.0.0.1:{port}/v1/agent/connect/ca/roots')))
+    compare(results, observe, more=VAULT_BLOCK)
 
 
 def from_consul(results: Results) -> None:
-    start_consul()
-    host.http(CONSUL + '/kv/shop/name?flags=7', b'corner')
-    host.http(CONSUL + '/agent/service/register', {
+    host.start_consul()
+    host.http(host.CONSUL + '/kv/shop/name?flags=7', b'corner')
+    host.http(host.CONSUL + '/agent/service/register', {
         'Name': 'db', 'Port': 5432, 'Connect': {'Native': True}, 'TaggedAddresses': {'wan': {'Address': '192.0.2.1', 'Port': 1}}})
 
     def observe(agent: Agent) -> dict[str, Any]:
         agent.run('consul')
         return agent.output('consul')
-    results.compare(observe, client='template { function_denylist = ["plugin", "writeToFile"] }')
+    compare(results, observe, client='template { function_denylist = ["plugin", "writeToFile"] }')
 
 
 SCENARIOS = [Scenario('vault', ['nomad', 'vault', 'postgres', 'openssl'], from_vault),

@@ -5,7 +5,8 @@ from typing import Any
 
 import programs
 from agent import JOBS, Agent
-from comparison import Results, Scenario
+from comparison import compare
+from scenario import Results, Scenario
 
 TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 FILTERS = ['ParameterizedJob is not nil', 'Periodic is nil', 'Meta["pack.name"] == "shop"', 'Meta.team != "a"', 'Meta.team is empty']
@@ -27,7 +28,7 @@ def clients(results: Results) -> None:
             made = agent.ask('/v1/acl/token', {'Name': name, 'Type': 'client', 'Policies': ['none'], **more})[1]
             seen[f'{name} token read back'] = agent.get('/v1/acl/token/' + made['AccessorID'])['SecretID'] == made['SecretID']
         return seen | {'variables': agent.get('/v1/vars')}
-    results.compare(observe, more='acl { enabled = true }', token=TOKEN)
+    compare(results, observe, more='acl { enabled = true }', token=TOKEN)
 
 
 SCENARIOS = [Scenario('clients', ['nomad'], clients)]

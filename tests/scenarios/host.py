@@ -17,6 +17,7 @@ import programs
 ADDRESS = '10.9.0.2'
 WORK = pathlib.Path('/run/work')
 DOCKER = 'unix:///run/engine.sock'
+CONSUL = 'http://127.0.0.1:8500/v1'
 IMAGE = 'tools:1'
 
 
@@ -89,6 +90,12 @@ def start_docker(*options: str) -> subprocess.Popen[bytes]:
     shell(f"""{docker} import {archive} {IMAGE}; {docker} import -c 'USER 472' {archive} own-user:1
         {docker} import -c 'CMD ["sleep", "1000"]' {archive} pause:1""")
     return engine
+
+
+def start_consul(port: int = 8500) -> None:
+    start('consul', programs.path('consul'), 'agent', '-dev', '-node', 'one', '-http-port', str(port),
+               '-log-level', 'warn', '-hcl', 'disable_update_check = true')
+    until('Consul has a CA', lambda: 'RootCert' in str(http(f'http://127.0.0.1:{port}/v1/agent/connect/ca/roots')))
 
 
 def write(name: str, text: str = '') -> pathlib.Path:

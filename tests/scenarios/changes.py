@@ -6,8 +6,8 @@ import re
 import signal
 
 import host
-from comparison import Results, Scenario
 from fleet import Fleet, health, job, running, site, submit
+from scenario import Results, Scenario
 
 BATCH = 'type = "batch"\n'
 ONCE = 'restart { attempts = 0 }\nreschedule { attempts = 0 }'

@@ -7,16 +7,15 @@ import threading
 import host
 import programs
 from agent import SMALL_ROOT, Agent
-from comparison import Results, Scenario
 from fleet import Fleet, health, job, running, site, submit
-from templates import start_consul
+from scenario import Results, Scenario
 
 TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 QUICK = 'update { min_healthy_time = "1s" }'
 
 
 def dns(results: Results) -> None:
-    start_consul()  # its DNS server has the other names
+    host.start_consul()  # its DNS server has the other names
     host.start_docker()
     host.shell(f'mkdir {host.WORK}/etc; cp /etc/passwd /etc/group {host.WORK}/etc')
     with Agent(False, client=SMALL_ROOT, more='dns {\nenabled = true\nport = 8653\nrecursors = ["127.0.0.1:8600"]\n}') as agent:

@@ -9,7 +9,7 @@ from typing import Any
 import host
 import programs
 
-JOBS = pathlib.Path(__file__).resolve().parent / 'jobs'
+JOBS = programs.ROOT / 'tests/scenarios/jobs'
 URL = 'http://127.0.0.1:4646'
 # Nothing asks for updates or for a cloud's metadata.
 CONFIG = """
@@ -55,6 +55,11 @@ plugin "docker" {{
 """
 # HashiCorp Nomad copies these directories for each task.
 SMALL_ROOT = f'chroot_env = {{ "{host.WORK}/tools" = "/bin", "{host.WORK}/etc" = "/etc" }}'
+
+
+def job_file(name: str) -> pathlib.Path:
+    """The job of that name in tests/scenarios/jobs or tests/real/jobs."""
+    return next(path for folder in (JOBS, programs.ROOT / 'tests/real/jobs') if (path := folder / f'{name}.nomad').exists())
 
 
 def cni_plugins() -> pathlib.Path:
@@ -117,7 +122,7 @@ class Agent:
         return done.returncode, done.stdout + done.stderr
 
     def run(self, job: str, *flags: str) -> None:
-        code, said = self.command('job', 'run', '-detach', *flags, JOBS / f'{job}.nomad')
+        code, said = self.command('job', 'run', '-detach', *flags, job_file(job))
         assert code == 0, f'{self.name} refuses {job}: {said}'
 
     def allocations(self, job: str) -> list[Any]:

@@ -10,8 +10,8 @@ from typing import Any
 import host
 import programs
 from agent import JOBS
-from comparison import Results, Scenario
 from machines import Machine, join_command, plug_in_switch
+from scenario import Results, Scenario
 
 TOKEN = str(uuid.uuid4())
 OLD = 'http://10.8.0.1:4646'

@@ -7,9 +7,8 @@ from typing import Any
 
 import host
 from agent import SMALL_ROOT, Agent
-from comparison import Results, Scenario
 from fleet import Receiver, health, job, site, submit
-from templates import CONSUL, start_consul
+from scenario import Results, Scenario
 
 TOKEN = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 FILES = 'http://127.0.0.1:7001'
@@ -93,7 +92,7 @@ def of_changes(agent: Agent) -> list[Breakage]:
         Breakage('script', job('script', group=db, task=check('consul', script)), 'down', '"probe"', ('replica lags',)),
         reads('password', '{{ with nomadVar "nomad/jobs/password" }}{{ .word }}{{ end }}', 'variable nomad/jobs/password',
               lambda: agent.ask('/v1/var/nomad/jobs/password', {'Items': {'word': 'hunter2'}}), 'by token '),
-        reads('key', '{{ key "shop/mode" }}', 'Consul key shop/mode', lambda: host.http(CONSUL + '/kv/shop/mode', b'bad')),
+        reads('key', '{{ key "shop/mode" }}', 'Consul key shop/mode', lambda: host.http(host.CONSUL + '/kv/shop/mode', b'bad')),
         reads('service', '{{ range nomadService "upstream" }}good{{ end }}', 'service upstream', lambda: agent.ask('/v1/job/upstream', method='DELETE')),
         Breakage('nightly', job('nightly', 'echo disk full >&2; exit 2', top=BATCH + 'periodic { crons = ["0 3 1 1 *"] }', group=ONCE), 'last run failed', 'Exit Code: 2', ('disk full',), lambda: agent.ask('/v1/job/nightly/periodic/force', {})),
         Breakage('convert', job('convert', 'echo no codec >&2; exit 6', top=BATCH + 'parameterized {}', group=ONCE), 'last run failed', 'Exit Code: 6', ('no codec',), lambda: agent.ask('/v1/job/convert/dispatch', {})),
@@ -115,13 +114,13 @@ def examine(results: Results, agent: Agent, hooks: Receiver, one: Breakage) -> N
 
 
 def breakages(results: Results) -> None:
-    start_consul()
+    host.start_consul()
     host.start_docker()
     host.shell(f'mkdir {host.WORK}/files {host.WORK}/etc; cp /etc/passwd /etc/group {host.WORK}/etc; echo one >{host.WORK}/files/one')
     host.start('files', '/bin/busybox', 'httpd', '-f', '-p', '7001', '-h', 'files')
     hooks = Receiver()
     with Agent(False, client=SMALL_ROOT, more='acl { enabled = true }\n' + hooks.block(), token=TOKEN) as agent:
-        host.http(CONSUL + '/kv/shop/mode', b'good')
+        host.http(host.CONSUL + '/kv/shop/mode', b'good')
         agent.ask('/v1/var/nomad/jobs/password', {'Items': {'word': 'good'}})
         submit(agent, site('upstream'))
         host.until('the upstream is registered', lambda: agent.get('/v1/service/upstream'))

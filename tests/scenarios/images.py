@@ -18,10 +18,10 @@ import urllib.request
 import host
 import programs
 import registry
-from comparison import Results, Scenario
 from containers import NEEDS, batch, container, events, node, outcome, stop
 from fleet import Member, submit
 from registry import Proxy, Relay, entry, layer, push
+from scenario import Results, Scenario
 
 LOOK = 'cd /; find a b c -type f | sort | xargs; stat -c "%u:%g %a %h" c/owned; cat c/linked'
 SEEN = 'a/kept b/new c/linked c/owned\n70:8 4750 2\nowned'

@@ -14,9 +14,9 @@ from typing import Any
 import host
 import programs
 import registry
-from comparison import Results, Scenario
 from fleet import Member, health, job, running, submit
 from registry import entry, layer
+from scenario import Results, Scenario
 
 NEEDS = ['runc', 'seccomp.json', 'tini-static', 'docker-registry']
 IMAGE = f'{registry.ADDRESS}/tools:1'

@@ -10,8 +10,8 @@ from typing import Any
 import host
 import programs
 from agent import JOBS
-from comparison import Results, Scenario
 from machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
+from scenario import Results, Scenario
 
 BACKUPS = host.WORK / 'backups'
 

@@ -1,0 +1,19 @@
+#!/usr/bin/env -S python3 -B
+# SPDX-License-Identifier: MPL-2.0
+"""The end-to-end scenarios. `run.py --help` lists them."""
+import sys
+
+import alerts
+import breakages
+import changes
+import cluster
+import containers
+import images
+import moving
+import reaching
+import runner
+
+MODULES = [cluster, moving, breakages, alerts, changes, reaching, containers, images]
+
+if __name__ == '__main__':
+    sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Scenarios and their checks."""
+import dataclasses
+from collections.abc import Callable
+from typing import Any
+
+
+@dataclasses.dataclass
+class Results:
+    passed: int = 0
+    failures: list[str] = dataclasses.field(default_factory=list)
+
+    def check(self, holds: bool, failure: str) -> None:
+        self.passed += holds
+        self.failures += [] if holds else [failure]
+
+    def equal(self, what: str, seen: Any, wanted: Any) -> None:
+        self.check(seen == wanted, f'{what} is {seen!r}, not {wanted!r}')
+
+
+@dataclasses.dataclass
+class Scenario:
+    name: str
+    needs: list[str]  # programs
+    run: Callable[[Results], None]
+    slow: bool = False  # `make test` leaves it to `make scenarios`
