@@ -7,13 +7,12 @@ commit=$1
 program=$2
 kept=${XDG_CACHE_HOME:-$HOME/.cache}/nomad-cpp/$commit-$(uname -m)
 if ! "$kept" version >/dev/null 2>&1; then
-  grep -q '^VERSION_ID="12"' /etc/os-release || exit 0 # it builds only there
   git cat-file -e "$commit^{commit}" 2>/dev/null || exit 0
   echo "building release $commit for the tests of upgrades"
   source=$(mktemp -d)
   trap 'rm -rf "$source"' EXIT
   git archive "$commit" | tar -x -C "$source"
-  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT make -C "$source" SAN= DEBUG= TOGETHER=96 build/nomad >/dev/null
+  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT make -C "$source" SAN= DEBUG= build/nomad >/dev/null
   mkdir -p "$(dirname "$kept")"
   cp "$source/build/nomad" "$kept.$$"
   mv "$kept.$$" "$kept"

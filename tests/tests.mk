@@ -78,7 +78,7 @@ $(INTEGRATION): $(CATCH) \
 	$(call link,$(LIBS))
 
 # The last release, from which the tests upgrade.
-RELEASED := build/nomad-560dd308
+RELEASED := build/nomad-9427ee0e
 $(RELEASED): | $(DEPS)
 	@tests/released.sh $(@:build/nomad-%=%) $@
 

@@ -13,7 +13,8 @@ using FeatureLevel = Ordinal<struct FeatureLevelTag>;
 inline constexpr FeatureLevel kLevel1{1};  // release 0.1
 inline constexpr FeatureLevel kLevel2{2};  // release 0.2
 inline constexpr FeatureLevel kLevel3{3};  // release 0.3, the first that announces its level
-inline constexpr FeatureLevel kOwnLevel = kLevel3;
+inline constexpr FeatureLevel kLevel4{4};  // release 0.4
+inline constexpr FeatureLevel kOwnLevel = kLevel4;
 
 // The release that introduced the level, for messages.
 inline std::string release_of(FeatureLevel level) { return "0." + to_string(level); }

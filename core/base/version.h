@@ -11,6 +11,6 @@ namespace core {
 // missing here is refused with an error that names it.
 inline constexpr std::string_view kVersion = "1.10.0";
 // The version of this program itself.
-inline constexpr std::string_view kOwnVersion = "0.3.0";
+inline constexpr std::string_view kOwnVersion = "0.4.0";
 
 }  // namespace core

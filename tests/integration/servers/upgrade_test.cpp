@@ -58,7 +58,7 @@ bool leads(const Member& server) {
 }
 
 bool level_in_force(const Member& server) {
-  return server.agent.sql("select doc from record where kind = 'cluster'").find("\"FeatureLevel\":3") !=
+  return server.agent.sql("select doc from record where kind = 'cluster'").find("\"FeatureLevel\":4") !=
          std::string::npos;
 }
 
@@ -116,10 +116,10 @@ TEST_CASE("a cluster of the last release is upgraded under load", "[integration]
     for (const auto& other : servers) REQUIRE(other->agent.running());
   }
   for (const auto& server : servers) CHECK(await([&] { return level_in_force(*server); }));
-  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out, Contains(" 0.2\n"));
+  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out, Contains(" 0.3.0\n"));
   client.restart();
   CHECK(await([&] {
-    return first.cli({"node", "status", "-verbose"}).out.find(" 0.3.0\n") != std::string::npos;
+    return first.cli({"node", "status", "-verbose"}).out.find(" 0.4.0\n") != std::string::npos;
   }));
   update(first, ++version);
 
@@ -134,5 +134,5 @@ TEST_CASE("a cluster of the last release is upgraded under load", "[integration]
   Member late(server_config(ports, 3), free_ports());
   late.agent.use_program(released);
   late.agent.start();
-  CHECK(late.agent.says("cannot join: the cluster uses features of release 0.3"));
+  CHECK(late.agent.says("cannot join: the cluster uses features of release 0.4"));
 }

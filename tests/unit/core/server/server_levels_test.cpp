@@ -48,17 +48,19 @@ TEST_CASE("an event that a server cannot apply is refused with its name, voter o
 }
 
 TEST_CASE("the level is raised once the last server has it, or is gone", "[server][level]") {
-  auto levels = with_third(kLevel2);
+  const auto earlier = GENERATE(kLevel2, kLevel3);
+  auto levels = with_third(earlier);
+  levels.set_in_force(earlier);
   CHECK_FALSE(levels.raise());
-  SECTION("upgraded") { levels.add({ServerId{"c"}, "three.global", kLevel3}); }
+  SECTION("upgraded") { levels.add({ServerId{"c"}, "three.global", kOwnLevel}); }
   SECTION("removed") {
     auto two = three();
     two.peers.pop_back();
     levels.use(two);
   }
-  CHECK(levels.raise() == kLevel3);
+  CHECK(levels.raise() == kOwnLevel);
   CHECK(levels.check(kOfLevel3).ok());
-  levels.set_in_force(kLevel3);
+  levels.set_in_force(kOwnLevel);
   CHECK_FALSE(levels.raise());
 }
 
@@ -77,4 +79,5 @@ TEST_CASE("no server below the level in force is admitted", "[server][level]") {
   CHECK(server::check_admission(kLevel2, "d:4647", FeatureLevel{}).ok());
   CHECK(server::check_admission(kLevel3, "d:4647", kLevel3).ok());
   CHECK_FALSE(server::check_admission(kLevel3, "d:4647", FeatureLevel{}).ok());
+  CHECK_FALSE(server::check_admission(kLevel4, "d:4647", kLevel3).ok());
 }
