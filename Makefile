@@ -58,9 +58,10 @@ include tests/tests.mk
 
 help:
 	@: $(info $(HELP))
-deps $(filter build/.deps%,$(sort build/.deps $(DEPS))): tests/deps.sh
+# Runs before each build; it takes a moment when nothing is missing.
+deps:
 	@tests/deps.sh $(COMPILER_PACKAGES)
-	@mkdir -p build && touch build/.deps $(filter build/.deps%,$(DEPS))
+	@.make/check_libraries.sh g++ $(CHECKED_LIBS) $(CATCH_LIB)
 format:
 	@find $(PARTS) tests -regex '.*\.\(cpp\|h\|js\|mjs\)' | xargs clang-format -i
 clean:

@@ -12,7 +12,7 @@ dist:
 deb: $(OUT)/nomad-static
 	@VERSION='$(VERSION)' agent/package/dist/pack.sh $< $(ARCH) $(SYSROOT) $(DIST)
 
-$(SYSROOT)/.done: agent/package/dist/sysroot.sh | build/.deps
+$(SYSROOT)/.done: agent/package/dist/sysroot.sh | deps
 	@tests/deps.sh $(if $(CROSS),g++-$(subst _,-,$(TRIPLET)))
 	@$< $(ARCH) $(SYSROOT) $(if $(CROSS),libraries)
 	@touch $@
@@ -36,6 +36,10 @@ STATIC_LIBS := -static-libstdc++ -static-libgcc \
   -Wl,-Bdynamic -lresolv
 $(OUT)/nomad-static: $(PROGRAM_PARTS) $(STATIC_PARTS)
 	$(Q)$(CXX) $(LDFLAGS) -Wl,-z,noexecstack $^ $(STATIC_LIBS) -o $@
+
+# `make deps` checks these. The other processor's come with its sysroot.
+CHECKED_LIBS := $(LIBS) \
+  $(if $(CROSS),,$(if $(filter deb,$(MAKECMDGOALS)),$(STATIC_LIBS)))
 
 # The other processor's libraries are there only as archives.
 ifneq ($(CROSS),)

@@ -29,7 +29,9 @@ endif
 Q := $(if $(V),,@)
 FLAG_FILES := .make/flags.mk compile_flags.txt
 
-CCACHE := $(if $(shell command -v ccache),ccache)
+# Not looked up: on a new machine it is installed after this file has been read.
+CCACHE := ccache
+DEBIAN_12 := $(shell grep '^VERSION_ID="12"' /etc/os-release)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 export CCACHE_SLOPPINESS += ,include_file_mtime,include_file_ctime
 export CCACHE_PCH_EXTSUM := true
@@ -54,7 +56,7 @@ ifeq ($(VARIANT),release)
 HERE := env PWD=/proc/self/cwd
 COMPILER := $(CROSS)g++
 CC := $(HERE) $(CCACHE) $(CROSS)gcc
-DEPS := $(if $(CROSS),$(SYSROOT)/.done,build/.deps)
+DEPS := $(if $(CROSS),$(SYSROOT)/.done,deps)
 # Templates are instantiated once for each group, so large groups are cheapest.
 GROUPS := -v depth=2 -v most=96 -v most_tests=32
 # What dpkg-buildflags gives Debian's packages with hardening=+all.
@@ -101,7 +103,7 @@ else ifneq ($(filter debug sanitized,$(VARIANT)),)
 COMPILER := clang++
 CC := $(CCACHE) clang
 COMPILER_PACKAGES := clang lld $(if $(SAN),libclang-rt-dev)
-DEPS := build/.deps-$(VARIANT)
+DEPS := deps
 LINK := -fuse-ld=lld
 # Without a time stamp ccache can compare precompiled headers.
 PCH_OPTIONS := -fpch-instantiate-templates -Xclang -fno-pch-timestamp

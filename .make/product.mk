@@ -14,8 +14,8 @@ build/nomad: FORCE
 endif
 
 # Debian 12 ships llhttp as source, later releases as a library.
-LLHTTP_LIB := $(shell grep -q '^VERSION_ID="12"' /etc/os-release || echo -lllhttp)
-# -lresolv: tests read DNS answers with it.
+LLHTTP_LIB := $(if $(DEBIAN_12),,-lllhttp)
+# Each library has a line in libraries.txt. -lresolv: tests read DNS answers with it.
 CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lfmt \
   -labsl_time_zone
 # As a shared library, libarchive would load libxml2 and ICU into every agent.

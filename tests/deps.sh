@@ -1,40 +1,61 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# Installs the Debian packages that building and testing need; without root, names the command. What only makes
-# servers faster is installed too where that is possible. Arguments: more packages.
+# tests/deps.sh [--tests] [PACKAGE...]: installs the Debian packages that building needs, and those named. Without
+# root it names the command. --tests adds the programs that `make test` runs; a test whose program cannot be
+# installed skips.
 set -eu
-packages="g++ make libuv1-dev libsqlitecpp-dev libsqlite3-dev sqlite3 rapidjson-dev libsodium-dev libre2-dev libyaml-dev libcrypt-dev libabsl-dev catch2 libwslay-dev libnghttp2-dev libssl-dev zlib1g-dev
-  libspdlog-dev libfmt-dev ccache curl iproute2 busybox-static mount procps python3
-  libarchive-dev git containernetworking-plugins iptables
-  esbuild node-mithril node-xterm"
-if grep -q '^VERSION_ID="12"' /etc/os-release; then
-  packages="$packages node-llhttp"
-  faster="libmimalloc2.0"
+release=$(sed -n 's/^VERSION_ID="\([0-9]*\).*/\1/p' /etc/os-release)
+libraries=$(awk -v release="${release:-99}" '!/^#/ && $3 <= release + 0 { print $2 }' "$(dirname "$0")/../.make/libraries.txt")
+required="g++ make ccache git $libraries rapidjson-dev libspdlog-dev catch2 esbuild node-mithril node-xterm
+  sqlite3 curl iproute2 busybox-static mount procps python3 containernetworking-plugins iptables"
+# runc stands before podman, which would otherwise get crun. crun refuses hosts with hybrid cgroups.
+programs="runc golang-github-containers-common docker.io docker-registry apache2-utils podman
+  default-jre-headless qemu-system-x86 seabios postgresql python3-grpcio python3-protobuf faketime nodejs chromium"
+if [ "$release" = 12 ]; then
+  required="$required node-llhttp"
+  optional="libmimalloc2.0" # makes servers faster
 else
-  packages="$packages libllhttp-dev libcatch2-dev tzdata-legacy"
-  faster=""
+  required="$required tzdata-legacy"
+  programs="$programs docker-cli"
+  optional=""
+fi
+if [ "${1:-}" = --tests ]; then
+  optional="$optional $programs"
+  shift
 fi
 
+# Prints those of the packages that are not installed, each after a space.
 missing() {
-  for package in "$@"; do
-    dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || printf ' %s' "$package"
-  done
+  dpkg-query -W -f '${db:Status-Status} ${Package}\n' 2>/dev/null | awk -v wanted="$*" '
+    $1 == "installed" { known[$2] }
+    END { count = split(wanted, names); for (i = 1; i <= count; ++i) if (!(names[i] in known)) { known[names[i]]; printf " %s", names[i] } }'
 }
+# shellcheck disable=SC2086  # lists
+required=$(missing $required "$@")
+# shellcheck disable=SC2086
+optional=$(missing $optional)
+[ -n "$required$optional" ] || exit 0
 
-needed=$(missing $packages "$@")
-wanted=$(missing $faster)
-[ -n "$needed$wanted" ] || exit 0
 install="apt-get install -y --no-install-recommends"
 if [ "$(id -u)" != 0 ]; then
-  [ -n "$needed" ] || exit 0
-  echo "missing packages; run: sudo $install$needed" >&2
+  [ -n "$required" ] || exit 0
+  echo "missing packages; run: sudo apt-get update && sudo $install$required" >&2
   exit 1
 fi
-echo "installing:$needed$wanted"
-export DEBIAN_FRONTEND=noninteractive
+echo "installing:$required$optional"
+# The tests start their own Docker and PostgreSQL. RUNLEVEL=1 keeps the packages from starting theirs.
+export DEBIAN_FRONTEND=noninteractive RUNLEVEL=1
+case "$required$optional " in *" postgresql "*)
+  mkdir -p /etc/postgresql-common/createcluster.d
+  echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/tests.conf ;;
+esac
 # Tests run side by side, and another may be using apt. An update cannot wait for its lock; the installation can, and
-# says so if the lists are too old.
+# says so if the lists are too old. --no-remove protects a Docker or a runtime from another source.
 apt-get update -qq || true
-install="$install -o DPkg::Lock::Timeout=300"
-[ -z "$needed" ] || $install $needed >/dev/null
-[ -z "$wanted" ] || $install $wanted >/dev/null || echo "servers are slower without:$wanted"
+install="$install --no-remove -o DPkg::Lock::Timeout=300"
+# shellcheck disable=SC2086
+[ -z "$required" ] || $install $required >/dev/null
+# shellcheck disable=SC2086
+[ -z "$optional" ] || $install $optional >/dev/null 2>&1 || for package in $optional; do
+  $install "$package" >/dev/null || echo "$package cannot be installed; continuing without it"
+done

@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: MPL-2.0
 # The test programs, and the targets that run them.
 
-link = $(Q)$(CXX) $(LDFLAGS) $^ $(1) $(wildcard /usr/lib/libCatch2.a) -o $@
+# Debian 12 has Catch2 as a header, later releases as a library.
+CATCH_LIB := $(if $(DEBIAN_12),,-lCatch2)
+link = $(Q)$(CXX) $(LDFLAGS) $^ $(1) $(CATCH_LIB) -o $@
 SUPPORT := $(call objects,tests/support)
 export NAME
 
 # Catch2's main is the same in all variants: sanitized it would take minutes.
 CATCH := build/catch$(if $(CROSS),-$(ARCH))/main.o
-$(CATCH): tests/main.cpp | $(DEPS)
+$(CATCH): tests/main.cpp tests/support/skip.h | $(DEPS)
 	@mkdir -p $(@D)
 	$(Q)$(CCACHE) $(CROSS)g++ -std=c++20 -O0 -I. -idirafter tests/catch3 -c $< -o $@
 
@@ -48,7 +50,7 @@ SIM_AGENT := $(patsubst %,$(OUT)/agent/server/%.o,repair/recovery \
 SIM_OBJECTS := $(SIM_AGENT) $(call objects,tests/sim) $(SUPPORT) \
   $(call libs,net store core)
 # Its objects and pages come and go all the time: faster with mimalloc.
-MIMALLOC := $(if $(SAN),,$(wildcard /usr/lib/*/libmimalloc.so.2))
+MIMALLOC = $(if $(SAN),,$(shell ls /usr/lib/*/libmimalloc.so.2 2>/dev/null))
 $(OUT)/sim: $(SIM_OBJECTS)
 	$(call link,$(MIMALLOC) $(LIBS))
 
@@ -85,12 +87,15 @@ $(RELEASED): | $(DEPS)
 PROGRAM := $(if $(filter release,$(VARIANT)),build/nomad,$(OUT)/nomad)
 WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
   NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)'
-integration: $(INTEGRATION) $(PROGRAM) | $(RELEASED)
+released: $(RELEASED)
+test-deps: | deps
+	@tests/deps.sh --tests
+integration: $(INTEGRATION) $(PROGRAM) | $(RELEASED) test-deps
 	@$(WITH_PROGRAM) tests/run.sh $<
 
 TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(OUT)/sim $(INTEGRATION)
 test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
-test: test-programs | $(RELEASED)
+test: test-programs | $(RELEASED) test-deps
 	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
 	  tests/surface/commands.py tests/scenarios/run.py tests/install.sh \
 	  tests/web/pages.sh
@@ -132,9 +137,10 @@ $(OUT)/nomad-load: $(LOAD) $(patsubst %,$(OUT)/tests/integration/harness/%.o, \
   cluster container_engine gossip jobs other_process servers sockets work) \
   $(call libs,net core)
 	$(call link,$(LIBS))
-bench bench-save bench-compare: build/nomad
+bench-programs: build/nomad
 	@$(MAKE) --no-print-directory SAN= VARIANT=release \
 	  build/release/nomad-load build/release/bench
+bench bench-save bench-compare: bench-programs
 	@tests/bench/run.sh $@
 
 # ---- checks of the sources ----
@@ -146,5 +152,6 @@ standalone:
 check-all:
 	@tests/check_all.sh
 
-.PHONY: unit sim sim-gossip sim-client mutants integration test-programs test \
+.PHONY: released test-deps bench-programs \
+  unit sim sim-gossip sim-client mutants integration test-programs test \
   scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare lint standalone check-all

@@ -18,8 +18,6 @@ namespace {
 
 std::string missing() {
   if (::geteuid() != 0) return "it takes root to mount";
-  if (run({"/usr/bin/python3", "-c", "import grpc, google.protobuf"}).code == 0) return "";
-  run({"tests/deps.sh", "python3-grpcio", "python3-protobuf"});
   return run({"/usr/bin/python3", "-c", "import grpc, google.protobuf"}).code == 0
              ? ""
              : "python3-grpcio is not installed";

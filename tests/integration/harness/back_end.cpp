@@ -21,7 +21,7 @@ const std::string kMirror = "127.0.0.1:" + std::to_string(kMirrorPort);
 
 BackEnd::BackEnd(bool builtin) : builtin_(builtin), missing_(shared_engine().missing()) {
   if (!builtin_ || !missing_.empty()) return;
-  static const bool installed = run({"tests/deps.sh", "golang-github-containers-common"}).code == 0;
+  const bool installed = ::access("/usr/share/containers/seccomp.json", R_OK) == 0;
   outside_ = ::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
   if (!installed) missing_ = "golang-github-containers-common is not installed";
   if (!enter_network(shared_engine().network_file())) missing_ = "the engine's network cannot be entered";

@@ -15,21 +15,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-bool installed() {
-  for (const char* program : {"/usr/sbin/dockerd", "/usr/bin/docker-registry", "/usr/bin/htpasswd"})
-    if (::access(program, X_OK) != 0) return false;
-  return true;
-}
-
 std::string hindrance() {
   if (::geteuid() != 0) return "containers need root";
-  // RUNLEVEL=1 keeps the packages from starting their services.
-  if (!installed() &&
-      std::system("apt-get update -qq >/dev/null 2>&1; RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get -o "
-                  "DPkg::Lock::Timeout=300 "
-                  "install -y --no-install-recommends docker.io iptables docker-registry apache2-utils "
-                  ">/dev/null 2>&1") != 0)
-    return "docker.io is not installed, and installing it failed";
+  for (const std::string program :
+       {"/usr/sbin/dockerd", "/usr/bin/docker", "/usr/bin/docker-registry", "/usr/bin/htpasswd"})
+    if (::access(program.c_str(), X_OK) != 0) return program + " is not installed";
   return "";
 }
 
@@ -147,10 +137,7 @@ void ContainerEngine::cramp_downloads(bool cramped) const {
 
 // Sets low ulimits for Podman's containers, because some machines do not allow raising them to its defaults.
 std::string ContainerEngine::start_podman() {
-  if (::access("/usr/bin/podman", X_OK) != 0 &&
-      std::system("RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y "
-                  "--no-install-recommends podman >/dev/null 2>&1") != 0)
-    return "";
+  if (::access("/usr/bin/podman", X_OK) != 0) return "";
   const auto& path = directory_.path();
   const auto settings = directory_.file(
       "containers.conf", "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n");

@@ -5,7 +5,6 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <stdexcept>
 
 #include "core/base/text/base64.h"
@@ -14,14 +13,9 @@
 namespace integration {
 namespace {
 
-std::string without(const std::string& probe, const std::string& packages) {
+std::string without(const std::string& probe, const std::string& package) {
   if (::geteuid() != 0) return "isolated tasks need root";
-  if (std::system((probe + " >/dev/null 2>&1").c_str()) == 0) return "";
-  const auto install =
-      "apt-get update -qq >/dev/null 2>&1; DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 "
-      "install -y --no-install-recommends " +
-      packages + " >/dev/null 2>&1";
-  return std::system(install.c_str()) == 0 ? "" : packages + " is not installed, and installing it failed";
+  return std::system((probe + " >/dev/null 2>&1").c_str()) == 0 ? "" : package + " is not installed";
 }
 
 std::string bootable(std::string sector) {
@@ -32,17 +26,8 @@ std::string bootable(std::string sector) {
 }  // namespace
 
 std::string without_java() { return without("java -version", "default-jre-headless"); }
-std::string without_qemu() { return without("qemu-system-x86_64 --version", "qemu-system-x86 seabios"); }
-
-// Debian's package would make and start a database of its own, unless its configuration says otherwise.
-std::string without_postgres() {
-  if (::geteuid() == 0 && postgres_programs().empty()) {
-    const std::string settings = "/etc/postgresql-common/createcluster.d";
-    std::filesystem::create_directories(settings);
-    std::ofstream(settings + "/tests.conf") << "create_main_cluster = false\n";
-  }
-  return without("ls /usr/lib/postgresql/*/bin/postgres", "postgresql");
-}
+std::string without_qemu() { return without("qemu-system-x86_64 --version", "qemu-system-x86"); }
+std::string without_postgres() { return without("ls /usr/lib/postgresql/*/bin/postgres", "postgresql"); }
 
 std::string postgres_programs() {
   std::error_code none;

@@ -6,7 +6,7 @@
 
 namespace integration {
 
-// These install it if it is missing. They return an empty string, or why it is not available.
+// These return an empty string, or why the program is not available. `make test` installs the programs.
 std::string without_java();
 std::string without_qemu();
 std::string without_postgres();
