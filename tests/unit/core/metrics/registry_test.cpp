@@ -23,10 +23,16 @@ Unsent unsent(Registry& registry) {
 }  // namespace
 
 TEST_CASE("a default handle records nothing", "[metrics]") {
+  // The first series of each kind has the number that a default handle holds.
+  Registry registry({.for_sinks = true}, kStart);
+  const auto counter = registry.counter("counter");
+  registry.gauge("gauge");
+  registry.sample("sample");
   Counter().add();
   Gauge().set(1);
   Sample().add(1.0);
-  SUCCEED();
+  counter.add(2);
+  CHECK(unsent(registry) == Unsent{{"counter", 2}});
 }
 
 TEST_CASE("the same name and labels have one series", "[metrics]") {

@@ -66,11 +66,13 @@ TEST_CASE("a relay to a closed port ends its connections", "[services][relay]") 
   const auto relay = SocketRelay::open(t.loop, {dir.path(), "."}, "way", {"127.0.0.1", nobody});
   REQUIRE(relay.ok());
   std::optional<Stream> ours;
+  std::size_t received = 0;
   net::uv::UnixConnect connect(t.loop, dir / "way", [&](core::Result<Stream> stream) {
     REQUIRE(stream.ok());
     ours.emplace(std::move(*stream));
-    ours->read([](core::ByteView) {}, [&](const core::Status&) { t.stop(); });
+    ours->read([&](core::ByteView bytes) { received += bytes.size(); },
+               [&](const core::Status&) { t.stop(); });
   });
-  t.run();
-  SUCCEED("the end was told");
+  t.run();  // fails unless the connection ends
+  CHECK(received == 0);
 }

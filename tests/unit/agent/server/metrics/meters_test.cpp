@@ -47,8 +47,11 @@ TEST_CASE("each kind of query and scheduler has a name of its own", "[metrics][s
 }
 
 TEST_CASE("meters without a registry record nothing", "[metrics][server]") {
-  const Meters meters;
-  meters.of(cs::Command{cs::RegisterJob{}}).add(1.0);
-  meters.raft_applies.add();
-  SUCCEED();
+  Registry registry({.for_sinks = true}, core::WallTime{});
+  const Meters with_registry(registry);
+  const Meters without;
+  without.of(cs::Command{cs::RegisterJob{}}).add(1.0);
+  without.raft_applies.add();
+  with_registry.of(cs::Command{cs::StopAlloc{}}).add(1.0);
+  CHECK(recorded(registry) == "nomad.nomad.alloc.stop ");
 }
