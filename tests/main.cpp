@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Catch2's main for every test program. Ends with a line "failed: NAME: FIRST ASSERTION" for each test that
-// did, and "N passed, N failed".
+// did, and "N passed, N failed". A test that asserts nothing fails. A test that skips (tests/support/skip.h)
+// is not counted as passed.
 #define CATCH_CONFIG_RUNNER
 #include <catch2/catch.hpp>
 
@@ -9,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/support/skip.h"
+
 namespace {
 
 struct Counter : Catch::TestEventListenerBase {
@@ -16,10 +19,8 @@ struct Counter : Catch::TestEventListenerBase {
   using Base::Base;
 #if CATCH_VERSION_MAJOR >= 3
   void assertionEnded(const Catch::AssertionStats& stats) override { note(stats); }
-  static const std::string& name_of(const Catch::TestCaseStats& stats) { return stats.testInfo->name; }
 #else
   bool assertionEnded(const Catch::AssertionStats& stats) override { return note(stats), true; }
-  static const std::string& name_of(const Catch::TestCaseStats& stats) { return stats.testInfo.name; }
 #endif
   void note(const Catch::AssertionStats& stats) {
     constexpr std::size_t kShown = 400;
@@ -31,18 +32,25 @@ struct Counter : Catch::TestEventListenerBase {
     first_failure.resize(std::min(first_failure.size(), kShown));
     std::replace(first_failure.begin(), first_failure.end(), '\n', ' ');
   }
-  void testCaseEnded(const Catch::TestCaseStats& stats) override {
-    if (stats.totals.testCases.failed != 0) names.push_back(name_of(stats) + ": " + first_failure);
+  void testCaseStarting(const Catch::TestCaseInfo& info) override {
+    Base::testCaseStarting(info);
+    test::current_test = {.name = info.name, .skipped = false};
     first_failure.clear();
   }
-  void testRunEnded(const Catch::TestRunStats& stats) override {
-    passed = stats.totals.testCases.passed + stats.totals.testCases.failedButOk;
-    failed = stats.totals.testCases.failed;
+  void testCaseEnded(const Catch::TestCaseStats& stats) override {
+    const auto& name = test::current_test.name;
+    if (stats.totals.testCases.failed != 0)
+      failures.push_back(name + ": " + first_failure);
+    else if (test::current_test.skipped)
+      return;
+    else if (stats.totals.assertions.total() == 0)
+      failures.push_back(name + ": the test asserts nothing");
+    else
+      ++passed;
   }
   std::string first_failure;  // of the test that runs
   static inline std::size_t passed = 0;
-  static inline std::size_t failed = 0;
-  static inline std::vector<std::string> names;  // of those that failed
+  static inline std::vector<std::string> failures;
 };
 
 }  // namespace
@@ -51,7 +59,7 @@ CATCH_REGISTER_LISTENER(Counter)
 
 int main(int argc, char** argv) {
   const int code = Catch::Session().run(argc, argv);
-  for (const std::string& name : Counter::names) std::printf("failed: %s\n", name.c_str());
-  std::printf("%zu passed, %zu failed\n", Counter::passed, Counter::failed);
-  return code;
+  for (const std::string& failure : Counter::failures) std::printf("failed: %s\n", failure.c_str());
+  std::printf("%zu passed, %zu failed\n", Counter::passed, Counter::failures.size());
+  return code == 0 && !Counter::failures.empty() ? 1 : code;
 }

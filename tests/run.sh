@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # Runs each test program given, shows what it prints, and adds up their last lines into one:
 # "N passed, N failed". Lines "skipped: reason" and "failed: test" are shown again before it.
-# NAME: only the test cases that match. REQUIRE_PROGRAMS: a skip for a program that "is not installed" is a failure.
+# NAME: only the test cases that match. REQUIRE_PROGRAMS: each skip fails unless allowed_skips.txt lists it.
 passed=0
 failed=0
 out=$(mktemp)
@@ -11,7 +11,7 @@ trap 'rm -f "$out" "$notes"' EXIT
 for program in "$@"; do
   echo "== $(basename "$program")"
   case $program in
-  */test-agent*) [ -z "${EMULATOR:-}" ] || { echo "skipped: the agent's tests need system calls that an emulator lacks, such as openat2" | tee -a "$notes"; continue; } ;;
+  */test-agent*) [ -z "${EMULATOR:-}" ] || { echo "skipped: test-agent: an emulator lacks system calls such as openat2" | tee -a "$notes"; continue; } ;;
   esac
   case $program in
   */integration | */integration-*) tests/integration/shards.sh "$program" ${NAME:+"$NAME"} >"$out" 2>&1 ;;
@@ -34,8 +34,10 @@ for program in "$@"; do
   failed=$((failed + bad))
 done
 sort -u "$notes"
-if [ -n "${REQUIRE_PROGRAMS:-}" ] && grep -a '^skipped: .* is not installed' "$notes" | sort -u | sed 's/^/failed: /' | grep .; then
-  failed=$((failed + 1))
+if [ -n "${REQUIRE_PROGRAMS:-}" ]; then
+  sed -n 's/^skipped: //p' "$notes" | sort -u | grep -avxFf "$(dirname "$0")/allowed_skips.txt" >"$out"
+  sed 's/^/failed: skipped, and not in tests\/allowed_skips.txt: /' "$out"
+  failed=$((failed + $(wc -l <"$out")))
 fi
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]

@@ -17,11 +17,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iostream>
 #include <sstream>
 #include <thread>
 
 #include "net/http/client.h"
+#include "tests/support/skip.h"
 
 extern char** environ;
 
@@ -269,7 +269,7 @@ std::string Agent::sql(const std::string& query) const {
 }
 
 bool skipped(const std::string& missing) {
-  if (!missing.empty()) std::cout << "skipped: " << missing << "\n";
+  if (!missing.empty()) test::skip(missing);
   return !missing.empty();
 }
 

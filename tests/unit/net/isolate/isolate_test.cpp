@@ -11,6 +11,7 @@
 #include <cstdlib>
 
 #include "net/isolate/pool.h"
+#include "tests/support/skip.h"
 #include "tests/support/test_loop.h"
 
 using namespace net::isolate;
@@ -38,7 +39,7 @@ core::Error error_of(const Output& output) {
 // qemu-user ignores limits of memory, runs vfork as fork, and adds its own words to a crash.
 bool emulated() {
   if (std::getenv("EMULATOR") == nullptr) return false;
-  std::puts("skipped: an emulator does not keep the limits of child processes");
+  test::skip("an emulator does not keep the limits of child processes");
   return true;
 }
 

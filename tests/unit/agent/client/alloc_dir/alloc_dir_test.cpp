@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "agent/client/alloc_dir/alloc_data.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -60,7 +61,7 @@ TEST_CASE("an allocation's directory is closed unless others may list alloc_dir"
 
 TEST_CASE("secrets are kept in memory where the agent is root", "[alloc_dir]") {
   if (!is_root()) {
-    std::cout << "skipped: mounting needs root\n";
+    test::skip("mounting needs root");
     return;
   }
   DirRig rig;

@@ -13,6 +13,7 @@
 #include "core/base/digests/digest.h"
 #include "core/base/text/base64.h"
 #include "net/http/server.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -340,7 +341,7 @@ TEST_CASE("files of the node are copied, but for the agent's own", "[artifacts]"
 }
 
 TEST_CASE("a file of the node must be world-readable, whatever user the job names", "[artifacts]") {
-  if (!is_root()) return void(std::cout << "skipped: changing the user needs root\n");
+  if (!is_root()) return test::skip("changing the user needs root");
   FetchRig rig;
   command("cd " + rig.dir.path() +
           " && mkdir -m 755 files && mkdir -m 700 closed && echo a > closed/open && " +
@@ -355,7 +356,7 @@ TEST_CASE("a file of the node must be world-readable, whatever user the job name
 
 TEST_CASE("with chown the task's user owns what was fetched, and the directories made for it",
           "[artifacts]") {
-  if (!is_root()) return void(std::cout << "skipped: changing the user needs root\n");
+  if (!is_root()) return test::skip("changing the user needs root");
   FetchRig rig;
   rig.task.user = "47110";
   rig.pages["/x.tar"] =

@@ -10,6 +10,7 @@
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/drivers/exec.h"
 #include "agent/client/users.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -24,7 +25,7 @@ struct ConfinedRig : Rig {
   }
   bool works() {
     const auto info = driver.fingerprint();
-    if (!info.detected) std::cout << "skipped: " << info.health_description << "\n";
+    if (!info.detected) test::skip(info.health_description);
     return info.detected;
   }
   // The task's output, or why it has not started.
@@ -213,7 +214,7 @@ TEST_CASE("the job's variables reach a command in a task, but not the process th
 
 TEST_CASE("a command in a raw_exec task has the job's user, also while the task is root",
           "[driver][confine]") {
-  if (!is_root()) return void(std::cout << "skipped: changing the user needs root\n");
+  if (!is_root()) return test::skip("changing the user needs root");
   Rig rig;
   RawExec driver(rig.t.loop, rig.launcher, {.enabled = true});
   rig.shell("exec sleep 1000");

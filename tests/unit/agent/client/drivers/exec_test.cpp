@@ -6,6 +6,7 @@
 #include <signal.h>
 
 #include "agent/client/executor/cgroup.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -21,8 +22,7 @@ struct ExecRig : Rig {
   }
   bool works() {
     const auto info = driver.fingerprint();
-    if (!info.detected)
-      std::cout << "skipped: the exec driver is not available here: " << info.health_description << "\n";
+    if (!info.detected) test::skip("the exec driver is not available here: " + info.health_description);
     return info.detected;
   }
   std::string out() const { return file("alloc/logs/main.stdout.0"); }

@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "net/uv/worker.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -22,8 +23,7 @@ struct JavaRig : Rig {
     REQUIRE(driver.probe(worker, [this] { t.stop(); }));
     t.run();
     const auto info = driver.fingerprint();
-    if (!info.detected)
-      std::cout << "skipped: the java driver is not available here: " << info.health_description << "\n";
+    if (!info.detected) test::skip("the java driver is not available here: " + info.health_description);
     return info.detected;
   }
 };

@@ -8,6 +8,7 @@
 #include "agent/client/drivers/processes.h"
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/orphans.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -142,13 +143,13 @@ TEST_CASE("what has a zero byte in it is not run with half of it", "[driver][raw
 
 TEST_CASE("a task is treated like any other process, whatever protects the agent", "[driver][raw_exec]") {
   if (!is_root()) {
-    std::cout << "skipped: only root can treat a process better\n";
+    test::skip("only root can treat a process better");
     return;
   }
   RawRig rig;
   // The executor inherits these from the test, and is all that the task descends from.
   if (!posix::write_file("/proc/self/oom_score_adj", "-500").ok()) {
-    std::cout << "skipped: this host lets nobody protect a process from the OOM killer\n";
+    test::skip("this host lets nobody protect a process from the OOM killer");
     return;
   }
   REQUIRE(::setpriority(PRIO_PROCESS, 0, -5) == 0);
@@ -343,7 +344,7 @@ TEST_CASE("orphans are told from tasks by their allocation", "[driver][raw_exec]
 
 TEST_CASE("what a forgotten task left is killed although its supervisor is gone", "[driver][raw_exec]") {
   if (!is_root()) {
-    std::cout << "skipped: control groups need root\n";
+    test::skip("control groups need root");
     return;
   }
   RawRig rig;
@@ -469,7 +470,7 @@ TEST_CASE("a running task's use can be read", "[driver][raw_exec]") {
 
 TEST_CASE("a task may run as another user", "[driver][raw_exec]") {
   if (!is_root()) {
-    std::cout << "skipped: running a task as another user needs root\n";
+    test::skip("running a task as another user needs root");
     return;
   }
   RawRig rig;

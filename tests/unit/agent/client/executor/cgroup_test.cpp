@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/executor/cgroup.h"
+#include "tests/support/skip.h"
 
 #include <catch2/catch.hpp>
 
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-#include <iostream>
 
 using namespace agent::client;
 
@@ -38,7 +37,7 @@ TEST_CASE("the mount table tells the generations of control groups apart", "[exe
 TEST_CASE("a control group gathers processes, kills them and goes away", "[executor][cgroup]") {
   const auto tree = find_cgroup_tree();
   if (::geteuid() != 0 || !tree.can_gather()) {
-    std::cout << "skipped: control groups need root and a host that has them\n";
+    test::skip("control groups need root and a host that has them");
     return;
   }
   Cgroup group(tree, "test." + std::to_string(::getpid()));

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -22,7 +23,7 @@ TEST_CASE("what was tried is read as it was written, and what was cut off counts
 
 TEST_CASE("a host that is tried is left as it was", "[executor][trial]") {
   if (!is_root()) {
-    std::cout << "skipped: only root can give tasks anything\n";
+    test::skip("only root can give tasks anything");
     return;
   }
   Rig rig;

@@ -3,10 +3,10 @@
 
 #include <unistd.h>
 
-#include <iostream>
 #include <optional>
 
 #include "core/model/job/job.h"
+#include "tests/support/skip.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
 
@@ -59,7 +59,7 @@ TEST_CASE("a node that makes no networks says so", "[networks]") {
 
 TEST_CASE("a group has its network until it is released", "[networks]") {
   if (::geteuid() != 0) {
-    std::cout << "skipped: network namespaces need root\n";
+    test::skip("network namespaces need root");
     return;
   }
   Rig rig;

@@ -3,12 +3,11 @@
 
 #include <unistd.h>
 
-#include <iostream>
-
 #include "agent/client/networks/group_networks.h"
 #include "agent/client/networks/name_space.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/posix.h"
+#include "tests/support/skip.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client;
@@ -57,7 +56,7 @@ TEST_CASE("a hostname is one", "[networks]") {
 
 TEST_CASE("a name space stays until it is removed", "[networks]") {
   if (::geteuid() != 0) {
-    std::cout << "skipped: network namespaces need root\n";
+    test::skip("network namespaces need root");
     return;
   }
   test::TempDir dir;
@@ -71,7 +70,7 @@ TEST_CASE("a name space stays until it is removed", "[networks]") {
 
 TEST_CASE("a group without a network has 127.0.0.1, is found again and taken down", "[networks]") {
   if (::geteuid() != 0) {
-    std::cout << "skipped: network namespaces need root\n";
+    test::skip("network namespaces need root");
     return;
   }
   test::TempDir dir;

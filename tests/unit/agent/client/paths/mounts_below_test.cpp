@@ -6,17 +6,16 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-#include <iostream>
-
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "tests/support/skip.h"
 #include "tests/support/temp_dir.h"
 
 using namespace agent::client;
 
 TEST_CASE("What is mounted in a directory outlives it, also if it is of the same file system") {
   if (::geteuid() != 0) {
-    std::cout << "skipped: mounts need root\n";
+    test::skip("mounts need root");
     return;
   }
   test::TempDir dir;

@@ -15,6 +15,7 @@
 #include "agent/client/alloc_dir/pinned_mounts.h"
 #include "agent/client/executor/in_child.h"
 #include "agent/client/paths/mounts_below.h"
+#include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -24,11 +25,16 @@ namespace {
 // Runs `step` with mounts of its own, and returns its error; empty if there is none or mounts are not
 // allowed.
 std::string with_own_mounts(const std::function<core::Status()>& step) {
+  const std::string not_allowed = "mounting needs root";
   const auto done = in_child([&]() -> core::Status {
     if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
-      return std::cout << "skipped: mounting needs root" << std::endl, core::ok_status();
+      return core::invalid(not_allowed);
     return step();
   });
+  if (!done.ok() && done.error().detail == not_allowed) {
+    test::skip(not_allowed);
+    return "";
+  }
   return done.ok() ? "" : done.error().detail;
 }
 
