@@ -1,0 +1,42 @@
+#!/bin/sh
+# SPDX-License-Identifier: MPL-2.0
+# tests/fresh_machine.sh 12|13 COMMAND...: runs the command as a new user would, in a copy of this checkout on a
+# Debian of that release with only git and make. A developer's machine has many more packages, and so hides those that
+# the build forgets to install. Only the compiler cache is shared with this machine. Needs root.
+set -eu
+usage() { echo "usage: $0 12|13 COMMAND..." >&2; exit 2; }
+[ $# -ge 2 ] || usage
+case $1 in
+12) suite=bookworm ;;
+13) suite=trixie ;;
+*) usage ;;
+esac
+[ "$(id -u)" = 0 ] || { echo "$0 needs root, to make a root file system and enter it" >&2; exit 2; }
+shift
+cd "$(dirname "$0")/.."
+tests/deps.sh mmdebstrap
+cache=$(ccache --get-config cache_dir)
+work=$(mktemp -d)
+trap 'rm -rf --one-file-system "$work"' EXIT
+trap 'exit 1' INT TERM
+machine=$work/machine
+
+unshare --mount mmdebstrap --quiet --variant=minbase --include=git,make "$suite" "$machine"
+cat /etc/hosts >"$machine/etc/hosts"
+# No init runs there, so packages must not start their services.
+ln -s /bin/false "$machine/usr/sbin/policy-rc.d"
+git clone --quiet --no-hardlinks . "$machine/root/nomad"
+git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
+mkdir -p "$cache" "$machine/root/.cache/ccache"
+
+# pivot_root and not chroot: container runtimes need the root to be that of the mount namespace.
+# shellcheck disable=SC2016  # for the inner shell
+MACHINE=$machine CACHE=$cache unshare --mount --pid --fork --kill-child --mount-proc="$machine/proc" sh -ec '
+  mount --rbind "$MACHINE" "$MACHINE"
+  cd "$MACHINE"
+  mount --bind "$CACHE" root/.cache/ccache
+  mount --rbind /dev dev
+  mount --rbind /sys sys
+  pivot_root . mnt
+  umount --lazy /mnt
+  exec env -i -C /root/nomad HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"' sh "$@"
