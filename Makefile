@@ -23,7 +23,8 @@ Test
   make sim-gossip            the same for gossip
   make sim-client            the same for one client
   make lint                  layering, format, clang-tidy, script linters
-  make check-all             all of the above, and:
+  make check-all             the steps that are due, or ONLY=step: all of the
+                             above, also on a fresh Debian 12 and 13, and:
   make test-real ONLY=vault    beside HashiCorp Nomad and other real programs
   make guest-test              the package in a virtual machine
   make dist-test               `make dist` in bare Debian 12 and 13, and on ARM64

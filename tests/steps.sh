@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 # shellcheck shell=sh
-# Sourced by .ci/run and tests/check_all.sh: runs steps, and adds up their results.
+# Sourced by .ci/run: runs steps, and adds up their results.
 passed=0
 failed=0
 output=$(mktemp)

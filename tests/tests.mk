@@ -98,7 +98,7 @@ test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
 test: test-programs | $(RELEASED) test-deps
 	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
 	  tests/surface/commands.py tests/scenarios/run.py tests/install.sh \
-	  tests/web/pages.sh
+	  tests/web/pages.sh tests/selftest.py
 
 scenarios: build/nomad
 	@NOMAD_BIN=build/nomad tests/scenarios/run.py --all $(ONLY)
@@ -150,7 +150,7 @@ lint:
 standalone:
 	@tests/lint/standalone.sh
 check-all:
-	@tests/check_all.sh
+	@tests/check_all.py $(ONLY)
 
 .PHONY: released test-deps bench-programs \
   unit sim sim-gossip sim-client mutants integration test-programs test \

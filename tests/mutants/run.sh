@@ -23,6 +23,14 @@ build() {
   $LINK $objects $LIBS -o "$dir/sim"
 }
 
+# MUTANT has parts of the paths of patches, separated by spaces; if it is empty, all are chosen.
+chosen() {
+  for part in ${MUTANT:-/}; do
+    case $patch in *"$part"*) return 0 ;; esac
+  done
+  return 1
+}
+
 # What the first failing seed said, as table cells "seed | words".
 verdict() {
   line=$(grep -m 1 '^seed [0-9]*: ' "$dir/out")
@@ -35,7 +43,7 @@ echo "| bug | servers | seed | what spoke |"
 echo "|---|---|---|---|"
 for patch in tests/mutants/*/*.patch; do
   name=$(basename "$patch" .patch)
-  case $patch in *"$MUTANT"*) ;; *) continue ;; esac
+  chosen || continue
   dir=$OUT/mutants/$name
   rm -rf "$dir"
   mkdir -p "$dir"
