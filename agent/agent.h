@@ -22,8 +22,8 @@
 #include "agent/sign_in/sign_in.h"
 #include "agent/tls.h"
 #include "agent/whereabouts.h"
-#include "net/http/router.h"
-#include "net/http/server.h"
+#include "net/http/server/router.h"
+#include "net/http/server/server.h"
 #include "net/relay/answerer.h"
 #include "net/uv/loop.h"
 

@@ -8,7 +8,7 @@
 #include "cli/contexts.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace cli {
 namespace {

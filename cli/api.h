@@ -15,7 +15,7 @@
 #include "cli/text/plain_text.h"
 #include "core/base/fields.h"
 #include "core/base/json.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace cli {
 

@@ -15,7 +15,7 @@
 #include "agent/client/link/server_link.h"
 #include "core/base/log.h"
 #include "core/server/rpc/data_source.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"

@@ -4,7 +4,7 @@
 
 #include "agent/config/services.h"
 #include "core/health/alerts.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::config {
 

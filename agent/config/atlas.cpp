@@ -5,7 +5,7 @@
 #include <cctype>
 
 #include "agent/config/ports.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::config {
 namespace {

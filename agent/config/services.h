@@ -4,7 +4,7 @@
 #pragma once
 
 #include "agent/config/values.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::config {
 

@@ -7,7 +7,7 @@
 #include "agent/config/audit.h"
 #include "agent/config/config.h"
 #include "agent/config/drivers/drivers.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::config {
 namespace {

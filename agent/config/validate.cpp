@@ -17,9 +17,9 @@
 #include "core/base/limits.h"
 #include "core/base/log.h"
 #include "core/model/job/held.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
+#include "net/http/client/transfer.h"
 #include "net/http/headers.h"
-#include "net/http/transfer.h"
 #include "net/secure/keys.h"
 
 namespace agent::config {

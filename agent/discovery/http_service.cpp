@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "net/http/connect.h"
+#include "net/http/client/connect.h"
 
 namespace agent::discovery {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/log.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/uv/done.h"
 #include "net/uv/loop.h"
 

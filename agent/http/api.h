@@ -21,7 +21,7 @@
 #include "core/server/cluster/keyring.h"
 #include "core/server/cluster/peer_api.h"
 #include "net/http/message.h"
-#include "net/http/responder.h"
+#include "net/http/server/responder.h"
 #include "net/relay/asker.h"
 #include "net/uv/loop.h"
 

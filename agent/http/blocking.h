@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "core/server/queries/query.h"
-#include "net/http/responder.h"
+#include "net/http/server/responder.h"
 
 namespace agent::http {
 

@@ -7,8 +7,8 @@
 
 #include "agent/http/api.h"
 #include "agent/http/token_watch.h"
-#include "net/http/client.h"
-#include "net/http/router.h"
+#include "net/http/client/client.h"
+#include "net/http/server/router.h"
 #include "net/tls/context.h"
 #include "net/uv/address.h"
 #include "net/uv/splice.h"

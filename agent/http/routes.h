@@ -5,7 +5,7 @@
 #include <span>
 
 #include "agent/http/api.h"
-#include "net/http/router.h"
+#include "net/http/server/router.h"
 
 namespace agent::http {
 

@@ -7,7 +7,7 @@
 
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
-#include "net/http/exchange.h"
+#include "net/http/server/exchange.h"
 
 namespace agent::http {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/http/api.h"
-#include "net/http/router.h"
+#include "net/http/server/router.h"
 
 namespace agent::http {
 

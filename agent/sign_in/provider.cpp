@@ -9,7 +9,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
-#include "net/http/proxy.h"
+#include "net/http/client/proxy.h"
 #include "net/http/target.h"
 
 namespace agent::sign_in {

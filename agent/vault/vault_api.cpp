@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "net/http/proxy.h"
+#include "net/http/client/proxy.h"
 
 namespace agent::vault {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "agent/config/services.h"
 #include "core/vault/protocol.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/uv/done.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"

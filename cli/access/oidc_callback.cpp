@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "net/uv/timer.h"
 
 namespace cli {

@@ -6,7 +6,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
-#include "net/http/proxy.h"
+#include "net/http/client/proxy.h"
 
 namespace cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "cli/access/variable_file.h"
 #include "cli/call.h"
 #include "cli/commands.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/uv/process.h"
 #include "net/uv/signal.h"
 #include "net/uv/timer.h"

@@ -13,7 +13,7 @@
 #include "cli/alloc/escape.h"
 #include "cli/alloc/typing.h"
 #include "core/client/exec_frames.h"
-#include "net/http/websocket.h"
+#include "net/http/websocket/websocket.h"
 #include "net/uv/signal.h"
 
 namespace cli {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/base/limits.h"
-#include "net/http/exchange.h"
-#include "net/http/websocket.h"
+#include "net/http/server/exchange.h"
+#include "net/http/websocket/websocket.h"
 #include "net/relay/message.h"
 
 namespace net::relay {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <set>
 
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "net/rpc/reply.h"
 
 namespace net::relay {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
-#include "net/http/websocket.h"
+#include "net/http/websocket/websocket.h"
 #include "net/relay/message.h"
 
 namespace net::relay {

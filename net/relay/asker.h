@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-#include "net/http/responder.h"
+#include "net/http/server/responder.h"
 #include "net/rpc/client_pool.h"
 
 namespace net::relay {

@@ -6,9 +6,9 @@
 #include "core/base/assert.h"
 #include "net/grpc/exchange.h"
 #include "net/grpc/protobuf.h"
-#include "net/http/parser.h"
-#include "net/http/parser_response.h"
-#include "net/http/websocket_frames.h"
+#include "net/http/client/parser_response.h"
+#include "net/http/server/parser.h"
+#include "net/http/websocket/websocket_frames.h"
 #include "tests/fuzz/target.h"
 
 namespace fuzz {

@@ -6,8 +6,8 @@
 
 #include <optional>
 
-#include "net/http/client.h"
-#include "net/http/server.h"
+#include "net/http/client/client.h"
+#include "net/http/server/server.h"
 #include "tests/support/test_loop.h"
 
 namespace support {

@@ -14,8 +14,8 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
-#include "net/http/s3.h"
-#include "net/http/transfer.h"
+#include "net/http/client/s3.h"
+#include "net/http/client/transfer.h"
 #include "net/http/zip.h"
 #include "net/uv/loop.h"
 

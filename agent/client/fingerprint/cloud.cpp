@@ -9,7 +9,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/utf8.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::client {
 namespace {

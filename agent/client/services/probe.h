@@ -12,7 +12,7 @@
 #include "core/client/services/io.h"
 #include "core/model/alloc/check.h"
 #include "net/grpc/call.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/uv/addresses/dial.h"
 #include "net/uv/lifetime.h"
 

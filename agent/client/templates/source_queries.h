@@ -9,7 +9,7 @@
 #include "agent/discovery/http_service.h"
 #include "agent/gateway.h"
 #include "core/client/hooks/io.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::client {
 

@@ -9,7 +9,7 @@
 #include "agent/http/node/exec_talk.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "net/http/exchange.h"
+#include "net/http/server/exchange.h"
 
 namespace agent::http {
 namespace {

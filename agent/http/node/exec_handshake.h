@@ -5,7 +5,7 @@
 #pragma once
 
 #include "agent/http/routes.h"
-#include "net/http/websocket_frames.h"
+#include "net/http/websocket/websocket_frames.h"
 
 namespace agent::http {
 

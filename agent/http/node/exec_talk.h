@@ -13,7 +13,7 @@
 #include "agent/http/streams.h"
 #include "agent/http/token_watch.h"
 #include "core/client/exec_frames.h"
-#include "net/http/websocket.h"
+#include "net/http/websocket/websocket.h"
 
 namespace agent::http {
 

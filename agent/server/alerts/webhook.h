@@ -4,7 +4,7 @@
 
 #include "agent/config/alerts.h"
 #include "core/health/alert_formats.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 
 namespace agent::server {
 

@@ -9,9 +9,9 @@
 #include "core/base/digests/digest_stream.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
-#include "net/http/s3.h"
+#include "net/http/client/s3.h"
+#include "net/http/client/transfer.h"
 #include "net/http/target.h"
-#include "net/http/transfer.h"
 #include "net/uv/loop.h"
 
 namespace agent::server {

@@ -8,7 +8,7 @@
 
 #include "core/model/alloc/job_summary.h"
 #include "core/server/rpc/methods.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/bench/load/clients.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"

@@ -9,7 +9,7 @@
 #include "core/base/version.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/methods.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/rpc/client_pool.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"

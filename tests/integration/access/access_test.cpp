@@ -7,8 +7,8 @@
 #include <csignal>
 #include <thread>
 
-#include "net/http/client.h"
-#include "net/http/server.h"
+#include "net/http/client/client.h"
+#include "net/http/server/server.h"
 #include "tests/integration/harness/gossip.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/servers.h"

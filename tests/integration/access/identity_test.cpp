@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "core/base/fields.h"
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "net/secure/jwt.h"
 #include "net/tls/public_key.h"
 #include "tests/integration/harness/jobs.h"

@@ -7,7 +7,7 @@
 #include <csignal>
 #include <memory>
 
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/servers.h"
 #include "tests/support/identity_provider.h"

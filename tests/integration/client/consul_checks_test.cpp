@@ -2,7 +2,7 @@
 // Checks of services in Consul: results that the node reports, and results that it acts on.
 #include <catch2/catch.hpp>
 
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/secluded.h"
 #include "tests/integration/harness/work.h"

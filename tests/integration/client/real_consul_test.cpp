@@ -4,7 +4,7 @@
 
 #include <csignal>
 
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/stand_ins/originals.h"
 

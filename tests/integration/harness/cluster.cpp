@@ -20,7 +20,7 @@
 #include <sstream>
 #include <thread>
 
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/support/skip.h"
 
 extern char** environ;

@@ -5,7 +5,7 @@
 #include <atomic>
 #include <thread>
 
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/integration/harness/cluster.h"
 #include "tests/integration/harness/jobs.h"
 

@@ -5,7 +5,7 @@
 
 #include <csignal>
 
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/network.h"
 #include "tests/integration/harness/servers.h"

@@ -13,8 +13,8 @@
 #include "core/base/json_text.h"
 #include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
-#include "net/http/client.h"
-#include "net/http/server.h"
+#include "net/http/client/client.h"
+#include "net/http/server/server.h"
 #include "tests/integration/harness/cluster.h"
 
 namespace integration {

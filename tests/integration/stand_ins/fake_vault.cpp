@@ -12,8 +12,8 @@
 #include "core/base/json.h"
 #include "core/base/json_text.h"
 #include "core/base/text/integer.h"
-#include "net/http/client.h"
-#include "net/http/server.h"
+#include "net/http/client/client.h"
+#include "net/http/server/server.h"
 #include "net/tls/certificates.h"
 
 namespace integration {

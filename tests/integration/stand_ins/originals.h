@@ -4,7 +4,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "net/http/client.h"
+#include "net/http/client/client.h"
 #include "tests/integration/harness/other_process.h"
 #include "tests/integration/harness/other_program.h"
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "net/http/client.h"
-#include "net/http/switched.h"
+#include "net/http/client/client.h"
+#include "net/http/client/switched.h"
 
 namespace agent::client::docker {
 

@@ -2,7 +2,7 @@
 // The HTTP server and client over TLS: what works on plain connections must work here, too.
 #include <optional>
 
-#include "net/http/websocket.h"
+#include "net/http/websocket/websocket.h"
 #include "tests/support/http_loopback.h"
 #include "tests/support/raw_client.h"
 #include "tests/unit/net/tls/authority.h"

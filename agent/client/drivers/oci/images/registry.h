@@ -6,7 +6,7 @@
 #include "agent/client/drivers/oci/images/order.h"
 #include "core/oci/challenge.h"
 #include "core/oci/manifest.h"
-#include "net/http/transfer.h"
+#include "net/http/client/transfer.h"
 
 namespace agent::client::images {
 

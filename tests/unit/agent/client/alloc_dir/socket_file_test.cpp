@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-#include "net/http/client.h"
-#include "net/http/server.h"
+#include "net/http/client/client.h"
+#include "net/http/server/server.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"
 

@@ -12,7 +12,7 @@
 #include "agent/client/artifacts/fetch_step.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/base64.h"
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "tests/support/skip.h"
 #include "tests/unit/agent/client/rig.h"
 

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "net/tls/handshake.h"
 #include "net/uv/tcp.h"
 #include "tests/support/grpc_server.h"

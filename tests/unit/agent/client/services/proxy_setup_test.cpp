@@ -9,7 +9,7 @@
 #include "agent/client/posix.h"
 #include "agent/discovery/consul_options.h"
 #include "core/model/job/connect.h"
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "tests/support/builders.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/test_loop.h"

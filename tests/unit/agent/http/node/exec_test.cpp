@@ -3,7 +3,7 @@
 
 #include "core/acl/policy.h"
 #include "core/client/exec_frames.h"
-#include "net/http/websocket.h"
+#include "net/http/websocket/websocket.h"
 #include "tests/unit/agent/http/rig.h"
 
 using namespace test;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/docker.h"
-#include "net/http/server.h"
+#include "net/http/server/server.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
