@@ -16,7 +16,7 @@
 #include "agent/log/syslog.h"
 #include "core/base/limits.h"
 #include "core/base/log.h"
-#include "core/model/job/held.h"
+#include "core/model/job/resources/held.h"
 #include "net/http/client/client.h"
 #include "net/http/client/transfer.h"
 #include "net/http/headers.h"

@@ -10,7 +10,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 #include "core/model/access/acl.h"
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 #include "core/model/job/later.h"
 #include "core/model/validation/warnings.h"
 #include "core/sched/rules/rule_faults.h"

@@ -2,7 +2,7 @@
 #include "cli/job/launch_text.h"
 
 #include "cli/text/output.h"
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 
 namespace cli {
 namespace {

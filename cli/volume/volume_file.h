@@ -6,7 +6,7 @@
 #include <string>
 #include <variant>
 
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 #include "core/model/volume/made_volume.h"
 
 namespace cli {

@@ -2,7 +2,7 @@
 // The `service` block, with its checks and its `connect` block.
 #include "core/base/text/integer.h"
 #include "core/jobspec/decode_parts.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/job/service.h"
 
 namespace core::jobspec {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The `task` block, and blocks that only tasks have.
 #include "core/jobspec/decode_parts.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 
 namespace core::jobspec {
 namespace {

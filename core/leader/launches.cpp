@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 
 namespace core::leader {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/fields.h"
-#include "core/model/job/resources.h"
+#include "core/model/job/resources/resources.h"
 
 namespace Catch {
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "agent/client/csi/messages.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 
 namespace agent::client::csi {
 

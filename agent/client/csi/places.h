@@ -14,7 +14,7 @@
 
 #include "core/client/csi/names.h"
 #include "core/model/alloc/alloc.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 
 namespace agent::client::csi {
 

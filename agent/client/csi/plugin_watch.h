@@ -9,7 +9,7 @@
 
 #include "agent/client/csi/calls.h"
 #include "core/client/records.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
 

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "core/model/job/resources.h"
+#include "core/model/job/resources/resources.h"
 
 namespace agent::client {
 

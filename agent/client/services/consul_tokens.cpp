@@ -7,7 +7,7 @@
 #include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
 #include "core/base/fields.h"
-#include "core/model/job/consul_identity.h"
+#include "core/model/job/connect/consul_identity.h"
 #include "net/http/target.h"
 
 namespace agent::client::services {

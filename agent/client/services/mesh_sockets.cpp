@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/client/services/proxy_setup.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace agent::client::services {
 namespace {

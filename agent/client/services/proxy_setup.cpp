@@ -15,7 +15,7 @@
 #include "core/client/services/gateway.h"
 #include "core/client/services/mesh.h"
 #include "core/client/task_events.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
 #include "net/uv/timer.h"

@@ -7,7 +7,7 @@
 #include "core/base/digests/digest.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
-#include "core/model/job/job_part.h"
+#include "core/model/job/derived/job_part.h"
 
 namespace agent::client {
 namespace {

@@ -6,7 +6,7 @@
 #include "agent/http/streams.h"
 #include "core/base/text/integer.h"
 #include "core/model/access/variable.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {

@@ -2,7 +2,8 @@
 // Decodes jobs as old and new API clients send them: constraints with Hard=false, which v0.1.2 never
 // enforced, are dropped; Migrate and Reschedule at job level are merged into the groups, and CheckRestart of
 // a service into its checks; members of an update block that are null or absent get defaults; members that
-// only servers set (status, indexes) are not read. core/model/job/resources.cpp reads ports in the old form.
+// only servers set (status, indexes) are not read. core/model/job/resources/resources.cpp reads ports in the
+// old form.
 #include "core/model/job/job.h"
 #include "core/model/job/service.h"
 #include "core/model/job/usual_update.h"

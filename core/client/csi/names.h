@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 
 namespace core::client::csi {
 

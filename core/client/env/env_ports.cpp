@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/env/env_ports.h"
 
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace core::client {
 namespace {

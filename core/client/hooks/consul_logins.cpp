@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/model/job/consul_identity.h"
+#include "core/model/job/connect/consul_identity.h"
 
 namespace core::client::hooks {
 namespace {

@@ -2,7 +2,7 @@
 #include "core/client/services/gateway.h"
 
 #include "core/client/services/mesh.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace core::client::services {
 namespace {

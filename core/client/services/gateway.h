@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/client/services/instance.h"
-#include "core/model/job/gateway.h"
+#include "core/model/job/connect/gateway.h"
 
 namespace core::client::services {
 

@@ -5,7 +5,7 @@
 
 #include "core/base/text/integer.h"
 #include "core/base/text/url.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace core::client::services {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/client/services/instance.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace core::client::services {
 

@@ -6,7 +6,7 @@
 #include "core/base/text/integer.h"
 #include "core/client/services/mesh.h"
 #include "core/client/task_life.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace core::client::services {
 namespace {

@@ -16,8 +16,8 @@
 #include "core/base/fields_once.h"
 #include "core/model/alloc/eval.h"
 #include "core/model/alloc/packed_states.h"
-#include "core/model/job/held.h"
 #include "core/model/job/job.h"
+#include "core/model/job/resources/held.h"
 #include "core/model/shape.h"
 
 namespace core::model {

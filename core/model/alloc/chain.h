@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/model/alloc/alloc.h"
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 
 namespace core::model {
 

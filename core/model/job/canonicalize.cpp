@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/base/text/ascii.h"
-#include "core/model/job/connect.h"
-#include "core/model/job/consul_identity.h"
+#include "core/model/job/connect/connect.h"
+#include "core/model/job/connect/consul_identity.h"
 
 namespace core::model {
 namespace {

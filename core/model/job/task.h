@@ -14,7 +14,7 @@
 #include "core/base/fields_once.h"
 #include "core/model/job/identity.h"
 #include "core/model/job/keywords.h"
-#include "core/model/job/resources.h"
+#include "core/model/job/resources/resources.h"
 #include "core/model/job/secret.h"
 #include "core/model/job/template.h"
 

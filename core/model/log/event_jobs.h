@@ -12,7 +12,7 @@
 #include "core/base/fields.h"
 #include "core/model/alloc/alloc.h"
 #include "core/model/alloc/eval.h"
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 #include "core/model/job/job.h"
 #include "core/model/job/job_records.h"
 

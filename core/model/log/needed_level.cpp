@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/log/needed_level.h"
 
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/log/event.h"
 
 namespace core::model {

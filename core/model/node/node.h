@@ -14,10 +14,10 @@
 #include "core/base/containers/string_map.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
-#include "core/model/job/csi.h"
-#include "core/model/job/device.h"
-#include "core/model/job/held.h"
-#include "core/model/job/resources.h"
+#include "core/model/job/resources/csi.h"
+#include "core/model/job/resources/device.h"
+#include "core/model/job/resources/held.h"
+#include "core/model/job/resources/resources.h"
 #include "core/model/shape.h"
 
 namespace core::model {

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "core/base/text/integer.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
 

@@ -6,7 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
 

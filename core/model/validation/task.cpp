@@ -4,8 +4,8 @@
 
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
-#include "core/model/job/device.h"
-#include "core/model/job/held.h"
+#include "core/model/job/resources/device.h"
+#include "core/model/job/resources/held.h"
 #include "core/model/job/validation.h"
 #include "core/model/job/zero_bytes.h"
 

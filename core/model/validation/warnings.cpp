@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/job/service.h"
 #include "core/model/validation/warnings_unfit.h"
 

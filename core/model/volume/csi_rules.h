@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 #include "core/model/record.h"
 #include "core/model/view.h"
 

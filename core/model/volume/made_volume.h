@@ -20,8 +20,8 @@
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 #include "core/model/alloc/alloc.h"
-#include "core/model/job/csi.h"
 #include "core/model/job/job.h"
+#include "core/model/job/resources/csi.h"
 #include "core/model/record.h"
 #include "core/model/view.h"
 

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <vector>
 
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 namespace core::sched {
 namespace {

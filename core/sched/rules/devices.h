@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/model/job/device.h"
+#include "core/model/job/resources/device.h"
 #include "core/sched/rules/constraint.h"
 
 namespace core::sched {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Requests between clients and servers about CSI volumes, which storage plugins provide
-// (core/model/job/csi.h).
+// (core/model/job/resources/csi.h).
 //
 // A client claims a volume for an allocation before it mounts it, and reports when it has unmounted it.
 // Servers never call a node: the node that runs a controller plugin fetches the controller's work with a
@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "core/base/fields.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 
 namespace core::server {
 

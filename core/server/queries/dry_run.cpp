@@ -6,7 +6,7 @@
 
 #include "core/api/diff.h"
 #include "core/model/cluster/overlay.h"
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 #include "core/sched/remedy.h"
 #include "core/sched/scheduler.h"
 #include "core/server/commands/commands.h"

@@ -13,7 +13,7 @@
 #include "core/base/json.h"
 #include "core/base/limits.h"
 #include "core/model/alloc/alloc.h"
-#include "core/model/job/job_part.h"
+#include "core/model/job/derived/job_part.h"
 
 namespace core::server {
 

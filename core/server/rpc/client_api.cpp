@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/model/job/job_part.h"
+#include "core/model/job/derived/job_part.h"
 
 namespace core::server {
 

@@ -2,7 +2,7 @@
 #include "core/server/rpc/identity_claims.h"
 
 #include "core/model/access/workload.h"
-#include "core/model/job/consul_identity.h"
+#include "core/model/job/connect/consul_identity.h"
 #include "core/model/job/service.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Options that later releases of Nomad brought to groups, networks and resources.
-#include "core/model/job/device.h"
+#include "core/model/job/resources/device.h"
 #include "tests/unit/core/jobspec/jobs.h"
 
 using namespace test::jobspec;

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 #include "tests/unit/agent/client/rig.h"
 
 using agent::client::SetupFailure;

@@ -8,7 +8,7 @@
 
 #include "agent/client/posix.h"
 #include "agent/discovery/consul_options.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "net/http/server/server.h"
 #include "tests/support/builders.h"
 #include "tests/support/temp_dir.h"

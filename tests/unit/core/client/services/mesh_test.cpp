@@ -6,7 +6,7 @@
 #include "core/client/services/consul_messages.h"
 #include "core/client/services/gateway.h"
 #include "core/client/services/transparent_proxy.h"
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 #include "tests/support/builders.h"
 
 using namespace core::client::services;

@@ -4,9 +4,9 @@
 
 #include <set>
 
-#include "core/model/job/connect.h"
-#include "core/model/job/csi.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/job/later.h"
+#include "core/model/job/resources/csi.h"
 #include "core/model/job/service.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"

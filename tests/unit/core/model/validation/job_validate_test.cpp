@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
-#include "core/model/job/csi.h"
 #include "core/model/job/job.h"
+#include "core/model/job/resources/csi.h"
 #include "core/model/validation/warnings.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/resources.h"
+#include "core/model/job/resources/resources.h"
 
 namespace core::model {
 

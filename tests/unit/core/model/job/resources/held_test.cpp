@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/held.h"
+#include "core/model/job/resources/held.h"
 
 #include <catch2/catch.hpp>
 

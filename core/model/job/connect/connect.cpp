@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/connect.h"
+#include "core/model/job/connect/connect.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/device.h"
+#include "core/model/job/resources/device.h"
 
 namespace core::model {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/children.h"
+#include "core/model/job/derived/children.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/model/job/gateway.h"
+#include "core/model/job/connect/gateway.h"
 #include "core/model/job/job.h"
 
 namespace core::model {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/csi.h"
+#include "core/model/job/resources/csi.h"
 
 #include "core/base/text/plain_name.h"
 #include "core/model/job/job.h"

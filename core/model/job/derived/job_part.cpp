@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/job/job_part.h"
+#include "core/model/job/derived/job_part.h"
 
 namespace core::model {
 namespace {
