@@ -5,13 +5,9 @@
 
 #include "agent/config/keys.h"
 #include "agent/server/alerts/alerts.h"
-#include "agent/server/cluster/gossip_options.h"
-#include "agent/server/cluster/scheduler_types.h"
-#include "agent/server/cluster/server_tags.h"
 #include "agent/server/enrollment/backups.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
-#include "agent/server/metrics/health_gauges.h"
 #include "agent/server/rpc_options.h"
 #include "agent/server/server_options.h"
 #include "core/base/limits.h"
@@ -41,14 +37,6 @@ core::Status check_region(const Recovered& recovered, const config::Config& conf
     return Error{Errc::invalid, config.server.data_dir + ": belongs to region \"" + region +
                                     "\", and this agent is configured for \"" + config.region + "\""};
   return core::ok_status();
-}
-
-void count(core::gossip::Change change, const Meters& meters) {
-  using core::gossip::Change;
-  if (change == Change::joined) meters.members_joined.add();
-  if (change == Change::updated) meters.members_updated.add();
-  if (change == Change::left) meters.members_left.add();
-  if (change == Change::failed) meters.members_failed.add();
 }
 
 }  // namespace
@@ -269,71 +257,6 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
   return core::ok_status();
 }
 
-core::Status ServerRole::start_gossip(const config::Config& config, const std::string& rpc, core::Rng rng,
-                                      const core::Logger& logger,
-                                      std::function<void(const core::Error&)> on_failed) {
-  TRY(auto options, gossip_options(config, id_, rpc));
-  options.keys = std::exchange(keys_, std::nullopt);
-  auto started = GossipHost::start(
-      loop_, env_, std::move(options), [this](const auto& events) { on_members(events); }, rng,
-      logger.named("gossip"));
-  if (!started.ok()) return core::within("failed to start gossip", std::move(started).error());
-  gossip_ = std::move(*started);
-  schedulers_ = config::Schedulers::of(config.server);
-  look_for_schedulers();
-  start_keyrings(config, logger.named("keyring"));
-  regions_ = std::make_unique<Regions>(loop_, *gossip_, region_, neighbour_options(config, protection()),
-                                       rng.fork());
-  if (const auto authority = config::authority_of(config); !authority.empty())
-    replicator_ = std::make_unique<Replicator>(
-        loop_, *driver_, *forwarder_, *regions_,
-        Replicator::Options{authority, config.acl.replication_token.text}, logger.named("replication"));
-  departures_ = std::make_unique<Departures>(loop_, *driver_, *gossip_, *tls_, logger.named("server"));
-  autopilot_ = std::make_unique<Autopilot>(loop_, *driver_, *gossip_, *tls_, autopilot_config(config),
-                                           heartbeat_interval(config), logger.named("autopilot"));
-  membership_->report_with([this] { return autopilot_->report(); });
-  autopilot_->look();
-  const auto join = config::joining(config.server);
-  joins_ = std::make_unique<Joins>(loop_, *gossip_,
-                                   Joins::Options{.start_join = join.start_join,
-                                                  .retry_join = join.retry_join,
-                                                  .retry_max = join.retry_max,
-                                                  .retry_interval = join.retry_interval},
-                                   std::move(on_failed), logger.named("gossip"));
-  return core::ok_status();
-}
-
-void ServerRole::start_keyrings(const config::Config& config, const core::Logger& logger) {
-  if (auto* keys = gossip_->keys()) {
-    const auto on_changed = [this](const net::secure::Keyring& changed) {
-      if (follows_keyring_) *credentials_ = net::secure::Credentials::of_server(changed);
-    };
-    own_keyring_ = std::make_unique<OwnKeyring>(loop_, env_, keyring_path(config.server.data_dir), *keys,
-                                                on_changed, logger);
-  }
-  const auto servers = [this] {
-    std::vector<Keyrings::Server> found;
-    gossip_->members().for_each([&](const core::gossip::Member& member) {
-      if (member.name == gossip_->self().name || (member.lives() && !member.leaving))
-        found.push_back({member.name, member.endpoint});
-    });
-    return found;
-  };
-  keyrings_ = std::make_unique<Keyrings>(
-      loop_, own_keyring_.get(),
-      Keyrings::Links{.self = gossip_->self().name,
-                      .life = gossip_->session(),
-                      .servers = servers,
-                      .ask = [this](const auto& to, const core::Bytes& question, core::Duration timeout,
-                                    auto done) { gossip_->ask(to, question, timeout, std::move(done)); }},
-      logger);
-  gossip_->on_question([this](net::FrameAnswerer::Ticket ticket, core::ByteView question) {
-    keyrings_->answer(question, lifetime_.guard([this, ticket](const core::Result<core::Bytes>& answer) {
-      gossip_->answer(ticket, answer.ok() ? std::optional(*answer) : std::nullopt);
-    }));
-  });
-}
-
 void ServerRole::reload(const config::Config& fresh) {
   listener_->close_unfit();
   alerts_->reload(fresh);
@@ -357,22 +280,6 @@ void ServerRole::reload(const config::Config& fresh) {
   LOG(log_, info, "reloaded the RPC keys", {"keys", (*keys)->keys().size()});
 }
 
-void ServerRole::move(const config::Config& config) {
-  const auto rpc = advertised_rpc(config);
-  auto gossip = gossip_options(config, id_, rpc);
-  ASSERT(gossip.ok());  // as it was at the start
-  wire_->move(rpc);
-  formation_->move(rpc);
-  gossip_->announce(gossip->gossip.endpoint, with_schedulers_off(gossip->gossip.tags, schedulers_.off()));
-}
-
-void ServerRole::set_schedulers(config::Schedulers schedulers) {
-  schedulers_ = std::move(schedulers);
-  driver_->set_scheduler_workers(schedulers_.threads());
-  gossip_->announce(gossip_->self().endpoint, with_schedulers_off(gossip_->self().tags, schedulers_.off()));
-  look_for_schedulers();
-}
-
 void ServerRole::pass_to(const std::string& server, const net::http::Request& request,
                          const net::http::Responder& responder, net::relay::Hooks hooks) {
   const auto status = driver_->status();
@@ -394,171 +301,6 @@ void ServerRole::serve_passed(net::rpc::Dispatcher& dispatcher) {
                           if (on_passed_) return on_passed_(std::move(inbound));
                           inbound.reply.fail({Errc::unavailable, "no requests are answered here yet"});
                         });
-}
-
-// Gossip is only a hint: which servers belong to the cluster is decided by the configuration that
-// Raft commits.
-void ServerRole::on_members(const std::vector<core::gossip::MemberEvent>& events) {
-  using core::gossip::Change;
-  for (const auto& event : events) {
-    count(event.change, driver_->meters());
-    if (regions_) regions_->heard(event);
-    const auto server = server_in(event.member);
-    if (!server || server->region != region_ || server->id == id_) continue;
-    if (event.change == Change::joined || event.change == Change::updated) {
-      // With certificates, an address counts only when the server there has confirmed it in its greeting.
-      if (!tls_->settings.required()) wire_->heard(server->id, server->rpc_address());
-      formation_->add(server->rpc_address());
-    }
-    if (event.change == Change::left || event.change == Change::reaped)
-      formation_->forget(server->rpc_address());
-  }
-  if (departures_) departures_->look();
-  if (gossip_) look_for_schedulers();
-}
-
-void ServerRole::look_for_schedulers() {
-  auto missing = schedulers_missing(schedulers_.off(), gossip_->members(), region_);
-  if (missing == schedulers_missing_) return;
-  schedulers_missing_ = missing;
-  for (const auto& type : missing)
-    LOG(log_, warn, "no server has a scheduler for this type of jobs: they wait", {"type", type});
-  if (missing.empty()) LOG(log_, info, "jobs of all types are scheduled");
-  driver_->schedulers_missing(std::move(missing));
-}
-
-// Where the leader does not believe gossip (departures.h), it is asked over RPC.
-void ServerRole::force_leave(const std::string& name, bool prune) {
-  const auto* member = gossip_->members().find(name);
-  const auto server = member != nullptr && !member->lives() ? server_in(*member) : std::nullopt;
-  gossip_->force_leave(name, prune);
-  if (!tls_->settings.required() || !server || driver_->configuration().find(server->id) == nullptr) return;
-  bool lives = false;  // under another name
-  gossip_->members().for_each([&](const core::gossip::Member& other) {
-    if (const auto tags = server_in(other)) lives = lives || (tags->id == server->id && other.lives());
-  });
-  if (lives) return;
-  membership_->remove({.which = {.id = server->id, .address = {}}, .passed_on = false},
-                      lifetime_.guard([this, name](const core::Status& removed) {
-                        if (!removed.ok())
-                          LOG(log_, warn, "cannot remove a server that was forced to leave", {"name", name},
-                              {"error", removed.error()});
-                      }));
-}
-
-void ServerRole::leave(std::function<void()> done) {
-  formation_->leave();
-  const auto goodbye = [this, done = std::move(done)](const core::Result<core::Unit>&) {
-    gossip_->leave(done);
-  };
-  const auto& configuration = driver_->configuration();
-  // The leader removes a server without a vote when gossip says that it left, if it believes gossip.
-  const bool asks = configuration.is_voter(id_)
-                        ? configuration.voters() > 1
-                        : tls_->settings.required() && configuration.find(id_) != nullptr;
-  if (!asks) return goodbye(core::Unit{});
-  membership_->remove({.which = {.id = id_, .address = {}}, .passed_on = false}, lifetime_.guard(goodbye));
-}
-
-std::map<std::string, std::map<std::string, std::string>> ServerRole::stats() const {
-  const auto status = driver_->status();
-  const auto text = [](auto number) { return std::to_string(number); };
-  std::map<std::string, std::map<std::string, std::string>> out;
-  auto& nomad = out["nomad"];
-  nomad["server"] = "true";
-  nomad["leader"] = leads() ? "true" : "false";
-  nomad["bootstrap"] = status.configuration.peers.size() == 1 ? "true" : "false";
-  nomad["known_regions"] = text(regions_->names().size());
-  for (const auto& peer : status.configuration.peers)
-    if (status.leader && peer.id == *status.leader) nomad["leader_addr"] = peer.address;
-  auto& raft = out["raft"];
-  raft["state"] = status.role == core::raft::Role::leader     ? "Leader"
-                  : status.role == core::raft::Role::follower ? "Follower"
-                                                              : "Candidate";
-  raft["term"] = text(status.term.value);
-  raft["last_log_index"] = text(status.last.index.value);
-  raft["last_log_term"] = text(status.last.term.value);
-  raft["commit_index"] = text(status.commit.value);
-  raft["applied_index"] = text(status.applied.value);
-  raft["fsm_pending"] = text(status.commit.value - status.applied.value);
-  raft["last_snapshot_index"] = text(status.snapshot.index.value);
-  raft["last_snapshot_term"] = text(status.snapshot.term.value);
-  raft["num_peers"] = text(status.peers.size());
-  raft["last_contact"] = leads() ? "0" : "never";
-  out["serf"] = gossip_->stats();
-  return out;
-}
-
-void ServerRole::set_gauges() {
-  gauges_.set(*driver_, loop_.now());
-  job_gauges_->set(leads());
-  backups_->set_gauges();
-  if (leads()) set_health_gauges(health_gauges_, *driver_->view(), autopilot_->report().health);
-  health_gauges_.sweep();
-}
-
-// Only the leader's workers have work.
-std::string ServerRole::schedulers_json() const {
-  core::json::Writer w;
-  const auto text = [&](const char* key, std::string_view value) {
-    w.key(key);
-    w.string(value);
-  };
-  w.begin_object();
-  text("server_id", id_.text);
-  w.key("schedulers");
-  w.begin_array();
-  for (std::uint32_t worker = 0; worker < driver_->scheduler_workers(); ++worker) {
-    w.begin_object();
-    text("id", id_.text + "-" + std::to_string(worker));
-    w.key("enabled_schedulers");
-    core::encode(w, schedulers_.on());
-    text("started", core::format_rfc3339(started_));
-    text("status", leads() ? "Started" : "Paused");
-    text("workload_status", !leads()                     ? "Paused"
-                            : driver_->schedules(worker) ? "Scheduling"
-                                                         : "WaitingToDequeue");
-    w.end_object();
-  }
-  w.end_array();
-  w.end_object();
-  return w.take();
-}
-
-std::string ServerRole::raft_json() const {
-  const auto status = driver_->status();
-  std::map<core::ServerId, std::string> names;
-  gossip_->members().for_each([&](const core::gossip::Member& member) {
-    if (const auto server = server_in(member)) names.emplace(server->id, member.name);
-  });
-  core::json::Writer w;
-  const auto text = [&](const char* key, std::string_view value) {
-    w.key(key);
-    w.string(value);
-  };
-  const auto flag = [&](const char* key, bool value) {
-    w.key(key);
-    w.boolean(value);
-  };
-  w.begin_object();
-  w.key("Index");
-  w.uint64(0);
-  w.key("Servers");
-  w.begin_array();
-  for (const auto& peer : status.configuration.peers) {
-    w.begin_object();
-    text("ID", peer.id.text);
-    const auto name = names.find(peer.id);
-    text("Node", name != names.end() ? std::string_view(name->second) : std::string_view("(unknown)"));
-    text("Address", peer.address);
-    flag("Leader", status.leader == peer.id);
-    flag("Voter", peer.voter);
-    text("RaftProtocol", "3");
-    w.end_object();
-  }
-  w.end_array();
-  w.end_object();
-  return w.take();
 }
 
 }  // namespace agent::server
