@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/artifacts/fetch_step.h"
 #include "agent/client/drivers/barred.h"
 #include "agent/client/drivers/container_drivers.h"
@@ -16,29 +15,15 @@
 #include "agent/client/drivers/mock.h"
 #include "agent/client/drivers/qemu.h"
 #include "agent/client/drivers/raw_exec.h"
-#include "agent/client/fingerprint/capacity.h"
-#include "agent/client/fingerprint/chosen.h"
-#include "agent/client/fingerprint/cloud.h"
-#include "agent/client/fingerprint/consul.h"
-#include "agent/client/fingerprint/fingerprint.h"
-#include "agent/client/fingerprint/network.h"
-#include "agent/client/fingerprint/node_cores.h"
-#include "agent/client/fingerprint/node_ports.h"
 #include "agent/client/identities/secrets_dir.h"
 #include "agent/client/orphans.h"
 #include "agent/client/prefetcher.h"
 #include "agent/client/services/proxy_setup.h"
 #include "agent/client/state/record_store.h"
 #include "agent/client/strays.h"
-#include "agent/config/keys.h"
 #include "agent/discovery/consul_options.h"
-#include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
-#include "core/base/version.h"
-#include "core/model/node/advertised.h"
-#include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
-#include "store/replace_file.h"
 #include "store/when_free.h"
 
 namespace agent::client {
@@ -107,28 +92,6 @@ oci::Hub::Options container_options(const config::Config& config, const config::
            .disk_used_percent = rules_of(client).collection.disk_used_percent}};
 }
 
-// A dev agent uses its own server.
-std::vector<std::string> configured_servers(const config::Config& config) {
-  auto servers = config.client.servers;
-  servers.insert(servers.end(), config.client.join.retry_join.begin(), config.client.join.retry_join.end());
-  if (!config.server.enabled || !servers.empty()) return servers;
-  const auto& bound = config.addresses.rpc.empty() ? config.bind_addr : config.addresses.rpc;
-  const auto& here = bound == "0.0.0.0" ? "127.0.0.1" : bound == "::" ? "::1" : bound;
-  return {net::uv::join_host_port(here, static_cast<std::uint16_t>(config.ports.rpc))};
-}
-
-// The node's id and secret: from the configuration, from the database, or new.
-core::Result<store::client_state::Identity> identity(const config::Config& config,
-                                                     store::client_state::ClientDb& db, core::Rng& rng) {
-  TRY(auto known, db.identity());
-  if (known && (config.client.node_id.empty() || config.client.node_id == known->node_id)) return *known;
-  store::client_state::Identity fresh{
-      .node_id = config.client.node_id.empty() ? core::make_uuid(rng) : config.client.node_id,
-      .secret = net::secure::random_uuid()};
-  TRY(db.put_identity(fresh));
-  return fresh;
-}
-
 }  // namespace
 
 ClientRole::~ClientRole() = default;
@@ -178,65 +141,6 @@ std::vector<MakeStep> ClientRole::make_steps(const config::Config& config) {
   proxies.tokens = consul_tokens_.get();
   steps.push_back(services::set_up_proxies(loop_, std::move(proxies)));
   return steps;
-}
-
-core::Result<core::model::Node> ClientRole::make_node(const config::Config& config,
-                                                      const std::vector<std::unique_ptr<Driver>>& drivers,
-                                                      store::client_state::ClientDb& db, core::Rng& rng) {
-  TRY(const auto who, identity(config, db, rng));
-  const auto& client = config.client;
-  FingerprintOptions options;
-  options.alloc_dir = client.alloc_dir;
-  options.network_interface = client.network_interface;
-  options.network_speed = client.network_speed;
-  options.cpu_total_compute = client.cpu_total_compute;
-  options.memory_total_mb = client.memory_total_mb;
-  options.version = core::kVersion;
-  options.advertise_address = config.advertise.http;
-  fingerprint_ = options;
-  TRY(const auto settings, config::driver_settings(config));
-  auto found = fingerprint_chosen(options, settings.fingerprints);
-  if (config.tls.http) found.attributes[std::string(core::model::kHttpsAttribute)] = "true";
-  std::vector<Driver*> borrowed;
-  for (const auto& driver : drivers) borrowed.push_back(driver.get());
-  fingerprint_drivers(borrowed, loop_.wall(), found);
-  core::model::Node node;
-  node.id = core::NodeId{who.node_id};
-  node.secret_id = who.secret;
-  node.http_addr = options.advertise_address;
-  node.attributes = core::model::StringMap(found.attributes);
-  node.resources = std::move(found.resources);
-  node.drivers = std::move(found.drivers);
-  node.devices = std::move(found.devices);
-  if (::geteuid() == 0 && launcher_->host().isolate.empty()) {
-    for (const auto& mode : networks_->modes())
-      found.attributes["network.modes"] += (found.attributes["network.modes"].empty() ? "" : ",") + mode;
-    found.attributes.merge(networks_->attributes());
-    node.attributes = core::model::StringMap(found.attributes);
-  }
-  if (!client.cloud.empty() && settings.fingerprints.has("env_" + client.cloud))
-    if (const auto asked = fingerprint_cloud(client.cloud, client.cloud_metadata_address, node); !asked.ok())
-      LOG(log_, warn, "cannot read this node's cloud attributes", {"cloud", client.cloud},
-          {"error", asked.error()});
-  TRY(node.host_volumes, host_volumes(client.host_volumes));
-  node.reserved.cpu = client.reserved.cpu;
-  node.reserved.memory_mb = client.reserved.memory_mb;
-  node.reserved.disk_mb = client.reserved.disk_mb;
-  const bool confines = ::geteuid() == 0 && launcher_->host().confine.empty();
-  cores_ = offer_cores(client, confines ? found.cores : "", node);
-  std::vector<std::string> troubles;
-  core::model::set_host_networks(find_host_networks(client.host_networks, net::uv::interfaces(), troubles),
-                                 node);
-  for (const auto& trouble : troubles)
-    LOG(log_, error, "jobs cannot use a network of this node", {"why", trouble});
-  reserve_ports(client, node);
-  add_capacity_attributes(client, node);
-  node.datacenter = config.datacenter;
-  node.name = config.node_name;
-  node.node_class = client.node_class;
-  if (!client.node_pool.empty()) node.node_pool = client.node_pool;
-  node.status = core::model::NodeStatus::ready;
-  return node;
 }
 
 core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop, const config::Config& config,
@@ -304,45 +208,6 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   role->begin(config, logger);
   role->follow_network(config);
   return role;
-}
-
-void ClientRole::remember_servers(const std::string& path) {
-  const auto read = [&]() -> core::Result<core::Bytes> {
-    TRY(const auto file, env_.open(path, store::Open::read));
-    TRY(const auto size, file->size());
-    return file->read_exactly(0, size);
-  };
-  std::vector<std::string> known;
-  if (const auto text = read(); text.ok())
-    for (const auto address : core::ascii::fields(*text)) known.emplace_back(address);
-  link_->remember(known, [this, path, known](const std::vector<std::string>& servers) mutable {
-    if (std::exchange(known, servers) == servers) return;
-    std::string text;
-    for (const auto& address : servers) text += address + "\n";
-    if (const auto kept = store::replace_file(env_, path, text); !kept.ok())
-      LOG(log_, warn, "cannot store the list of servers", {"error", kept.error()});
-  });
-}
-
-core::Status ClientRole::connect(const config::Config& config, Lent& lent, const core::model::Node& node,
-                                 core::Rng rng) {
-  TRY(const auto own, config::client_credentials(config));
-  if (own) credentials_ = std::make_shared<net::secure::Credentials>(*own);
-  TRY(auto home, HomeCluster::open(env_, config.client.state_dir, std::move(lent.own_cluster), log_));
-  link_ = std::make_unique<ServerLink>(
-      loop_, config.region, own ? credentials_ : std::move(lent.own_server), std::move(lent.rpc_tls),
-      std::move(home), rng,
-      [this](core::client::Input input) {
-        hear(input);
-        driver_->tell(std::move(input));
-      },
-      log_);
-  configured_ = configured_servers(config);
-  TRY(link_->set_servers(configured_));
-  if (config.client.remember_servers) remember_servers(config.client.state_dir + "/servers");
-  gateway_ = std::make_unique<RemoteGateway>(
-      link_->pool(), [this] { return link_->servers(); }, node.id, node.secret_id);
-  return core::ok_status();
 }
 
 // The steps before a task's start, in their order.
@@ -439,50 +304,6 @@ void ClientRole::count_tasks() {
   task_counters_->end();
 }
 
-void ClientRole::pass_on(const net::http::Request& request, const net::http::Responder& responder,
-                         net::relay::Hooks hooks) {
-  auto servers = link_->servers();
-  if (servers.empty()) return hooks.on_failed({core::Errc::unavailable, "no servers"});
-  // A server without a leader answers with 500, like one that refuses a request for many other reasons.
-  hooks.on_head = [this, then = std::move(hooks.on_head)](net::http::Response& head) {
-    if (head.status == 500) link_->search();
-    if (then) then(head);
-  };
-  net::relay::ask(link_->pool(), core::server::kHttpRequest, std::move(servers), request, responder,
-                  std::move(hooks));
-}
-
-std::vector<std::string> ClientRole::servers() const {
-  std::vector<std::string> out;
-  for (const auto& server : link_->known()) out.push_back(net::uv::to_string(server));
-  return out;
-}
-
-void ClientRole::hear(const core::client::Input& input) {
-  namespace cc = core::client;
-  if (std::holds_alternative<cc::Registered>(input)) {
-    answered_ = true;
-    services_->on_servers_ready();
-  }
-  if (std::holds_alternative<cc::Registered>(input) || std::holds_alternative<cc::HeartbeatAnswered>(input))
-    unanswered_ = false;
-  if (std::holds_alternative<cc::RegisterFailed>(input) || std::holds_alternative<cc::HeartbeatFailed>(input))
-    unanswered_ = true;
-}
-
-void ClientRole::servers_found(const std::vector<std::string>& servers) {
-  const auto known = link_->servers().size();
-  const auto found = link_->found(servers);
-  if (!found.ok())
-    LOG(log_, debug, "a discovered address is not a server", {"error", found.error()});
-  else if (link_->servers().size() > known)
-    LOG(log_, info, "servers were found", {"servers", link_->servers().size()});
-}
-
-void ClientRole::consul_is(const std::optional<discovery::ConsulSelf>& consul) {
-  driver_->change_node([&](core::model::Node& node) { return fingerprint_consul(consul, node); });
-}
-
 std::map<std::string, std::string> ClientRole::stats() const {
   std::string known;
   for (const auto& server : servers()) known += (known.empty() ? "" : ",") + server;
@@ -496,82 +317,11 @@ std::map<std::string, std::string> ClientRole::stats() const {
           {"heartbeat_ttl", core::format_duration(driver_->heartbeat_ttl())}};
 }
 
-void ClientRole::move(const config::Config& config) {
-  driver_->change_node([&](core::model::Node& node) {
-    auto attributes = node.attributes.to_map();
-    node.http_addr = attributes["nomad.advertise.address"] = config.advertise.http;
-    node.attributes = core::model::StringMap(attributes);
-    return true;
-  });
-}
-
-void ClientRole::follow_network(const config::Config& config) {
-  const auto renew = [this] {
-    driver_->change_node([this](core::model::Node& node) { return renew_network(fingerprint_, node); });
-  };
-  network_ = std::make_unique<net::uv::AddressWatch>(
-      loop_, [this] { return own_network(fingerprint_); },
-      [this, renew] {
-        LOG(log_, info, "this node's network changed", {"address", network_->now().ip},
-            {"interface", network_->now().interface});
-        renew();
-      });
-  renew();  // the network may have changed since the node was created
-  if (config.client.host_networks.empty()) return;
-  host_networks_ = std::make_unique<HostNetworkWatch>(
-      loop_, config.client.host_networks,
-      [this, client = config.client](const core::model::HostNetworks& found) {
-        driver_->change_node([&](core::model::Node& node) {
-          if (!core::model::set_host_networks(found, node)) return false;
-          reserve_ports(client, node);
-          return true;
-        });
-      });
-}
-
 void ClientRole::destroy_all(std::function<void()> done) {
   driver_->destroy_all([this, done = std::move(done)] {
     csi_->let_go();
     services_->settle(done);
   });
-}
-
-void ClientRole::reload(const config::Config& fresh) {
-  reload_servers(fresh);
-  reload_key(fresh);
-}
-
-void ClientRole::reload_servers(const config::Config& fresh) {
-  auto servers = configured_servers(fresh);
-  if (servers == configured_) return;
-  link_->change_servers(servers, [this, servers](const core::Status& changed) {
-    if (!changed.ok()) {
-      LOG(log_, error, "cannot reload the list of servers; keeping the old one", {"error", changed.error()});
-      return;
-    }
-    configured_ = servers;
-    LOG(log_, info, "reloaded the list of servers", {"servers", configured_.size()});
-  });
-}
-
-void ClientRole::reload_key(const config::Config& fresh) {
-  const auto own = config::client_credentials(fresh);
-  if (!own.ok()) {
-    LOG(log_, error, "cannot reload the client's key; keeping the old one", {"error", own.error()});
-    return;
-  }
-  if (own->has_value() != (credentials_ != nullptr)) {
-    LOG(log_, warn, "adding or removing the client's key needs a restart", {"key", credentials_ != nullptr});
-    return;
-  }
-  if (!*own || *credentials_ == **own) return;
-  *credentials_ = **own;
-  LOG(log_, info, "reloaded the client's key");
-}
-
-void ClientRole::leave(net::uv::Done<core::Unit> done) {
-  leaving_ = std::make_unique<Leaving>(loop_, *gateway_, *link_, core::NodeId{node_id_},
-                                       driver_->node().secret_id, drain_, std::move(done), log_);
 }
 
 }  // namespace agent::client
