@@ -101,8 +101,8 @@ core::Status Agent::start_http() {
   router_ = std::make_unique<net::http::Router>(http::routes(*api_));
   start_relay();
   net::http::ServerOptions options;
-  options.connections_per_address_max =
-      static_cast<std::size_t>(config_.limits.http_max_conns_per_client.value_or(100));
+  options.connections_per_address_max = static_cast<std::size_t>(
+      config_.limits.http_max_conns_per_client.value_or(core::limits::kHttpConnectionsPerClient));
   options.limits.body_bytes_for = [server = server_ != nullptr](net::http::Method, std::string_view path) {
     return server && path == "/v1/operator/snapshot" ? core::limits::kSnapshotUploadBytesMax
                                                      : core::limits::kHttpBodyBytesMax;

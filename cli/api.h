@@ -15,6 +15,7 @@
 #include "cli/text/plain_text.h"
 #include "core/base/fields.h"
 #include "core/base/json.h"
+#include "core/base/limits.h"
 #include "net/http/client/client.h"
 
 namespace cli {
@@ -30,9 +31,9 @@ struct Reply {
 // Null leaves `out` unchanged.
 template <class T>
 core::Status decode_shown(core::json::Value value, T& out) {
-  constexpr std::size_t kAnswerBytesMax = 512 << 20;
   if (value.is_null()) return core::ok_status();
-  TRY(const auto safe, core::json::parse(plain_json(value.text(), true), {.bytes = kAnswerBytesMax}));
+  TRY(const auto safe,
+      core::json::parse(plain_json(value.text(), true), {.bytes = core::limits::kCliResponseBytesMax}));
   return core::decode(safe.root(), out);
 }
 

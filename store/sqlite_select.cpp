@@ -11,13 +11,13 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/json.h"
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 
 namespace store {
 namespace {
 
 constexpr int kBusyWaitMs = 1000;
-constexpr int kColumnsMax = 200, kPatternBytesMax = 1000;
 
 bool is_among(const char* name, std::initializer_list<const char*> names) {
   return std::any_of(names.begin(), names.end(), [&](auto one) { return sqlite3_stricmp(name, one) == 0; });
@@ -95,8 +95,8 @@ class Selection {
     sqlite3_busy_timeout(db_.get(), kBusyWaitMs);
     sqlite3_limit(db_.get(), SQLITE_LIMIT_ATTACHED, 0);
     sqlite3_limit(db_.get(), SQLITE_LIMIT_LENGTH, static_cast<int>(options_.bytes_max));
-    sqlite3_limit(db_.get(), SQLITE_LIMIT_COLUMN, kColumnsMax);
-    sqlite3_limit(db_.get(), SQLITE_LIMIT_LIKE_PATTERN_LENGTH, kPatternBytesMax);
+    sqlite3_limit(db_.get(), SQLITE_LIMIT_COLUMN, core::limits::kSqlColumnsMax);
+    sqlite3_limit(db_.get(), SQLITE_LIMIT_LIKE_PATTERN_LENGTH, core::limits::kSqlPatternBytesMax);
   }
 
   void guard(bool on) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/prefetcher.h"
 
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 
 namespace agent::client {
@@ -69,12 +70,12 @@ void Prefetcher::advance(const core::AllocId& id) {
 }
 
 void Prefetcher::finish(const core::AllocId& id, const std::optional<SetupFailure>& failure) {
-  constexpr std::size_t kErrorBytesMax = 400;
   auto& run = runs_.at(id);
   const cc::PrefetchEnded ended{
       id,
       {run.alloc->job->job_modify_index.value,
-       failure ? core::utf8::repaired(failure->error.detail.substr(0, kErrorBytesMax)) : ""},
+       failure ? core::utf8::repaired(failure->error.detail.substr(0, core::limits::kPrefetchErrorBytesMax))
+               : ""},
       failure && failure->recoverable};
   run.step.reset();
   run.alloc.reset();

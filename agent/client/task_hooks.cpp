@@ -6,6 +6,7 @@
 #include "agent/addresses/template.h"
 #include "agent/client/identities/token_file.h"
 #include "agent/client/templates/rendering.h"
+#include "core/base/limits.h"
 #include "core/client/task_events.h"
 #include "store/env_posix.h"
 #include "store/replace_file.h"
@@ -15,8 +16,6 @@ namespace {
 
 namespace cc = core::client;
 
-// Templates of different tasks are rendered side by side, so that a slow one holds up no other.
-constexpr unsigned kRenderThreads = 8;
 constexpr std::size_t kHookJobsMax = 65536, kHookStateBytesMax = 64 * 1024;
 
 hooks::Settings hook_settings(const config::Config& config, bool has_vault, bool consul_logins) {
@@ -86,7 +85,8 @@ TaskHookDriver::TaskHookDriver(net::uv::Loop& loop, const config::Config& config
       log_(logger),
       sources_(loop, config, servers),
       token_files_(loop, {.name = "task-tokens", .queue_max = kHookJobsMax}),
-      renderings_(loop, {.name = "templates", .queue_max = kHookJobsMax, .threads = kRenderThreads}),
+      renderings_(loop,
+                  {.name = "templates", .queue_max = kHookJobsMax, .threads = core::limits::kRenderThreads}),
       machine_(
           loop, [this](hooks::Output& out) { carry_out(out); },
           hook_settings(config, vault_ != nullptr, consul != nullptr),

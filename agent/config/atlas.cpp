@@ -5,17 +5,13 @@
 #include <cctype>
 
 #include "agent/config/ports.h"
+#include "core/base/limits.h"
 #include "net/http/client/client.h"
 
 namespace agent::config {
-namespace {
-
-constexpr std::size_t kInfrastructureBytesMax = 128;
-
-}  // namespace
 
 bool is_infrastructure(std::string_view text) {
-  return !text.empty() && text.size() <= kInfrastructureBytesMax &&
+  return !text.empty() && text.size() <= core::limits::kInfrastructureBytesMax &&
          std::all_of(text.begin(), text.end(), [](unsigned char c) {
            return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-' || c == '/';
          });

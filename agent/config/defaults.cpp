@@ -6,6 +6,7 @@
 #include <map>
 
 #include "agent/config/ports.h"
+#include "core/base/limits.h"
 
 namespace agent::config {
 
@@ -113,9 +114,9 @@ Config defaults() {
                  .max_trailing_logs = 250};
   c.limits = {.https_handshake_timeout = 5s,
               .rpc_handshake_timeout = 5s,
-              .http_request_timeout = 60s,
-              .http_max_conns_per_client = 100,
-              .rpc_max_conns_per_client = 100};
+              .http_request_timeout = core::limits::kHttpRequestTimeout,
+              .http_max_conns_per_client = core::limits::kHttpConnectionsPerClient,
+              .rpc_max_conns_per_client = core::limits::kRpcConnectionsPerClient};
   return c;
 }
 

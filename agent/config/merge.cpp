@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
+
 namespace agent::config {
 namespace {
 
@@ -29,17 +31,16 @@ void merge_value(std::int64_t& base, std::int64_t over) {
 void merge_value(double& base, double over) {
   if (over != 0) base = over;
 }
-// Longer than any agent runs, and short enough to be added to a clock.
-constexpr core::Duration kLongest = std::chrono::hours(24 * 365 * 100);
 
 void merge_value(core::Duration& base, core::Duration over) {
-  if (over.count() != 0) base = std::clamp(over, -kLongest, kLongest);
+  if (over.count() != 0) base = std::clamp(over, -core::limits::kDurationMax, core::limits::kDurationMax);
 }
 template <class T>
 void merge_value(std::optional<T>& base, const std::optional<T>& over) {
   if (!over) return;
   base = over;
-  if constexpr (std::is_same_v<T, core::Duration>) base = std::clamp(*over, -kLongest, kLongest);
+  if constexpr (std::is_same_v<T, core::Duration>)
+    base = std::clamp(*over, -core::limits::kDurationMax, core::limits::kDurationMax);
 }
 void merge_value(TextMap& base, const TextMap& over) {
   for (const auto& [key, value] : over) base.insert_or_assign(key, value);

@@ -353,9 +353,10 @@ Status check_snapshot_schedule(const Config& c) {
   if (!c.snapshot_schedule) return Unit{};
   const auto& s = *c.snapshot_schedule;
   if (!c.server.enabled) return broken("snapshot_schedule needs server.enabled: only servers make backups");
-  TRY(check_at_least("snapshot_schedule.every", s.every, std::chrono::seconds(1)));
-  if (s.every > std::chrono::hours(24 * 366)) return broken("snapshot_schedule.every must be at most a year");
-  TRY(check_range("snapshot_schedule.keep", static_cast<double>(s.keep), 1, 900));
+  TRY(check_at_least("snapshot_schedule.every", s.every, core::limits::kBackupIntervalMin));
+  if (s.every > core::limits::kBackupIntervalMax)
+    return broken("snapshot_schedule.every must be at most a year");
+  TRY(check_range("snapshot_schedule.keep", static_cast<double>(s.keep), 1, core::limits::kBackupsKeptMax));
   const bool s3 = s.path.starts_with("s3://") && s.path.size() > 5 && s.path[5] != '/';
   if (s.path.empty() || (!s3 && s.path.find("://") != std::string::npos))
     return broken("snapshot_schedule.path must be a directory or s3://bucket/prefix");

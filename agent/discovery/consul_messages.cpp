@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/base/text/url.h"
 #include "net/uv/address.h"
 
@@ -140,7 +141,7 @@ core::Result<Addresses> decode_consul_addresses(core::ByteView body) {
       continue;
     auto address = net::uv::join_host_port(host, static_cast<std::uint16_t>(instance.port));
     if (std::find(out.begin(), out.end(), address) == out.end()) out.push_back(std::move(address));
-    if (out.size() == kAddressesMax) break;
+    if (out.size() == core::limits::kDiscoveredAddressesMax) break;
   }
   return out;
 }

@@ -31,7 +31,8 @@ core::Result<ConsulSelf> decode_consul_self(core::ByteView body);
 // GET /v1/catalog/datacenters: at least one, the nearest first.
 core::Result<std::vector<std::string>> decode_consul_datacenters(core::ByteView body);
 
-// GET /v1/catalog/service/<name>: where its instances are, in order, each once, at most kAddressesMax.
+// GET /v1/catalog/service/<name>: where its instances are, in order, each once, at most
+// core::limits::kDiscoveredAddressesMax.
 core::Result<Addresses> decode_consul_addresses(core::ByteView body);
 
 // A service as it is advertised, with the one check that Consul makes.

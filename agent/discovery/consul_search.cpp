@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/discovery/consul_messages.h"
+#include "core/base/limits.h"
 #include "net/http/target.h"
 
 namespace agent::discovery {
@@ -48,7 +49,8 @@ void ConsulSearch::heard_servers(const core::Result<core::Bytes>& body) {
     return;
   }
   for (const auto& server : *servers)
-    if (found_.size() < kAddressesMax && std::find(found_.begin(), found_.end(), server) == found_.end())
+    if (found_.size() < core::limits::kDiscoveredAddressesMax &&
+        std::find(found_.begin(), found_.end(), server) == found_.end())
       found_.push_back(server);
   if (rules_.first_is_enough && !found_.empty()) datacenters_.clear();
 }

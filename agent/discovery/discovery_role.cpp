@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/discovery/consul_options.h"
+#include "core/base/limits.h"
 
 namespace agent::discovery {
 namespace {
@@ -14,7 +15,6 @@ using namespace std::chrono_literals;
 // An election takes a second or two. If there is no leader for longer, it may be in a part of the cluster
 // with which gossip has lost contact.
 constexpr core::Duration kLeaderPatience = 15s;
-constexpr std::size_t kServerDatacentersMax = 25, kClientDatacentersMax = 9;
 
 Lookout::Hooks hooks_of(const DiscoveryRole::ServerHooks& server, Source source) {
   return {.alone = [has_leader = server.has_leader] { return !has_leader(); },
@@ -53,18 +53,20 @@ void DiscoveryRole::start_consul(net::uv::Loop& loop, const config::Config& conf
   if (halves.server && config.consul.server_auto_join.value_or(false)) {
     c.servers.emplace(
         c.client,
-        ConsulSearch::Rules{.service = name, .tag = "serf", .datacenters_max = kServerDatacentersMax},
+        ConsulSearch::Rules{
+            .service = name, .tag = "serf", .datacenters_max = core::limits::kServerDatacentersMax},
         rng.fork());
     c.server_lookout.emplace(loop, Need::Rules{.patience = kLeaderPatience},
                              hooks_of(*halves.server, [&c](auto done) { c.servers->find(std::move(done)); }),
                              logger);
   }
   if (halves.client && config.consul.client_auto_join.value_or(false)) {
-    c.server_rpc.emplace(
-        c.client,
-        ConsulSearch::Rules{
-            .service = name, .tag = "rpc", .datacenters_max = kClientDatacentersMax, .first_is_enough = true},
-        rng.fork());
+    c.server_rpc.emplace(c.client,
+                         ConsulSearch::Rules{.service = name,
+                                             .tag = "rpc",
+                                             .datacenters_max = core::limits::kClientDatacentersMax,
+                                             .first_is_enough = true},
+                         rng.fork());
     c.client_lookout.emplace(
         loop, Need::Rules{},
         hooks_of(*halves.client, [&c](auto done) { c.server_rpc->find(std::move(done)); }), logger);

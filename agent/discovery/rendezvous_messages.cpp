@@ -6,12 +6,13 @@
 
 #include "agent/config/atlas.h"
 #include "agent/discovery/source.h"
+#include "core/base/limits.h"
 
 namespace agent::discovery {
 namespace {
 
 bool is_name(std::string_view text) {
-  return !text.empty() && text.size() <= kRendezvousNameBytesMax &&
+  return !text.empty() && text.size() <= core::limits::kInfrastructureBytesMax &&
          std::all_of(text.begin(), text.end(), [](unsigned char c) { return c > ' ' && c < 0x7f; });
 }
 

@@ -14,7 +14,6 @@ inline constexpr std::string_view kRendezvousPath = "/v1/rendezvous";
 inline constexpr std::string_view kRendezvousTokenHeader = "X-Atlas-Token";
 // What a server says about itself: four short texts.
 inline constexpr std::size_t kRendezvousBodyBytesMax = 4096;
-inline constexpr std::size_t kRendezvousNameBytesMax = 128;
 
 struct RendezvousPeer {
   std::string name, region, address;  // where its gossip is reached: "host:port"

@@ -13,14 +13,15 @@
 #include "agent/discovery/rendezvous_messages.h"
 #include "agent/discovery/source.h"
 #include "core/base/containers/deadlines.h"
+#include "core/base/limits.h"
 
 namespace agent::discovery {
 
 class RendezvousRegistry {
  public:
   struct Limits {
-    std::size_t entries = 16384;         // of all infrastructures together: some MB
-    std::size_t of_one = kAddressesMax;  // of one infrastructure
+    std::size_t entries = 16384;                                 // of all infrastructures together: some MB
+    std::size_t of_one = core::limits::kDiscoveredAddressesMax;  // of one infrastructure
     core::Duration ttl = std::chrono::seconds(30);
   };
   RendezvousRegistry() = default;

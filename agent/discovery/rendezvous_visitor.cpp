@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "net/http/target.h"
 
 namespace agent::discovery {
@@ -25,7 +26,7 @@ core::Result<RendezvousHeard> decode_rendezvous(core::ByteView body) {
                        "cannot parse the rendezvous service's response: " + answer.error().detail};
   RendezvousHeard out{.others = {}, .ttl = std::clamp(answer->ttl, kTtlMin, kTtlMax)};
   for (auto& peer : answer->peers)
-    if (out.others.size() < kAddressesMax && usable_address(peer.address))
+    if (out.others.size() < core::limits::kDiscoveredAddressesMax && usable_address(peer.address))
       out.others.push_back(std::move(peer.address));
   return out;
 }

@@ -16,9 +16,6 @@ using Addresses = std::vector<std::string>;  // "host:port" each
 // Must not be called again before it has answered.
 using Source = std::function<void(net::uv::Done<Addresses>)>;
 
-// More than any region has servers. Further addresses are ignored.
-inline constexpr std::size_t kAddressesMax = 128;
-
 // Whether this may be a name or an IP address. Also keeps garbage out of logs.
 bool usable_host(std::string_view host);
 // "host:port", for such a host.

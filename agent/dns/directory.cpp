@@ -5,6 +5,7 @@
 #include <chrono>
 #include <optional>
 
+#include "core/base/limits.h"
 #include "net/uv/timer.h"
 
 namespace agent::dns {
@@ -15,8 +16,6 @@ using core::Errc;
 using core::Error;
 using core::server::QueryAnswer;
 
-// Each watched service is a request that waits at a server, and one connection has room for 4096.
-constexpr std::size_t kServicesMax = 1024;
 constexpr core::Duration kWait = 5min, kForgottenAfter = 10min, kNoneFor = 1s, kRetry = 1s,
                          kLookupTimeout = 3s;
 // For a service that is in the copy. Resolvers wait for a second or more.
@@ -68,7 +67,7 @@ void Directory::find(const std::string& ns, const std::string& service, net::uv:
 // Forgets the service that was not asked for the longest, unless all are being looked up for the first time.
 // Those without instances go first, since anybody can ask for any number of them.
 bool Directory::make_room() {
-  if (services_.size() < kServicesMax) return true;
+  if (services_.size() < core::limits::kDnsServicesMax) return true;
   const auto worth = [](const Service& service) { return std::pair(service.watched(), service.used); };
   auto oldest = services_.end();
   for (auto one = services_.begin(); one != services_.end(); ++one)

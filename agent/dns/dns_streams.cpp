@@ -4,12 +4,13 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "net/uv/timer.h"
 
 namespace agent::dns {
 namespace {
 
-constexpr std::size_t kConnectionsMax = 64, kQuestionBytesMax = 4096, kQueuedBytesMax = 256 * 1024;
+constexpr std::size_t kQueuedBytesMax = 256 * 1024;
 constexpr core::Duration kIdle = std::chrono::seconds(10);
 
 }  // namespace
@@ -49,7 +50,7 @@ core::Result<std::unique_ptr<DnsStreams>> DnsStreams::listen(net::uv::Loop& loop
 }
 
 void DnsStreams::accept(net::uv::Stream stream) {
-  if (connections_.size() >= kConnectionsMax) return;
+  if (connections_.size() >= core::limits::kDnsConnectionsMax) return;
   const auto number = next_++;
   const auto close = [this, number] { connections_.erase(number); };
   auto& connection =
@@ -73,7 +74,7 @@ void DnsStreams::on_bytes(std::uint64_t number, core::ByteView bytes) {
     if (!connections_.contains(number)) return;
     rest.remove_prefix(2 + size);
   }
-  if (rest.size() > kQuestionBytesMax || connection.stream.queued_bytes() > kQueuedBytesMax)
+  if (rest.size() > core::limits::kDnsQueryBytesMax || connection.stream.queued_bytes() > kQueuedBytesMax)
     connections_.erase(number);  // no question is so long, or the answers are not read
   else
     connection.bytes = rest;

@@ -2,12 +2,13 @@
 #include "agent/dns/forwarder.h"
 
 #include "agent/dns/dns_streams.h"
+#include "core/base/limits.h"
 #include "net/uv/addresses/dial.h"
 
 namespace agent::dns {
 namespace {
 
-constexpr std::size_t kExchangesMax = 512, kDnsHeaderBytes = 12;
+constexpr std::size_t kDnsHeaderBytes = 12;
 constexpr core::Duration kServerTimeout = std::chrono::seconds(2);
 
 bool is_reply_to(core::ByteView reply, core::ByteView question) {
@@ -33,7 +34,7 @@ Forwarder::Forwarder(net::uv::Loop& loop) : loop_(loop) {}
 Forwarder::~Forwarder() = default;
 
 void Forwarder::ask(Servers servers, core::Bytes question, bool over_tcp, net::uv::Done<core::Bytes> done) {
-  if (exchanges_.size() >= kExchangesMax)
+  if (exchanges_.size() >= core::limits::kDnsForwardsMax)
     return done(core::Error{core::Errc::busy, "too many questions are being forwarded"});
   const auto exchange = std::make_shared<Exchange>();
   exchange->servers = std::move(servers);

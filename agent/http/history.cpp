@@ -6,12 +6,13 @@
 
 #include "agent/gateway_history.h"
 #include "agent/gateway_log.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
 namespace agent::http {
 namespace {
 
-constexpr std::size_t kChangesPerPage = 1000, kChangesPerPageMax = 10'000;
+constexpr std::size_t kChangesPerPage = 1000;
 
 // The read routes of these objects take the parameter `at`.
 constexpr std::string_view kPathsWithPast[] = {"/v1/job",
@@ -119,8 +120,9 @@ class PastGateway final : public Gateway {
 core::Result<std::size_t> changes_per_page(const Request& request) {
   const auto text = request.query.get("per_page");
   const auto count = text ? core::parse_integer<std::size_t>(*text) : kChangesPerPage;
-  if (!count || *count == 0 || *count > kChangesPerPageMax)
-    return core::invalid("per_page must be a number from 1 to " + std::to_string(kChangesPerPageMax));
+  if (!count || *count == 0 || *count > core::limits::kChangesPerPageMax)
+    return core::invalid("per_page must be a number from 1 to " +
+                         std::to_string(core::limits::kChangesPerPageMax));
   return *count;
 }
 

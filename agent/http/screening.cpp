@@ -22,10 +22,7 @@ namespace {
 using net::isolate::Arguments;
 using net::isolate::Output;
 
-// The loop repeats the work in several steps, each of which must be well below Raft's election timeout. An
-// ordinary job of 4 MiB takes a fifth of this.
-constexpr core::Duration kTrialTime = std::chrono::seconds(1), kTrialElapsed = std::chrono::minutes(1);
-constexpr std::size_t kTrialBytes = 256 * core::limits::kMiB;
+constexpr core::Duration kTrialElapsed = std::chrono::minutes(1);
 // Below these, even work that is quadratic in the body takes less time than starting a process.
 constexpr std::size_t kCheapBodyBytes = 64 * core::limits::kKiB;
 constexpr std::ptrdiff_t kCheapBodyCommas = 1500;
@@ -81,7 +78,7 @@ Output try_policy(const Arguments& arguments) {
 struct Trial {
   const net::isolate::Function* function = nullptr;  // null: none is needed
   const char* what = "";
-  core::Duration processor_time = kTrialTime;
+  core::Duration processor_time = core::limits::kValidationTimeMax;
 };
 
 // The shortest policy can call costly functions, and it is parsed again whenever a token is looked up.
@@ -89,7 +86,8 @@ Trial trial_for(const Call& call, std::string_view route) {
   constexpr std::string_view kJobRoutes[] = {"/v1/jobs", "/v1/job/:job", "/v1/job/:job/plan",
                                              "/v1/validate/job"};
   if (!call.writes()) return {};
-  if (route == "/v1/acl/policy/:policy") return {&kTryPolicy, "parsing the policy", kTrialTime / 4};
+  if (route == "/v1/acl/policy/:policy")
+    return {&kTryPolicy, "parsing the policy", core::limits::kPolicyParseTimeMax};
   const bool simulation = route == "/v1/operator/simulate";
   if (!simulation && std::find(std::begin(kJobRoutes), std::end(kJobRoutes), route) == std::end(kJobRoutes))
     return {};
@@ -110,7 +108,7 @@ void screen_body(const Call& call, std::string_view route, std::function<void(co
   streams.checkers.spawn({.what = trial.what,
                           .processor_time = trial.processor_time,
                           .elapsed_time = kTrialElapsed,
-                          .memory_bytes = kTrialBytes},
+                          .memory_bytes = core::limits::kValidationBytesMax},
                          streams.program, *trial.function, {call.request().body},
                          [call, then = std::move(then)](const Output& tried) {
                            tried.ok() ? then(call) : call.fail(tried.error());

@@ -27,8 +27,14 @@ struct Streams {
       : loop(on),
         worker(on, {.name = "files"}),
         compressor(on, {.name = "gzip", .threads = 4}),
-        parsers(on, {.name = "parse", .holds = "job files"}),
-        checkers(on, {.name = "check", .holds = "large requests", .waiting_max = 252}) {}
+        parsers(on, {.name = "parse",
+                     .holds = "job files",
+                     .running_max = core::limits::kParsesRunningMax,
+                     .waiting_max = core::limits::kParsesWaitingMax}),
+        checkers(on, {.name = "check",
+                      .holds = "large requests",
+                      .running_max = core::limits::kValidationsRunningMax,
+                      .waiting_max = core::limits::kValidationsWaitingMax}) {}
   net::uv::Loop& loop;
   net::uv::Worker worker, compressor;
   // See computations.h. Job files, which anybody may send without ACLs, do not hold up registrations.

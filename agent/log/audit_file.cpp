@@ -15,9 +15,6 @@
 namespace agent {
 namespace {
 
-// Some 40,000 requests.
-constexpr std::size_t kAuditGatheredMax = 8 * core::limits::kMiB;
-
 struct AuditWritten {
   std::size_t lost = 0;  // lines
   std::string why = {};
@@ -75,7 +72,8 @@ core::Status AuditFile::open() {
 }
 
 void AuditFile::add(const std::string& line) {
-  if (gathered_.size() + line.size() > kAuditGatheredMax) return lose(1, "the disk is too slow");
+  if (gathered_.size() + line.size() > core::limits::kAuditQueuedBytesMax)
+    return lose(1, "the disk is too slow");
   gathered_ += line;
   if (!writing_) write_gathered();
 }

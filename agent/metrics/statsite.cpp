@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace agent::metrics {
 namespace {
 
@@ -49,7 +51,7 @@ void Statsite::failed(const core::Error& error) {
 }
 
 void Statsite::send(const std::vector<std::string>& lines) {
-  if (!stream_ || stream_->queued_bytes() > kQueuedBytesMax) return;
+  if (!stream_ || stream_->queued_bytes() > core::limits::kStatsiteQueuedBytesMax) return;
   std::string all;
   for (const auto& line : lines) all += line;
   if (!all.empty()) stream_->write(std::move(all));

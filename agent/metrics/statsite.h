@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Sends lines to statsite over one TCP connection. If that fails or breaks, connects again some time later.
-// Lines are dropped while there is no connection, or while more than kQueuedBytesMax wait to be written.
+// Lines are dropped while there is no connection, or while too many wait to be written.
 #pragma once
 
 #include <optional>
@@ -17,9 +17,6 @@ namespace agent::metrics {
 
 class Statsite {
  public:
-  // Some minutes of a busy server's lines.
-  static constexpr std::size_t kQueuedBytesMax = 1024 * 1024;
-
   Statsite(net::uv::Loop& loop, net::uv::HostPort where, core::Logger logger,
            core::Duration try_again = std::chrono::seconds(5));
 

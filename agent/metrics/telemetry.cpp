@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/metrics/render.h"
 
 namespace agent::metrics {
@@ -15,8 +16,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr core::Duration kTellEvery = 1s;
-// An interval of zero would keep the loop busy.
-constexpr core::Duration kCollectAtMostEvery = 100ms;
 // The default port of both statsd and statsite.
 constexpr std::uint16_t kPort = 8125;
 
@@ -41,7 +40,7 @@ Telemetry::Telemetry(net::uv::Loop& loop, const config::Telemetry& config,
                      core::metrics::Registry::Options options)
     : loop_(loop),
       started_(loop.wall()),
-      every_(std::max(config.collection_interval, kCollectAtMostEvery)),
+      every_(std::max(config.collection_interval, core::limits::kCollectionIntervalMin)),
       registry_(std::move(options), loop.wall()),
       process_(registry_),
       collect_at_(loop.now() + every_),

@@ -17,8 +17,6 @@ using MadeTunnel = core::Result<net::uv::Stream>;
 // A node that has moved to another server may have left a connection here that is dead, but not closed.
 constexpr core::Duration kNodeOpensWithin = std::chrono::seconds(4);
 constexpr core::Duration kServerOpensWithin = kNodeOpensWithin + std::chrono::seconds(1);
-// Each tunnel is a call on two connections, which must keep room for their other calls.
-constexpr std::size_t kJointsMax = core::limits::kRpcInFlightMax / 4;
 
 core::Error not_connected() { return {core::Errc::unavailable, "the node is not connected"}; }
 
@@ -72,7 +70,8 @@ void NodeTunnels::on_request(const net::rpc::Inbound& inbound) {
 
 void NodeTunnels::join(const net::rpc::Reply& asker, MadeTunnel onward) {
   if (!onward.ok()) return asker.fail(onward.error());
-  if (joints_.size() >= kJointsMax) return asker.fail({core::Errc::busy, "too many tunnels are open here"});
+  if (joints_.size() >= core::limits::kTunnelsMax)
+    return asker.fail({core::Errc::busy, "too many tunnels are open here"});
   auto back = asker.tunnel();
   if (!back.ok()) return;
   const auto number = ++last_joint_;

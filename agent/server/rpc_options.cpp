@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/base/version.h"
 #include "core/server/rpc/methods.h"
 #include "net/uv/addresses/interfaces.h"
@@ -57,8 +58,8 @@ net::rpc::ServerOptions listener_options(const config::Config& config, const Pro
   options.credentials = protection.keys;
   options.tls = protection.tls;
   options.hello = own_hello(config);
-  options.connections_per_address_max =
-      static_cast<std::size_t>(config.limits.rpc_max_conns_per_client.value_or(100));
+  options.connections_per_address_max = static_cast<std::size_t>(
+      config.limits.rpc_max_conns_per_client.value_or(core::limits::kRpcConnectionsPerClient));
   options.handshake_timeout = config::limit_of(config.limits.rpc_handshake_timeout);
   options.reserved = {core::server::kMethodOf<core::server::UpdateNodeStatus>,
                       core::server::kMethodOf<core::server::RegisterNode>};

@@ -214,7 +214,9 @@ void Secrets::seal_items(core::server::SetVariable command, net::uv::Done<core::
 }
 
 net::uv::Worker& Secrets::worker() {
-  if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "tokens", .queue_max = 4096});
+  if (!worker_)
+    worker_.emplace(
+        loop_, net::uv::Worker::Options{.name = "tokens", .queue_max = core::limits::kSigningsWaitingMax});
   return *worker_;
 }
 

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "core/base/digests/digest.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "net/http/target.h"
 #include "net/secure/at_rest.h"
@@ -13,7 +14,6 @@
 namespace agent::sign_in {
 namespace {
 
-constexpr core::Duration kLoginLasts = std::chrono::minutes(10);
 constexpr core::Duration kClocksOfServers = std::chrono::minutes(1);
 
 // A text that only those can compute who know the client secret.
@@ -42,9 +42,10 @@ core::Status check_state(const OidcRequest& request, std::string_view client_sec
       !net::secure::same_secret(shown, proof(client_secret, "oidc state", signed_part(request, begin))))
     return core::Error{core::Errc::denied, "this login was not begun here: the state is unknown"};
   const auto age = now - core::WallTime{*made};
-  if (age > kLoginLasts || age < -kClocksOfServers)
-    return core::Error{core::Errc::denied,
-                       "this login took longer than " + core::format_duration(kLoginLasts) + ": begin again"};
+  if (age > core::limits::kOidcLoginTimeMax || age < -kClocksOfServers)
+    return core::Error{core::Errc::denied, "this login took longer than " +
+                                               core::format_duration(core::limits::kOidcLoginTimeMax) +
+                                               ": begin again"};
   return core::ok_status();
 }
 

@@ -21,7 +21,6 @@ using core::model::AuthConfig;
 using net::http::Outgoing;
 
 constexpr core::Duration kProviderTimeout = std::chrono::seconds(10);
-constexpr std::size_t kProviderBytesMax = core::limits::kMiB;
 constexpr std::uint16_t kHttpPort = 80, kHttpsPort = 443;
 
 struct Place {
@@ -69,7 +68,7 @@ core::Result<std::string> ask(const AuthConfig& config, const std::string& url, 
   TRY(check_named(config, url, place));
   request.target = place.target;
   request.timeout = kProviderTimeout;
-  request.body_bytes_max = kProviderBytesMax;
+  request.body_bytes_max = core::limits::kProviderBytesMax;
   request.headers.set("Accept", "application/json");
   if (place.at.https) {
     TRY(request.tls, net::tls::Context::of_client({.ca_pem = ca}));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 
 namespace agent::sign_in {
 namespace {
@@ -17,7 +18,6 @@ constexpr core::Duration kProviderKept = 5min;
 // Tokens that name an unknown key make us ask again, but no more often than this.
 constexpr core::Duration kProviderAskedAgain = 10s;
 
-constexpr std::size_t kWaitingMost = 64;
 constexpr unsigned kThreads = 2;
 
 using Members = std::map<std::string, core::json::Raw>;
@@ -57,7 +57,7 @@ SignIn::Task SignIn::task_for(const Method& method) const {
 }
 
 void SignIn::run(const Method& method, Work work, net::uv::Done<std::string> done) {
-  if (waiting_.size() >= kWaitingMost)
+  if (waiting_.size() >= core::limits::kSignInsWaitingMax)
     return done(core::Error{core::Errc::busy, "too many logins wait for their providers"});
   waiting_.push_back({method, std::move(work), std::move(done)});
   run_next();

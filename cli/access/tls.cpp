@@ -7,6 +7,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
+#include "core/base/limits.h"
 #include "net/tls/certificates.h"
 #include "net/uv/address.h"
 
@@ -15,14 +16,12 @@ namespace {
 
 using core::Error;
 
-constexpr std::int64_t kDaysMax = 365'000;
-
 bool taken(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
 core::Result<int> days(const Call& call, std::int64_t otherwise) {
   const auto given = call.number("days", otherwise);
-  if (given > 0 && given <= kDaysMax) return static_cast<int>(given);
-  return call.misused("-days must be from 1 to " + std::to_string(kDaysMax));
+  if (given > 0 && given <= core::limits::kCertificateDaysMax) return static_cast<int>(given);
+  return call.misused("-days must be from 1 to " + std::to_string(core::limits::kCertificateDaysMax));
 }
 
 std::string text_or(const Call& call, std::string_view flag, std::string_view otherwise) {

@@ -14,6 +14,7 @@
 #include "cli/access/variable_file.h"
 #include "cli/call.h"
 #include "cli/commands.h"
+#include "core/base/limits.h"
 #include "net/http/client/client.h"
 #include "net/uv/process.h"
 #include "net/uv/signal.h"
@@ -29,8 +30,8 @@ using core::model::OpenVariable;
 constexpr core::Duration kLockTimeout = std::chrono::seconds(15);  // Nomad's TTL and delay
 constexpr int kBusy = 429;
 constexpr core::Duration kRenewAgainMin = std::chrono::milliseconds(100);
-// Between two attempts to acquire the lock; and how long one request waits for a change of the variable.
-constexpr core::Duration kPauseMin = std::chrono::seconds(1), kWatchMax = std::chrono::minutes(5);
+// How long one request waits for a change of the variable.
+constexpr core::Duration kWatchMax = std::chrono::minutes(5);
 
 struct LockOptions {
   OpenVariable variable;
@@ -113,7 +114,7 @@ core::Result<HeldLock> acquire(const Call& call, const LockOptions& options, net
     }
     if (call.has("early-return")) return Error{Errc::conflict, "somebody else holds the lock"};
     if (!told && call.has("verbose")) call.err("Somebody else holds the lock: waiting for it");
-    const auto pause = std::max(options.backoff, kPauseMin);
+    const auto pause = std::max(options.backoff, core::limits::kLockBackoffMin);
     if (before.ok() && before->index > 0 &&
         call.api
             .get(path, {{"index", std::to_string(before->index)},

@@ -10,6 +10,7 @@
 #include "cli/common/waiting_text.h"
 #include "core/api/v0/failed_placement.h"
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 #include "core/model/alloc/deployment.h"
 
 namespace cli {
@@ -166,7 +167,7 @@ class Monitor {
   void show_unplaced(const Evaluation& eval) const {
     std::size_t rank = 0;
     for (const auto& [group, metric] : eval.failed_groups) {
-      if (rank == core::model::kFailedPlacementsMax) return;
+      if (rank == core::limits::kFailedPlacementsMax) return;
       detail("Scheduling error for group " + core::quoted(group) + " (failed to find a node for placement)");
       for (const auto& line :
            placement_lines(core::model::failed_placement_id(eval.id, rank++), "failed", metric))

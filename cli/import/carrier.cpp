@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/import/carrier.h"
 
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 
 namespace cli::takeover {
@@ -8,10 +9,8 @@ namespace {
 
 using core::json::Kind;
 
-constexpr std::size_t kObjectBytesMax = 256 << 20;
-
 core::Result<core::json::Document> parsed(const std::string& json) {
-  return core::json::parse(json, {.bytes = kObjectBytesMax});
+  return core::json::parse(json, {.bytes = core::limits::kImportedObjectBytesMax});
 }
 
 std::vector<Object> objects_in(core::json::Value array) {

@@ -6,6 +6,8 @@
 #include <limits>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace core {
 namespace detail {
 
@@ -88,20 +90,16 @@ Status decode(json::Value v, std::string& out) {
   return Unit{};
 }
 
-// Longer durations are read as this one: a point in time and two of them must not exceed 64 bits, since a
-// deadline that wraps around is always due.
-constexpr Duration kLongest = std::chrono::hours(100 * 365 * 24);
-
 Status decode(json::Value v, Duration& out) {
   if (v.kind() == json::Kind::string) {
     TRY(const auto read, parse_duration(v.string()));
-    out = std::clamp(read, -kLongest, kLongest);
+    out = std::clamp(read, -limits::kDurationMax, limits::kDurationMax);
     return Unit{};
   }
   if (v.kind() != json::Kind::number)
     return detail::mismatch("a duration (nanoseconds or text like \"30s\")", v);
   TRY(const auto ns, v.int64());
-  out = std::clamp(Duration(ns), -kLongest, kLongest);
+  out = std::clamp(Duration(ns), -limits::kDurationMax, limits::kDurationMax);
   return Unit{};
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/task_events.h"
 
+#include "core/base/limits.h"
+
 namespace core::client::events {
 namespace {
 
@@ -113,7 +115,7 @@ bool fails_task(const model::TaskEvent& event) {
 
 void append(model::TaskState& state, model::TaskEvent event) {
   state.events.push_back(std::move(event));
-  if (state.events.size() > model::kTaskEventsKept) state.events.erase(state.events.begin());
+  if (state.events.size() > limits::kTaskEventsKept) state.events.erase(state.events.begin());
 }
 
 }  // namespace core::client::events

@@ -39,7 +39,7 @@ model::TaskEvent given_up(std::string_view reason, WallTime at);
 bool is_ran_out(const model::TaskEvent& event);
 bool fails_task(const model::TaskEvent& event);
 
-// Appends and drops the oldest beyond model::kTaskEventsKept.
+// Appends and drops the oldest beyond limits::kTaskEventsKept.
 void append(model::TaskState& state, model::TaskEvent event);
 
 }  // namespace core::client::events

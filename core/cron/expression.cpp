@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/cron/parse.h"
 
@@ -43,7 +44,7 @@ Result<seconds> parse_interval(const std::vector<std::string_view>& words) {
 }
 
 std::optional<WallTime> next_multiple(seconds interval, WallTime after) {
-  constexpr seconds kEnd = sys_days(year(kYearMax + 1) / January / 1).time_since_epoch();
+  constexpr seconds kEnd = sys_days(year(limits::kCronYearMax + 1) / January / 1).time_since_epoch();
   const auto passed = std::max(floor<seconds>(Duration(after.ns)), seconds(0));
   const seconds next = (passed / interval + 1) * interval;
   if (next >= kEnd) return std::nullopt;
@@ -113,8 +114,9 @@ std::optional<Expression::Shown> Expression::first(Shown from) const {
   const auto begin = floor<days>(from);
   for (auto day = begin;;) {
     const year_month_day date(day);
-    if (date.year() > year(kYearMax)) return std::nullopt;
-    const auto year_number = static_cast<std::size_t>(std::max(static_cast<int>(date.year()), kYearMin));
+    if (date.year() > year(limits::kCronYearMax)) return std::nullopt;
+    const auto year_number =
+        static_cast<std::size_t>(std::max(static_cast<int>(date.year()), limits::kCronYearMin));
     if (!years_.values[year_number]) {
       day = local_days((date.year() + years(1)) / January / 1);
     } else if (!months_.values[static_cast<unsigned>(date.month())]) {

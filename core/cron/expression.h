@@ -14,11 +14,10 @@
 #include <optional>
 #include <string_view>
 
+#include "core/base/limits.h"
 #include "core/cron/zone.h"
 
 namespace core::cron {
-
-inline constexpr int kYearMin = 1970, kYearMax = 2099;
 
 class Expression {
  public:
@@ -32,7 +31,7 @@ class Expression {
 
   // The values that a field allows.
   struct Field {
-    std::bitset<kYearMax + 1> values;
+    std::bitset<limits::kCronYearMax + 1> values;
     bool any = false;  // "*" or "?"
   };
   struct Days {

@@ -5,6 +5,7 @@
 #include <span>
 #include <string_view>
 
+#include "core/base/limits.h"
 #include "core/cron/expression.h"
 
 namespace core::cron {
@@ -23,7 +24,8 @@ inline constexpr std::string_view kWeekdays[] = {"sunday",   "monday", "tuesday"
                                                  "thursday", "friday", "saturday"};
 inline constexpr FieldRules kSecond{"second", 0, 59}, kMinute{"minute", 0, 59}, kHour{"hour", 0, 23},
     kDayOfMonth{"day-of-month", 1, 31}, kMonth{"month", 1, 12, 2, kMonths},
-    kDayOfWeek{"day-of-week", 0, 7, 1, kWeekdays}, kYear{"year", kYearMin, kYearMax, 4};
+    kDayOfWeek{"day-of-week", 0, 7, 1, kWeekdays},
+    kYear{"year", limits::kCronYearMin, limits::kCronYearMax, 4};
 
 Result<Expression::Field> parse_field(std::string_view text, const FieldRules& rules);
 Result<Expression::Days> parse_days(std::string_view of_month, std::string_view of_week);

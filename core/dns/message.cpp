@@ -9,11 +9,13 @@
 #include <array>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace core::dns {
 namespace {
 
 constexpr std::size_t kHeaderBytes = 12, kOptBytes = 11;
-constexpr std::size_t kRoomMin = 512, kRoomMax = 4096;
+constexpr std::size_t kRoomMin = 512;
 constexpr std::uint16_t kOptType = 41;
 constexpr std::size_t kNameAt = 0xc000;  // with an offset: the name that stands there
 constexpr std::uint16_t kReply = 0x8000, kAuthoritative = 0x0400, kTruncated = 0x0200,
@@ -65,7 +67,7 @@ Status read_extension(MessageReader& in, std::size_t count, Question& out) {
     if (type != kOptType) continue;
     out.extended = true;
     if ((version & 0xff) != 0) out.fault = Code::bad_version;
-    out.room = std::clamp<std::size_t>(space, kRoomMin, kRoomMax);
+    out.room = std::clamp<std::size_t>(space, kRoomMin, limits::kDnsDatagramBytesMax);
   }
   return ok_status();
 }
@@ -212,7 +214,7 @@ Bytes write_reply(const Question& question, const Reply& reply, std::size_t room
     out.reserve(0);
     out.name("");
     out.u16(kOptType);
-    out.u16(kRoomMax);
+    out.u16(limits::kDnsDatagramBytesMax);
     out.u16(code >> 4 << 8);  // and version 0
     out.u16(0);               // flags
     out.u16(0);               // no options

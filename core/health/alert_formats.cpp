@@ -6,13 +6,12 @@
 #include <algorithm>
 
 #include "core/base/json_members.h"
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 
 namespace core::health {
 namespace {
 
-// ntfy turns a longer message into an attachment.
-constexpr std::size_t kChatBytesMax = 3800;
 // Alertmanager ends an alert by itself unless it is repeated, or has an end.
 constexpr Duration kUntilResolved = std::chrono::hours(365 * 24);
 
@@ -28,7 +27,7 @@ std::string text_of(const Message& message) {
   for (const auto& alert : message.alerts) {
     const auto part = (message.resolved ? "Resolved: " : "") + alert.summary +
                       (alert.text.empty() ? "" : "\n" + alert.text) + "\n";
-    if (!out.empty() && out.size() + part.size() > kChatBytesMax) {
+    if (!out.empty() && out.size() + part.size() > limits::kAlertChatBytesMax) {
       out += fmt::format("and {} more\n", message.alerts.data() + message.alerts.size() - &alert);
       break;
     }

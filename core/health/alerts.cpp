@@ -5,18 +5,14 @@
 #include <set>
 
 #include "core/base/id.h"
+#include "core/base/limits.h"
 #include "core/sched/rules/text.h"
 
 namespace core::health {
 namespace {
 
-// While the outbox is full, what is new waits in the state that it comes from.
-constexpr std::size_t kOutboxMax = 50;
-constexpr std::size_t kAlertsPerMessage = 500, kTextsPerMessage = 20;
 // A trouble that pauses for less than this has not ended, and its hold time goes on.
 constexpr Duration kPauseIgnored = 3s;
-// An alert is over when the trouble has been gone for the hold time, but at most for this.
-constexpr Duration kRecoveryMax = 30s;
 
 auto alert_key(const Alert& alert) { return std::tuple(alert.kind, alert.ns, alert.name); }
 
@@ -60,7 +56,8 @@ std::optional<Ledger> Alerter::step(const Ledger& stored, const Facts& facts, Rn
                                                     : void(gone_.try_emplace(key, now));
   }
   std::erase_if(seen_, [&](const auto& one) { return now - one.second.last > kPauseIgnored; });
-  if (stored.outbox.size() >= kOutboxMax || (pending.empty() && gone_.empty())) return std::nullopt;
+  if (stored.outbox.size() >= limits::kAlertOutboxMax || (pending.empty() && gone_.empty()))
+    return std::nullopt;
 
   auto next = stored;
   if (auto ended = take_ended(next.open, now); !ended.empty()) {
@@ -73,7 +70,7 @@ std::optional<Ledger> Alerter::step(const Ledger& stored, const Facts& facts, Rn
       if (!alert.since.at.set()) alert.since = {facts.wall + (seen_.at(alert_key(alert)).first - now)};
       next.open.push_back(alert);
       next.open.back().text.clear();
-      if (&alert - fresh.data() < static_cast<std::ptrdiff_t>(kTextsPerMessage))
+      if (&alert - fresh.data() < static_cast<std::ptrdiff_t>(limits::kAlertTextsPerMessageMax))
         alert.text = facts.describe(alert);
     }
     next.outbox.push_back({make_uuid(rng), false, std::move(fresh)});
@@ -94,12 +91,12 @@ std::vector<Alert> Alerter::begun(const std::vector<const Alert*>& pending, Inst
   }
   std::stable_partition(out.begin(), out.end(),
                         [](const Alert& alert) { return alert.kind != AlertKind::job; });
-  if (out.size() > kAlertsPerMessage) out.resize(kAlertsPerMessage);
+  if (out.size() > limits::kAlertsPerMessageMax) out.resize(limits::kAlertsPerMessageMax);
   return out;
 }
 
 std::vector<Alert> Alerter::take_ended(std::vector<Alert>& open, Instant now) {
-  const auto recovery = std::clamp(rule_.hold, kPauseIgnored, kRecoveryMax);
+  const auto recovery = std::clamp(rule_.hold, kPauseIgnored, limits::kAlertRecoveryMax);
   std::vector<Instant> nodes;
   for (const auto& [key, since] : gone_)
     if (std::get<AlertKind>(key) == AlertKind::node) nodes.push_back(since);
@@ -107,7 +104,7 @@ std::vector<Alert> Alerter::take_ended(std::vector<Alert>& open, Instant now) {
   std::vector<Alert> out;
   std::erase_if(open, [&](const Alert& alert) {
     const auto gone = gone_.find(alert_key(alert));
-    if (gone == gone_.end() || out.size() == kAlertsPerMessage) return false;
+    if (gone == gone_.end() || out.size() == limits::kAlertsPerMessageMax) return false;
     if (alert.kind == AlertKind::node ? !nodes_due : now - gone->second < recovery) return false;
     out.push_back(alert);
     return true;

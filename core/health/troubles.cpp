@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 #include "core/health/verdict.h"
 #include "core/model/stored_record.h"
@@ -40,12 +41,11 @@ std::vector<Alert> troubles_in(const model::StateView& view) {
 }
 
 std::string describe(const Alert& trouble, const model::StateView& view, WallTime now) {
-  constexpr std::size_t kLineBytesMax = 600;
   const auto job = trouble.kind == AlertKind::job ? view.job({trouble.ns, {trouble.name}}) : nullptr;
   if (!job) return trouble.text;
   std::vector<std::string> lines;
   for (const auto& cause : judge(view, *job, now).causes) {
-    lines.push_back(utf8::repaired(cause_text(cause).substr(0, kLineBytesMax)));
+    lines.push_back(utf8::repaired(cause_text(cause).substr(0, limits::kAlertCauseBytesMax)));
     if (cause.template_change)
       lines.back() += fmt::format(", after a change of {}", fmt::join(cause.template_change->sources, ", "));
   }

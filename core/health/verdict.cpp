@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 #include "core/health/placement.h"
 #include "core/model/job/after.h"
@@ -18,9 +19,6 @@ using model::AllocPtr;
 using model::ClientStatus;
 using model::Health;
 
-constexpr std::size_t kCausesMax = 5, kReasonBytesMax = 500;
-// Of the unfinished children of a job, so many of the oldest are examined.
-constexpr std::size_t kChildrenExamined = 20;
 constexpr Duration kEvalTimeout = 1min;
 constexpr Duration kRecheckAwaited = 5s;  // other jobs change without a change of this one
 // A template's change is named as a cause if the trouble begins within this time.
@@ -72,14 +70,14 @@ class Judge {
     if (!findings_.empty()) out_.health = findings_.front().health;
     out_.since = was(out_.health) ? stored_->since : Timestamp{std::min(changed_, now_)};
     for (auto& [health, cause] : findings_) {
-      if (cause.text.empty() || out_.causes.size() == kCausesMax) continue;
+      if (cause.text.empty() || out_.causes.size() == limits::kHealthCausesMax) continue;
       if (needs_attention(health) && !cause.alloc.empty() && !cause.template_change)
         add_template_change(cause);
       out_.causes.push_back(std::move(cause));
     }
     if (out_.causes.empty()) return;
     const auto& first = out_.causes.front();
-    out_.reason = utf8::repaired(std::string_view(first.text).substr(0, kReasonBytesMax));
+    out_.reason = utf8::repaired(std::string_view(first.text).substr(0, limits::kHealthReasonBytesMax));
     if (first.template_change)
       out_.reason += fmt::format(", after a change of {}", fmt::join(first.template_change->sources, ", "));
   }
@@ -103,7 +101,8 @@ class Judge {
     view_.each_child(key(job_), [&](const model::JobPtr& child) {
       ++out_.work;
       if (child->stop) return;
-      if (child->status != model::JobStatus::dead && live.size() < kChildrenExamined) live.push_back(child);
+      if (child->status != model::JobStatus::dead && live.size() < limits::kHealthChildrenMax)
+        live.push_back(child);
       if (child->status == model::JobStatus::dead &&
           (!finished || finished->create_index < child->create_index))
         finished = child;

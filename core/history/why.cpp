@@ -3,11 +3,10 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
+
 namespace core::history {
 namespace {
-
-// True chains are much shorter, unless a blocked evaluation was followed by many others.
-constexpr std::size_t kLinksMax = 32;
 
 using Found = Result<std::optional<HistoryEntry>>;
 using Chain = std::vector<HistoryEntry>;
@@ -144,7 +143,7 @@ Result<std::vector<HistoryEntry>> why(const Walk& walk, const Inquiry& inquiry) 
   };
   TRY(auto next, newest(walk, subject.id, inquiry.up_to, explains));
   Chain chain;
-  while (next && sight.sees(*next) && chain.size() < kLinksMax &&
+  while (next && sight.sees(*next) && chain.size() < limits::kCauseLinksMax &&
          std::find(chain.begin(), chain.end(), *next) == chain.end()) {
     chain.push_back(std::move(*next));
     TRY(next, cause_of(walk, chain));

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/alloc/task_end.h"
@@ -14,9 +15,6 @@ namespace {
 
 using model::ClientStatus;
 
-// Messages of drivers may be pages long.
-constexpr std::size_t kWordsMax = 400;
-
 // Adds history entries of one object.
 struct Sayer {
   HistoryEntries& out;
@@ -24,8 +22,8 @@ struct Sayer {
   const std::string &id, &ns, &job;
 
   HistoryEntry& operator()(Turn turn, std::string what) const {
-    if (what.size() > kWordsMax) {
-      auto end = kWordsMax;
+    if (what.size() > limits::kHistoryMessageBytesMax) {
+      auto end = limits::kHistoryMessageBytesMax;
       while (end > 0 && (static_cast<unsigned char>(what[end]) & 0xc0) == 0x80) --end;
       what.replace(end, what.npos, "...");
     }

@@ -181,7 +181,6 @@ std::vector<model::Event> Collector::events() const {
 
 constexpr const char* kKinds[] = {model::core_job::kEvalGc, model::core_job::kJobGc,
                                   model::core_job::kDeploymentGc, model::core_job::kNodeGc};
-constexpr Duration kIntervalMin = 1s;
 
 }  // namespace
 
@@ -199,7 +198,7 @@ std::vector<model::Event> collect(std::string_view kind, const StateView& view, 
 }
 
 GcSchedule::GcSchedule(GcConfig config, Instant now) : config_(config) {
-  config_.interval = std::max(config_.interval, kIntervalMin);
+  config_.interval = std::max(config_.interval, limits::kGcIntervalMin);
   for (const auto* kind : kKinds) deadlines_.set(kind, now + config_.interval);
 }
 

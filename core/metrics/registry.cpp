@@ -41,7 +41,7 @@ void Registry::advance(WallTime now) {
 
 void Registry::add(std::uint32_t sample, double value) {
   samples_[sample].add(value, intervals_.current());
-  if (options_.for_sinks && unsent_samples_.size() < kUnsentSamplesMax)
+  if (options_.for_sinks && unsent_samples_.size() < limits::kUnsentSamplesMax)
     unsent_samples_.emplace_back(sample, value);
 }
 

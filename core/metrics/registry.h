@@ -69,8 +69,6 @@ class Registry {
     Filter filter = {};
     bool for_sinks = false;  // keep what take_unsent() hands out
   };
-  // The most samples kept for sinks; sinks do not get those beyond it.
-  static constexpr std::size_t kUnsentSamplesMax = 16384;
 
   Registry(Options options, WallTime now) : options_(std::move(options)), intervals_(now) {}
   Registry(const Registry&) = delete;  // handles point to it

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "core/base/digests/digest.h"
+#include "core/base/limits.h"
 
 namespace core::oci {
 namespace {
@@ -42,12 +43,12 @@ Status verify(ByteView bytes, const std::string& digest, const std::string& what
 }
 
 Result<Manifest> parse_manifest(std::string_view text) {
-  auto manifest = from_json<Manifest>(text, {.bytes = kManifestBytesMax});
+  auto manifest = from_json<Manifest>(text, {.bytes = limits::kManifestBytesMax});
   if (!manifest.ok()) return invalid("its manifest cannot be read: " + manifest.error().detail);
   if (!manifest->config && manifest->manifests.empty())
     return Error{Errc::unsupported, "its manifest is neither an index nor one of schema 2"};
-  if (manifest->layers.size() > kLayersMax)
-    return invalid(fmt::format("it has more than {} layers", kLayersMax));
+  if (manifest->layers.size() > limits::kImageLayersMax)
+    return invalid(fmt::format("it has more than {} layers", limits::kImageLayersMax));
   auto all = manifest->config ? manifest->layers : manifest->manifests;
   if (manifest->config) all.push_back(*manifest->config);
   for (const auto& one : all)
@@ -77,7 +78,7 @@ Result<Descriptor> choose_manifest(const Manifest& index, const std::string& arc
 }
 
 Result<ImageConfig> parse_config(std::string_view text, const std::string& architecture) {
-  auto file = from_json<ConfigFile>(text, {.bytes = kManifestBytesMax});
+  auto file = from_json<ConfigFile>(text, {.bytes = limits::kManifestBytesMax});
   if (!file.ok()) return invalid("its configuration cannot be read: " + file.error().detail);
   if ((!file->os.empty() && file->os != "linux") ||
       (!file->architecture.empty() && file->architecture != architecture))

@@ -15,7 +15,6 @@ namespace core::oci {
 
 using Texts = std::vector<std::string>;
 
-inline constexpr std::size_t kManifestBytesMax = 4 << 20, kLayersMax = 256;
 inline constexpr const char* kManifestTypes =
     "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
     "application/vnd.docker.distribution.manifest.list.v2+json, "

@@ -11,13 +11,6 @@
 namespace core::server {
 namespace {
 
-// API answers and RPC messages nest an event's members inside objects of their own, and must still be within
-// the parser's limit.
-constexpr std::size_t kEventDepthMax = limits::kJsonDepthMax - 8;
-// Places beyond kProposalsInFlightMax that only changes of nodes' statuses get: the heartbeat of a node that
-// is not ready is such a write, and other writes must not keep the node down.
-constexpr std::size_t kNodeStatusReserve = 4096;
-
 Reply answered(const Proposals::Pending& pending, const AppliedEntry& entry) {
   if (entry.repeats) return {pending.ticket, settled_answer(*entry.repeats)};
   if (!entry.outcome.ok()) return {pending.ticket, entry.outcome.error()};
@@ -48,7 +41,7 @@ Result<Answer> settled_answer(const model::SettledRequest& request) {
 }
 
 Status Proposals::add(model::Event event, WallTime now, Pending pending) {
-  const auto reserve = event.is<model::NodeStatusChanged>() ? kNodeStatusReserve : 0;
+  const auto reserve = event.is<model::NodeStatusChanged>() ? limits::kNodeStatusReserve : 0;
   if (in_flight() >= limits::kProposalsInFlightMax + reserve)
     return Error{Errc::busy, "too many writes are waiting to be committed"};
   const auto type = model::type_of(event);
@@ -59,7 +52,7 @@ Status Proposals::add(model::Event event, WallTime now, Pending pending) {
   if (payload->size() > limits::kEventBytesMax)
     return Error{Errc::too_large, "the change takes " + std::to_string(payload->size()) +
                                       " bytes, over the limit of " + std::to_string(limits::kEventBytesMax)};
-  if (auto status = json::check_depth(*payload, json::glance(*payload), kEventDepthMax); !status.ok())
+  if (auto status = json::check_depth(*payload, json::glance(*payload), limits::kEventDepthMax); !status.ok())
     return within("the change could not be read again", std::move(status).error());
   if (pending.job) ++jobs_;
   const auto ticket = next_ticket_++;

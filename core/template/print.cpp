@@ -157,8 +157,7 @@ std::string whole_or_code(std::uint64_t magnitude, bool negative, const Value& v
 
 // "[a b]", "map[k:v]" and "{a b}", each element by the same verb.
 std::string several(const Value& value, const Verb& verb, int depth) {
-  constexpr int kDepthMax = 200;
-  if (depth > kDepthMax) return "...";
+  if (depth > limits::kTemplatePrintDepthMax) return "...";
   std::string out;
   bool first = true;
   const auto add = [&](std::string_view name, const Value& item) {

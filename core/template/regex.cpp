@@ -3,10 +3,10 @@
 
 #include <re2/re2.h>
 
+#include "core/base/limits.h"
+
 namespace core::tmpl {
 namespace {
-
-constexpr std::int64_t kMemoryMax = 1 << 20;
 
 std::string_view problem(const RE2& re) {
   switch (re.error_code()) {
@@ -48,7 +48,7 @@ std::string_view problem(const RE2& re) {
 Result<bool> regex_matches(const std::string& pattern, const std::string& text) {
   RE2::Options options;
   options.set_log_errors(false);
-  options.set_max_mem(kMemoryMax);
+  options.set_max_mem(limits::kRegexBytesMax);
   const RE2 re(pattern, options);
   if (!re.ok())
     return invalid("error parsing regexp: " + std::string(problem(re)) + ": `" + re.error_arg() + "`");

@@ -6,11 +6,10 @@
 #include <vector>
 
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 
 namespace core::vault {
 namespace {
-
-constexpr unsigned kRedirectsMax = 3;
 
 struct ErrorBody {
   std::vector<std::string> errors;
@@ -39,7 +38,7 @@ Result<std::string> response_body(int status, std::string body) {
 }
 
 Result<std::string> redirect_target(std::string_view from, std::string_view location, unsigned redirects) {
-  if (redirects >= kRedirectsMax) return Error{Errc::unavailable, "Vault: too many redirects"};
+  if (redirects >= limits::kVaultRedirectsMax) return Error{Errc::unavailable, "Vault: too many redirects"};
   if (location.starts_with('/'))
     return std::string(from.substr(0, from.find('/', from.find("://") + 3))) + std::string(location);
   if (location.starts_with("https://") || (location.starts_with("http://") && from.starts_with("http://")))

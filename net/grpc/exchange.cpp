@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "net/grpc/status.h"
 
@@ -75,9 +76,9 @@ struct Exchange::State {
   }
   void on_data(core::ByteView bytes) {
     received += bytes;
-    if (received.size() >= kPrefixBytes && size_in(received) > kMessageBytesMax)
+    if (received.size() >= kPrefixBytes && size_in(received) > core::limits::kGrpcMessageBytesMax)
       end(Error{Errc::too_large, "the answer has more than 4 MiB"});
-    else if (received.size() > kPrefixBytes + kMessageBytesMax)
+    else if (received.size() > kPrefixBytes + core::limits::kGrpcMessageBytesMax)
       fail("more than one message");
   }
   void on_close(std::uint32_t error) {

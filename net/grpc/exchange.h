@@ -21,9 +21,6 @@ struct Request {
 
 class Exchange {
  public:
-  // The default limit of gRPC's own libraries.
-  static constexpr std::size_t kMessageBytesMax = std::size_t{4} << 20;
-
   explicit Exchange(Request request);
   Exchange(const Exchange&) = delete;
   Exchange& operator=(const Exchange&) = delete;

@@ -6,6 +6,8 @@
 
 #include <cerrno>
 
+#include "core/base/limits.h"
+
 namespace net::isolate {
 namespace {
 
@@ -67,7 +69,8 @@ bool Channel::send(const Message& message) const {
 
 std::optional<Message> Channel::receive() const {
   MessageHead head{};
-  if (!read(reinterpret_cast<char*>(&head), sizeof head) || head.body_bytes > kMessageBytesMax)
+  if (!read(reinterpret_cast<char*>(&head), sizeof head) ||
+      head.body_bytes > core::limits::kIsolatedResultBytesMax)
     return std::nullopt;
   Message out{.kind = head.kind, .code = head.code, .body = std::string(head.body_bytes, '\0')};
   if (!read(out.body.data(), out.body.size())) return std::nullopt;

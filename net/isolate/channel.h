@@ -13,9 +13,6 @@
 
 namespace net::isolate {
 
-// The parent holds a whole message in memory. Twice the largest answer to an SQL statement or a plan.
-inline constexpr std::size_t kMessageBytesMax = std::size_t{128} << 20;
-
 struct Message {
   enum class Kind : std::uint32_t { argument, start, request, value, error };
   Kind kind = Kind::value;

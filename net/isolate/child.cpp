@@ -12,14 +12,13 @@
 #include <cstring>
 #include <new>
 
+#include "core/base/limits.h"
 #include "net/isolate/channel.h"
 #include "net/isolate/started.h"
 
 namespace net::isolate {
 namespace {
 
-// The largest temporary file, such as one in which SQLite sorts.
-constexpr rlim_t kFileBytesMax = rlim_t{2} << 30;
 // Sanitizers make code this much slower and larger.
 #ifdef SANITIZED
 constexpr int kTimeFactor = 50, kMemoryFactor = 4;
@@ -73,7 +72,8 @@ bool restrict_self(const ChildLimits& limits) {
   const itimerval timer{.it_interval = {}, .it_value = {.tv_sec = us / 1'000'000, .tv_usec = us % 1'000'000}};
   const auto used = data_bytes();
   return used && lower_limit(RLIMIT_DATA, *used + limits.memory_bytes * kMemoryFactor) &&
-         lower_limit(RLIMIT_FSIZE, kFileBytesMax) && ::setitimer(ITIMER_PROF, &timer, nullptr) == 0;
+         lower_limit(RLIMIT_FSIZE, core::limits::kIsolatedFileBytesMax) &&
+         ::setitimer(ITIMER_PROF, &timer, nullptr) == 0;
 }
 
 Channel channel_to_parent() {
@@ -97,9 +97,9 @@ Output compute(const ChildLimits& limits, const Closure& work, const Channel& pa
 void run_child(ChildLimits limits, const Closure& work) {
   const auto parent = channel_to_parent();
   auto result = Message::of(compute(limits, work, parent));
-  if (result.body.size() > kMessageBytesMax)
-    result = Message::of(
-        core::invalid("the result exceeds the limit of " + std::to_string(kMessageBytesMax >> 20) + " MiB"));
+  if (result.body.size() > core::limits::kIsolatedResultBytesMax)
+    result = Message::of(core::invalid("the result exceeds the limit of " +
+                                       std::to_string(core::limits::kIsolatedResultBytesMax >> 20) + " MiB"));
   ::_exit(parent.send(result) ? 0 : 1);
 }
 

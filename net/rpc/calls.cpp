@@ -32,7 +32,7 @@ CallId Connection::State::add_call(Method method, core::ByteView body, core::Dur
            id;
   // The asking side keeps the reserve, so it also works with peers that know of none.
   const bool reserved = is_reserved(method);
-  const auto withheld = reserved || options.reserved.empty() ? 0 : kReservedInFlight;
+  const auto withheld = reserved || options.reserved.empty() ? 0 : core::limits::kRpcReservedInFlight;
   if (calls.size() + withheld >= core::limits::kRpcInFlightMax)
     return fail_later(std::move(call), {core::Errc::busy, "too many requests in flight"}), id;
   if (!reserved && link->queued_bytes() > core::limits::kRpcQueuedBytesMax)

@@ -20,10 +20,6 @@ namespace net::rpc {
 
 using CallId = std::uint64_t;
 
-// Of a connection's requests in flight, so many are kept for reserved methods. A client has one heartbeat at
-// a time on a connection; the rest is a margin.
-inline constexpr std::size_t kReservedInFlight = 16;
-
 class Connection {
  public:
   struct State;
@@ -38,8 +34,9 @@ class Connection {
     PeerId id = 0;
     const Hello* ours = nullptr;                                  // outlives the connection
     std::shared_ptr<const secure::Credentials> credentials = {};  // null: not encrypted
-    // Methods with small bodies that other traffic must not crowd out. They have kReservedInFlight for
-    // themselves, and are taken however many bytes are queued. Outlives the connection.
+    // Methods with small bodies that other traffic must not crowd out. They have
+    // core::limits::kRpcReservedInFlight for themselves, and are taken however many bytes are queued.
+    // Outlives the connection.
     std::span<const Method> reserved = {};
     std::shared_ptr<const Tls> tls = {};  // null: TLS is off
     bool without_tls = false;             // for dialing a peer that has turned out not to speak it

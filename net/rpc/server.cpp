@@ -6,17 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/limits.h"
 #include "net/uv/tcp.h"
 #include "net/uv/timer.h"
 #include "net/uv/worker.h"
 
 namespace net::rpc {
-namespace {
-
-// So many TLS handshakes may wait for their arithmetic; the connections of others are closed.
-constexpr std::size_t kTlsHandshakesMax = 4096;
-
-}  // namespace
 
 struct Server::State {
   uv::Loop& loop;
@@ -56,7 +51,8 @@ struct Server::State {
     strangers.emplace_back(loop.now() + options.handshake_timeout, id);
     if (!stranger_timer.armed()) stranger_timer.arm(strangers.front().first);
     if (!arithmetic && options.tls != nullptr && options.tls->settings.on())
-      arithmetic.emplace(loop, uv::Worker::Options{.name = "rpc-tls", .queue_max = kTlsHandshakesMax});
+      arithmetic.emplace(
+          loop, uv::Worker::Options{.name = "rpc-tls", .queue_max = core::limits::kTlsHandshakesMax});
     connections[id] = std::make_unique<Connection>(
         loop, std::move(stream),
         Connection::Options{Side::accepted, id, &options.hello, options.credentials, options.reserved,

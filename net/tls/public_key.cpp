@@ -13,15 +13,13 @@
 #include <cstddef>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "net/tls/native.h"
 
 namespace net::tls {
 namespace {
 
 using core::ByteView;
-
-// The minimum for RSA in RFC 7518, section 3.3.
-constexpr int kRsaBitsLeast = 2048;
 
 struct Scheme {
   std::string_view algorithm;
@@ -94,8 +92,8 @@ core::Result<PublicKey> PublicKey::checked(std::shared_ptr<EVP_PKEY> key) {
     return scheme.key == type && (scheme.curve == NID_undef || scheme.curve == curve_of(key.get()));
   });
   if (!known) return core::invalid("the public key is neither RSA nor P-256, P-384, P-521 or Ed25519");
-  if (type == EVP_PKEY_RSA && EVP_PKEY_get_bits(key.get()) < kRsaBitsLeast)
-    return core::invalid("RSA keys need at least " + std::to_string(kRsaBitsLeast) + " bits");
+  if (type == EVP_PKEY_RSA && EVP_PKEY_get_bits(key.get()) < core::limits::kRsaBitsMin)
+    return core::invalid("RSA keys need at least " + std::to_string(core::limits::kRsaBitsMin) + " bits");
   return PublicKey(std::move(key));
 }
 

@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "core/base/limits.h"
 #include "net/uv/error.h"
 #include "net/uv/native.h"
 #include "net/uv/pipe.h"
@@ -22,11 +23,8 @@ Owned<Stream::State> make_pipe_state(Loop& loop) {
 
 namespace {
 
-// The kernel's limit. uv_pipe_bind would truncate a longer path and create another file.
-constexpr std::size_t kPathBytesMax = 107;
-
 core::Status check_path(const std::string& path) {
-  if (path.empty() || path.size() > kPathBytesMax)
+  if (path.empty() || path.size() > core::limits::kUnixSocketPathBytesMax)
     return core::Error{core::Errc::invalid, "socket path \"" + path + "\" must have 1 to 107 bytes"};
   return core::ok_status();
 }
@@ -38,7 +36,8 @@ struct Reached {
 };
 Reached reached(const std::string& path) {
   const auto slash = path.rfind('/');
-  if (path.size() <= kPathBytesMax || slash == std::string::npos) return {.path = path};
+  if (path.size() <= core::limits::kUnixSocketPathBytesMax || slash == std::string::npos)
+    return {.path = path};
   Descriptor directory(::open(path.substr(0, slash + 1).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   auto shorter = "/proc/self/fd/" + std::to_string(directory.number()) + path.substr(slash);
   return {.directory = std::move(directory), .path = std::move(shorter)};

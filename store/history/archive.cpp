@@ -4,13 +4,12 @@
 #include <algorithm>
 #include <span>
 
+#include "core/base/limits.h"
 #include "store/snapshot/format.h"
 
 namespace store::history {
 namespace {
 
-// With less than this free, the history makes room for the log and the state.
-constexpr std::uint64_t kFreeBytesLeast = 512 * core::limits::kMiB;
 constexpr std::string_view kCheckpointSuffix = ".db";
 
 std::string checkpoint_name(const log::EntryId& last) {
@@ -180,9 +179,9 @@ Status Archive::prune(const Retention& retention, core::WallTime now, std::uint6
   TRY(thin_checkpoints());
   TRY(const auto free, env_.free_bytes(directory_));
   auto allowed = retention.bytes - std::min(retention.bytes, other_bytes);
-  if (free < kFreeBytesLeast) {
+  if (free < core::limits::kHistoryFreeBytesMin) {
     const auto taken = retired_bytes_from(begin());
-    allowed = std::min(allowed, taken - std::min(taken, kFreeBytesLeast - free));
+    allowed = std::min(allowed, taken - std::min(taken, core::limits::kHistoryFreeBytesMin - free));
   }
   // All entries before a segment are older than its first.
   Index expired;

@@ -24,9 +24,6 @@ struct Snapshot {
   std::string path;
 };
 
-// How many a server keeps: a second one, in case the newest turns out to be damaged.
-inline constexpr std::size_t kSnapshotsKept = 2;
-
 class Snapshots {
  public:
   // Checks that the database in this file is sound. In production this is store::state::check_image.

@@ -7,6 +7,7 @@
 #include <deque>
 #include <optional>
 
+#include "core/base/limits.h"
 #include "core/base/ordinal.h"
 #include "core/base/time.h"
 
@@ -20,8 +21,7 @@ struct TimeStep {
 class TimeTable {
  public:
   static constexpr core::Duration kStep = std::chrono::minutes(5);
-  static constexpr core::Duration kKept = std::chrono::hours(72);
-  static constexpr std::size_t kStepsMax = kKept / kStep;
+  static constexpr std::size_t kStepsMax = core::limits::kTimeTableKept / kStep;
 
   // Adds a step if `index` is higher than that of the newest step and `time` at least kStep later. Returns
   // true if it did.

@@ -12,6 +12,7 @@
 #include "agent/client/artifacts/unpack.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 
 namespace agent::client {
 namespace {
@@ -25,7 +26,6 @@ using core::model::Getter;
 using posix::Descriptor;
 
 constexpr const char* kFile = "file";  // the downloaded file
-constexpr std::uint64_t kListBytesMax = 1 << 20;
 
 // The region in hosts like s3-eu-west-1.amazonaws.com and s3.eu-west-1.amazonaws.com.
 std::string region_of(const std::string& url) {
@@ -141,10 +141,11 @@ class Fetching {
     TRY(download({.url = url,
                   .headers = artifact_.headers,
                   .insecure = artifact_.insecure.value_or(false),
-                  .bytes_max = kListBytesMax},
+                  .bytes_max = core::limits::kChecksumListBytesMax},
                  list.number()));
     if (::lseek(list.number(), 0, SEEK_SET) != 0) return posix::failure("rewind");
-    TRY(const auto text, paths::read_all(list.number(), kListBytesMax, "the list of checksums"));
+    TRY(const auto text,
+        paths::read_all(list.number(), core::limits::kChecksumListBytesMax, "the list of checksums"));
     return find_checksum(text, name);
   }
 

@@ -7,13 +7,12 @@
 #include <utility>
 
 #include "agent/client/executor/inside.h"
+#include "core/base/limits.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
 
 namespace agent::client {
 namespace {
-
-constexpr std::size_t kOutputMax = 3 * 1024;
 
 net::uv::ProcessOptions options_of(const TaskProcess& task, const InsideCommand& command, int output) {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(command.timeout).count();
@@ -58,7 +57,9 @@ core::Result<std::unique_ptr<CommandRun>> InsideRun::start(net::uv::Loop& loop, 
   auto* const self = state.get();
   state->stream->read(
       [self](core::ByteView bytes) {
-        self->output.append(bytes.substr(0, kOutputMax - std::min(kOutputMax, self->output.size())));
+        self->output.append(
+            bytes.substr(0, core::limits::kCheckOutputBytesMax -
+                                std::min(core::limits::kCheckOutputBytesMax, self->output.size())));
       },
       [self](const core::Status&) {
         self->silent = true;

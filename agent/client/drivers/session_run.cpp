@@ -4,10 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace agent::client {
 namespace {
 
-constexpr std::size_t kKeptOutputMax = 3 * 1024;
 constexpr std::int64_t kCannotRun = 127;  // the exit code that shells use
 
 }  // namespace
@@ -26,8 +27,9 @@ core::Result<std::unique_ptr<CommandRun>> SessionRun::start(net::uv::Loop& loop,
   TRY(self->session_,
       open({.output =
                 [self](bool, core::ByteView bytes) {
-                  self->output_.append(
-                      bytes.substr(0, kKeptOutputMax - std::min(kKeptOutputMax, self->output_.size())));
+                  self->output_.append(bytes.substr(
+                      0, core::limits::kCheckOutputBytesMax -
+                             std::min(core::limits::kCheckOutputBytesMax, self->output_.size())));
                 },
             .ended =
                 [self](const core::Result<std::int64_t>& code) {

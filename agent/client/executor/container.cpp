@@ -21,6 +21,7 @@
 #include "agent/client/executor/signals.h"
 #include "agent/client/paths/beneath.h"
 #include "agent/client/paths/remove_tree.h"
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/oci/runtime_config.h"
@@ -32,7 +33,6 @@ using core::Status;
 using posix::Descriptor;
 
 constexpr int kRuntimeTimeoutMs = 120'000;
-constexpr std::size_t kUserFileBytesMax = 16 << 20;
 
 struct RuntimeLogLine {
   std::string level, text;
@@ -59,7 +59,7 @@ core::Result<std::string> user_file(int root, const std::string& path) {
   const auto found = paths::find(root, path, paths::Links::in_root);
   if (!found.ok()) return std::string();
   TRY(const auto file, paths::open_found(found->number(), O_RDONLY, "the image's " + path));
-  return paths::read_all(file.number(), kUserFileBytesMax, path);
+  return paths::read_all(file.number(), core::limits::kImageUserFileBytesMax, path);
 }
 
 // It gets its name only when it is filled and synced, as another container may want it at the same time.

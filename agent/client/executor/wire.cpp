@@ -4,6 +4,7 @@
 #include <map>
 
 #include "core/base/binary_fields.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
 namespace agent::client {
@@ -18,7 +19,6 @@ using core::Result;
 
 constexpr std::uint8_t kVersion = 1;
 constexpr std::size_t kTextMax = kMessageBytesMax;
-constexpr std::uint32_t kListMax = 1 << 16;
 
 }  // namespace
 
@@ -46,7 +46,7 @@ template <class T>
 core::Status get(In& r, std::vector<T>& out) {
   TRY(const auto count, r.u32());
   // Checks the length against the remaining bytes before allocating: each element takes at least four bytes.
-  if (count > kListMax || count * std::size_t{4} > r.remaining())
+  if (count > core::limits::kTaskListItemsMax || count * std::size_t{4} > r.remaining())
     return Error{Errc::corrupt, "list length " + std::to_string(count)};
   out.resize(count);
   for (auto& item : out) {

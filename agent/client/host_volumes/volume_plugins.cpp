@@ -13,6 +13,7 @@
 #include "agent/client/networks/program.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
 namespace agent::client {
@@ -28,7 +29,6 @@ constexpr const char* kMkdir = "mkdir";
 constexpr const char* kMkdirVersion = "0.0.1";  // as in Nomad
 constexpr core::Duration kVersionTimeout = std::chrono::seconds(5);
 constexpr unsigned kPassableFolder = 0711;
-constexpr std::size_t kToldMax = 500;
 
 struct PluginAnswer {
   std::string version, path, error;
@@ -50,7 +50,7 @@ std::string path_variable() {
 std::string last_line(std::string text) {
   while (!text.empty() && text.back() == '\n') text.pop_back();
   const auto line = text.rfind('\n');
-  return text.substr(line == text.npos ? 0 : line + 1).substr(0, kToldMax);
+  return text.substr(line == text.npos ? 0 : line + 1).substr(0, core::limits::kVolumePluginErrorBytesMax);
 }
 
 Result<PluginAnswer> ask_program(const std::string& directory, const std::string& name,
@@ -65,7 +65,8 @@ Result<PluginAnswer> ask_program(const std::string& directory, const std::string
   auto answer =
       end->out.empty() ? Result<PluginAnswer>(PluginAnswer{}) : core::from_json<PluginAnswer>(end->out);
   if (answer.ok() && !answer->error.empty())
-    return Error{Errc::rejected, who + ": " + answer->error.substr(0, kToldMax)};
+    return Error{Errc::rejected,
+                 who + ": " + answer->error.substr(0, core::limits::kVolumePluginErrorBytesMax)};
   if (end->code != 0)
     return Error{Errc::rejected, who + " ended with code " + std::to_string(end->code) +
                                      (end->err.empty() ? "" : ": " + last_line(end->err))};

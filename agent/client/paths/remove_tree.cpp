@@ -9,6 +9,7 @@
 
 #include "agent/client/paths/beneath.h"
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 
 namespace agent::client::paths {
 namespace {
@@ -17,8 +18,6 @@ using core::Errc;
 using core::Error;
 using core::Status;
 
-constexpr int kTreeDepthMax = 512;  // each level needs a descriptor; no normal tree is deeper
-
 Status remove_entry(int parent, const std::string& name, const std::string& shown, int depth) {
   if (::unlinkat(parent, name.c_str(), 0) == 0 || errno == ENOENT) return core::ok_status();
   if (errno != EISDIR && errno != EPERM) return posix::failure("remove " + shown);
@@ -26,7 +25,7 @@ Status remove_entry(int parent, const std::string& name, const std::string& show
   // The top may be a mount point: an operator can give a volume a disk of its own.
   if (depth > 0 && !on_same_mount(directory.number(), parent))
     return Error{Errc::in_use, shown + " is mounted"};
-  if (depth > kTreeDepthMax) return Error{Errc::too_large, shown + " is nested too deeply"};
+  if (depth > core::limits::kRemovedDepthMax) return Error{Errc::too_large, shown + " is nested too deeply"};
   if (struct stat info{}; ::fstat(directory.number(), &info) == 0 && (info.st_mode & 0700) != 0700)
     (void)set_owner(directory.number(), {.mode = 0700, .uid = {}, .gid = {}}, shown);
   for (const auto& inside : list(directory.number()))

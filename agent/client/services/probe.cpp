@@ -121,12 +121,11 @@ void Probe::ask(const Check& check, net::tls::ContextPtr tls) {
 
 // A page that redirects to a broken one is not healthy.
 bool Probe::follow(Check check, const net::http::Response& answer, const net::tls::ContextPtr& tls) {
-  constexpr int kRedirectsMax = 10;
   const auto status = answer.status;
   auto location = std::string(answer.headers.find("Location").value_or(""));
   if (location.empty() || (status != 301 && status != 302 && status != 303 && status != 307 && status != 308))
     return false;
-  if (++redirects_ > kRedirectsMax)
+  if (++redirects_ > core::limits::kCheckRedirectsMax)
     return later({CheckStatus::failure, status, "nomad: stopped after 10 redirects"}), true;
   auto& as = check.as;
   if (location.starts_with("//")) location.insert(0, tls ? "https:" : "http:");

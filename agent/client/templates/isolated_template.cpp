@@ -13,9 +13,7 @@ namespace {
 using core::tmpl::Need;
 using core::tmpl::Rendering;
 
-// The interpreter's own limit of work is reached in about a second; these also hold inside a function.
-constexpr core::Duration kRenderTime = std::chrono::seconds(5), kRenderElapsed = std::chrono::minutes(2);
-constexpr std::size_t kRenderBytes = 512 * core::limits::kMiB;
+constexpr core::Duration kRenderElapsed = std::chrono::minutes(2);
 
 // The texts of a need, except its data.
 template <class AnyNeed>
@@ -82,9 +80,9 @@ core::Result<Rendering> render_isolated(const std::string& text, const core::tmp
     return encode_rendering(rendering);
   };
   TRY(const auto bytes, net::isolate::run_forked({.what = "rendering the template",
-                                                  .processor_time = kRenderTime,
+                                                  .processor_time = core::limits::kRenderTimeMax,
                                                   .elapsed_time = kRenderElapsed,
-                                                  .memory_bytes = kRenderBytes,
+                                                  .memory_bytes = core::limits::kRenderBytesMax,
                                                   .abandoned = std::move(abandoned)},
                                                  in_child, outside.read_file));
   return decode_rendering(bytes);

@@ -4,12 +4,15 @@
 #include <algorithm>
 #include <limits>
 
+#include "core/base/limits.h"
+
 namespace agent::client {
 
 void UseHistory::begin(core::Instant now) {
   round_ = now;
   for (auto& [task, line] : lines_)
-    std::erase_if(line.samples, [now](const Sample& sample) { return now - sample.at > kKept; });
+    std::erase_if(line.samples,
+                  [now](const Sample& sample) { return now - sample.at > core::limits::kUseHistoryKept; });
   std::erase_if(lines_, [](const auto& item) { return item.second.samples.empty(); });
 }
 

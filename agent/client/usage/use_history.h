@@ -17,7 +17,7 @@ namespace agent::client {
 
 class UseHistory {
  public:
-  static constexpr core::Duration kEvery = std::chrono::seconds(30), kKept = std::chrono::hours(1);
+  static constexpr core::Duration kEvery = std::chrono::seconds(30);
 
   struct Point {
     core::Instant at;

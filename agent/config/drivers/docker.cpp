@@ -5,14 +5,13 @@
 #include <array>
 
 #include "agent/config/lists.h"
+#include "core/base/limits.h"
 
 namespace agent::config {
 namespace {
 
 using core::Status;
 using core::hcl::Value;
-
-constexpr core::Duration kLeastGrace = std::chrono::minutes(1);
 
 struct DockerOption {
   std::string_view name;
@@ -55,7 +54,8 @@ Status read_gc(PluginConfig& gc, DockerSettings& out) {
     TRY(dangling.read("dry_run", out.end_dangling_dry_run));
     TRY(dangling.read("period", out.dangling_period));
     TRY(dangling.read("creation_grace", out.dangling_grace));
-    if (out.dangling_grace < kLeastGrace) return dangling.refuse("creation_grace", "must be at least 1m");
+    if (out.dangling_grace < core::limits::kDanglingGraceMin)
+      return dangling.refuse("creation_grace", "must be at least 1m");
     if (out.dangling_period <= core::Duration::zero())
       return dangling.refuse("period", "must be longer than nothing");
     return core::ok_status();

@@ -10,9 +10,7 @@
 namespace agent::http {
 namespace {
 
-// The evaluator's own limit of work is reached in about a second; these also hold inside a function.
-constexpr core::Duration kParseTime = std::chrono::seconds(5), kParseElapsed = std::chrono::minutes(1);
-constexpr std::size_t kParseBytes = 512 * core::limits::kMiB;
+constexpr core::Duration kParseElapsed = std::chrono::minutes(1);
 
 struct ParseBody {
   std::string text, variables;  // the latter as in a file of -var-file
@@ -53,9 +51,9 @@ core::Status parse_job(const Call& call) {
   auto& streams = call.api().streams;
   streams.parsers.spawn(
       {.what = "parsing the job file",
-       .processor_time = kParseTime,
+       .processor_time = core::limits::kParseTimeMax,
        .elapsed_time = kParseElapsed,
-       .memory_bytes = kParseBytes},
+       .memory_bytes = core::limits::kParseBytesMax},
       streams.program, kParseJob, {core::to_compact_json(body), call.api().self.region},
       [call](net::isolate::Output json) { json.ok() ? call.ok(std::move(*json)) : call.fail(json.error()); });
   return core::ok_status();

@@ -12,8 +12,7 @@ namespace agent::http {
 namespace {
 
 constexpr std::size_t kVersionsOnLoopBytes = 64 * core::limits::kKiB;
-constexpr core::Duration kDiffTime = std::chrono::seconds(10), kDiffElapsed = std::chrono::minutes(1);
-constexpr std::size_t kDiffBytes = 1024 * core::limits::kMiB;
+constexpr core::Duration kDiffElapsed = std::chrono::minutes(1);
 
 // The arguments are the versions, and the position of the base or nothing.
 net::isolate::Output diffs_of(const net::isolate::Arguments& arguments) {
@@ -36,9 +35,9 @@ void diff_versions(const Call& call, const std::string& versions, std::optional<
   if (versions.size() <= kVersionsOnLoopBytes) return done(diffs_of(arguments));
   auto& streams = call.api().streams;
   streams.checkers.spawn({.what = "comparing the versions of the job",
-                          .processor_time = kDiffTime,
+                          .processor_time = core::limits::kDiffTimeMax,
                           .elapsed_time = kDiffElapsed,
-                          .memory_bytes = kDiffBytes},
+                          .memory_bytes = core::limits::kDiffBytesMax},
                          streams.program, kDiffVersions, std::move(arguments), std::move(done));
 }
 

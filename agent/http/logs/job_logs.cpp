@@ -7,6 +7,7 @@
 #include "agent/http/other_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
+#include "core/base/limits.h"
 #include "core/base/text/url.h"
 #include "net/uv/timer.h"
 
@@ -18,7 +19,7 @@ using namespace std::chrono_literals;
 constexpr core::Duration kFeedTick = 250ms, kFindNodesEvery = 500ms;
 // A node is no longer awaited after the first of these times without a byte, and given up after the second.
 constexpr core::Duration kFeedLate = 1s, kFeedDead = 6s, kFeedRetry = 3s;
-constexpr std::size_t kFeedBytesMax = 64 << 10, kFeedLineBytesMax = 256 << 10, kFeedsMax = 1000;
+constexpr std::size_t kFeedBytesMax = 64 << 10, kFeedLineBytesMax = 256 << 10;
 
 class JobLogs : public std::enable_shared_from_this<JobLogs> {
  public:
@@ -75,10 +76,10 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     const auto before = feeds_.size();
     for (const auto& [id, name] : nodes.value()) {
       if (!known_.insert(id).second) continue;
-      if (feeds_.size() < kFeedsMax)
+      if (feeds_.size() < core::limits::kLogNodesMax)
         feeds_.push_back({.node = id, .name = name});
       else
-        send({.text = "only " + std::to_string(kFeedsMax) + " nodes are asked",
+        send({.text = "only " + std::to_string(core::limits::kLogNodesMax) + " nodes are asked",
               .event = core::logs::kNoAnswer,
               .node = name});
     }

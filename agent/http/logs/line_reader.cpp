@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "agent/client/executor/log_times.h"
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 
 namespace agent::http {
@@ -11,9 +12,7 @@ namespace {
 
 namespace logs = core::logs;
 
-constexpr std::size_t kLogPieceBytes = 8 << 10, kLogLineBytesMax = 16 << 10;  // longer lines are split
-// The last lines are searched in so many bytes for each, and in no more than this.
-constexpr std::uint64_t kTailLineBytes = 1024, kTailBytesMin = 16 << 10, kTailBytesMax = 4 << 20;
+constexpr std::size_t kLogPieceBytes = 8 << 10;
 
 const char* type_of(const logs::Line& line) { return line.is_stderr ? "stderr" : "stdout"; }
 
@@ -51,11 +50,12 @@ bool LineReader::seek(const LogRequest& request) {
   };
   if (request.tail) {
     const auto start = log_.from_end(
-        std::clamp(std::min(*request.tail, kTailBytesMax) * kTailLineBytes, kTailBytesMin, kTailBytesMax));
+        std::clamp(std::min(*request.tail, core::limits::kLogTailBytesMax) * core::limits::kLogTailLineBytes,
+                   core::limits::kLogTailBytesMin, core::limits::kLogTailBytesMax));
     if (start.ok()) position_ = *start;
     std::uint64_t lines = 0;
-    for (auto [at, left] = std::pair(*position_, 2 * kTailBytesMax); left > 0;) {
-      const auto piece = log_.read(at, kTailBytesMin);
+    for (auto [at, left] = std::pair(*position_, 2 * core::limits::kLogTailBytesMax); left > 0;) {
+      const auto piece = log_.read(at, core::limits::kLogTailBytesMin);
       if (!piece.ok()) break;
       lines += static_cast<std::uint64_t>(std::ranges::count(piece->bytes, '\n'));
       left = piece->end ? 0 : left - std::min<std::uint64_t>(left, piece->bytes.size());
@@ -99,7 +99,7 @@ LineReader::Piece LineReader::read(const LogRequest& request, bool last) {
     const auto newline = rest.find('\n');
     line_ += rest.substr(0, newline);
     rest.remove_prefix(newline == rest.npos ? rest.size() : newline + 1);
-    if (newline != rest.npos || line_.size() >= kLogLineBytesMax) add_line(request, out);
+    if (newline != rest.npos || line_.size() >= core::limits::kLogLineBytesMax) add_line(request, out);
   }
   if (out.end && last && !line_.empty()) add_line(request, out);
   return out;

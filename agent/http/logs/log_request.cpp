@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/logs/log_request.h"
 
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
 namespace agent::http {
 namespace {
-
-// A search takes at most this many steps for each byte, on a thread that others share.
-constexpr std::size_t kGrepSizeMax = 2000;
 
 core::Result<std::optional<std::uint64_t>> count_parameter(const Request& request, const char* name) {
   const auto text = request.query.get(name);
@@ -45,7 +43,8 @@ core::Result<LogRequest> log_request(const Call& call) {
   if (text("grep").empty()) return out;
   out.grep = std::make_shared<const core::sched::Regex>(text("grep"));
   if (!out.grep->valid()) return core::invalid("grep: " + out.grep->fault());
-  if (out.grep->size() > kGrepSizeMax) return core::invalid("grep: the pattern is too large");
+  if (out.grep->size() > core::limits::kLogGrepSizeMax)
+    return core::invalid("grep: the pattern is too large");
   return out;
 }
 

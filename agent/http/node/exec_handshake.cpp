@@ -14,9 +14,6 @@
 namespace agent::http {
 namespace {
 
-// Nobody has shown a token yet, so what a connection may take is small. A task's identity has about 1 KiB.
-constexpr core::Duration kHandshakeTimeout = std::chrono::seconds(10);
-
 struct HandshakeMessage {
   std::int64_t version = 0;
   std::string auth_token;
@@ -80,7 +77,7 @@ class FirstMessage : public std::enable_shared_from_this<FirstMessage> {
         stream_(std::move(stream)) {}
 
   void begin(core::ByteView leftover) {
-    timeout_.arm(streams_.loop.now() + kHandshakeTimeout);
+    timeout_.arm(streams_.loop.now() + core::limits::kExecHandshakeTimeMax);
     stream_.read([this](core::ByteView bytes) { take(bytes); },
                  [this](const core::Status&) { stop_reading(); });
     take(leftover);

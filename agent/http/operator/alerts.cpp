@@ -3,12 +3,10 @@
 #include "agent/server/alerts/alerts.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
+#include "core/base/limits.h"
 
 namespace agent::http {
 namespace {
-
-constexpr core::Duration kSilenceMax = std::chrono::hours(24 * 365);
-constexpr std::size_t kSilenceTextMax = 512;
 
 struct SilenceBody {
   std::string name = "*", ns, kind, duration = "1h", comment;
@@ -39,15 +37,15 @@ void test_alert(const Call& call) { call.api().alerts->test(call.id(), answer_em
 core::Status add_silence(const Call& call) {
   TRY(const auto body, body_as<SilenceBody>(call));
   const auto duration = core::parse_duration(body.duration);
-  if (!duration.ok() || *duration <= core::Duration::zero() || *duration > kSilenceMax)
+  if (!duration.ok() || *duration <= core::Duration::zero() || *duration > core::limits::kSilenceMax)
     return core::invalid("For must be a duration of at most a year, like \"2h\"");
   if (!body.kind.empty() && !core::from_word<core::health::AlertKind>(body.kind))
     return core::invalid("Kind must be job, node, server, backup or certificate, not " +
                          core::quoted(body.kind));
   if (body.name.empty() ||
-      std::max({body.name.size(), body.ns.size(), body.comment.size()}) > kSilenceTextMax)
+      std::max({body.name.size(), body.ns.size(), body.comment.size()}) > core::limits::kSilenceTextBytesMax)
     return core::invalid("Name must not be empty, and no text longer than " +
-                         std::to_string(kSilenceTextMax) + " bytes");
+                         std::to_string(core::limits::kSilenceTextBytesMax) + " bytes");
   const auto silence = call.api().alerts->new_silence(
       {.id = {}, .name = body.name, .ns = body.ns, .kind = body.kind, .until = {}, .comment = body.comment},
       *duration);

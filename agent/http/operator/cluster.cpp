@@ -7,11 +7,10 @@
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "agent/server/enrollment/backups.h"
+#include "core/base/limits.h"
 
 namespace agent::http {
 namespace {
-
-constexpr core::Duration kTicketLifeMax = std::chrono::hours(24 * 365 * 10);
 
 struct TicketWish {
   cs::MemberRole role = cs::MemberRole::client;
@@ -103,7 +102,7 @@ core::Status make_ticket(const Call& call) {
   const auto ttl = core::parse_duration(!wish.ttl.empty()                     ? wish.ttl
                                         : wish.role == cs::MemberRole::server ? "1h"
                                                                               : "24h");
-  if (!ttl.ok() || *ttl < std::chrono::seconds(1) || *ttl > kTicketLifeMax)
+  if (!ttl.ok() || *ttl < std::chrono::seconds(1) || *ttl > core::limits::kTicketLifeMax)
     return core::invalid("TTL must be a duration from 1s to ten years, like \"24h\"");
   call.api().authority->make_ticket(wish.role, *ttl, wish.uses_max, [call](const auto& made) {
     made.ok() ? call.ok(core::to_json(TicketAnswer{made->ticket, made->text})) : call.fail(made.error());

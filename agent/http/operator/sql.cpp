@@ -3,12 +3,10 @@
 #include "agent/http/history.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
+#include "core/base/limits.h"
 
 namespace agent::http {
 namespace {
-
-// While a statement runs, the database's write-ahead log grows and the agent cannot stop.
-constexpr core::Duration kSqlTimeMax = std::chrono::seconds(30);
 
 struct SqlBody {
   std::string query;
@@ -23,8 +21,9 @@ struct SqlBody {
 core::Status operator_sql(const Call& call) {
   TRY(auto body, body_as<SqlBody>(call));
   const auto allowed = core::parse_duration(call.request().query.get("timeout").value_or("5s"));
-  if (!allowed.ok() || *allowed <= core::Duration::zero() || *allowed > kSqlTimeMax)
-    return core::invalid("timeout must be a duration of at most " + core::format_duration(kSqlTimeMax));
+  if (!allowed.ok() || *allowed <= core::Duration::zero() || *allowed > core::limits::kSqlTimeMax)
+    return core::invalid("timeout must be a duration of at most " +
+                         core::format_duration(core::limits::kSqlTimeMax));
   if (call.request().query.has("at")) {
     sql_of_the_past(call, std::move(body.query), *allowed);
     return core::ok_status();

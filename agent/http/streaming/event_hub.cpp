@@ -7,6 +7,7 @@
 
 #include "agent/gateway_history.h"
 #include "agent/http/routes.h"
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
 namespace agent::http {
@@ -23,8 +24,6 @@ constexpr core::Duration kEventHeartbeat = 30s;
 // New events are gathered for kWaitForEach per stream, but at most for kWaitMost, before all streams
 // are served.
 constexpr core::Duration kWaitForEach = 10us, kWaitMost = 100ms;
-// The history keeps two earlier states; a third stream would take theirs away with every piece.
-constexpr std::size_t kCatchingUpMax = 2;
 
 // Topics of Nomad for which there are no events here. Requests for them are accepted.
 constexpr std::string_view kQuietTopics[] = {"*", "Operator"};
@@ -90,7 +89,8 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
       if (const auto self = weak.lock()) self->leave();
     });
     if (from.value == 0 || hub_->ring_.has_all_from(from)) return begin_in_ring(from, false);
-    if (hub_->history_ == nullptr || hub_->catching_up_ == kCatchingUpMax) return begin_in_ring(from, true);
+    if (hub_->history_ == nullptr || hub_->catching_up_ == core::limits::kEventStreamsCatchingUpMax)
+      return begin_in_ring(from, true);
     ++hub_->catching_up_;
     behind_ = from;
     catch_up();

@@ -2,6 +2,7 @@
 #include "agent/server/alerts/alerts.h"
 
 #include "core/base/digests/digest.h"
+#include "core/base/limits.h"
 #include "core/health/troubles.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
@@ -17,8 +18,6 @@ using core::health::AlertKind;
 using core::health::Ledger;
 
 constexpr core::Duration kAlertTick = 1s;
-// An election takes less, so that no hold time makes an alert of it.
-constexpr core::Duration kLeaderlessMin = 10s;
 
 core::model::RecordKey alert_record(std::string_view prefix, const std::string& name) {
   return {core::model::RecordKind::cluster, std::string(prefix) + name};
@@ -50,7 +49,7 @@ struct Alerts::Channel {
       : block(block),
         rule(config::rule_of(block, config.server.min_heartbeat_ttl)),
         webhook(loop, block, config.region),
-        leaderless({.kinds = rule.kinds, .hold = std::max(rule.hold, kLeaderlessMin)}) {}
+        leaderless({.kinds = rule.kinds, .hold = std::max(rule.hold, core::limits::kAlertLeaderlessMin)}) {}
   config::Alert block;
   Alerter::Rule rule;
   Webhook webhook;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/alerts/webhook.h"
 
+#include "core/base/limits.h"
+
 namespace agent::server {
 
 void Webhook::post(const core::health::Message& message, net::uv::Done<core::Unit> done) {
@@ -17,7 +19,7 @@ void Webhook::post(const core::health::Message& message, net::uv::Done<core::Uni
                               .target = url.base_path,
                               .body = std::move(post.body),
                               .tls = url.https ? tls_ : nullptr,
-                              .timeout = std::chrono::seconds(10)};
+                              .timeout = core::limits::kWebhookTimeMax};
   for (const auto& [name, value] : post.headers) request.headers.set(name, value);
   if (!config_.authorization.empty()) request.headers.set("Authorization", config_.authorization.text);
   client_.send(

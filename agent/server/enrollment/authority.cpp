@@ -6,6 +6,7 @@
 #include "agent/config/backups.h"
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
+#include "core/base/limits.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"
 
@@ -16,7 +17,6 @@ using core::server::ClusterMember;
 using core::server::MemberRole;
 using CurrentState = std::shared_ptr<const core::model::StateView>;
 
-constexpr std::size_t kEnrollmentsWaitingMax = 10'000, kServersInTicket = 3;
 constexpr int kEnrollmentConflictsMax = 50;
 
 const core::Error kNoAuthority{core::Errc::unsupported,
@@ -65,7 +65,7 @@ void Authority::current(net::uv::Done<CurrentState> done) {
 }
 
 void Authority::write(Decide decide, net::uv::Done<core::Unit> done) {
-  if (writes_.size() >= kEnrollmentsWaitingMax)
+  if (writes_.size() >= core::limits::kEnrollmentsWaitingMax)
     return done(core::Error{core::Errc::busy, "too many machines are joining at once"});
   writes_.push_back({std::move(decide), std::move(done)});
   if (writes_.size() == 1) write_next();
@@ -99,7 +99,7 @@ void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t u
       role, fingerprint_, net::secure::random_bytes(core::server::kTicketSecretBytes), {address_}};
   for (const auto& member : core::server::members_of(*lent_.driver.view()))
     if (member.role == MemberRole::server && !member.removed && member.address != address_ &&
-        text.servers.size() < kServersInTicket)
+        text.servers.size() < core::limits::kTicketServersMax)
       text.servers.push_back(member.address);
   const auto now = lent_.loop.wall();
   const auto expires = now + ttl;

@@ -15,7 +15,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr core::Duration kSliceTime = 200ms;
-constexpr core::Duration kQuestionTimeMax = 1min;
 // Changes keep old objects alive until they are noted.
 constexpr core::Duration kGatherTime = 200ms;
 constexpr std::size_t kGatheredMax = 1024, kHandedMax = 128 * 1024;
@@ -116,8 +115,8 @@ void PastThread::hand_over() {
 void PastThread::ask(Question question, net::uv::Done<core::Unit> done) {
   if (asked_.size() >= core::limits::kPastQueriesWaitingMax)
     return done(core::Error{core::Errc::busy, "too many questions about the past are waiting"});
-  asked_.push_back(
-      {std::make_shared<Question>(std::move(question)), std::move(done), loop_.now() + kQuestionTimeMax});
+  asked_.push_back({std::make_shared<Question>(std::move(question)), std::move(done),
+                    loop_.now() + core::limits::kPastQueryTimeMax});
   if (asked_.size() == 1) run_slice();
 }
 

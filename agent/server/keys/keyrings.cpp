@@ -23,8 +23,6 @@ using core::server::KeyringReport;
 constexpr core::Duration kPatience = 5s;
 // Servers asked at the same time, each over its own connection.
 constexpr std::size_t kAtOnce = 64;
-// Operations running at the same time.
-constexpr std::size_t kRoundsMax = 64;
 
 std::string no_encryption(KeyringOp op) {
   return op == KeyringOp::list ? "Keyring is empty (encryption not enabled)"
@@ -51,7 +49,8 @@ void Keyrings::ask(KeyringOp op, const std::string& key, net::uv::Done<KeyringRe
   const auto refuse = [&](Error why) {
     loop_.defer([done = std::move(done), why = std::move(why)] { done(why); });
   };
-  if (rounds_.size() >= kRoundsMax) return refuse({Errc::busy, "too many operations on keys at once"});
+  if (rounds_.size() >= core::limits::kKeyringOperationsMax)
+    return refuse({Errc::busy, "too many operations on keys at once"});
   Round round{.wanted = op, .key = {}, .parties = {}, .done = {}};
   if (op != KeyringOp::list) {
     const auto parsed = net::secure::parse_key(key);

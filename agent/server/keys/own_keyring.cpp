@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/server/keys/keyring_file.h"
+#include "core/base/limits.h"
 
 namespace agent::server {
 namespace {
@@ -13,8 +14,6 @@ using core::Error;
 using core::server::KeyringOp;
 using net::secure::Key;
 using net::secure::Keyring;
-
-constexpr std::size_t kWaitingMax = 64;
 
 core::Status apply(KeyringOp op, const Key& key, Keyring& keys) {
   switch (op) {
@@ -62,7 +61,7 @@ OwnKeyring::OwnKeyring(net::uv::Loop& loop, store::Env& env, std::string path, K
 
 void OwnKeyring::change(KeyringOp op, const Key& key, net::uv::Done<core::Unit> done) {
   ASSERT(op != KeyringOp::list);
-  if (waiting_.size() >= kWaitingMax)
+  if (waiting_.size() >= core::limits::kKeyringChangesMax)
     return loop_.defer([done = std::move(done)] {
       done(Error{Errc::busy, "too many changes of keys at once"});
     });

@@ -6,6 +6,7 @@
 
 #include "agent/server/keys/keyring_file.h"
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/at_rest.h"
 
@@ -140,7 +141,9 @@ void WrappingKeys::adopt(const std::vector<std::string>& keys, net::uv::Done<cor
   if (!more || (keys_ && more->keys().size() == keys_->keys().size())) return done(core::Unit{});
   if (const auto fits = check_size(*more); !fits.ok()) return done(fits);
   wanted_ = more;
-  if (!worker_) worker_.emplace(lent_.loop, net::uv::Worker::Options{.name = "secrets", .queue_max = 64});
+  if (!worker_)
+    worker_.emplace(lent_.loop, net::uv::Worker::Options{.name = "secrets",
+                                                         .queue_max = core::limits::kRootKeyJobsWaitingMax});
   const auto written = lifetime_.guard([this, more, done](const core::Status& status) {
     if (!status.ok()) return done(core::within("the key of secrets is not written", status.error()));
     keys_ = more;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/stored_record.h"
 
@@ -12,8 +13,6 @@ namespace model = core::model;
 
 void set_health_gauges(core::metrics::GaugeSet& gauges, const model::StateView& view,
                        const core::server::ClusterHealth& servers) {
-  // Jobs that get gauges of their own; those that need attention come first.
-  constexpr std::size_t kJobsMax = 500;
   gauges.set("nomad.nomad.autopilot.healthy", {}, servers.healthy);
   gauges.set("nomad.nomad.autopilot.failure_tolerance", {}, servers.failure_tolerance);
 
@@ -35,7 +34,7 @@ void set_health_gauges(core::metrics::GaugeSet& gauges, const model::StateView& 
                counts[*core::from_word<model::Health>(word)]);
   std::stable_partition(jobs.begin(), jobs.end(),
                         [](const auto* job) { return needs_attention(job->health); });
-  jobs.resize(std::min(jobs.size(), kJobsMax));
+  jobs.resize(std::min(jobs.size(), core::limits::kJobsWithGaugesMax));
   for (const auto* job : jobs) {
     core::metrics::Labels labels{{"job", job->job_id.text}, {"namespace", job->ns}};
     gauges.set("nomad.nomad.job_health.ready", labels, job->ready);

@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace agent::server {
 namespace {
 
@@ -44,7 +46,7 @@ void JobGauges::count() {
   counting_ = true;
   count_at_ = loop_.now() + kEvery;
   queries_.count_jobs(
-      counted_, kJobsMax,
+      counted_, core::limits::kJobsWithGaugesMax,
       lifetime_.guard([this](const core::Result<std::optional<store::state::JobCounts>>& counts) {
         counting_ = false;
         if (counts.ok() && *counts) learn(**counts);

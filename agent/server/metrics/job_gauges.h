@@ -14,10 +14,6 @@ namespace agent::server {
 
 class JobGauges {
  public:
-  // Jobs that get gauges of their own: each group needs six, and the registry must keep room for
-  // other metrics.
-  static constexpr std::size_t kJobsMax = 500;
-
   // All outlive it. `dispatched`: include the children of parameterized jobs, which may be many.
   JobGauges(net::uv::Loop& loop, core::metrics::Registry& registry, Queries& queries, bool dispatched);
 

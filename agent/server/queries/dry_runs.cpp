@@ -11,16 +11,13 @@
 namespace agent::server {
 namespace {
 
-// Placing 100,000 instances on 10,000 nodes takes about a second. A simulation may schedule every job.
-constexpr core::Duration kPlanTime = std::chrono::seconds(10), kSimulationTime = std::chrono::seconds(30);
 constexpr core::Duration kDryRunElapsed = std::chrono::minutes(2);
-constexpr std::size_t kDryRunBytes = 1024 * core::limits::kMiB;
 
 net::isolate::Limits dry_run_limits(std::string what, core::Duration processor_time) {
   return {.what = std::move(what),
           .processor_time = processor_time,
           .elapsed_time = kDryRunElapsed,
-          .memory_bytes = kDryRunBytes};
+          .memory_bytes = core::limits::kDryRunBytesMax};
 }
 
 // The child sends the JSON, a newline and the index.
@@ -44,13 +41,19 @@ net::isolate::Pool::Done unpacking(DryRuns::Done done) {
 
 DryRuns::DryRuns(net::uv::Loop& loop)
     : loop_(loop),
-      plans_(loop, {.name = "plan", .holds = "plans", .running_max = 4, .waiting_max = 252}),
-      simulations_(loop, {.name = "simulate", .holds = "simulations", .running_max = 2, .waiting_max = 14}) {}
+      plans_(loop, {.name = "plan",
+                    .holds = "plans",
+                    .running_max = core::limits::kPlansRunningMax,
+                    .waiting_max = core::limits::kPlansWaitingMax}),
+      simulations_(loop, {.name = "simulate",
+                          .holds = "simulations",
+                          .running_max = core::limits::kSimulationsRunningMax,
+                          .waiting_max = core::limits::kSimulationsWaitingMax}) {}
 
 void DryRuns::plan(View view, const core::server::Query& query, core::model::SchedulerConfig config,
                    core::Rng rng, Done done) {
   plans_.fork(
-      dry_run_limits("planning the job", kPlanTime),
+      dry_run_limits("planning the job", core::limits::kPlanTimeMax),
       [view = std::move(view), config = std::move(config),
        request = query.request.as<core::server::PlanJob>(), rng,
        now = loop_.wall()](const net::isolate::Service&) -> net::isolate::Output {
@@ -62,7 +65,7 @@ void DryRuns::plan(View view, const core::server::Query& query, core::model::Sch
 
 void DryRuns::simulate(View view, const core::server::Query& query, Done done) {
   simulations_.fork(
-      dry_run_limits("the simulation", kSimulationTime),
+      dry_run_limits("the simulation", core::limits::kSimulationTimeMax),
       [view = std::move(view), query](const net::isolate::Service&) -> net::isolate::Output {
         TRY(const auto answer, core::server::view_answer(*view, query));
         return with_index(*answer.json, answer.index);

@@ -10,15 +10,12 @@
 namespace agent::server {
 namespace {
 
-// Sixteen values of the largest size. Large sorts go to temporary files.
-constexpr std::size_t kSqlMemoryBytes = 256 * core::limits::kMiB;
-
 // The processor time ends the child even if its parent is stopped.
 net::isolate::Limits sql_limits(core::Duration allowed) {
   return {.what = "the statement",
           .processor_time = allowed + std::chrono::seconds(1),
           .elapsed_time = allowed,
-          .memory_bytes = kSqlMemoryBytes};
+          .memory_bytes = core::limits::kSqlMemoryBytesMax};
 }
 
 net::isolate::Output run_sql(const net::isolate::Arguments& arguments) {
@@ -28,7 +25,8 @@ net::isolate::Output run_sql(const net::isolate::Arguments& arguments) {
   });
   if (rows.ok() || rows.error().code != core::Errc::too_large) return rows;
   return core::invalid("the statement exceeded its limit of " +
-                       std::to_string(kSqlMemoryBytes / core::limits::kMiB) + " MiB of memory");
+                       std::to_string(core::limits::kSqlMemoryBytesMax / core::limits::kMiB) +
+                       " MiB of memory");
 }
 
 // The caller chose the statement and its time, so running out of that is the caller's mistake.

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agent/server/queries/queries.h"
+#include "core/base/limits.h"
 #include "net/isolate/pool.h"
 
 namespace agent::server {
@@ -23,7 +24,10 @@ class SqlQueries {
   SqlQueries(net::uv::Loop& loop, ServerDriver& driver, Queries& queries)
       : driver_(driver),
         queries_(queries),
-        pool_(loop, {.name = "sql", .holds = "SQL statements", .running_max = 4, .waiting_max = 28}) {}
+        pool_(loop, {.name = "sql",
+                     .holds = "SQL statements",
+                     .running_max = core::limits::kSqlRunningMax,
+                     .waiting_max = core::limits::kSqlWaitingMax}) {}
 
   // Unless `stale`, the statement sees all writes that were acknowledged before. Waiting for its turn
   // counts towards `allowed`. Errc::busy: too many are waiting.

@@ -151,7 +151,7 @@ Result<Repair::Took> Repair::take_piece(const core::raft::InstallRequest& piece)
   snapshot_bytes_ = piece.size_bytes;
   ask = {.at_least = ask.at_least, .index = id.index, .term = id.term, .offset = *next};
   if (!last) return Took::some;
-  TRY(snapshots_->keep(store::snapshot::kSnapshotsKept));
+  TRY(snapshots_->keep(core::limits::kSnapshotsKept));
   return Took::whole;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/server/repair/repair.h"
+#include "core/base/limits.h"
 #include "store/state/image.h"
 #include "store/state/read/reader.h"
 
@@ -17,7 +18,7 @@ core::Result<store::snapshot::Snapshot> make_snapshot(store::snapshot::Snapshots
     TRY(auto reader, store::state::open_reader(state_path));
     return store::state::write_image(reader, path, between);
   }));
-  TRY(snapshots.keep(store::snapshot::kSnapshotsKept));
+  TRY(snapshots.keep(core::limits::kSnapshotsKept));
   return made;
 }
 

@@ -3,6 +3,8 @@
 
 #include <iterator>
 
+#include "core/base/limits.h"
+
 namespace core::model {
 namespace {
 
@@ -11,7 +13,7 @@ using core::encode;
 constexpr std::size_t kVersionPlace = 14;
 constexpr char kVersion = '4';
 constexpr std::string_view kRanks = "012356789abcdef";  // all hex digits except 4, the version in real ids
-static_assert(kRanks.size() == kFailedPlacementsMax);
+static_assert(kRanks.size() == limits::kFailedPlacementsMax);
 
 template <class T>
 void member(json::Writer& w, const char* name, const T& value) {
@@ -43,7 +45,7 @@ const std::pair<const std::string, AllocMetric>& group_at(const Evaluation& eval
 
 AllocId failed_placement_id(const EvalId& eval, std::size_t rank) {
   ASSERT(is_uuid(eval.text));
-  ASSERT(rank < kFailedPlacementsMax);
+  ASSERT(rank < limits::kFailedPlacementsMax);
   AllocId id{eval.text};
   id.text[kVersionPlace] = kRanks[rank];
   return id;

@@ -15,11 +15,8 @@
 
 namespace core::model {
 
-// The most groups of one evaluation that can be shown; further ones are left out.
-inline constexpr std::size_t kFailedPlacementsMax = 15;
-
 // The id for the `rank`th group of eval.failed_groups. REQUIRES: the evaluation's id is a version 4
-// UUID, rank < kFailedPlacementsMax.
+// UUID, rank < limits::kFailedPlacementsMax.
 AllocId failed_placement_id(const EvalId& eval, std::size_t rank);
 // The evaluation and the group's rank that an id may stand for; nullopt for ids of real allocations.
 std::optional<std::pair<EvalId, std::size_t>> failed_placement_of(const AllocId& id);

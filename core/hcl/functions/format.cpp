@@ -5,12 +5,11 @@
 #include <cstdio>
 
 #include "core/base/json.h"
+#include "core/base/limits.h"
 #include "core/hcl/functions/functions.h"
 
 namespace core::hcl {
 namespace {
-
-constexpr std::size_t kWidthMax = 1024;
 
 struct Verb {
   bool minus = false, plus = false, space = false, zero = false, sharp = false;
@@ -170,7 +169,8 @@ class Formatter {
       ++at_;
     }
     verb.letter = at(at_++);
-    if (verb.width > kWidthMax) return bad_argument("a width is at most " + std::to_string(kWidthMax));
+    if (verb.width > limits::kFormatWidthMax)
+      return bad_argument("a width is at most " + std::to_string(limits::kFormatWidthMax));
     if (verb.letter == '\0' || std::string_view("vsqtdboxXeEfgG").find(verb.letter) == std::string_view::npos)
       return bad_argument("unsupported format verb \"%" + std::string(1, verb.letter) + "\"");
     return verb;

@@ -3,11 +3,10 @@
 
 #include <string>
 
+#include "core/base/limits.h"
+
 namespace core::hcl {
 namespace {
-
-// Limits the backtracking of patterns with many stars. A pattern that needs more steps matches nothing.
-constexpr int kStepsMax = 100'000;
 
 // The offset after the "]" of the set at the start of `pattern`; npos if it is not closed.
 std::size_t set_end(std::string_view pattern) {
@@ -31,7 +30,7 @@ bool in_set(std::string_view set, char c) {  // `set` is the text between the br
 class Matcher {
  public:
   bool run(std::string_view pattern, std::string_view path) {
-    if (++steps_ > kStepsMax) return false;
+    if (++steps_ > limits::kGlobStepsMax) return false;
     if (pattern.empty()) return path.empty();
     if (pattern.starts_with("**/") && run(pattern.substr(3), path)) return true;
     if (pattern.starts_with("**")) return any(pattern.substr(2), path, true);

@@ -4,12 +4,11 @@
 
 #include <charconv>
 
+#include "core/base/limits.h"
 #include "core/hcl/functions/functions.h"
 
 namespace core::hcl {
 namespace {
-
-constexpr std::int64_t kPatternBytesMax = 1 << 20;
 
 using Groups = std::vector<re2::StringPiece>;
 
@@ -58,7 +57,7 @@ Result<Value> regex_replace(Args args, const Outside&) {
   TRY(const auto with, text_at(args, 2));
   RE2::Options options;
   options.set_log_errors(false);
-  options.set_max_mem(kPatternBytesMax);
+  options.set_max_mem(limits::kRegexBytesMax);
   const RE2 re(pattern, options);
   if (!re.ok()) return bad_argument("error parsing regexp: " + re.error());
   Groups groups(static_cast<std::size_t>(re.NumberOfCapturingGroups()) + 1);

@@ -11,8 +11,6 @@
 namespace core::model {
 namespace {
 
-// Those of tokens.
-constexpr Duration kSignedInLeast = 1min, kSignedInMost = 24h;
 constexpr std::array<std::string_view, 10> kAlgorithms{"RS256", "RS384", "RS512", "ES256", "ES384",
                                                        "ES512", "PS256", "PS384", "PS512", "EdDSA"};
 
@@ -75,9 +73,10 @@ Status validate(const AuthMethod& method) {
     return invalid("invalid token locality '" + method.token_locality + "'");
   if (method.type != kJwtMethod && method.type != kOidcMethod)
     return invalid("invalid token type '" + method.type + "'");
-  if (const auto ttl = method.max_token_ttl.value; ttl < kSignedInLeast || ttl > kSignedInMost)
+  if (const auto ttl = method.max_token_ttl.value; ttl < limits::kSignInTtlMin || ttl > limits::kSignInTtlMax)
     return invalid("invalid MaxTokenTTL value '" + format_duration(ttl) + "' (should be between " +
-                   format_duration(kSignedInLeast) + " and " + format_duration(kSignedInMost) + ")");
+                   format_duration(limits::kSignInTtlMin) + " and " + format_duration(limits::kSignInTtlMax) +
+                   ")");
   TRY(check_format("TokenNameFormat", method.token_name_format));
   TRY(check_config(method));
   return method.type == kOidcMethod ? check_variable_path(secret_path(method)) : ok_status();

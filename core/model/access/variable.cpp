@@ -10,8 +10,6 @@
 namespace core::model {
 namespace {
 
-constexpr Duration kLockTtlMin = std::chrono::seconds(10), kLockTimeMax = std::chrono::hours(24);
-
 bool is_path_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
          c == '~' || c == '/';
@@ -47,9 +45,9 @@ VariableMeta meta_of(const Variable& variable) {
 Status check_lock(const VariableLock& lock) {
   if (lock.id.empty()) return invalid("missing lock ID");
   if (lock.id.size() > limits::kLockIdBytesMax) return invalid("the lock ID is longer than 128 bytes");
-  if (lock.ttl < kLockTtlMin || lock.ttl > kLockTimeMax)
+  if (lock.ttl < limits::kLockTtlMin || lock.ttl > limits::kLockTimeMax)
     return invalid("TTL must be between 10 seconds and 24 hours");
-  if (lock.delay < Duration::zero() || lock.delay > kLockTimeMax)
+  if (lock.delay < Duration::zero() || lock.delay > limits::kLockTimeMax)
     return invalid("LockDelay must be between 0 and 24 hours");
   return ok_status();
 }

@@ -31,7 +31,6 @@ struct TaskEvent {
     visit("Details", &TaskEvent::details);
   }
 };
-inline constexpr std::size_t kTaskEventsKept = 10;
 
 // A check that fails or has not run yet. Those that pass are not reported, so steady checks cost nothing.
 struct UnpassedCheck {
@@ -79,7 +78,7 @@ struct TaskState {
   bool failed = false;
   std::uint64_t restarts = 0;
   Timestamp last_restart, started_at, finished_at;
-  std::vector<TaskEvent> events;  // oldest first, newest kTaskEventsKept
+  std::vector<TaskEvent> events;  // oldest first, newest limits::kTaskEventsKept
   // These are stored from kLevel3 on, and left out of the API while they are empty. What concerns the whole
   // group is with its first task.
   std::vector<UnpassedCheck> checks = {};

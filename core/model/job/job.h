@@ -18,8 +18,6 @@
 
 namespace core::model {
 
-inline constexpr std::int64_t kPriorityMin = 1;
-inline constexpr std::int64_t kPriorityMax = 100;
 inline constexpr std::int64_t kPriorityDefault = 50;
 inline constexpr std::int64_t kPriorityCore = 200;
 

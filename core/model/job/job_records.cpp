@@ -41,7 +41,7 @@ Record with_event(const RecordKey& key, const RecordPtr& before, GroupScaling sc
   auto history = scaling_history(before);
   auto& events = history[scaling.group];
   events.insert(events.begin(), std::move(scaling.event));
-  if (events.size() > kScalingEventsKept) events.resize(kScalingEventsKept);
+  if (events.size() > limits::kScalingEventsKept) events.resize(limits::kScalingEventsKept);
   return {.kind = key.kind,
           .name = key.name,
           .doc = {to_compact_json(history)},

@@ -16,9 +16,6 @@
 
 namespace core::model {
 
-// As many as Nomad keeps.
-inline constexpr std::size_t kScalingEventsKept = 20;  // of each group
-
 // A job file as its author wrote it, with the values of its variables.
 struct JobSubmission {
   std::string source;

@@ -11,8 +11,6 @@
 
 namespace core::model {
 
-inline constexpr std::int64_t kDiskMbMin = 10;
-
 struct Faults {
   std::vector<std::string> list;
 

@@ -78,7 +78,6 @@ struct NodeEvent {
     visit("CreateIndex", &NodeEvent::create_index);
   }
 };
-inline constexpr std::size_t kNodeEventsKept = 10;
 
 struct DrainStrategy {
   Duration deadline{};  // > 0: time for the drain; 0: no deadline; < 0: stop everything at once
@@ -112,7 +111,7 @@ struct Node {
   NodeStatus status = NodeStatus::initializing;
   std::string status_description;
   WallTime status_updated_at;
-  std::vector<Shared<NodeEvent>> events;  // newest kNodeEventsKept
+  std::vector<Shared<NodeEvent>> events;  // newest limits::kNodeEventsKept
   Index create_index, modify_index;
   template <class Visit>
   static void fields(Visit&& visit) {

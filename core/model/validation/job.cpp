@@ -49,9 +49,9 @@ void check_type(const Job& job, Faults& faults) {
     faults.add("job type cannot be core");
   else if (!job.type.known())
     faults.add("Invalid job type: \"" + job.type.text() + "\"");
-  if (job.priority < kPriorityMin || job.priority > kPriorityMax)
-    faults.add("Job priority must be between [" + std::to_string(kPriorityMin) + ", " +
-               std::to_string(kPriorityMax) + "]");
+  if (job.priority < limits::kPriorityMin || job.priority > limits::kPriorityMax)
+    faults.add("Job priority must be between [" + std::to_string(limits::kPriorityMin) + ", " +
+               std::to_string(limits::kPriorityMax) + "]");
   if (job.datacenters.empty()) faults.add("Missing job datacenters");
   for (const auto& datacenter : job.datacenters)
     if (datacenter.empty()) faults.add("Job datacenter must be non-empty string");
@@ -170,8 +170,8 @@ void check_policies(const TaskGroup& group, const Keyword<JobType>& type, Faults
   if (group.update) check_update(*group.update, faults);
   if (group.migrate) check_migrate(*group.migrate, type, faults);
   if (group.migrate && group.migrate->surge) check_surge(group, faults);
-  if (group.ephemeral_disk && group.ephemeral_disk->size_mb < kDiskMbMin)
-    faults.add("minimum DiskMB value is " + std::to_string(kDiskMbMin) + "; got " +
+  if (group.ephemeral_disk && group.ephemeral_disk->size_mb < limits::kDiskMbMin)
+    faults.add("minimum DiskMB value is " + std::to_string(limits::kDiskMbMin) + "; got " +
                std::to_string(group.ephemeral_disk->size_mb));
   if (group.shutdown_delay && *group.shutdown_delay < Duration::zero())
     faults.add("ShutdownDelay must be a positive value");

@@ -7,6 +7,7 @@
 
 #include "core/base/text/integer.h"
 
+#include "core/base/limits.h"
 #include "core/model/job/validation.h"
 
 namespace core::model {
@@ -15,9 +16,6 @@ namespace {
 constexpr std::array<std::string_view, 9> kComparisons = {"=", "==", "is", "!=", "not", "<", "<=", ">", ">="};
 constexpr std::array<std::string_view, 3> kSetOperands = {"set_contains", "set_contains_all",
                                                           "set_contains_any"};
-constexpr Duration kRestartIntervalMin = 5s;
-constexpr Duration kRescheduleDelayMin = 5s;
-constexpr Duration kRescheduleIntervalMin = 15s;
 
 template <std::size_t N>
 bool is_one_of(std::string_view word, const std::array<std::string_view, N>& words) {
@@ -143,8 +141,8 @@ void check_restart(const RestartPolicy& p, Faults& faults, bool of_task) {
   if (attempts < 0) faults.add("Restart attempts can't be negative");
   if (attempts == 0 && mode != RestartMode::fail)
     faults.add("Restart policy " + quoted(mode) + " with 0 attempts is ambiguous");
-  if (interval < kRestartIntervalMin)
-    faults.add("Interval can not be less than " + format_duration(kRestartIntervalMin) + " (got " +
+  if (interval < limits::kRestartIntervalMin)
+    faults.add("Interval can not be less than " + format_duration(limits::kRestartIntervalMin) + " (got " +
                format_duration(interval) + ")");
   if (delay < Duration::zero())
     faults.add("Restart delay can't be negative");
@@ -159,8 +157,8 @@ void check_reschedule(const ReschedulePolicy& p, Faults& faults) {
   const auto& function = *p.delay_function;
   const bool constant = function == DelayFunction::constant;
   const auto before = faults.list.size();
-  if (*p.delay < kRescheduleDelayMin)
-    faults.add("Delay cannot be less than " + format_duration(kRescheduleDelayMin) + " (got " +
+  if (*p.delay < limits::kRescheduleDelayMin)
+    faults.add("Delay cannot be less than " + format_duration(limits::kRescheduleDelayMin) + " (got " +
                format_duration(*p.delay) + ")");
   if (!function.known())
     faults.add("Invalid delay function " + quoted(function) +
@@ -174,8 +172,8 @@ void check_reschedule(const ReschedulePolicy& p, Faults& faults) {
   }
   if (*p.interval <= Duration::zero())
     faults.add("Interval must be a non zero value if Attempts > 0");
-  else if (*p.interval < kRescheduleIntervalMin)
-    faults.add("Interval cannot be less than " + format_duration(kRescheduleIntervalMin) + " (got " +
+  else if (*p.interval < limits::kRescheduleIntervalMin)
+    faults.add("Interval cannot be less than " + format_duration(limits::kRescheduleIntervalMin) + " (got " +
                format_duration(*p.interval) + ")");
   if (faults.list.size() == before) check_attempts_fit(p, faults);
 }

@@ -12,11 +12,6 @@
 namespace core::model {
 namespace {
 
-constexpr std::int64_t kCpuMin = 1;
-constexpr std::int64_t kMemoryMbMin = 10;
-// More than any machine has, and small enough that sums over many allocations do not overflow.
-constexpr std::int64_t kResourceMax = std::int64_t{1} << 40;
-
 void check_devices(const Resources& r, Faults& faults) {
   const auto requests = device_requests(r);
   if (!requests.ok()) return faults.add("device: " + requests.error().detail);
@@ -33,16 +28,16 @@ void check_devices(const Resources& r, Faults& faults) {
 
 void check_resources(const Resources& r, Faults& faults) {
   if (r.cores < 0) faults.add("cores value (" + std::to_string(r.cores) + ") cannot be negative");
-  if (r.cores > CoreSet::kMost)
+  if (r.cores > limits::kNodeCoresMax)
     faults.add("cores value (" + std::to_string(r.cores) + ") is more than any machine has");
   if (r.cores > 0 && r.cpu > 0) faults.add("Task can only ask for 'cpu' or 'cores' resource, not both.");
-  if (r.cores <= 0 && r.cpu < kCpuMin)
-    faults.add("minimum CPU value is " + std::to_string(kCpuMin) + "; got " + std::to_string(r.cpu));
-  if (r.memory_mb < kMemoryMbMin)
-    faults.add("minimum MemoryMB value is " + std::to_string(kMemoryMbMin) + "; got " +
+  if (r.cores <= 0 && r.cpu < limits::kCpuMin)
+    faults.add("minimum CPU value is " + std::to_string(limits::kCpuMin) + "; got " + std::to_string(r.cpu));
+  if (r.memory_mb < limits::kMemoryMbMin)
+    faults.add("minimum MemoryMB value is " + std::to_string(limits::kMemoryMbMin) + "; got " +
                std::to_string(r.memory_mb));
-  if (r.cpu > kResourceMax || r.memory_mb > kResourceMax)
-    faults.add("maximum CPU or MemoryMB value is " + std::to_string(kResourceMax));
+  if (r.cpu > limits::kResourceMax || r.memory_mb > limits::kResourceMax)
+    faults.add("maximum CPU or MemoryMB value is " + std::to_string(limits::kResourceMax));
   if (r.memory_max_mb != 0 && r.memory_max_mb != kNoMemoryLimit && r.memory_max_mb < r.memory_mb)
     faults.add("MemoryMaxMB value (" + std::to_string(r.memory_max_mb) +
                ") should be larger than MemoryMB value (" + std::to_string(r.memory_mb) + ")");

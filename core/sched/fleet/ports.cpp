@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/base/assert.h"
+#include "core/base/limits.h"
 #include "core/sched/rules/target.h"
 
 namespace core::sched {
@@ -16,9 +17,6 @@ using model::NetworkResource;
 using model::Port;
 
 constexpr std::size_t kBitmapWords = (kPortMax + 1) / 64;
-// Clients publish a /32. A wider network is a site's own convention; more addresses than this on one
-// host are a mistake, and each costs a bitmap.
-constexpr std::uint32_t kAddressesPerNetworkMax = 64;
 // Random draws before the range is searched from end to end.
 constexpr int kRandomDraws = 20;
 
@@ -68,10 +66,10 @@ std::vector<std::string> addresses_of(const NetworkResource& network) {
   if (slash != std::string::npos)
     std::from_chars(network.cidr.data() + slash + 1, network.cidr.data() + network.cidr.size(), bits);
   if (!ipv4 || bits >= 32) return {base};
-  const auto size = bits == 0 ? kAddressesPerNetworkMax : std::uint64_t{1} << (32 - bits);
+  const auto size = bits == 0 ? limits::kAddressesPerNetworkMax : std::uint64_t{1} << (32 - bits);
   const auto first = bits == 0 ? 0 : *ipv4 & ~((std::uint32_t{1} << (32 - bits)) - 1);
   std::vector<std::string> out;
-  for (std::uint32_t i = 0; i < size && i < kAddressesPerNetworkMax; ++i)
+  for (std::uint32_t i = 0; i < size && i < limits::kAddressesPerNetworkMax; ++i)
     out.push_back(format_ipv4(first + i));
   return out;
 }

@@ -4,13 +4,12 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/base/limits.h"
+
 namespace core::sched {
 namespace {
 
 using model::RescheduleEvent;
-
-// An unlimited policy looks back no further than this.
-constexpr std::size_t kEventsKept = 5;
 
 const std::vector<RescheduleEvent>& events(const model::Allocation& alloc) {
   static const std::vector<RescheduleEvent> kNone;
@@ -85,8 +84,9 @@ model::RescheduleTracker next_tracker(const model::Allocation& alloc, WallTime n
       std::copy_if(past.begin(), past.end(), std::back_inserter(out.events),
                    [&](const RescheduleEvent& event) { return now - event.time <= interval; });
     else
-      out.events.assign(past.end() - static_cast<std::ptrdiff_t>(std::min(past.size(), kEventsKept)),
-                        past.end());
+      out.events.assign(
+          past.end() - static_cast<std::ptrdiff_t>(std::min(past.size(), limits::kRescheduleEventsKept)),
+          past.end());
   }
   out.events.push_back(
       {.time = now, .previous_alloc = alloc.id, .previous_node = alloc.node_id, .delay = delay});

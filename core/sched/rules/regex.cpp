@@ -3,16 +3,15 @@
 
 #include <re2/re2.h>
 
+#include "core/base/limits.h"
+
 namespace core::sched {
 namespace {
-
-// Enough for any sensible pattern, and for the lazily built automaton of one search.
-constexpr std::int64_t kPatternBytesMax = 1 << 20;
 
 RE2::Options options() {
   RE2::Options out;
   out.set_log_errors(false);
-  out.set_max_mem(kPatternBytesMax);
+  out.set_max_mem(limits::kRegexBytesMax);
   return out;
 }
 

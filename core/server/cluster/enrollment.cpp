@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/digests/digest.h"
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
 #include "core/base/text/url.h"
@@ -13,8 +14,7 @@
 namespace core::server {
 namespace {
 
-constexpr std::size_t kFingerprintBytes = 32, kTicketSumBytes = 3, kTicketIdDigits = 12, kMemberNameMax = 128;
-constexpr Duration kExpiredTicketsKept = std::chrono::hours(7 * 24);  // so that a refusal can name its cause
+constexpr std::size_t kFingerprintBytes = 32, kTicketSumBytes = 3, kTicketIdDigits = 12;
 
 std::string ticket_prefix(MemberRole role) { return "nomad-" + std::string(to_word(role)) + "-"; }
 Bytes ticket_sum(MemberRole role, ByteView body) {
@@ -60,8 +60,9 @@ Status check_member_name(std::string_view name) {
     const char small = ascii::lower(c);
     return (small >= 'a' && small <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.';
   };
-  if (!name.empty() && name.size() <= kMemberNameMax && std::ranges::all_of(name, fits)) return ok_status();
-  return invalid(quoted(name.substr(0, kMemberNameMax)) +
+  if (!name.empty() && name.size() <= limits::kMemberNameBytesMax && std::ranges::all_of(name, fits))
+    return ok_status();
+  return invalid(quoted(name.substr(0, limits::kMemberNameBytesMax)) +
                  " is not a name of at most 128 letters, digits, '-', '_' and '.'");
 }
 
@@ -140,7 +141,7 @@ model::RecordsChanged adding(const model::StateView& view, const JoinTicket& tic
   model::RecordsChanged change;
   put_unless_changed(change, view, ticket_key(ticket.id), ticket);
   for (const auto& other : tickets_of(view))
-    if (other.expires.at + kExpiredTicketsKept < now) change.removed.push_back(ticket_key(other.id));
+    if (other.expires.at + limits::kExpiredTicketsKept < now) change.removed.push_back(ticket_key(other.id));
   return change;
 }
 

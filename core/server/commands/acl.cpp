@@ -16,8 +16,6 @@ using model::AclToken;
 using model::is_acl_name;
 using model::RecordKind;
 
-// How long a token is kept after it expired. It is removed when the next token is written.
-constexpr Duration kExpiredKept = 1h;
 constexpr std::size_t kForgottenAtOnce = 4096;
 
 Error bad(std::string_view what, const std::string& why) {
@@ -146,7 +144,7 @@ void forget_expired(const Setting& s, std::vector<model::RecordKey>& removed) {
     const auto token = model::decode_record<AclToken>(*record);
     if (!token.ok()) return;
     const auto end = token->expiration_time.at;
-    if (end.set() && end + kExpiredKept < s.now && expired.size() < kForgottenAtOnce)
+    if (end.set() && end + limits::kExpiredTokensKept < s.now && expired.size() < kForgottenAtOnce)
       expired.push_back(record->name);
   });
   for (const auto& accessor : expired) {

@@ -2,6 +2,7 @@
 // Jobs that start others: launches of periodic jobs, and dispatches of parameterized ones.
 #include <algorithm>
 
+#include "core/base/limits.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
@@ -11,10 +12,9 @@ const Error kNoSuchJob{Errc::rejected, "job not found"};
 
 // The prefix becomes a part of a job's id.
 Status check_prefix(const std::string& prefix) {
-  constexpr std::size_t kMax = 128;
-  const bool fits = prefix.size() <= kMax && std::all_of(prefix.begin(), prefix.end(), [](char c) {
-                      return static_cast<unsigned char>(c) > ' ' && c != '/';
-                    });
+  const bool fits = prefix.size() <= limits::kDispatchPrefixBytesMax &&
+                    std::all_of(prefix.begin(), prefix.end(),
+                                [](char c) { return static_cast<unsigned char>(c) > ' ' && c != '/'; });
   return fits ? Status(Unit{})
               : invalid("IdPrefixTemplate: at most 128 characters, without spaces and slashes");
 }

@@ -16,7 +16,6 @@ using model::CsiVolumesChanged;
 using model::CsiVolumeState;
 
 constexpr Duration kListingKept = 10min;
-constexpr std::size_t kFailureBytesMax = 1024;
 
 const Error kVolumeNotFound{Errc::not_found, "volume not found"};
 
@@ -165,7 +164,7 @@ Result<model::CsiClaim> claim_for(const model::Volume& request, const CsiVolume&
 }
 
 Result<CsiVolume> finished(CsiVolume volume, const ReportCsiWork& report, CsiVerb verb) {
-  volume.failure = report.error.substr(0, kFailureBytesMax);
+  volume.failure = report.error.substr(0, limits::kVolumeErrorBytesMax);
   const bool done = report.error.empty();
   volume.state = done || verb == CsiVerb::remove ? CsiVolumeState::ready : CsiVolumeState::failed;
   if (!done || verb != CsiVerb::create) return volume;
@@ -198,7 +197,7 @@ std::optional<CsiVerb> pending(const CsiVolume& volume, const CsiWorkName& work)
 Result<Prepared> report_listing(ReportCsiWork& report, const model::Record& record) {
   TRY(auto listing, model::decode_record<CsiListing>(record));
   listing.done = true;
-  listing.error = report.error.substr(0, kFailureBytesMax);
+  listing.error = report.error.substr(0, limits::kVolumeErrorBytesMax);
   listing.volumes = std::move(report.volumes);
   listing.snapshots = std::move(report.snapshots);
   listing.next_token = std::move(report.next_token);
@@ -296,7 +295,7 @@ Result<Prepared> prepare(ReportCsiWork&& command, Setting& s) {
   const auto volume = model::csi_volume(*record);
   if (!pending(volume, *work)) return Prepared(Answer{});
   CsiVolumesChanged event;
-  const auto failure = command.error.substr(0, kFailureBytesMax);
+  const auto failure = command.error.substr(0, limits::kVolumeErrorBytesMax);
   if (work->verb == CsiVerb::attach) {
     event.attached.push_back({claim_key(volume, work->alloc), std::move(command.publish_context), failure});
   } else if (work->verb == CsiVerb::detach) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
@@ -16,7 +17,6 @@ using model::HostVolumesChanged;
 using model::MadeVolume;
 using model::MadeVolumeState;
 
-constexpr std::size_t kReasonBytesMax = 1024;
 // The plugin that is part of the agent. Its volumes are directories in the node's own file system.
 constexpr std::string_view kBuiltIn = "mkdir";
 
@@ -203,7 +203,7 @@ MadeVolume failed(MadeVolume volume, const std::string& why) {
     volume.state =
         volume.state == MadeVolumeState::deleting ? MadeVolumeState::ready : MadeVolumeState::failed;
   }
-  volume.failure = why.substr(0, kReasonBytesMax);
+  volume.failure = why.substr(0, limits::kVolumeErrorBytesMax);
   return volume;
 }
 

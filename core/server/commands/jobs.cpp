@@ -21,7 +21,7 @@ Status check_job(const model::Job& job) {
 }
 
 Status check_eval_priority(std::int64_t priority) {
-  if (priority == 0 || (priority >= model::kPriorityMin && priority <= model::kPriorityMax)) return Unit{};
+  if (priority == 0 || (priority >= limits::kPriorityMin && priority <= limits::kPriorityMax)) return Unit{};
   return Error{Errc::invalid, "Eval priority must be between 1 and 100 inclusively"};
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/api/diff.h"
+#include "core/base/limits.h"
 #include "core/model/cluster/overlay.h"
 #include "core/model/job/derived/children.h"
 #include "core/sched/remedy.h"
@@ -195,14 +196,13 @@ using Remedies = std::map<std::string, std::vector<std::string>>;  // by group
 // What would help the groups that are not placed in full, once the rest of the plan has taken its room.
 Remedies remedies_of(const model::StateView& view, const model::Job& job, const sched::Decision& decision,
                      const sched::Options& options, Rng& rng) {
-  constexpr std::size_t kGroupsMax = 50;  // each takes several looks at all nodes
   Remedies out;
   if (decision.eval.failed_groups.empty()) return out;
   model::Overlay planned(view);
   planned.add(decision.plan);
   const sched::Fleet fleet(planned);
   std::size_t tried = 0;
-  for (std::size_t i = 0; i < job.groups.size() && tried < kGroupsMax; ++i) {
+  for (std::size_t i = 0; i < job.groups.size() && tried < limits::kRemediedGroupsMax; ++i) {
     if (!decision.eval.failed_groups.contains(job.groups[i].name)) continue;
     ++tried;
     if (auto found = sched::remedies(fleet, job, i, options, rng); !found.empty())

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/base/limits.h"
+
 namespace core::server {
 namespace {
 
@@ -20,7 +22,8 @@ bool serves(const Leadership& seen) { return seen.leads || (seen.leader != nullp
 }  // namespace
 
 Reading::Move Reading::ask(Ticket ticket, const Query& query, const Leadership& seen, Instant now) {
-  const auto wait = query.wait <= Duration::zero() ? kWaitMax : std::min(query.wait, kWaitMax);
+  const auto wait = query.wait <= Duration::zero() ? limits::kBlockingWaitMax
+                                                   : std::min(query.wait, limits::kBlockingWaitMax);
   Asked asked{.min_index = query.min_index, .until = {}, .leader_until = now + kLeaderHold};
   if (asked.min_index > 0) asked.until = now + wait + rng_.jitter(wait / kJitterFraction);
   if (!query.stale) return start(ticket, asked, seen, now);

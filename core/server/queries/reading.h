@@ -27,7 +27,6 @@ class Reading {
  public:
   // How long a query waits for a leader, and a blocking query for a change by default and at most.
   static constexpr Duration kLeaderHold = std::chrono::seconds(5);
-  static constexpr Duration kWaitMax = std::chrono::minutes(5);
 
   struct Confirm {};  // ask for a barrier (BarrierAsked), then call confirmed()
   // Read the state, then call read() or failed(). If `watch_until` is set, first watch the query's key until

@@ -20,12 +20,6 @@ using model::ClientStatus;
 using model::JobKey;
 using model::StateView;
 
-// Each round tries again what found no place in the last one; more than a few only happen if jobs preempt
-// each other.
-constexpr int kRoundsMax = 20;
-// Remedies are searched for this many unplaced groups.
-constexpr std::size_t kRemediedMax = 50;
-
 // The state in which everything is tried.
 class Copy {
  public:
@@ -194,7 +188,7 @@ class Simulation {
 
   Simulated run() {
     bool progress = true;
-    for (int round = 0; progress && round < kRoundsMax; ++round) {
+    for (int round = 0; progress && round < limits::kSimulationRoundsMax; ++round) {
       progress = false;
       for (const auto& [key, trigger] : in_order(std::exchange(open_, {})))
         progress = evaluate(key, trigger) || progress;
@@ -296,7 +290,7 @@ class Simulation {
       for (const auto& [group, metrics] : eval.failed_groups) {
         auto& added = gap(group);
         added.metrics = metrics;
-        if (remedied++ >= kRemediedMax) continue;
+        if (remedied++ >= limits::kRemediedGroupsMax) continue;
         const auto job = copy_.view().job(key);
         const auto index = static_cast<std::size_t>(job->group(group) - job->groups.data());
         added.remedies = sched::remedies(fleet, *job, index, options_, rng_);

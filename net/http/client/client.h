@@ -41,7 +41,7 @@ struct Outgoing {
   bool connect_anew = false;
   // Covers the call from its start to the last byte; zero: no limit.
   core::Duration timeout = std::chrono::seconds(60);
-  std::size_t body_bytes_max = 64 * core::limits::kMiB;  // of a collected response body
+  std::size_t body_bytes_max = core::limits::kResponseBodyBytesMax;  // of a collected response body
 };
 
 class Client {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 
+#include "core/base/limits.h"
 #include "core/base/result.h"
 #include "net/http/message.h"
 
@@ -15,7 +16,7 @@ class ResponseParser {
  public:
   struct Options {
     bool to_head = false;  // the request was HEAD: no body follows, whatever the headers say
-    std::size_t header_bytes_max = 256 * 1024;
+    std::size_t header_bytes_max = core::limits::kResponseHeaderBytesMax;
   };
   using OnBody = std::function<void(core::ByteView)>;
 

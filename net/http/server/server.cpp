@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/limits.h"
 #include "net/http/server/connection.h"
 #include "net/tls/handshake.h"
 #include "net/uv/tcp.h"
@@ -21,8 +22,6 @@ namespace {
 constexpr core::Duration kSweepMax = std::chrono::seconds(1);
 constexpr core::Duration kSweepMin = std::chrono::milliseconds(10);
 
-// So many handshakes may wait for their arithmetic; the connections of others are closed.
-constexpr std::size_t kHandshakesMax = 4096;
 // What Go's server answers, too.
 constexpr std::string_view kNotEncrypted =
     "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -52,7 +51,9 @@ struct Server::State final : ConnectionOwner {
         options(std::move(with)),
         settle_all(on, [this] { settle_turn(); }),
         sweep(on, [this] { sweep_overdue(); }) {
-    if (options.tls) arithmetic.emplace(on, uv::Worker::Options{.name = "tls", .queue_max = kHandshakesMax});
+    if (options.tls)
+      arithmetic.emplace(on,
+                         uv::Worker::Options{.name = "tls", .queue_max = core::limits::kTlsHandshakesMax});
   }
 
   const RequestParser::Limits& limits() const override { return options.limits; }

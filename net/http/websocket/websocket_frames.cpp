@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/base/assert.h"
+#include "core/base/limits.h"
 #include "core/base/text/utf8.h"
 
 namespace net::http {
@@ -95,7 +96,7 @@ WebSocketFrames::WebSocketFrames(Side side) : state_(std::make_unique<State>()) 
           ? wslay_event_context_server_init(&state_->frames, &kWebSocketCallbacks<State>, state_.get())
           : wslay_event_context_client_init(&state_->frames, &kWebSocketCallbacks<State>, state_.get());
   ASSERT(made == 0);  // fails only when out of memory
-  wslay_event_config_set_max_recv_msg_length(state_->frames, kMessageBytesMax);
+  wslay_event_config_set_max_recv_msg_length(state_->frames, core::limits::kWebSocketMessageBytesMax);
 }
 WebSocketFrames::~WebSocketFrames() { wslay_event_context_free(state_->frames); }
 

@@ -25,7 +25,6 @@ struct WebSocketEnd {
 class WebSocketFrames {
  public:
   enum class Side { server, client };
-  static constexpr std::size_t kMessageBytesMax = 1 * core::limits::kMiB;
 
   explicit WebSocketFrames(Side side);
   WebSocketFrames(const WebSocketFrames&) = delete;

@@ -2,6 +2,8 @@
 // Changes of placed allocations: status reports from clients, and transitions that servers ask for.
 #include "store/state/apply/apply.h"
 
+#include "core/base/limits.h"
+
 namespace store::state {
 namespace {
 
@@ -12,8 +14,8 @@ using core::Error;
 void complete_events(model::TaskStates& states) {
   for (auto& [task, state] : states) {
     auto& events = state.events;
-    if (events.size() > model::kTaskEventsKept)
-      events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(model::kTaskEventsKept));
+    if (events.size() > core::limits::kTaskEventsKept)
+      events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(core::limits::kTaskEventsKept));
     for (auto& event : events)
       if (event.display_message.empty()) event.display_message = model::display_message(event);
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Nodes. A registration replaces what the client reports; the drain, the eligibility and the node's events
 // are kept from the stored node.
+#include "core/base/limits.h"
 #include "core/model/node/last_drain.h"
 #include "store/state/apply/apply.h"
 
@@ -18,7 +19,7 @@ void add_event(model::Node& node, std::string message, const char* subsystem, co
                std::map<std::string, std::string> details = {}) {
   if (message.empty()) return;
   auto& events = node.events;
-  while (events.size() >= model::kNodeEventsKept)
+  while (events.size() >= core::limits::kNodeEventsKept)
     events.erase(events.begin() + static_cast<std::ptrdiff_t>(model::least_missed(events)));
   events.push_back(model::NodeEvent{.message = std::move(message),
                                     .subsystem = subsystem,

@@ -2,6 +2,7 @@
 // Finds failed placements and shows them as v0.1.2 did, as allocations; core/api/v0/failed_placement.h
 // defines their form. They are derived from evaluations and not stored as allocations.
 #include "core/api/v0/failed_placement.h"
+#include "core/base/limits.h"
 #include "store/state/read/list.h"
 #include "store/state/tables/rows.h"
 
@@ -21,7 +22,7 @@ Result<model::Evaluation> read_eval(const Query& query) {
 }
 
 std::size_t groups_told(const model::Evaluation& eval) {
-  return std::min(eval.failed_groups.size(), model::kFailedPlacementsMax);
+  return std::min(eval.failed_groups.size(), core::limits::kFailedPlacementsMax);
 }
 
 Status append_each(Query rows, Page& page) {

@@ -3,6 +3,7 @@
 // agent/server/storage does.
 #include <utility>
 
+#include "core/base/limits.h"
 #include "store/log/tidy.h"
 #include "store/state/commit.h"
 #include "store/state/image.h"
@@ -151,8 +152,8 @@ void Node::take_snapshot() {
           return store::state::write_image(reader, path, between);
         });
     if (!made.ok()) return world_.say(name_ + " cannot make a snapshot: " + made.error().detail);
-    static_cast<void>(snapshots_->keep(
-        store::snapshot::kSnapshotsKept));  // what cannot be deleted now is deleted next time
+    static_cast<void>(
+        snapshots_->keep(core::limits::kSnapshotsKept));  // what cannot be deleted now is deleted next time
     world_.say(name_ + " made a snapshot at " + std::to_string(made->meta.last.index.value));
     feed(core::server::RaftInput{
         core::raft::SnapshotTaken{.snapshot = made->meta, .trailing = options_.trailing}});

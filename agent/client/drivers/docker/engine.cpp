@@ -2,6 +2,7 @@
 #include "agent/client/drivers/docker/engine.h"
 
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 
 namespace agent::client::docker {
 namespace {
@@ -11,7 +12,6 @@ using core::Error;
 using core::Result;
 
 constexpr std::uint16_t kPlainPort = 2375;
-constexpr std::size_t kAnswerBytesMax = 64 << 20;
 
 struct Refusal {
   std::string message;
@@ -78,7 +78,7 @@ net::http::Outgoing Engine::outgoing(Asked asked) const {
           .more_bytes = asked.more_bytes,
           .connect_anew = asked.connect_anew,
           .timeout = asked.timeout,
-          .body_bytes_max = kAnswerBytesMax};
+          .body_bytes_max = core::limits::kEngineResponseBytesMax};
 }
 
 Engine::Call Engine::ask(Asked asked, Answered done) { return stream(std::move(asked), {}, std::move(done)); }

@@ -13,14 +13,13 @@
 #include "agent/client/drivers/oci/runtime.h"
 #include "agent/client/executor/cgroup.h"
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 #include "core/oci/seccomp.h"
 
 namespace agent::client::oci {
 namespace {
 
 using core::oci::Plan;
-
-constexpr rlim_t kOpenFilesMax = 1 << 20;  // as under Docker
 
 // Links to directories are not followed, and the file systems that a container has of its own are left out.
 void add_devices(const core::oci::DeviceRequest& asked, bool named, std::vector<core::oci::Device>& out) {
@@ -86,7 +85,7 @@ void plan_limits(Plan& plan) {
                                      posix::exists(memory->second + "/memory.memsw.limit_in_bytes");
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
-  plan.open_files = std::min(files.rlim_max, kOpenFilesMax);
+  plan.open_files = std::min(files.rlim_max, core::limits::kContainerOpenFilesMax);
 }
 
 }  // namespace

@@ -118,9 +118,10 @@ Status check_dispatch(const Job& parent, const Dispatch& dispatch) {
   if (parent.stop) return Error{Errc::rejected, "Specified job " + quoted(parent.id.text) + " is stopped"};
   TRY(check_payload(parent, dispatch));
   TRY(check_meta_keys(*parent.parameterized, dispatch.meta));
-  if (dispatch.priority != 0 && (dispatch.priority < kPriorityMin || dispatch.priority > kPriorityMax))
-    return Error{Errc::rejected, "Job priority must be between [" + std::to_string(kPriorityMin) + ", " +
-                                     std::to_string(kPriorityMax) + "]"};
+  if (dispatch.priority != 0 &&
+      (dispatch.priority < limits::kPriorityMin || dispatch.priority > limits::kPriorityMax))
+    return Error{Errc::rejected, "Job priority must be between [" + std::to_string(limits::kPriorityMin) +
+                                     ", " + std::to_string(limits::kPriorityMax) + "]"};
   return Unit{};
 }
 

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
 namespace core::model {
@@ -17,7 +18,7 @@ Error no_core_list(std::string_view text) {
 
 Result<CoreSet::Core> core_of(std::string_view text, std::string_view whole) {
   const auto number = parse_integer<std::int64_t>(text);
-  if (!number || *number < 0 || *number >= CoreSet::kMost) return no_core_list(whole);
+  if (!number || *number < 0 || *number >= limits::kNodeCoresMax) return no_core_list(whole);
   return static_cast<CoreSet::Core>(*number);
 }
 
@@ -43,7 +44,8 @@ Result<CoreSet> CoreSet::parse(std::string_view text) {
       TRY(last, core_of(span.substr(dash + 1), text));
     }
     if (last < first) return no_core_list(text);
-    if (cores.size() + static_cast<std::size_t>(last - first) >= kMost) return no_core_list(text);
+    if (cores.size() + static_cast<std::size_t>(last - first) >= limits::kNodeCoresMax)
+      return no_core_list(text);
     for (int core = first; core <= last; ++core) cores.push_back(static_cast<Core>(core));
   }
   return CoreSet(std::move(cores));

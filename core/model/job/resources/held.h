@@ -17,12 +17,11 @@ namespace core::model {
 class CoreSet {
  public:
   using Core = std::uint16_t;
-  static constexpr std::int64_t kMost = 8192;  // cores per machine
 
   CoreSet() = default;
   explicit CoreSet(std::vector<Core> cores);  // in any order
-  // Errc::invalid if the text is no such list, has a core number of kMost or more, or names more cores than
-  // that.
+  // Errc::invalid if the text is no such list, has a core number of limits::kNodeCoresMax or more, or names
+  // more cores than that.
   static Result<CoreSet> parse(std::string_view text);
 
   const std::vector<Core>& list() const { return cores_; }  // ascending, each once

@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "agent/discovery/consul_messages.h"
+#include "core/base/limits.h"
 
 using namespace agent::discovery;
 
@@ -60,7 +61,7 @@ TEST_CASE("a list of addresses is heard to its limit", "[discovery][consul]") {
            std::to_string(port) + "}";
   const auto found = decode_consul_addresses("[" + all + "]");
   REQUIRE(found.ok());
-  CHECK(found->size() == kAddressesMax);
+  CHECK(found->size() == core::limits::kDiscoveredAddressesMax);
 }
 
 TEST_CASE("what is no list of addresses or datacenters is refused", "[discovery][consul]") {

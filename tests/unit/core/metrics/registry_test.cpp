@@ -130,6 +130,6 @@ TEST_CASE("samples that are not collected stay bounded", "[metrics]") {
   const bool sinks = GENERATE(true, false);
   Registry registry({.for_sinks = sinks}, kStart);
   const auto sample = registry.sample("s");
-  for (std::size_t i = 0; i < Registry::kUnsentSamplesMax + 10; ++i) sample.add(1.0);
-  CHECK(unsent(registry).size() == (sinks ? Registry::kUnsentSamplesMax : 0));
+  for (std::size_t i = 0; i < core::limits::kUnsentSamplesMax + 10; ++i) sample.add(1.0);
+  CHECK(unsent(registry).size() == (sinks ? core::limits::kUnsentSamplesMax : 0));
 }

@@ -5,6 +5,7 @@
 
 #include "agent/client/posix.h"
 #include "core/base/fields.h"
+#include "core/base/limits.h"
 #include "core/base/text/base64.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/pipe.h"
@@ -18,8 +19,6 @@ using core::Errc;
 using core::Error;
 using core::Result;
 
-constexpr core::Duration kHelperTimeout = std::chrono::seconds(30);
-constexpr std::size_t kHelperBytesMax = 1 << 20;
 constexpr const char* kDockerHub = "https://index.docker.io/v1/";
 
 struct StoredAuth {
@@ -199,7 +198,7 @@ void Logins::ask_helper(const std::string& helper, const std::string& server,
   asking.in->shutdown();
   asking.out->read(
       [&asking](core::ByteView piece) {
-        if (asking.said.size() < kHelperBytesMax) asking.said += piece;
+        if (asking.said.size() < core::limits::kCredentialHelperBytesMax) asking.said += piece;
       },
       [&asking, finish](const core::Status&) {
         asking.closed = true;
@@ -209,7 +208,7 @@ void Logins::ask_helper(const std::string& helper, const std::string& server,
     if (asking.process) (void)asking.process->kill(9);
     finish(Error{Errc::timeout, "credential helper " + program + " does not answer"});
   });
-  asking.limit->arm(loop_.now() + kHelperTimeout);
+  asking.limit->arm(loop_.now() + core::limits::kCredentialHelperTimeMax);
 }
 
 }  // namespace agent::client::docker

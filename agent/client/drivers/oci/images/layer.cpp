@@ -22,6 +22,7 @@
 #include "agent/client/paths/beneath.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 
 namespace agent::client::images {
@@ -34,13 +35,13 @@ using core::Status;
 constexpr std::uint64_t kOwnerCapabilities =
     1U << CAP_CHOWN | 1U << CAP_DAC_OVERRIDE | 1U << CAP_FOWNER | 1U << CAP_FSETID | 1U << CAP_SETFCAP;
 constexpr std::uint64_t kBytesPerEntry = 4096;  // so that the limit also ends a flood of empty files
-constexpr std::size_t kDepthMax = 200;
 
 // "/a/b"; empty for the archive's root.
 core::Result<std::string> entry_path(const char* name) {
   std::string out;
   const auto parts = core::ascii::fields(name == nullptr ? "" : name, "/");
-  if (parts.size() > kDepthMax) return Error{Errc::too_large, "an entry is nested too deeply"};
+  if (parts.size() > core::limits::kLayerDepthMax)
+    return Error{Errc::too_large, "an entry is nested too deeply"};
   for (const auto part : parts) {
     if (part == ".." || part == ".wh..." || part == ".wh.." || part == ".wh.")
       return Error{Errc::denied, "its entry " + core::quoted(name) + " leads out of it"};

@@ -23,6 +23,7 @@
 #include "agent/client/paths/beneath.h"
 #include "agent/client/paths/remove_tree.h"
 #include "agent/client/posix.h"
+#include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 
 namespace agent::client::images {
@@ -222,7 +223,7 @@ class Pull {
   }
   static Result<std::string> read_member(const std::string& directory, const std::string& path) {
     TRY(const auto file, open_member(directory, path));
-    return paths::read_all(file.number(), oci::kManifestBytesMax, path);
+    return paths::read_all(file.number(), core::limits::kManifestBytesMax, path);
   }
 
   // The image's layers are paths in the archive at first.
@@ -233,7 +234,8 @@ class Pull {
       return name.ok() && full_name(*name) == order_.name;
     };
     for (const auto& saved : all) {
-      if (std::ranges::none_of(saved.tags, is_wanted) || saved.layers.size() > oci::kLayersMax) continue;
+      if (std::ranges::none_of(saved.tags, is_wanted) || saved.layers.size() > core::limits::kImageLayersMax)
+        continue;
       TRY(const auto text, read_member(directory, saved.config));
       TRY(auto config, oci::parse_config(text, architecture()));
       return Image{"", oci::digest_of(text), saved.layers, std::move(config)};

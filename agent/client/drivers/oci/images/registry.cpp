@@ -18,10 +18,6 @@ using core::Errc;
 using core::Error;
 using net::http::Response;
 
-// A longer Retry-After is left to the task's restart policy.
-constexpr int kRetryAfterMax = 30, kWaitsMax = 2;
-constexpr int kResumesMax = 20;
-
 struct TokenAnswer {
   std::string token, access_token;
   template <class Visit>
@@ -34,7 +30,7 @@ struct TokenAnswer {
 net::http::BodySink collect_into(std::string& text) {
   return [&text](const Response&, core::ByteView piece) -> core::Status {
     text += piece;
-    return text.size() <= core::oci::kManifestBytesMax
+    return text.size() <= core::limits::kManifestBytesMax
                ? core::ok_status()
                : Error{Errc::too_large, "the registry's answer is too large"};
   };
@@ -131,8 +127,8 @@ core::Status Registry::get(const std::string& path, const net::http::Headers& he
         core::parse_integer<int>(response.headers.find("Retry-After").value_or("")).value_or(-1);
     if (response.status == 401 && at_registry && !std::exchange(logged_in, true))
       TRY(log_in(core::oci::parse_challenge(response.headers.find("WWW-Authenticate").value_or(""))));
-    else if ((response.status == 429 || response.status == 503) && wait >= 0 && wait <= kRetryAfterMax &&
-             ++waits <= kWaitsMax)
+    else if ((response.status == 429 || response.status == 503) && wait >= 0 &&
+             wait <= core::limits::kRegistryRetryAfterMax && ++waits <= core::limits::kRegistryWaitsMax)
       ::poll(nullptr, 0, 1000 * wait);
     else
       return refusal_in(response);
@@ -166,7 +162,7 @@ core::Status Registry::download(const core::oci::Descriptor& blob, int file) {
                            return posix::write_all(file, piece, "a download");
                          });
     if (!got.ok() && got.error().code != Errc::unavailable) return got;
-    if (size < blob.size && (size <= before || resumes == kResumesMax))
+    if (size < blob.size && (size <= before || resumes == core::limits::kLayerResumesMax))
       return Error{Errc::unavailable, "it ends after " + std::to_string(size) + " of " +
                                           std::to_string(blob.size) + " bytes" +
                                           (got.ok() ? "" : ": " + got.error().detail)};

@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 #include <set>
 
+#include "core/base/limits.h"
 #include "core/base/rng.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
@@ -15,7 +16,7 @@ TEST_CASE("an id of a failed placement leads back to its evaluation and group", 
   Rng rng(5);
   const EvalId eval{make_uuid(rng)};
   std::set<AllocId> seen;
-  for (std::size_t rank = 0; rank < kFailedPlacementsMax; ++rank) {
+  for (std::size_t rank = 0; rank < core::limits::kFailedPlacementsMax; ++rank) {
     const auto id = failed_placement_id(eval, rank);
     CHECK(is_uuid(id.text));
     CHECK(seen.insert(id).second);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/base/limits.h"
 #include "tests/support/printers.h"
 #include "tests/unit/store/state/scene.h"
 
@@ -52,7 +53,7 @@ TEST_CASE("task events are capped at the newest ten and readable", "[state]") {
     report.allocs[0].task_states["server"].events.push_back({"Started", {test::kEpoch.ns + i}, "", {}});
   s.done(report);
   const auto events = s.alloc(1)->task_states.unpack().at("server").events;
-  REQUIRE(events.size() == kTaskEventsKept);
+  REQUIRE(events.size() == core::limits::kTaskEventsKept);
   CHECK(events.front().time.ns == test::kEpoch.ns + 3);
   CHECK_FALSE(events.front().display_message.empty());
 }

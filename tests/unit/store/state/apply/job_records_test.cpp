@@ -147,15 +147,15 @@ TEST_CASE("the servers remember how a group was scaled, and what was said about 
       r.scene.refused(JobScalingNoted{.job = r.scene.key, .scaling = {.group = "no", .event = {}}}).detail ==
       "task group \"no\" specified for scaling does not exist in job");
 
-  for (std::size_t i = 0; i < 2 * kScalingEventsKept; ++i)
+  for (std::size_t i = 0; i < 2 * core::limits::kScalingEventsKept; ++i)
     r.scene.done(JobScalingNoted{.job = r.scene.key, .scaling = scaled(0, std::nullopt, std::to_string(i))});
   CHECK(r.scale().root().find("TaskGroups").value.find("api").value.find("Events").value.size() ==
-        kScalingEventsKept);
-  const std::string much(core::limits::kHttpBodyBytesMax / kScalingEventsKept, 'x');
-  for (std::size_t i = 0; i < kScalingEventsKept; ++i)
+        core::limits::kScalingEventsKept);
+  const std::string much(core::limits::kHttpBodyBytesMax / core::limits::kScalingEventsKept, 'x');
+  for (std::size_t i = 0; i < core::limits::kScalingEventsKept; ++i)
     r.scene.done(JobScalingNoted{.job = r.scene.key, .scaling = scaled(0, std::nullopt, much)});
   const auto stored = r.scene.view().record(scaling_record("default", "web"));
-  CHECK(scaling_history(stored).at("api").size() == kScalingEventsKept);
+  CHECK(scaling_history(stored).at("api").size() == core::limits::kScalingEventsKept);
   r.scene.done(JobDeregistered{r.scene.key, true, {}});
   CHECK(r.scene.view().record(scaling_record("default", "web")) == nullptr);
 }

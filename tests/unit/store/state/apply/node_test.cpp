@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/base/limits.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 #include "tests/unit/store/state/feed.h"
@@ -117,7 +118,7 @@ TEST_CASE("only the newest ten events of a node are kept", "[state]") {
   fed.done(NodeRegistered{NodeBuilder(1).build(), {}});
   for (int i = 0; i < 12; ++i) fed.done(status_changed(NodeStatus::ready, "event " + std::to_string(i)));
   const auto node = fed.view().node(kNode);
-  REQUIRE(node->events.size() == kNodeEventsKept);
+  REQUIRE(node->events.size() == core::limits::kNodeEventsKept);
   CHECK(node->events.front()->message == "event 2");
   CHECK(node->events.back()->message == "event 11");
 }
