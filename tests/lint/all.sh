@@ -15,6 +15,7 @@ check python3 tests/lint/folders.py
 check sh tests/lint/banned.sh
 check sh tests/lint/paths.sh
 check python3 tests/lint/flags.py
+check python3 -B tests/lint/limits.py
 spdx() { ! grep -rL 'SPDX-License-Identifier' core store net agent cli tests --include='*.h' --include='*.cpp' --include='*.sh' | grep .; }
 check spdx
 readmes() { bad=0; for d in $(find core store net agent cli tests docs -type d -not -path '*/data*' -not -path 'docs/*' -not -path 'tests/*/*'); do
