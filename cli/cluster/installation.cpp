@@ -11,7 +11,7 @@
 
 #include "agent/run.h"
 #include "cli/common/job_file.h"
-#include "cli/common/pause.h"
+#include "cli/common/progress.h"
 #include "cli/contexts.h"
 #include "net/tls/certificates.h"
 
@@ -165,16 +165,16 @@ core::Status Installation::start(const Machine& machine, const std::string& caus
 
 core::Status Installation::await_ready(const Machine& machine, const std::string& cause) {
   TRY(const auto api, own_api(machine, ""));
-  for (const auto end = call_.context.now() + kReadyWithin; call_.context.now() < end;
-       pause_for(kReadyLook)) {
+  const auto end = call_.context.now() + kReadyWithin;
+  return poll_progress(kReadyLook, [&]() -> core::Result<bool> {
+    if (call_.context.now() >= end)
+      return with_log("The agent is not ready after " + core::format_duration(kReadyWithin) + ". " + cause);
     if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};
     const auto reply = api.get("/v1/cluster");
     if (!reply.ok() && !launcher_->runs()) return with_log("The agent has ended.");
-    if (core::server::ClusterInfo info;
-        reply.ok() && core::decode(reply->body.root(), info).ok() && info.ready)
-      return core::ok_status();
-  }
-  return with_log("The agent is not ready after " + core::format_duration(kReadyWithin) + ". " + cause);
+    core::server::ClusterInfo info;
+    return reply.ok() && core::decode(reply->body.root(), info).ok() && info.ready;
+  });
 }
 
 core::Status Installation::commit() {

@@ -7,6 +7,7 @@
 #include "cli/call.h"
 #include "cli/cluster/requests.h"
 #include "cli/common/pause.h"
+#include "cli/common/progress.h"
 #include "cli/contexts.h"
 
 namespace cli::enroll {
@@ -50,14 +51,13 @@ core::Status drain_node(const Call& call, const NodeStub& node, core::Duration d
   call.say("Draining " + node.name + "...");
   TRY(call.api.put(path + "/drain", fmt::format(R"({{"DrainSpec":{{"Deadline":{}}}}})",
                                                 deadline.count() > 0 ? deadline.count() : -1)));
-  for (;; pause_for(kRemovalLook)) {
+  return poll_progress(kRemovalLook, [&]() -> core::Result<bool> {
     TRY(const auto now, decoded<NodeStub>(call.api.get(path)));
     TRY(const auto running,
         call.api.get(path + "/allocations",
                      {{"filter", R"(ClientStatus == "running" or ClientStatus == "pending")"}}));
-    if (now.status != "ready" || running.body.root().is_null() || running.body.root().size() == 0)
-      return core::ok_status();
-  }
+    return now.status != "ready" || running.body.root().is_null() || running.body.root().size() == 0;
+  });
 }
 
 // The rest of this command, and later ones, ask a server that stays.
