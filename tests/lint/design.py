@@ -3,6 +3,7 @@
 
 A rule checks the tree in the current directory.
 """
+
 import dataclasses
 import functools
 import operator
@@ -128,7 +129,7 @@ def added(path: pathlib.Path, entries: list[Entry]) -> Iterator[tuple[Entry, str
 
 
 def unlisted(name: str, findings: Iterable[Finding], advice: str, *, may_grow: bool = False) -> list[str]:
-    """Messages about findings that the list `name` lacks, and about its faulty entries. One entry excuses one finding."""
+    """Messages about findings that the list lacks, and about its faulty entries. One entry excuses one finding."""
     path = LISTS / name
     entries = parse_list(path.read_text())
     unused = list(entries)

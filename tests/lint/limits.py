@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MPL-2.0
 """Limits are in core/base/limits.h, and docs/limits.md shows them. With --write, updates that page."""
+
 import ast
 import dataclasses
 import operator
@@ -195,7 +196,8 @@ def refusing_limits(source: design.Source) -> Iterator[tuple[int, str]]:
         if not REFUSAL.search(source.text, end, source.code.find(';', end)):
             continue
         bound = rf'({NUMBER}|k[A-Z]\w*)'
-        above = rf' >=? (?:std::chrono::\w+\(|(?!(?:core::)?limits::)(?:\w+::)*){bound}(?![\w.]| [+*] )|(?<![\w:]){bound} <=? '
+        prefix = r'(?:std::chrono::\w+\(|(?!(?:core::)?limits::)(?:\w+::)*)'
+        above = rf' >=? {prefix}{bound}(?![\w.]| [+*] )|(?<![\w:]){bound} <=? '
         for match in re.compile(above).finditer(source.code, condition.end(), end):
             name = match[1] or match[2]
             if not is_limit(name) and not (name.isdigit() and int(name) < 10):
