@@ -15,7 +15,7 @@ check python3 tests/lint/folders.py
 check sh tests/lint/banned.sh
 check sh tests/lint/paths.sh
 check python3 tests/lint/flags.py
-check python3 -B tests/lint/limits.py
+for rule in limits sizes; do check python3 -B "tests/lint/$rule.py"; done
 spdx() { ! grep -rL 'SPDX-License-Identifier' core store net agent cli tests --include='*.h' --include='*.cpp' --include='*.sh' | grep .; }
 check spdx
 readmes() { bad=0; for d in $(find core store net agent cli tests docs -type d -not -path '*/data*' -not -path 'docs/*' -not -path 'tests/*/*'); do
@@ -29,6 +29,5 @@ check sh tests/lint/format.sh
 check sh tests/lint/scripts.sh
 echo "clang-tidy reads what has changed since it last passed; all code takes minutes"
 check sh tests/lint/tidy.sh
-sh tests/lint/sizes.sh
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]

@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MPL-2.0
-"""Fails if two sibling folders include each other, and lists folders of more than 40 files."""
-import collections
+"""Fails if two sibling folders include each other."""
 import pathlib
 import re
 import sys
 
 PARTS = ('core', 'store', 'net', 'agent', 'cli')
-FILES_MAX = 40
 
 
 def siblings(source: pathlib.Path, header: pathlib.Path) -> tuple[str, str] | None:
@@ -19,19 +17,16 @@ def siblings(source: pathlib.Path, header: pathlib.Path) -> tuple[str, str] | No
 
 
 def main() -> int:
-    files = sorted(path for part in (*PARTS, 'tests') for path in pathlib.Path(part).rglob('*') if path.is_file())
+    files = sorted(path for part in PARTS for path in pathlib.Path(part).rglob('*') if path.is_file())
     includes: dict[tuple[str, str], str] = {}
     for source in files:
-        if source.parts[0] in PARTS and source.suffix in ('.h', '.cpp'):
+        if source.suffix in ('.h', '.cpp'):
             for header in re.findall(r'^#include "(.+)"', source.read_text(), re.M):
                 if pair := siblings(source, pathlib.Path(header)):
                     includes.setdefault(pair, f'{source} includes {header}')
     cycles = [(a, b) for a, b in includes if a < b and (b, a) in includes]
     for a, b in cycles:
         print(f'{a} and {b} include each other: {includes[a, b]}; {includes[b, a]}')
-    for folder, count in collections.Counter(path.parent for path in files).items():
-        if count > FILES_MAX:
-            print(f'crowded: {folder} ({count} files)')
     return 1 if cycles else 0
 
 
