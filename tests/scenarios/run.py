@@ -11,9 +11,10 @@ import containers
 import images
 import moving
 import reaching
+import recipes
 import runner
 
-MODULES = [cluster, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, recipes, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
