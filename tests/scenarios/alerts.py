@@ -27,7 +27,11 @@ def calm(results: Results) -> None:
     before = fleet.leader()
     other = next(one for one in api.get('/v1/operator/raft/configuration')['Servers'] if not one['Leader'])
     results.equal('the transfer', api.command('operator', 'raft', 'transfer-leadership', '-peer-id', other['ID'])[0], 0)
-    host.until('another server leads', lambda: fleet.leader() not in (before, None) and api.get('/v1/jobs/health')[0]['Health'] == 'healthy')
+    host.until('another server leads', lambda: fleet.leader() not in (before, None))
+    # The stored verdict follows the allocations by a second, so at first it may still be the one from before the drain.
+    host.until('the replacements are healthy', lambda: [(one.get('DeploymentStatus') or {}).get('Healthy') for one in api.allocations('shop')
+                                                        if one['DesiredStatus'] == 'run'] == [True] * 3)
+    host.until('the verdict is stored', lambda: api.get('/v1/jobs/health')[0]['Health'] == 'healthy')
 
     def last_entry() -> int:
         return int(api.get('/v1/agent/self')['stats']['raft']['last_log_index'])
@@ -36,7 +40,7 @@ def calm(results: Results) -> None:
         index, until, checks = last_entry(), time.time() + 5, f'/v1/client/allocation/{running(api, "shop")[0]["ID"]}/checks'
         host.until('the check has run five times more', lambda: min(one['Timestamp'] for one in api.get(checks).values()) > until)
         return last_entry() == index
-    results.check(steady() or steady(), 'steady checks write to the log')
+    results.check(steady(), 'steady checks write to the log')
     results.equal('the alerts of a healthy cluster', hooks.taken, [])
 
     hooks.refuses = True
