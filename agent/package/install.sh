@@ -32,7 +32,7 @@ put 644 "$here/completions/nomad.fish" "$to/share/fish/vendor_completions.d/noma
 fill "$here/nomad.1" "$to/share/man/man1/nomad.1"
 fill "$here/nomad-agent.8" "$to/share/man/man8/nomad-agent.8"
 put 644 "$here/server-only.conf" "$to/$docs/examples/server-only.conf"
-(cd "$root" && find docs -name '*.md' -o -name '*.webp') | while read -r page; do put 644 "$root/$page" "$to/$docs/${page#docs/}"; done
+(cd "$root" && find docs -type f) | while read -r page; do put 644 "$root/$page" "$to/$docs/${page#docs/}"; done
 for file in "$here"/config/*; do
   [ -e "$settings/${file##*/}" ] || put 640 "$file" "$settings/${file##*/}"
 done
