@@ -25,7 +25,7 @@ void read_later(BodyReader& in, std::string_view owner) {
     if (later.owner == owner && !later.key.empty()) judge(in, later, later.key);
   // Report a key of another block by the entry in the table, not as unknown.
   for (const auto& name : in.unread())
-    if (const auto later = model::later_key(owner, name)) judge(in, *later, name);
+    if (const auto later = model::later_key(owner, name)) judge(in, *later, later->key);
 }
 
 }  // namespace core::jobspec

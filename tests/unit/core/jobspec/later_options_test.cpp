@@ -89,3 +89,8 @@ TEST_CASE("a job describes itself, and its tasks have actions", "[jobspec][actio
   CHECK(action.command == "echo");
   CHECK(action.args == std::vector<std::string>{"hello"});
 }
+
+TEST_CASE("a misplaced unsupported key is still known when the block is finished", "[jobspec]") {
+  const auto error = test::jobspec::refusal(R"(job "j" { task "t" { max_run_duration = "1h" "?" = 1 } })");
+  CHECK_THAT(error, Catch::Contains(", max_run_duration, meta, "));
+}
