@@ -22,7 +22,7 @@ std::optional<bool> spelled(std::string_view text) {
 
 Status assign(const Value& value, std::string& out) {
   auto text = to_text(value);
-  if (!text) return wanted("string required");
+  if (!text) return wanted("a string is required");
   out = std::move(*text);
   return Unit{};
 }
@@ -30,7 +30,7 @@ Status assign(const Value& value, std::string& out) {
 Status assign(const Value& value, bool& out) {
   const auto text = to_text(value);
   const auto boolean = text ? spelled(*text) : std::nullopt;
-  if (!boolean) return wanted("a bool is required");
+  if (!boolean) return wanted("a bool is required: true or false");
   out = *boolean;
   return Unit{};
 }
@@ -55,7 +55,8 @@ Status assign(const Value& value, Duration& out) {
   if (const auto* text = value.text()) {
     const auto parsed = parse_duration(*text);
     if (!parsed.ok())
-      return Error{Errc::invalid, "Unsuitable duration value: time: invalid duration \"" + *text + "\""};
+      return Error{Errc::invalid, "invalid duration " + quoted(*text) +
+                                      "; write a number and a unit (ms, s, m or h), such as \"30s\""};
     out = *parsed;
     return Unit{};
   }

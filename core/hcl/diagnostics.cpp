@@ -51,7 +51,7 @@ void append_excerpt(std::string& out, std::string_view line, const Place& from, 
 void append(std::string& out, const Diagnostic& d) {
   const auto words = d.detail.empty() ? d.summary : d.summary + "; " + d.detail;
   if (d.source == nullptr) {
-    out += "<nil>: " + words + "\n";
+    out += words + "\n";
     return;
   }
   const std::string_view text = d.source->text;

@@ -33,7 +33,9 @@ void Evaluator::finish_locals() {
 bool Evaluator::count_block(Range range) {
   if (++blocks_ <= limits::kHclBlocksMax) return true;
   if (blocks_ == limits::kHclBlocksMax + 1)
-    error(range, "Too many blocks", "The limit is " + std::to_string(limits::kHclBlocksMax) + ".");
+    error(range, "Too many blocks",
+          "A file may have at most " + std::to_string(limits::kHclBlocksMax) +
+              " blocks, including those that dynamic blocks generate.");
   return false;
 }
 
@@ -41,7 +43,8 @@ std::optional<Value> Evaluator::evaluate(const Expr& e, const Scope& scope) {
   if (!charge(e, kStepWork)) return std::nullopt;
   if (++depth_ > limits::kHclEvaluationDepthMax) {
     --depth_;
-    return fail(e, "Nested too deeply", "Values refer to one another through too many levels.");
+    return fail(e, "Nested too deeply",
+                "The chain of expressions and locals that refer to one another is too long.");
   }
   auto value = visit(e, scope);
   --depth_;
@@ -69,9 +72,9 @@ std::optional<Value> Evaluator::checked(const Expr& e, Value value) {
   if (value.text() != nullptr && !charge(e, value.weight())) return std::nullopt;
   if (value.weight() > limits::kHclValueWeightMax)
     return fail(e, "Value too large",
-                "A value may take " + std::to_string(limits::kHclValueWeightMax) + " bytes at most.");
+                "A value may have at most " + std::to_string(limits::kHclValueWeightMax) + " bytes.");
   if (value.depth() > limits::kHclDepthMax)
-    return fail(e, "Nested too deeply", "The value has too many levels.");
+    return fail(e, "Nested too deeply", "The value has too many levels of nested lists and objects.");
   return value;
 }
 
@@ -80,7 +83,8 @@ bool Evaluator::charge(const Expr& e, std::size_t work) {
   if (exhausted_) return false;
   work_ += work;
   if (work_ <= limits::kHclWorkMax) return true;
-  fail(e, "Evaluation takes too long", "The file asks for more work than is allowed for one file.");
+  fail(e, "Evaluation takes too long",
+       "The file exceeds the limit of evaluation steps; use fewer or smaller loops.");
   exhausted_ = true;
   return false;
 }
@@ -96,7 +100,9 @@ std::optional<Value> Evaluator::eval(const Expr& e, const Reference& n, const Sc
   if (n.steps.empty())
     return is_variable ? Value(Value::Map(variables_.begin(), variables_.end())) : all_locals();
   const auto* name = n.steps[0].text();
-  if (name == nullptr) return fail(e, "Invalid reference", n.root + " is followed by a dot and a name.");
+  if (name == nullptr)
+    return fail(e, "Invalid reference",
+                n.root + " must be followed by a dot and a name, as in " + n.root + ".example.");
   if (!is_variable) {
     const auto value = local(e, *name);
     return value ? steps(e, *value, n.steps, 1) : std::nullopt;
@@ -163,7 +169,8 @@ std::optional<Value> Evaluator::step(const Expr& e, const Value& object, const V
     if (index && *index >= 0 && static_cast<std::size_t>(*index) < list->size())
       return (*list)[static_cast<std::size_t>(*index)];
     return fail(e, "Invalid index",
-                "The list has " + std::to_string(list->size()) + " elements, and no such one.");
+                "The index must be a whole number from 0 and below the length of the list, which is " +
+                    std::to_string(list->size()) + ".");
   }
   return fail(e, "Unsupported attribute",
               "A value of type " + std::string(object.kind_name()) + " has no attributes or elements.");
@@ -185,7 +192,8 @@ std::optional<Value> Evaluator::eval(const Expr& e, const Template& n, const Sco
     const auto text = to_text(*value);
     if (!text)
       return fail(*part, "Invalid template interpolation value",
-                  "A value of type " + std::string(value->kind_name()) + " cannot be put into text.");
+                  "A value of type " + std::string(value->kind_name()) +
+                      " cannot be part of a string; convert it with jsonencode() or join().");
     if (!charge(e, text->size())) return std::nullopt;
     out += *text;
     if (out.size() > limits::kHclValueWeightMax) break;  // evaluate() reports it as too large
@@ -285,7 +293,7 @@ std::optional<Value> Evaluator::unified(const Expr& e, Value value, const Expr& 
   const bool other_is_collection = other.as<ListExpr>() != nullptr || other.as<ObjectExpr>() != nullptr;
   if (scalar ? other_is_collection : literal != nullptr)
     return fail(e, "Inconsistent conditional result types",
-                "Both results of a conditional must be of one kind.");
+                "Both results of a conditional must have the same type.");
   if (literal == nullptr || literal->value.text() == nullptr) return value;
   return Value(*to_text(value));
 }

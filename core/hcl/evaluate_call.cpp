@@ -31,7 +31,7 @@ std::optional<Value::List> Evaluator::arguments(const CallExpr& n, const Scope& 
     } else if (const auto* list = value->list()) {
       out.insert(out.end(), list->begin(), list->end());
     } else {
-      fail(*arg, "Invalid expanding argument value", "The argument in front of ... is a list.");
+      fail(*arg, "Invalid expanding argument value", "The argument before ... must be a list.");
       return std::nullopt;
     }
   }
@@ -41,7 +41,8 @@ std::optional<Value::List> Evaluator::arguments(const CallExpr& n, const Scope& 
 std::optional<Value> Evaluator::try_or_can(const Expr& e, const CallExpr& n, const Scope& scope) {
   auto result = first_that_works(n, scope);
   if (exhausted_ && !result) {  // this error was discarded with the others
-    error(e.range, "Evaluation takes too long", "The file asks for more work than is allowed for one file.");
+    error(e.range, "Evaluation takes too long",
+          "The file exceeds the limit of evaluation steps; use fewer or smaller loops.");
     return std::nullopt;
   }
   if (n.name == "can") return Value(result.has_value());
@@ -77,10 +78,12 @@ std::optional<Value> Evaluator::eval(const Expr& e, const CallExpr& n, const Sco
   if (!args) return std::nullopt;
   if (args->size() < function->args_min)
     return fail(e, "Not enough function arguments",
-                "Function \"" + n.name + "\" takes at least " + std::to_string(function->args_min) + ".");
+                "Function \"" + n.name + "\" takes at least " + std::to_string(function->args_min) +
+                    " argument(s), but got " + std::to_string(args->size()) + ".");
   if (args->size() > function->args_max)
     return fail(e, "Too many function arguments",
-                "Function \"" + n.name + "\" takes at most " + std::to_string(function->args_max) + ".");
+                "Function \"" + n.name + "\" takes at most " + std::to_string(function->args_max) +
+                    " argument(s), but got " + std::to_string(args->size()) + ".");
   std::size_t work = 1;
   for (const auto& arg : *args) work += arg.weight();
   if (!charge(e, work)) return std::nullopt;

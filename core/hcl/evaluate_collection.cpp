@@ -25,7 +25,7 @@ std::optional<std::string> Evaluator::key_text(const Expr& e, const Scope& scope
   const auto value = evaluate(e, scope);
   if (!value) return std::nullopt;
   auto text = to_text(*value);
-  if (!text) fail(e, "Incorrect key type", "The key of an object is text.");
+  if (!text) fail(e, "Incorrect key type", "The key of an object must be a string.");
   return text;
 }
 
@@ -89,7 +89,9 @@ class Evaluator::Loop {
     if (!made) return false;
     weight_ += made->weight();
     if (weight_ > limits::kHclValueWeightMax) {
-      evaluator_.fail(e_, "Value too large", "The collection grows beyond what is allowed.");
+      evaluator_.fail(e_, "Value too large",
+                      "The result of the for expression has more than " +
+                          std::to_string(limits::kHclValueWeightMax) + " bytes.");
       return false;
     }
     if (n_.key != nullptr) return add_member(std::move(*made), inner);
@@ -114,7 +116,7 @@ class Evaluator::Loop {
     }
     if (members_.emplace(*key, std::move(made)).second) return true;
     evaluator_.fail(*n_.key, "Duplicate object key",
-                    "Two elements have the key \"" + *key + "\"; put ... behind the value to group them.");
+                    "Two elements have the key \"" + *key + "\"; put ... after the value to group them.");
     return false;
   }
 

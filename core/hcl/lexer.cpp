@@ -34,7 +34,7 @@ class QuotedWalk {
       const char c = text_[i];
       const bool inside_text = open_.back() == '"';
       if (inside_text && c == '\n')
-        return {i, "Strings end on the line they start on; use a heredoc for several lines."};
+        return {i, "The string has no closing quote on its line; use a heredoc (<<EOT) for several lines."};
       if (inside_text && c == '\\') {
         i += 2;
         continue;
@@ -55,7 +55,7 @@ class QuotedWalk {
       }
       ++i;
     }
-    return {end_, "The string is not closed."};
+    return {end_, "The string has no closing quote."};
   }
 
  private:
@@ -129,7 +129,7 @@ bool Lexer::skip_blanks() {
 }
 
 Token Lexer::next() {
-  if (!skip_blanks()) return bad(end_, "The comment is not closed.");
+  if (!skip_blanks()) return bad(end_, "The comment has no closing */.");
   if (at_ >= end_) return token(TokenKind::end, end_);
   const char c = text_[at_];
   if (c == '\n') return token(TokenKind::newline, at_ + 1);
@@ -189,8 +189,8 @@ Token Lexer::heredoc() {
   const auto body = static_cast<std::uint32_t>(first_line_end) + 1;
   for (const char c : marker)
     if (!is_letter(c) && !is_digit(c) && c != '-' && c != '.')
-      return bad(body - 1, "A heredoc marker is one word.");
-  if (marker.empty()) return bad(body - 1, "A heredoc needs a marker behind <<.");
+      return bad(body - 1, "A heredoc marker must be one word at the end of its line, as in <<EOT.");
+  if (marker.empty()) return bad(body - 1, "A heredoc needs a marker after <<, as in <<EOT.");
   for (std::size_t line = body; line < end_;) {
     const auto line_end = std::min<std::size_t>(text_.find('\n', line), end_);
     const auto words = text_.substr(line, line_end - line);
@@ -207,7 +207,7 @@ Token Lexer::heredoc() {
     }
     line = line_end + 1;
   }
-  return bad(end_, "The heredoc is not closed: no line holds only its marker.");
+  return bad(end_, "The heredoc is not closed: no line contains only its marker.");
 }
 
 Token Lexer::punctuation() {

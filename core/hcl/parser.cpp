@@ -99,7 +99,7 @@ ExprPtr Parser::parse_only_expression() {
   ignore_newlines_ = true;
   auto result = expression();
   if (result != nullptr && peek().kind != TokenKind::end)
-    return fail(peek().range, "Extra characters after expression", "An expression was read up to here.");
+    return fail(peek().range, "Extra characters after expression", "The value must be a single expression.");
   return result;
 }
 
@@ -197,7 +197,8 @@ Parser::Nesting::Nesting(Parser& parser, Range range, std::size_t levels) : pars
   within_ = (parser.depth_ += levels) <= limits::kHclDepthMax;
   if (!within_)
     parser.stop(range, "Nested too deeply",
-                "The limit is " + std::to_string(limits::kHclDepthMax) + " levels.");
+                "Blocks and expressions may be nested to at most " + std::to_string(limits::kHclDepthMax) +
+                    " levels.");
 }
 
 std::string_view Parser::slice(Range range) const {
@@ -231,7 +232,7 @@ std::optional<std::string> Parser::constant_text(const Token& token) {
   if (parsed == nullptr) return std::nullopt;
   const auto* literal = parsed->as<Literal>();
   if (literal != nullptr && literal->value.text() != nullptr) return *literal->value.text();
-  fail(token.range, "Invalid string literal", "A template is not allowed here.");
+  fail(token.range, "Invalid string literal", "A label or name cannot contain ${...} or %{...}.");
   return std::nullopt;
 }
 
@@ -283,10 +284,11 @@ bool Parser::block(Body& body, Token type_token, std::string type) {
   }
   const auto open = peek().range;
   if (!expect(TokenKind::open_brace, "Invalid block definition",
-              "An argument is written `name = value`, a block `type \"label\" { ... }`; this is neither."))
+              "Expected an argument (`name = value`) or a block (`type \"label\" { ... }`)."))
     return false;
   if (++blocks_ > limits::kHclBlocksMax) {
-    stop(open, "Too many blocks", "The limit is " + std::to_string(limits::kHclBlocksMax) + ".");
+    stop(open, "Too many blocks",
+         "A file may have at most " + std::to_string(limits::kHclBlocksMax) + " blocks.");
     return false;
   }
   // In a free-form block each label becomes a level of the value, so further labels count as nesting.

@@ -11,7 +11,7 @@ ExprPtr Parser::literal() {
     case TokenKind::minus: {
       take();
       if (peek().kind != TokenKind::number)
-        return fail(token.range, "Invalid expression", "A number is expected behind the minus.");
+        return fail(token.range, "Invalid expression", "A number is expected after the minus.");
       return number(take(), true);
     }
     case TokenKind::number:
@@ -75,17 +75,17 @@ ExprPtr Parser::list() {
     if (!accept(TokenKind::comma)) break;
     if (strict_json() && peek().kind == TokenKind::close_bracket)
       return fail(peek().range, "Trailing comma in array",
-                  "JSON does not allow a comma in front of the closing bracket.");
+                  "JSON does not allow a comma before the closing bracket.");
   }
   if (!expect(TokenKind::close_bracket, "Missing item separator",
-              "List items are separated by commas; the list ends with a bracket."))
+              "Expected a comma or a closing bracket after the list item."))
     return nullptr;
   return make({open.range.begin, last_end_}, std::move(out));
 }
 
 ExprPtr Parser::object() {
   const auto open = peek();
-  if (!expect(TokenKind::open_brace, "Invalid object", "An object starts with an opening brace."))
+  if (!expect(TokenKind::open_brace, "Invalid object", "An object must start with an opening brace."))
     return nullptr;
   Newlines significant(*this, false);
   skip_newlines();
@@ -111,14 +111,13 @@ bool Parser::object_separator() {
   if (accept(TokenKind::comma)) {
     skip_newlines();
     if (!strict_json() || peek().kind != TokenKind::close_brace) return true;
-    fail(peek().range, "Trailing comma in object",
-         "JSON does not allow a comma in front of the closing brace.");
+    fail(peek().range, "Trailing comma in object", "JSON does not allow a comma before the closing brace.");
     return false;
   }
   const bool layout_of_hcl1 = !grammar_.expressions && !grammar_.json;
   if (layout_of_hcl1 && kind != TokenKind::end) return true;
   fail(peek().range, "Missing attribute separator",
-       "Object members are separated by a comma or a newline, and the object ends with a brace.");
+       "Expected a comma, a newline or a closing brace after the object member.");
   return false;
 }
 
@@ -129,8 +128,7 @@ bool Parser::object_item(ObjectExpr& out) {
   if (assigned)
     skip_newlines();
   else if (grammar_.json)
-    return fail(peek().range, "Missing property value colon",
-                "A colon is expected behind the property name."),
+    return fail(peek().range, "Missing property value colon", "A colon is expected after the property name."),
            false;
   auto value = assigned ? expression() : object_as_block();
   if (value == nullptr) return false;
@@ -162,7 +160,7 @@ ExprPtr Parser::object_as_block() {
   if (peek().kind == TokenKind::open_brace) return object();
   if (peek().kind != TokenKind::string && peek().kind != TokenKind::identifier)
     return fail(peek().range, "Missing attribute value",
-                "An equals sign or a block is expected behind the name.");
+                "An equals sign or a block is expected after the name.");
   auto label = object_key();
   if (label == nullptr) return nullptr;
   auto value = object_as_block();
@@ -181,18 +179,18 @@ bool Parser::for_follows() {
 bool Parser::for_names(ForExpr& out) {
   const auto first = take();
   if (first.kind != TokenKind::identifier)
-    return fail(first.range, "Invalid 'for' expression", "A name is expected behind `for`."), false;
+    return fail(first.range, "Invalid 'for' expression", "A name is expected after `for`."), false;
   out.value_name = slice(first.range);
   if (accept(TokenKind::comma)) {
     const auto second = take();
     if (second.kind != TokenKind::identifier)
-      return fail(second.range, "Invalid 'for' expression", "A second name is expected behind the comma."),
+      return fail(second.range, "Invalid 'for' expression", "A second name is expected after the comma."),
              false;
     out.key_name = std::exchange(out.value_name, std::string(slice(second.range)));
   }
   const auto in = take();
   if (in.kind == TokenKind::identifier && slice(in.range) == "in") return true;
-  return fail(in.range, "Invalid 'for' expression", "`in` is expected behind the names."), false;
+  return fail(in.range, "Invalid 'for' expression", "`in` is expected after the names."), false;
 }
 
 ExprPtr Parser::for_expression(std::uint32_t begin, bool object) {
@@ -201,7 +199,7 @@ ExprPtr Parser::for_expression(std::uint32_t begin, bool object) {
   if (!for_names(out)) return nullptr;
   out.collection = expression();
   if (out.collection == nullptr) return nullptr;
-  if (!expect(TokenKind::colon, "Invalid 'for' expression", "A colon is expected behind the collection."))
+  if (!expect(TokenKind::colon, "Invalid 'for' expression", "A colon is expected after the collection."))
     return nullptr;
   out.value = expression();
   if (out.value == nullptr) return nullptr;

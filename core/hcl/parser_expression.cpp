@@ -78,7 +78,8 @@ Reference* open_reference(Expr& e) {
 ExprPtr Parser::make(Range range, Expr::Node node) {
   const auto depth = std::visit(DeepestChild{}, node) + 1;
   if (depth > limits::kHclDepthMax) {
-    stop(range, "Nested too deeply", "The limit is " + std::to_string(limits::kHclDepthMax) + " levels.");
+    stop(range, "Nested too deeply",
+         "An expression may be nested to at most " + std::to_string(limits::kHclDepthMax) + " levels.");
     return nullptr;
   }
   return std::make_unique<Expr>(Expr{shown(range), std::move(node), depth});
@@ -189,7 +190,8 @@ ExprPtr Parser::index_access(ExprPtr object) {
   }
   auto key = expression();
   if (key == nullptr) return nullptr;
-  if (!expect(TokenKind::close_bracket, "Missing close bracket on index", "An index ends with a bracket."))
+  if (!expect(TokenKind::close_bracket, "Missing close bracket on index",
+              "The index needs a closing bracket."))
     return nullptr;
   return step(std::move(object), std::move(key), last_end_);
 }
@@ -259,7 +261,7 @@ ExprPtr Parser::call(const Token& name) {
     if (call.expand_last || !accept(TokenKind::comma)) break;
   }
   if (!expect(TokenKind::close_paren, "Missing close parenthesis",
-              "Arguments are separated by commas and end with a parenthesis."))
+              "Expected a comma or a closing parenthesis after the argument."))
     return nullptr;
   return make({name.range.begin, last_end_}, std::move(call));
 }

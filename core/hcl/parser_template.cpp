@@ -48,7 +48,8 @@ class TemplateParser {
     if (ending == Ending::error) return nullptr;
     const Range range{begin_, end_};
     if (ending != Ending::text)
-      return p_.fail(range, "Unexpected template directive", "It closes nothing that is open.");
+      return p_.fail(range, "Unexpected template directive",
+                     "This directive has no matching %{ if } or %{ for }.");
     if (parts.empty()) return p_.make(range, Literal{Value(std::string())});
     if (parts.size() == 1) return std::move(parts[0]);  // "${x}" keeps the type of x
     return p_.make(range, Template{std::move(parts)});

@@ -57,7 +57,7 @@ BodyReader::BodyReader(Evaluator& evaluator, const Expr& object, const Scope& sc
     if (const auto* name = constant_key(item))
       entries_.push_back({.name = *name, .name_range = item.key->range, .value = item.value.get()});
     else
-      error(item.key->range, "Invalid argument name", "Names of arguments and blocks are not computed.");
+      error(item.key->range, "Invalid argument name", "The name of an argument or block must be constant.");
   }
 }
 
@@ -125,7 +125,8 @@ void BodyReader::error(std::string_view name, std::string summary, std::string d
 }
 
 void BodyReader::unsuitable(const Entry& entry, const Error& error) {
-  evaluator_.error(entry.value->range, "Unsuitable value type", "Unsuitable value: " + error.detail);
+  evaluator_.error(entry.value->range, "Unsuitable value type",
+                   "Unsuitable value for " + quoted(entry.name) + ": " + error.detail);
 }
 
 // `"?" = 1` in a body makes the error list the names that are allowed there.
@@ -136,7 +137,7 @@ void BodyReader::finish() {
       std::string names;
       for (const auto name : std::set<std::string_view>(known_.begin(), known_.end()))
         names += (names.empty() ? "" : ", ") + std::string(name);
-      error(entry.name_range, "What may be said here", names + ".");
+      error(entry.name_range, "Allowed keys", names + ".");
       continue;
     }
     const bool is_block = entry.block != nullptr;
@@ -153,7 +154,7 @@ void BodyReader::finish() {
 std::optional<Value> BodyReader::evaluate(const Entry& entry) {
   if (entry.value != nullptr) return evaluator_.evaluate_whole(*entry.value, scope_);
   error(entry.name_range, "Argument definition required",
-        quoted(entry.name) + " is an argument: it is written with an equals sign.");
+        quoted(entry.name) + " is an argument, not a block; write it with an equals sign.");
   return std::nullopt;
 }
 
@@ -222,7 +223,7 @@ bool BodyReader::labels_fit(const Block& block, std::size_t labels_wanted) {
   if (block.labels.size() == labels_wanted) return true;
   if (block.labels.size() < labels_wanted) {
     error(block.type_range, "Missing name for " + block.type,
-          "All " + block.type + " blocks must have a label with a name.");
+          "All " + block.type + " blocks must have a label, as in " + block.type + " \"name\" { ... }.");
   } else {
     error(block.labels[labels_wanted].range, "Extraneous label for " + block.type,
           labels_wanted == 0 ? "No labels are expected for " + block.type + " blocks."
@@ -261,7 +262,8 @@ void BodyReader::each_object(const Entry& entry, const Expr& e, std::size_t labe
   for (const auto& item : object->items) {
     const auto* key = constant_key(item);
     if (key == nullptr) {
-      error(item.key->range, "Invalid block label", "Labels are not computed.");
+      error(item.key->range, "Invalid block label",
+            "The label of a " + std::string(entry.name) + " block must be constant.");
       continue;
     }
     labels.push_back({*key, item.key->range});

@@ -39,7 +39,8 @@ void BodyReader::dynamic_block(const Dynamic& d, Value key, const Value& value, 
   if (!labels) return;
   if (labels->size() != d.labels_wanted)
     return error(d.block.type_range, "Invalid dynamic block labels",
-                 "The block takes " + std::to_string(d.labels_wanted) + " labels.");
+                 "A " + d.block.labels[0].text + " block takes " + std::to_string(d.labels_wanted) +
+                     " label(s), but `labels` has " + std::to_string(labels->size()) + ".");
   BodyReader made(evaluator_, d.content->body, scope);
   read(*labels, made);
 }
@@ -50,7 +51,7 @@ void BodyReader::dynamic_blocks(const Block& block, std::size_t labels_wanted, c
   if (const auto* e = in.expression("iterator")) {
     const auto* name = e->as<Reference>();
     if (name == nullptr || !name->steps.empty())
-      return error(e->range, "Invalid iterator", "The iterator is a single name.");
+      return error(e->range, "Invalid iterator", "The iterator must be a single name without quotes.");
     d.iterator = name->root;
   }
   d.labels = in.expression("labels");
@@ -71,7 +72,8 @@ void BodyReader::dynamic_blocks(const Block& block, std::size_t labels_wanted, c
   } else if (const auto* map = items->map()) {
     for (const auto& [key, value] : *map) dynamic_block(d, Value(key), value, read);
   } else {
-    error(collection->range, "Invalid dynamic for_each value", "A list or a map is required.");
+    error(collection->range, "Invalid dynamic for_each value",
+          "for_each must be a list or a map, not a value of type " + std::string(items->kind_name()) + ".");
   }
 }
 

@@ -85,7 +85,7 @@ void BodyReader::map(std::string_view name, std::map<std::string, std::string>& 
       out.insert_or_assign(key, std::move(*text));
     else
       error(name, "Unsuitable value type",
-            "Unsuitable value: the value of \"" + key + "\" must be a string.");
+            "Unsuitable value for " + quoted(key) + " in " + quoted(name) + ": a string is required");
   }
 }
 

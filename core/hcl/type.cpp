@@ -87,7 +87,7 @@ Result<Value> convert_object(const Value& value, const ObjectExpr& types) {
 
 Status check_call(const CallExpr& call) {
   const auto* inner = only_argument(call);
-  if (inner == nullptr) return wrong("a type takes one argument");
+  if (inner == nullptr) return wrong(call.name + "() takes one argument");
   if (call.name == "list" || call.name == "set" || call.name == "map" || call.name == "optional")
     return check_type(*inner);
   if (call.name == "tuple") {
@@ -102,7 +102,7 @@ Status check_call(const CallExpr& call) {
   for (const auto& member : members->items) {
     const auto* key = member.key->as<Literal>();
     if (key == nullptr || key->value.text() == nullptr)
-      return wrong("the names of an object type are constant");
+      return wrong("the names in an object type must be constant");
     TRY(check_type(*member.value));
   }
   return Unit{};

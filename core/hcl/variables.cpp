@@ -53,8 +53,7 @@ class Reading {
       else if (strict)
         diagnostics_.error(
             "Undefined -var variable",
-            "A \"" + given.name +
-                "\" variable was passed in the command line but was not found in known variables.");
+            "-var sets " + quoted(given.name) + ", but the file has no variable block of that name.");
     }
   }
 
@@ -73,15 +72,15 @@ class Reading {
     }
     for (const auto& block : body.blocks)
       diagnostics_.error(source, block.type_range, "Unsupported block type",
-                         "A file of variables holds `name = value` only.");
+                         "A variable file may contain only lines of the form `name = value`.");
   }
 
   void finish() {
     for (auto& [name, variable] : variables_) {
       if (!variable.value) {
         evaluator_.error(variable.declared, "Unset variable \"" + name + "\"",
-                         "A used variable must be set or have a default value; see "
-                         "https://www.nomadproject.io/docs/job-specification/hcl2/syntax for details.");
+                         "The variable has no default; set it with -var " + name +
+                             "=VALUE, with -var-file or with NOMAD_VAR_" + name + ".");
         evaluator_.set_variable(name, Value());
         continue;
       }
@@ -95,7 +94,7 @@ class Reading {
     auto& variable = variables_[label.text];
     if (variable.value_source != nullptr || variable.type != nullptr || variable.declared.end != 0)
       return in.error(label.range, "Duplicate variable",
-                      "Variable \"" + label.text + "\" is declared already.");
+                      "Variable \"" + label.text + "\" is already declared.");
     variable.declared = label.range;
     variable.type = in.expression("type");
     if (variable.type != nullptr)
@@ -119,7 +118,7 @@ class Reading {
       rule.attribute("error_message", message);
       if (condition == nullptr || message.empty())
         return rule.error(rule.range(), "Missing required argument",
-                          "A validation has a condition and an error_message.");
+                          "A validation block needs both condition and error_message.");
       variable.rules.push_back({condition, std::move(message)});
     });
   }
@@ -186,7 +185,7 @@ void read_variables(BodyReader& file, const Inputs& inputs, std::deque<Source>& 
   reading.finish();
   file.expressions("locals", [&](const std::string& name, Range range, const Expr& value) {
     if (!file.evaluator().add_local(name, value))
-      file.error(range, "Duplicate local value definition", "local." + name + " is defined already.");
+      file.error(range, "Duplicate local value definition", "local." + name + " is already defined.");
   });
   file.evaluator().finish_locals();
 }

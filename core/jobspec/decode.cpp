@@ -164,12 +164,15 @@ void read_file(BodyReader& in, const Options& options, std::deque<Source>& sourc
   in.labelled("job", [&](const Label& label, BodyReader& block) {
     if (++jobs > 1) {
       (void)block.rest();
-      return in.error(label.range, "Duplicate job block", "only one 'job' block allowed");
+      return in.error(label.range, "Duplicate job block",
+                      "only one 'job' block allowed; put each job into a file of its own");
     }
     out.configs = read_job(block, label.text, out.job);
   });
   in.finish();
-  if (jobs == 0 && diagnostics.ok()) diagnostics.error("Missing job block", "'job' stanza not found");
+  if (jobs == 0 && diagnostics.ok())
+    diagnostics.error(in.evaluator().source().name + ": Missing job block",
+                      "'job' stanza not found; a job file needs a block job \"name\" { ... }");
 }
 
 }  // namespace

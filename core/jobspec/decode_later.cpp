@@ -14,7 +14,7 @@ void judge(BodyReader& in, const model::Later& later, std::string_view name) {
   if (!document.ok()) return in.error(name, "Unsuitable value", document.error().detail);
   model::Judgement judged;
   judged.add(later, document->root(), std::string(name));
-  for (const auto& words : judged.refused) in.error(name, "Not in this release", words + ".");
+  for (const auto& words : judged.refused) in.error(name, "Unsupported setting", words + ".");
   for (const auto& words : judged.warnings) in.warn(name, words);
 }
 

@@ -24,14 +24,15 @@ class Labels {
   bool add(BodyReader& in, Range range, const std::string& label) {
     if (!is_port_label(label)) {
       in.error(range, "Invalid port label",
-               "Port label does not conform to naming requirements ^[a-zA-Z0-9_-]+$");
+               "Port label " + quoted(label) +
+                   " does not conform to naming requirements: use only letters, digits, _ and -.");
       return false;
     }
     const auto [previous, added] = seen_.emplace(variable(label), label);
     if (!added)
-      in.error(
-          range, "Duplicate port label",
-          "Found a port label collision: `" + label + "` overlaps with previous `" + previous->second + "`");
+      in.error(range, "Duplicate port label",
+               "Found a port label collision: `" + label + "` overlaps with previous `" + previous->second +
+                   "`; labels must differ in more than case, - and _.");
     return added;
   }
 

@@ -32,7 +32,8 @@ std::optional<model::Constraint> read_constraint(BodyReader& in) {
     c.rtarget = "true";
   }
   // The first releases never enforced a constraint with hard = false.
-  if (in.attribute("hard", hard) && !hard) in.warn("hard", "a constraint that is not hard is not enforced");
+  if (in.attribute("hard", hard) && !hard)
+    in.warn("hard", "a constraint that is not hard is not enforced; use an affinity block for a preference");
   read_later(in, "Constraint");
   return distinct_hosts && hard ? std::optional(c) : std::nullopt;
 }

@@ -17,7 +17,7 @@ void read_stagger(BodyReader& in, Duration& out) {
     out = std::chrono::seconds(seconds);
   else if (!assign(value, out).ok())
     in.error("stagger", "Unsuitable value type",
-             "invalid stagger time '" + to_text(value).value_or("") + "'");
+             "invalid stagger time '" + to_text(value).value_or("") + "'; write a duration such as \"30s\"");
 }
 
 }  // namespace

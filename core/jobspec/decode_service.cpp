@@ -86,7 +86,7 @@ void read_transparent_proxy(ApiObject& out) {
     const auto number = parse_integer<std::uint16_t>(port);
     if (!number)
       return out.in().error("exclude_outbound_ports", "Invalid port",
-                            quoted(port) + " is not a port number.");
+                            quoted(port) + " in exclude_outbound_ports is not a port number.");
     numbers.emplace_back(static_cast<Number>(*number));
   }
   out.set("ExcludeOutboundPorts", Value(std::move(numbers)));

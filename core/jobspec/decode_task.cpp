@@ -153,7 +153,7 @@ ConfigPlace read_task(BodyReader& in, std::string_view name, model::Task& out) {
     const bool known = label.text == "cpu" || label.text == "mem";
     if (!known)
       block.error(label.range, "Invalid scaling policy name",
-                  "The label of a task's scaling block is \"cpu\" or \"mem\".");
+                  "The label of a task's scaling block must be \"cpu\" or \"mem\".");
     append_raw(out.scaling_policies, read_scaling(block, "vertical_" + label.text));
   });
   in.labelled("action", [&](const Label& label, BodyReader& block) {

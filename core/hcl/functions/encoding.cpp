@@ -71,7 +71,7 @@ Result<std::vector<std::vector<std::string>>> csv_rows(std::string_view text) {
       any = true;
     }
   }
-  if (quoted) return bad_argument("a quote is not closed");
+  if (quoted) return bad_argument("a quoted CSV field has no closing quote");
   end_row();
   return rows;
 }
@@ -86,7 +86,8 @@ Result<Value> csv_decode(Args args, const Outside&) {
   Value::List out;
   for (std::size_t r = 1; r < rows.size(); ++r) {
     if (rows[r].size() != rows[0].size())
-      return bad_argument("line " + std::to_string(r + 1) + " has a wrong number of fields");
+      return bad_argument("line " + std::to_string(r + 1) +
+                          " does not have as many fields as the header line");
     Value::Map row;
     for (std::size_t i = 0; i < rows[r].size(); ++i) row.insert_or_assign(rows[0][i], Value(rows[r][i]));
     out.emplace_back(std::move(row));

@@ -45,23 +45,28 @@ Result<Value> dir_name(Args args, const Outside&) {
   return Value(slash == path.npos ? std::string(".") : cleaned(path.substr(0, slash + 1)));
 }
 
+Error files_unavailable() {
+  return bad_argument(
+      "filesystem function disabled: files can be read only when the command line parses a job file");
+}
+
 Result<Value> absolute(Args args, const Outside& outside) {
   TRY(const auto path, text_at(args, 0));
   if (path.starts_with('/')) return Value(cleaned(path));
-  if (outside.folder.empty()) return bad_argument("filesystem function disabled");
+  if (outside.folder.empty()) return files_unavailable();
   return Value(cleaned(outside.folder + "/" + path));
 }
 
 Result<Value> expanded(Args args, const Outside& outside) {
   TRY(const auto path, text_at(args, 0));
   if (path != "~" && !path.starts_with("~/")) return Value(path);
-  if (outside.home.empty()) return bad_argument("there is no home directory to put for ~");
+  if (outside.home.empty()) return bad_argument("cannot expand ~: the home directory is not known");
   return Value(outside.home + path.substr(1));
 }
 
 Result<std::string> read(Args args, const Outside& outside) {
   TRY(const auto path, text_at(args, 0));
-  if (!outside.read_file) return bad_argument("filesystem function disabled");
+  if (!outside.read_file) return files_unavailable();
   return outside.read_file(path);
 }
 
@@ -79,14 +84,14 @@ Result<Value> file_base64(Args args, const Outside& outside) {
 
 Result<Value> file_exists(Args args, const Outside& outside) {
   TRY(const auto path, text_at(args, 0));
-  if (!outside.read_file) return bad_argument("filesystem function disabled");
+  if (!outside.read_file) return files_unavailable();
   return Value(outside.read_file(path).ok());
 }
 
 Result<Value> file_set(Args args, const Outside& outside) {
   TRY(const auto folder, text_at(args, 0));
   TRY(const auto pattern, text_at(args, 1));
-  if (!outside.list_files) return bad_argument("filesystem function disabled");
+  if (!outside.list_files) return files_unavailable();
   TRY(auto paths, outside.list_files(folder));
   std::sort(paths.begin(), paths.end());
   Value::List out;

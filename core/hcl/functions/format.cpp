@@ -164,13 +164,14 @@ class Formatter {
       ++at_;
       used_ = digits();
       indexed_ = true;
-      if (used_ == 0 || at(at_) != ']') return bad_argument("an argument index is a number in brackets");
+      if (used_ == 0 || at(at_) != ']')
+        return bad_argument("an argument index must be a number in brackets, as in %[1]s");
       --used_;
       ++at_;
     }
     verb.letter = at(at_++);
     if (verb.width > limits::kFormatWidthMax)
-      return bad_argument("a width is at most " + std::to_string(limits::kFormatWidthMax));
+      return bad_argument("a width must be at most " + std::to_string(limits::kFormatWidthMax));
     if (verb.letter == '\0' || std::string_view("vsqtdboxXeEfgG").find(verb.letter) == std::string_view::npos)
       return bad_argument("unsupported format verb \"%" + std::string(1, verb.letter) + "\"");
     return verb;
@@ -210,7 +211,7 @@ Result<Value> format_list(Args args, const Outside&) {
     if (arg.list() == nullptr)
       scalar_weight += arg.weight();
     else if (length && *length != arg.list()->size())
-      return bad_argument("the lists must be of one length");
+      return bad_argument("all lists must have the same length");
     else
       length = arg.list()->size();
   }

@@ -30,7 +30,7 @@ Result<Value> uuid_v5(Args args, const Outside&) {
       {"x500", "6ba7b814-9dad-11d1-80b4-00c04fd430c8"}};
   for (const auto& [word, id] : kSpaces)
     if (space == word) wanted = id;
-  if (!is_uuid(wanted)) return bad_argument("the namespace is dns, url, oid, x500 or a UUID");
+  if (!is_uuid(wanted)) return bad_argument("the namespace must be dns, url, oid, x500 or a UUID");
   std::erase(wanted, '-');
   std::string raw;
   for (std::size_t i = 0; i < wanted.size(); i += 2) {
@@ -63,16 +63,18 @@ Result<Value> bcrypt(Args args, const Outside& outside) {
   crypt_data data = {};
   if (crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost), salt, sizeof salt, setting,
                        sizeof setting) == nullptr)
-    return bad_argument("this machine's libcrypt does not know bcrypt");
+    return bad_argument("this machine's libcrypt does not support bcrypt");
   const char* const hash = crypt_r(text.c_str(), setting, &data);
-  if (hash == nullptr || hash[0] == '*') return bad_argument("this machine's libcrypt does not know bcrypt");
+  if (hash == nullptr || hash[0] == '*')
+    return bad_argument("this machine's libcrypt does not support bcrypt");
   return Value(std::string(hash));
 }
 
 Result<Value> rsa_decrypted(Args args, const Outside& outside) {
   TRY(auto encoded, text_at(args, 0));
   TRY(const auto key, text_at(args, 1));
-  if (outside.rsa_decrypt == nullptr) return bad_argument("it is available only on the command line");
+  if (outside.rsa_decrypt == nullptr)
+    return bad_argument("the function is available only on the command line");
   std::erase_if(encoded, [](char c) { return c == '\n' || c == '\r'; });  // base64(1) wraps its lines
   const auto bytes = from_base64(encoded);
   if (!bytes) return bad_argument("argument 1 must be base64");

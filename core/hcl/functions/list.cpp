@@ -30,7 +30,7 @@ Result<Value> coalesce(Args args, const Outside&) {
     if (found == nullptr && !arg.is_null()) found = &arg;
     has_text = has_text || arg.text() != nullptr;
   }
-  if (found == nullptr) return bad_argument("no argument is other than null");
+  if (found == nullptr) return bad_argument("all arguments are null");
   const auto text = has_text ? to_text(*found) : std::nullopt;
   return text ? Value(*text) : *found;
 }
@@ -94,12 +94,12 @@ Result<Value> index(Args args, const Outside&) {
   if (const auto* map = args[0].map()) {
     TRY(const auto key, text_at(args, 1));
     const auto found = map->find(key);
-    if (found == map->end()) return bad_argument("there is no such key");
+    if (found == map->end()) return bad_argument("the map has no key " + quoted(key));
     return found->second;
   }
   TRY(const auto* list, list_at(args, 0));
   const auto found = std::find(list->begin(), list->end(), args[1]);
-  if (found == list->end()) return bad_argument("the list does not hold the value");
+  if (found == list->end()) return bad_argument("the list does not contain the value");
   return Value(static_cast<Number>(found - list->begin()));
 }
 
@@ -130,7 +130,9 @@ Result<Value> range(Args args, const Outside&) {
     TRY(step, number_at(args, 2));
     if (step == 0 || (step > 0) != (limit > start))
       return limit == start ? Result<Value>(Value(Value::List{}))
-                            : bad_argument("the step leads away from the limit");
+                            : bad_argument(
+                                  "the step must be positive if the limit is above the start, and negative "
+                                  "if it is below");
   }
   TRY(within_growth((limit - start) / step > static_cast<Number>(limits::kHclValueWeightMax) ? ~std::size_t{0}
                                                                                              : 0));
@@ -147,7 +149,7 @@ Result<Value> slice(Args args, const Outside&) {
   TRY(const auto from, whole_at(args, 1));
   TRY(const auto to, whole_at(args, 2));
   if (from < 0 || to < from || to > static_cast<std::int64_t>(list->size()))
-    return bad_argument("the indexes are not within the list");
+    return bad_argument("the indexes must be in ascending order, from 0 to " + std::to_string(list->size()));
   return Value(Value::List(list->begin() + from, list->begin() + to));
 }
 
@@ -156,7 +158,7 @@ Result<Value> sorted(Args args, const Outside&) {
   std::vector<std::string> texts;
   for (const auto& item : *list) {
     auto text = to_text(item);
-    if (!text) return bad_argument("the list must hold strings only");
+    if (!text) return bad_argument("the list must contain only strings");
     texts.push_back(std::move(*text));
   }
   std::sort(texts.begin(), texts.end());

@@ -52,7 +52,7 @@ Result<Value> join(Args args, const Outside&) {
     TRY(const auto* list, list_at(args, i));
     for (const auto& item : *list) {
       const auto text = to_text(item);
-      if (!text) return bad_argument("the list must hold strings only");
+      if (!text) return bad_argument("the list must contain only strings");
       TRY(within_growth(out.size() + separator.size() + text->size()));
       if (!first) out += separator;
       out += *text;

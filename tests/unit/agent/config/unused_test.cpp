@@ -294,10 +294,10 @@ std::string inside(const std::string& block, const std::string& what) {
   return text + what + end;
 }
 
-// The names of what may be said there; none: it is no block.
+// The keys that the block allows; empty if it is not a block.
 Texts names_in(const std::string& block) {
   const auto asked = parse(inside(block, "\"?\" = 1"), "agent.hcl");
-  constexpr std::string_view kAnswer = "What may be said here; ";
+  constexpr std::string_view kAnswer = "Allowed keys; ";
   const auto answer = asked.ok() ? std::string() : asked.error().detail;
   const auto begin = answer.find(kAnswer);
   if (begin == answer.npos) return {};

@@ -49,7 +49,7 @@ END
     return job.ok() ? job->name : job.error().detail;
   };
   using Catch::Contains;
-  CHECK_THAT(result("local.text, local.key"), Contains("it is available only on the command line"));
+  CHECK_THAT(result("local.text, local.key"), Contains("the function is available only on the command line"));
   options.outside = cli::lend("test.nomad", rng);
   CHECK(result("local.text, local.key") == "hello world");
   CHECK_THAT(result("\"?\", local.key"), Contains("argument 1 must be base64"));

@@ -32,8 +32,9 @@ TEST_CASE("several errors are reported at once, in order", "[jobspec][diagnostic
   CHECK(mentions(syntax, "test.nomad:2,6-7: Invalid token"));
   CHECK(mentions(syntax, "test.nomad:3,6-7: Invalid expression"));
   const auto schema = refusal("job \"j\" {\n priority = \"x\"\n wrong = 1\n group \"g\" {\n bogus {}\n }\n}");
-  CHECK(
-      mentions(schema, "test.nomad:2,13-16: Unsuitable value type; Unsuitable value: a number is required"));
+  CHECK(mentions(
+      schema,
+      "test.nomad:2,13-16: Unsuitable value type; Unsuitable value for \"priority\": a number is required"));
   CHECK(mentions(schema, "test.nomad:3,2-7: Unsupported argument"));
   CHECK(mentions(
       schema, "test.nomad:5,2-7: Unsupported block type; Blocks of type \"bogus\" are not expected here."));
@@ -52,7 +53,8 @@ TEST_CASE("what is wrong is said where it is", "[jobspec][diagnostics]") {
   const auto example = GENERATE(
       Example{"", "'job' stanza not found"},
       Example{"job {}",
-              "test.nomad:1,1-4: Missing name for job; All job blocks must have a label with a name."},
+              "test.nomad:1,1-4: Missing name for job; All job blocks must have a label, as in job \"name\" "
+              "{ ... }."},
       Example{"job \"a\" \"b\" {}", "test.nomad:1,9-12: Extraneous label for job"},
       Example{"job \"a\" {}\njob \"b\" {}",
               "test.nomad:2,5-8: Duplicate job block; only one 'job' block allowed"},
@@ -82,10 +84,11 @@ TEST_CASE("what is wrong is said where it is", "[jobspec][diagnostics]") {
       Example{"job \"a\" {\n update = 7\n}", "test.nomad:2,2-8: Unsupported argument"},
       Example{"job \"a\" {\n group \"g\" { count = 1.5 }\n}", "a whole number is required"},
       Example{"job \"a\" {\n group \"g\" { shutdown_delay = \"xx\" }\n}",
-              "Unsuitable duration value: time: invalid duration \"xx\""},
-      Example{"job \"a\" {\n datacenters = [[1]]\n}", "string required"},
+              "invalid duration \"xx\"; write a number and a unit"},
+      Example{"job \"a\" {\n datacenters = [[1]]\n}",
+              "Unsuitable value for \"datacenters\": a string is required"},
       Example{"job \"a\" {\n group \"g\" {\n network {\n port \"a.b\" {}\n}\n}\n}",
-              "Port label does not conform to naming requirements ^[a-zA-Z0-9_-]+$"},
+              "does not conform to naming requirements: use only letters, digits, _ and -."},
       Example{"job \"a\" {\n group \"g\" {\n network {\n port \"ab\" {}\n port \"AB\" {}\n}\n}\n}",
               "Found a port label collision: `AB` overlaps with previous `ab`"},
       Example{"foo = 1\njob \"a\" {}", "test.nomad:1,1-4: Unsupported argument"},

@@ -56,7 +56,8 @@ TEST_CASE("a variable without a value is an error even if unused", "[jobspec][va
 
 TEST_CASE("an unknown -var is an error", "[jobspec][variables]") {
   CHECK(refusal("job \"j\" {}", flag("nope", "1"))
-            .find("Undefined -var variable; A \"nope\" variable was passed") != std::string::npos);
+            .find("Undefined -var variable; -var sets \"nope\", but the file has no variable block") !=
+        std::string::npos);
 }
 
 TEST_CASE("validation says its message", "[jobspec][variables]") {
