@@ -28,6 +28,24 @@ void add_names(const Expr& value, std::map<std::string, Range>& out) {
       if (const auto* name = constant_key(item)) out[*name] = item.key->range;
 }
 
+// The known name that `written` most likely stands for, or "". A typing error comes first; then an
+// abbreviation ("mem") or a longer form ("memory_mb") of a name.
+std::string_view intended_name(std::string_view written, const std::vector<std::string_view>& known) {
+  constexpr std::size_t kSharedMin = 3;
+  const auto word = ascii::lower(written);
+  auto best = closest(word, known);
+  if (!best.empty()) return best;
+  std::size_t best_shared = kSharedMin - 1;
+  for (const auto name : known) {
+    if (!name.starts_with(word) && !word.starts_with(name)) continue;
+    const auto shared = std::min(name.size(), word.size());
+    if (shared < best_shared || (shared == best_shared && name.size() >= best.size())) continue;
+    best = name;
+    best_shared = shared;
+  }
+  return best;
+}
+
 }  // namespace
 
 BodyReader::BodyReader(Evaluator& evaluator, const Body& body, const Scope& scope)
@@ -141,7 +159,7 @@ void BodyReader::finish() {
       continue;
     }
     const bool is_block = entry.block != nullptr;
-    const auto near = evaluator_.full() ? std::string_view() : closest(entry.name, known_);
+    const auto near = evaluator_.full() ? std::string_view() : intended_name(entry.name, known_);
     const std::string what = is_block ? "Blocks of type " + quoted(entry.name) + " are not expected here."
                                       : "An argument named " + quoted(entry.name) + " is not expected here.";
     error(entry.name_range, is_block ? "Unsupported block type" : "Unsupported argument",

@@ -107,3 +107,22 @@ TEST_CASE("what is wrong is said where it is", "[jobspec][diagnostics]") {
   CAPTURE(said);
   CHECK(mentions(said, example.message));
 }
+
+TEST_CASE("an unknown key suggests the known key that it resembles", "[jobspec][diagnostics]") {
+  const auto [written, meant] = GENERATE(table<std::string, std::string>({{"memroy", "memory"},
+                                                                          {"MEMROY", "memory"},
+                                                                          {"mem", "memory"},
+                                                                          {"memory_limit", "memory"},
+                                                                          {"memory_maximum", "memory_max"},
+                                                                          {"cpu_shares", "cpu"},
+                                                                          {"bandwidth", ""}}));
+  const auto error = refusal("job \"j\" { task \"t\" { resources { " + written + " = 1 } } }");
+  CAPTURE(error);
+  CHECK(
+      mentions(error, "is not expected here." + (meant.empty() ? "\n" : " Did you mean \"" + meant + "\"?")));
+}
+
+TEST_CASE("a question mark lists the allowed keys", "[jobspec][diagnostics]") {
+  CHECK(
+      mentions(refusal(R"(job "j" { task "t" { lifecycle { "?" = 1 } } })"), "Allowed keys; hook, sidecar."));
+}
