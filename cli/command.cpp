@@ -7,6 +7,7 @@
 #include "agent/run.h"
 #include "cli/call.h"
 #include "cli/help.h"
+#include "cli/job_reference.h"
 #include "cli/text/nearest.h"
 
 namespace cli {
@@ -53,11 +54,23 @@ std::string group_of(const std::vector<std::string>& arguments) {
 
 int unknown(const Context& context, const std::vector<std::string>& arguments);
 
+int show_job_file_help(const Context& context, const std::vector<std::string>& about) {
+  // In "job-file group network", the last word names the block.
+  const auto text = help::job_file(about.size() > 1 ? about.back() : "");
+  if (text.ok())
+    context.ui.raw(*text);
+  else
+    context.ui.err(text.error().detail);
+  return text.ok() ? 0 : 1;
+}
+
 int show_help(const Context& context, std::vector<std::string> about) {
   if (is_any(about.back(), {"-markdown", "--markdown"})) return context.ui.raw(help::page(commands())), 0;
   if (is_any(about.back(), {"-routes", "--routes"})) return context.ui.raw(::agent::routes_page()), 0;
   if (is_any(about.back(), {"-settings", "--settings"})) return context.ui.raw(::agent::settings_page()), 0;
+  if (is_any(about.back(), {"-job-file", "--job-file"})) return context.ui.raw(help::job_file_page()), 0;
   std::erase_if(about, [](const std::string& word) { return word == "help" || word.starts_with('-'); });
+  if (!about.empty() && about.front() == help::kJobFile) return show_job_file_help(context, about);
   if (const auto* named = find(about))
     return context.ui.out(help::text(named->command->spec, named->name)), 0;
   if (const auto group = group_of(about); !group.empty())

@@ -100,15 +100,7 @@ std::string options(const std::vector<Flag>& flags) {
 }
 
 std::string about(const Spec& spec, std::size_t indent) {
-  std::string out;
-  std::string_view rest = spec.about;
-  if (rest.empty()) return indented(std::string(spec.synopsis) + ".", indent, indent);
-  while (!rest.empty()) {
-    const auto end = std::min(rest.find("\n\n"), rest.size());
-    out += (out.empty() ? "" : "\n\n") + indented(rest.substr(0, end), indent, indent);
-    rest.remove_prefix(std::min(end + 2, rest.size()));
-  }
-  return out;
+  return paragraphs(spec.about.empty() ? std::string(spec.synopsis) + "." : std::string(spec.about), indent);
 }
 
 std::vector<std::string_view> spellings(const Spec& spec) {
@@ -129,6 +121,16 @@ std::string synopsis(const Commands& commands, std::string_view word) {
 }
 
 }  // namespace
+
+std::string paragraphs(std::string_view text, std::size_t indent) {
+  std::string out;
+  while (!text.empty()) {
+    const auto end = std::min(text.find("\n\n"), text.size());
+    out += (out.empty() ? "" : "\n\n") + indented(text.substr(0, end), indent, indent);
+    text.remove_prefix(std::min(end + 2, text.size()));
+  }
+  return out;
+}
 
 std::string pointer(std::string_view spelling) {
   return "For additional help try 'nomad " + std::string(spelling) + " -help'";
@@ -170,7 +172,8 @@ std::string overview(const Commands& commands) {
   std::sort(others.begin(), others.end());
   return "Usage: nomad [-version] [-help] <command> [args]\n\nCommon commands:" + listed(common) +
          "\n\nOther commands:" + listed(others) +
-         "\n\n'nomad help <command>' says more, also of all commands that begin with a word.";
+         "\n\n'nomad help <command>' describes a command, or lists its subcommands.\n"
+         "'nomad help job-file' describes the blocks and keys of job files.";
 }
 
 std::string group(const Commands& commands, std::string_view word) {

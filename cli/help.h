@@ -9,6 +9,8 @@
 
 namespace cli::help {
 
+// Paragraphs, separated by empty lines, each wrapped to the width of the help and indented.
+std::string paragraphs(std::string_view text, std::size_t indent);
 // The complete help of a command, as -help prints it, under the name that the user typed.
 std::string text(const Spec& spec, std::string_view spelling);
 // "For additional help try 'nomad job run -help'".

@@ -83,6 +83,10 @@ void BodyReader::note(std::string_view name, std::string_view type) {
   if (survey_ != nullptr) survey_->emplace(path_ + std::string(name), type);
 }
 
+void BodyReader::note_block(std::string_view name, std::string_view form) {
+  if (block_survey_ != nullptr) block_survey_->emplace(path_ + std::string(name), form);
+}
+
 bool BodyReader::matches(const Entry& entry, std::string_view name) const {
   return ascii::same_word(entry.name, name);
 }
@@ -112,6 +116,7 @@ std::vector<std::string> BodyReader::unread() const {
 void BodyReader::ignore(std::string_view name) { (void)take(name); }
 
 const Expr* BodyReader::expression(std::string_view name) {
+  note(name, "expression");
   const auto found = take(name);
   return found.empty() ? nullptr : found.back()->value;
 }
@@ -179,6 +184,7 @@ std::optional<Value> BodyReader::evaluate(const Entry& entry) {
 // ---- blocks --------------------------------------------------------------------------------------
 
 bool BodyReader::block(std::string_view name, const Read& read, std::string_view where) {
+  note_block(name, "once");
   std::size_t count = 0;
   each(name, 0, [&](std::span<const Label>, BodyReader& in) {
     if (++count == 1) {
@@ -193,6 +199,7 @@ bool BodyReader::block(std::string_view name, const Read& read, std::string_view
 }
 
 void BodyReader::blocks(std::string_view name, const Read& read) {
+  note_block(name, "repeatable");
   each(name, 0, [&](std::span<const Label>, BodyReader& in) {
     read(in);
     in.finish();
@@ -200,6 +207,7 @@ void BodyReader::blocks(std::string_view name, const Read& read) {
 }
 
 void BodyReader::labelled(std::string_view name, const ReadLabelled& read) {
+  note_block(name, "repeatable, with a label");
   each(name, 1, [&](std::span<const Label> labels, BodyReader& in) {
     read(labels[0], in);
     in.finish();
@@ -210,7 +218,7 @@ void BodyReader::each(std::string_view name, std::size_t labels_wanted, const In
   if (survey_ != nullptr) {
     const Body empty;
     BodyReader in(evaluator_, empty, scope_);
-    in.survey_ = survey_;
+    in.survey_into(*survey_, block_survey_);
     in.path_ = path_ + std::string(name) + (labels_wanted > 0 ? ".NAME." : ".");
     return read(std::vector<Label>(labels_wanted), in);
   }
@@ -227,6 +235,7 @@ void BodyReader::each(std::string_view name, std::size_t labels_wanted, const In
 
 void BodyReader::expressions(std::string_view name,
                              const std::function<void(const std::string&, Range, const Expr&)>& read) {
+  note_block(name, "repeatable");
   each(name, 0, [&](std::span<const Label>, BodyReader& in) {
     for (auto& entry : in.entries_) {
       if (entry.value == nullptr) continue;

@@ -77,12 +77,18 @@ class BodyReader {
   BodyReader(Evaluator& evaluator, const Expr& object, const Scope& scope);
 
   // From now on notes in `survey` what is asked for, and reads each block as if there were an empty one.
-  void survey_into(Survey& survey) { survey_ = &survey; }
+  // `blocks` gets the blocks, each with how it may be written: "once", "repeatable" or "repeatable, with a
+  // label".
+  void survey_into(Survey& survey, Survey* blocks = nullptr) {
+    survey_ = &survey;
+    block_survey_ = blocks;
+  }
 
   // Reads an attribute. Returns false, and leaves `out` unchanged, if it is absent, null or wrong. If a list
   // is given several times (where the grammar allows that), the elements are combined.
+  // `type` is for the survey.
   template <class T>
-  bool attribute(std::string_view name, T& out);
+  bool attribute(std::string_view name, T& out, std::string_view type = type_word<T>());
   // The attribute's unevaluated expression; null if it is absent.
   const Expr* expression(std::string_view name);
 
@@ -153,6 +159,7 @@ class BodyReader {
   using Instance = std::function<void(std::span<const Label> labels, BodyReader& in)>;
 
   void note(std::string_view name, std::string_view type);
+  void note_block(std::string_view name, std::string_view form);
   bool matches(const Entry& entry, std::string_view name) const;
   std::vector<Entry*> take(std::string_view name);
   void each(std::string_view name, std::size_t labels, const Instance& read);
@@ -173,12 +180,13 @@ class BodyReader {
   std::vector<Entry> entries_;
   std::vector<std::string_view> known_;
   Survey* survey_ = nullptr;
+  Survey* block_survey_ = nullptr;
   std::string path_;  // of the body in the survey, with a final dot
 };
 
 template <class T>
-bool BodyReader::attribute(std::string_view name, T& out) {
-  note(name, type_word<T>());
+bool BodyReader::attribute(std::string_view name, T& out, std::string_view type) {
+  note(name, type);
   T read = {};
   bool found = false;
   for (const auto* entry : take(name)) {

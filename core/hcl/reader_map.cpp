@@ -39,6 +39,7 @@ Value::Map BodyReader::rest(Objects objects) {
 }
 
 std::optional<Value> BodyReader::any(std::string_view name) {
+  note(name, "any");
   std::optional<Value> value;
   Value::List blocks;
   for (const auto* entry : take(name)) {

@@ -232,6 +232,22 @@ std::string JobFile::config_error(std::size_t group, const std::string& task, co
   return text;
 }
 
+Schema job_file_schema() {
+  const Source source;
+  const Options options;
+  Diagnostics diagnostics;
+  Evaluator evaluator(source, Grammar::hcl2(), diagnostics, options.outside);
+  const Body empty;
+  const Scope scope;
+  BodyReader in(evaluator, empty, scope);
+  Schema schema;
+  in.survey_into(schema.keys, &schema.blocks);
+  std::deque<Source> sources;
+  JobFile file;
+  read_file(in, options, sources, diagnostics, file);
+  return schema;
+}
+
 Result<model::Job> parse_job(std::string_view text, std::string_view filename, const Options& options) {
   TRY(auto file, parse_job_file(text, filename, options));
   return std::move(file.job);

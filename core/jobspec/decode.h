@@ -34,4 +34,10 @@ Result<JobFile> parse_job_file(std::string_view text, std::string_view filename,
 // Returns only the job.
 Result<model::Job> parse_job(std::string_view text, std::string_view filename, const Options& options = {});
 
+// The keys and blocks that the decoders read, by path: "job.NAME.group.NAME.count". NAME stands for a label.
+struct Schema {
+  Survey keys, blocks;
+};
+Schema job_file_schema();
+
 }  // namespace core::jobspec

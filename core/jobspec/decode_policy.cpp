@@ -11,7 +11,7 @@ constexpr std::int64_t kSecondsBelow = 1'000'000;
 
 void read_stagger(BodyReader& in, Duration& out) {
   Value value;
-  if (!in.attribute("stagger", value)) return;
+  if (!in.attribute("stagger", value, type_word<Duration>())) return;
   std::int64_t seconds = 0;
   if (value.number() != nullptr && assign(value, seconds).ok() && seconds < kSecondsBelow)
     out = std::chrono::seconds(seconds);

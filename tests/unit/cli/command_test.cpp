@@ -10,29 +10,11 @@
 #include <set>
 
 #include "tests/support/temp_dir.h"
+#include "tests/unit/cli/recorder.h"
 
 namespace {
 
-class Recorder final : public cli::Ui {
- public:
-  void out(std::string_view line) override { shown += std::string(line) + "\n"; }
-  void err(std::string_view line) override { errors += std::string(line) + "\n"; }
-  bool raw(std::string_view bytes) override { return shown += bytes, true; }
-  bool raw_err(std::string_view bytes) override { return raw(bytes); }
-  std::optional<std::string> ask(std::string_view question) override {
-    shown += question;
-    return answer;
-  }
-  std::string shown, errors;
-  std::optional<std::string> answer;  // to the next question
-};
-
-struct Shell {
-  Recorder ui;
-  cli::Context context{
-      .ui = ui, .env = [](const char*) { return std::string(); }, .now = [] { return core::WallTime{}; }};
-  int run(const std::vector<std::string>& arguments) { return cli::dispatch(context, arguments); }
-};
+using test::cli_shell::Shell;
 
 std::vector<std::string> words_of(std::string_view name) {
   std::vector<std::string> words;
@@ -227,6 +209,7 @@ TEST_CASE("an agent that is not there is named, with how to start one", "[cli]")
 TEST_CASE("the reference pages are what the declarations say", "[cli]") {
   for (const auto& [flag, path] : {std::pair("-markdown", "docs/commands.md"),
                                    {"-routes", "docs/routes.md"},
+                                   {"-job-file", "docs/job-reference.md"},
                                    {"-settings", "docs/settings.md"}}) {
     std::ifstream file(path);
     const std::string page{std::istreambuf_iterator<char>(file), {}};
