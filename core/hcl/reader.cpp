@@ -167,8 +167,10 @@ void BodyReader::finish() {
     const auto near = evaluator_.full() ? std::string_view() : intended_name(entry.name, known_);
     const std::string what = is_block ? "Blocks of type " + quoted(entry.name) + " are not expected here."
                                       : "An argument named " + quoted(entry.name) + " is not expected here.";
+    const auto hint = hint_ == nullptr || evaluator_.full() ? "" : hint_(entry.name);
     error(entry.name_range, is_block ? "Unsupported block type" : "Unsupported argument",
-          what + (near.empty() ? "" : " Did you mean " + quoted(near) + "?"));
+          what + (near.empty() ? "" : " Did you mean " + quoted(near) + "?") +
+              (hint.empty() ? "" : " " + hint));
   }
 }
 
@@ -262,6 +264,7 @@ bool BodyReader::labels_fit(const Block& block, std::size_t labels_wanted) {
 void BodyReader::one_block(const Block& block, std::size_t labels_wanted, const Instance& read) {
   if (!labels_fit(block, labels_wanted) || !evaluator_.count_block(block.type_range)) return;
   BodyReader in(evaluator_, block.body, scope_);
+  in.hint_with(hint_);
   read(block.labels, in);
 }
 
@@ -283,6 +286,7 @@ void BodyReader::each_object(const Entry& entry, const Expr& e, std::size_t labe
   if (labels.size() == labels_wanted) {
     if (!evaluator_.count_block(e.range)) return;
     BodyReader in(evaluator_, e, scope_);
+    in.hint_with(hint_);
     read(labels, in);
     return;
   }

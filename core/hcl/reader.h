@@ -84,6 +84,11 @@ class BodyReader {
     block_survey_ = blocks;
   }
 
+  // Sets a function whose sentence, unless empty, is added to the error about an unknown name here or in a
+  // nested block.
+  using Hint = std::string (*)(std::string_view name);
+  void hint_with(Hint hint) { hint_ = hint; }
+
   // Reads an attribute. Returns false, and leaves `out` unchanged, if it is absent, null or wrong. If a list
   // is given several times (where the grammar allows that), the elements are combined.
   // `type` is for the survey.
@@ -179,6 +184,7 @@ class BodyReader {
   Range range_;
   std::vector<Entry> entries_;
   std::vector<std::string_view> known_;
+  Hint hint_ = nullptr;
   Survey* survey_ = nullptr;
   Survey* block_survey_ = nullptr;
   std::string path_;  // of the body in the survey, with a final dot

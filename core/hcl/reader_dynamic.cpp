@@ -42,6 +42,7 @@ void BodyReader::dynamic_block(const Dynamic& d, Value key, const Value& value, 
                  "A " + d.block.labels[0].text + " block takes " + std::to_string(d.labels_wanted) +
                      " label(s), but `labels` has " + std::to_string(labels->size()) + ".");
   BodyReader made(evaluator_, d.content->body, scope);
+  made.hint_with(hint_);
   read(*labels, made);
 }
 

@@ -6,6 +6,7 @@
 #include "core/base/text/utf8.h"
 #include "core/hcl/parser.h"
 #include "core/jobspec/decode_parts.h"
+#include "core/jobspec/reference/reference.h"
 #include "core/model/job/later.h"
 
 namespace core::jobspec {
@@ -267,6 +268,7 @@ Result<JobFile> parse_job_file(std::string_view text, std::string_view filename,
   Evaluator evaluator(source, grammar, diagnostics, options.outside);
   const Scope scope;
   BodyReader in(evaluator, body, scope);
+  in.hint_with(reference::where_allowed);
   JobFile file;
   read_file(in, options, sources, diagnostics, file);
   if (!diagnostics.ok()) return diagnostics.to_error();

@@ -92,3 +92,13 @@ TEST_CASE("keys of the first releases that never had an effect are named with th
   CHECK(read(with_task("logs {\n enabled = false\n}")).warnings.size() == 1);
   CHECK(read(with_task("logs {\n enabled = true\n}")).warnings.empty());
 }
+
+TEST_CASE("the error about a key in the wrong block names the blocks that allow it", "[jobspec]") {
+  using Catch::Contains;
+  CHECK_THAT(refusal(with_task("memory = 64")), Contains("\"memory\" is allowed in: resources.\n"));
+  CHECK_THAT(refusal(with_task("image = \"redis\"")), Contains("\"image\" is allowed in: config.\n"));
+  CHECK_THAT(refusal(with_task("network {}")), Contains("\"network\" is allowed in: group, resources.\n"));
+  CHECK_THAT(refusal(R"({"job": {"j": {"locals": {}}}})"),
+             Contains("is allowed in: the top level of the file."));
+  CHECK_THAT(refusal(with_task("colour = 1")), Contains("is not expected here.\n"));
+}
