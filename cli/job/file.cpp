@@ -18,45 +18,96 @@
 namespace cli {
 namespace {
 
-constexpr std::string_view kExample =
-    R"(# A service: one task that greets and then waits, with a port that the scheduler picks.
-# Run it with `nomad run FILE`, look at it with `nomad status example`.
+constexpr std::string_view kContainerExample =
+    R"(# A web server in a container. The node needs Docker, or root and crun.
+#
+#   nomad job run FILE            starts the job, or updates it
+#   nomad service info example    prints the address of the web server
+#   nomad help job-file           describes all blocks and keys
 job "example" {
-  # Where it may run. Nodes name their datacenter with -dc; the default is dc1.
-  datacenters = ["dc1"]
-
-  # "service" is kept running; "batch" runs until it is done.
+  # A "service" is kept running; a "batch" job runs until it succeeds.
   type = "service"
 
-  # 1 to 100; more important jobs are scheduled first.
-  priority = 50
-
-  # Only nodes that this holds for are considered.
-  constraint {
-    attribute = "${attr.kernel.name}"
-    value     = "linux"
-  }
-
-  # When the job changes, replace this many at a time, this far apart.
-  update {
-    stagger      = "10s"
-    max_parallel = 1
-  }
-
-  # Tasks of a group are placed on one node, together.
+  # The tasks of a group run together on one node.
   group "web" {
+    # The number of instances.
     count = 1
 
-    # What happens when a task stops by itself: try twice in half an hour, then fail.
-    restart {
-      attempts = 2
-      interval = "30m"
-      delay    = "15s"
-      mode     = "fail"
+    # The scheduler chooses a port of the node, and forwards it to port 8080
+    # of the container. Add `static = 8080` to choose the node's port yourself.
+    network {
+      port "http" {
+        to = 8080
+      }
+    }
+
+    # Other jobs find the instances by this name.
+    service {
+      name     = "example"
+      provider = "nomad"
+      port     = "http"
+
+      check {
+        type     = "http"
+        path     = "/"
+        interval = "5s"
+        timeout  = "2s"
+      }
+    }
+
+    # A new version replaces one instance at a time, and waits for its check.
+    update {
+      max_parallel     = 1
+      min_healthy_time = "5s"
+      auto_revert      = true
     }
 
     task "server" {
-      # "exec" isolates the command from the host (as root); "raw_exec" does not.
+      driver = "docker"
+
+      config {
+        image   = "busybox:1.36"
+        command = "httpd"
+        args    = ["-f", "-v", "-p", "${NOMAD_PORT_http}", "-h", "${NOMAD_TASK_DIR}"]
+        ports   = ["http"]
+      }
+
+      # busybox httpd ignores the stop signal, so do not wait long for it.
+      kill_timeout = "1s"
+
+      # The page that the server shows.
+      template {
+        destination = "local/index.html"
+        data        = "Hello from {{ env \"NOMAD_ALLOC_NAME\" }}\n"
+      }
+
+      resources {
+        cpu    = 100 # MHz
+        memory = 64  # MiB
+      }
+    }
+  }
+}
+)";
+
+constexpr std::string_view kExecExample =
+    R"(# A program of the node, isolated without a container image. The agent must be root.
+#
+#   nomad job run FILE            starts the job, or updates it
+#   nomad job logs example        prints the program's output
+#   nomad help job-file           describes all blocks and keys
+job "example" {
+  # The tasks of a group run together on one node.
+  group "web" {
+    # The number of instances.
+    count = 1
+
+    # The scheduler chooses a port of the node.
+    network {
+      port "http" {}
+    }
+
+    task "server" {
       driver = "exec"
 
       config {
@@ -66,16 +117,12 @@ job "example" {
 
       resources {
         cpu    = 100 # MHz
-        memory = 64  # MB
-
-        network {
-          mbits = 1
-          port "http" {}
-        }
+        memory = 64  # MiB
       }
     }
   }
-})";
+}
+)";
 
 // Leaves out the lines that are only comments, and the empty ones.
 std::string without_comments(std::string_view text) {
@@ -137,13 +184,15 @@ core::Result<int> init_ingress(const Call& call) {
 }
 
 core::Result<int> init(Call& call) {
+  if (call.has("exec") && (call.has("ingress") || call.has("template")))
+    return call.misused("Give only one of -exec, -ingress and -template");
   if (call.has("ingress")) return init_ingress(call);
   if (call.has("list-templates")) return list_templates(call);
   const auto path = call.words.empty()
                         ? std::string(call.spelling == "init" ? "example.nomad" : "example.nomad.hcl")
                         : call.word(0);
-  std::string text(kExample);
-  if (call.has("short")) text = without_comments(kExample);
+  const auto example = call.has("exec") ? kExecExample : kContainerExample;
+  auto text = call.has("short") ? without_comments(example) : std::string(example);
   if (call.has("template")) {
     TRY(text, template_named(call, call.text("template")));
   }
@@ -177,13 +226,14 @@ Commands job_file_commands() {
             "Writes an example job file",
             {"[file]"},
             {flag("short", "Leave out the comments."),
+             flag("exec", "Write a job that runs a program of the node instead of a container."),
              option("template", "name",
                     "Write the job file that the variable nomad/job-templates/<name> has as \"template\"."),
              flag("ingress", "Write a job that runs Traefik on ports 80 and 443, and its ACL policy."),
              flag("list-templates", "List what -template may name, and write nothing."),
-             unused("connect", "", "there is one example; docs/services.md shows the service mesh")},
-            "Writes an example job file, example.nomad.hcl unless another name is given; as 'nomad init', "
-            "example.nomad.",
+             unused("connect", "", "'nomad help job-file connect' shows an example of the service mesh")},
+            "Writes a job file that runs a web server in a container. The default name is example.nomad.hcl, "
+            "or example.nomad for 'nomad init'. 'nomad help job-file' describes all blocks and keys.",
             {},
             {"init"}},
            init},

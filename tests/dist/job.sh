@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# job.sh FOLDER: sets up a cluster there, or starts the one that is there, and runs `job init`'s example and a job with
-# an artifact, a variable and a time zone. /busybox serves the artifact. Ends with "job.sh: done" if all went well.
+# job.sh FOLDER: sets up a cluster there, or starts the one that is there, and runs `job init -exec`'s example and a job
+# with an artifact, a variable and a time zone. /busybox serves the artifact. Ends with "job.sh: done" if all went well.
 set -u
 export HOME="$1" PATH=/usr/bin:/bin:/sbin
 prints() {
@@ -53,7 +53,7 @@ prints '12-31T18:30' nomad job status -verbose fetch
 nomad job periodic force -detach fetch >/dev/null
 prints "hush on $(uname -m) as 65534" sh -c 'cat data/alloc/*/alloc/logs/fetch.stdout.0'
 rm -f example.nomad.hcl
-nomad job init >/dev/null && nomad job run -detach example.nomad.hcl >/dev/null
+nomad job init -exec >/dev/null && nomad job run -detach example.nomad.hcl >/dev/null
 prints Hello nomad alloc logs -job example
 nomad job stop -purge example >/dev/null
 prints '^0$' sh -c 'nomad system gc >/dev/null; nomad operator api /v1/client/gc >/dev/null; ls data/alloc | wc -l'

@@ -132,7 +132,7 @@ secured() {
   ok "cluster init starts the package's service" "0 enabled" "$(SUDO_USER=admin nomad cluster init >init.out 2>&1; echo $?) $(systemctl is-enabled nomad)"
   ok "... can be repeated" 0 "$(nomad cluster init >/dev/null; echo $?)"
   ok "... and stores a context for the caller of sudo" 1 "$(su admin -c 'nomad node status' | grep -c ready)"
-  nomad job init >/dev/null && nomad job run -detach example.nomad.hcl >/dev/null
+  nomad job init -exec >/dev/null && nomad job run -detach example.nomad.hcl >/dev/null
   becomes "the example job runs" 1 example_runs
 }
 
