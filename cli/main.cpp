@@ -49,8 +49,12 @@ int main(int argc, char** argv) {
   if (argc == 2 && std::string_view(argv[1]) == "compute") return agent::run_compute();
   ::signal(SIGPIPE, SIG_IGN);  // failed writes return an error, which can be reported
   cli::Terminal terminal(stdin, stdout, stderr);
-  if (const auto line = environment("COMP_LINE"); !line.empty()) {
-    for (const auto& candidate : cli::complete(line)) terminal.out(candidate);
+  const cli::Context context{
+      .ui = terminal, .env = environment, .now = wall_clock, .columns = terminal.columns()};
+  if (const auto whole = environment("COMP_LINE"); !whole.empty()) {
+    const auto line = cli::before_cursor(whole, environment("COMP_POINT"));
+    for (const auto& candidate : cli::complete(context, line))
+      terminal.out(argc > 2 ? cli::for_bash(candidate, line, argv[2]) : candidate);
     return 0;
   }
   const std::string_view first = argc == 2 ? argv[1] : "";
@@ -58,6 +62,5 @@ int main(int argc, char** argv) {
     return teach_shells(terminal, first == "-autocomplete-install");
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   cli::hide_secret_arguments(argc, argv);
-  return terminal.end(cli::dispatch(
-      {.ui = terminal, .env = environment, .now = wall_clock, .columns = terminal.columns()}, arguments));
+  return terminal.end(cli::dispatch(context, arguments));
 }
