@@ -8,6 +8,7 @@
 #include "cli/call.h"
 #include "cli/help.h"
 #include "cli/job_reference.h"
+#include "cli/man_page.h"
 #include "cli/text/nearest.h"
 
 namespace cli {
@@ -54,6 +55,17 @@ std::string group_of(const std::vector<std::string>& arguments) {
 
 int unknown(const Context& context, const std::vector<std::string>& arguments);
 
+// The file that a flag of `nomad help` prints, if it is such a flag.
+std::optional<std::string> generated_page(std::string_view flag) {
+  if (flag.starts_with("--")) flag.remove_prefix(1);
+  if (flag == "-markdown") return help::page(commands());
+  if (flag == "-routes") return ::agent::routes_page();
+  if (flag == "-settings") return ::agent::settings_page();
+  if (flag == "-job-file") return help::job_file_page();
+  if (flag == "-man") return help::man_page(commands());
+  return std::nullopt;
+}
+
 int show_job_file_help(const Context& context, const std::vector<std::string>& about) {
   // In "job-file group network", the last word names the block.
   const auto text = help::job_file(about.size() > 1 ? about.back() : "");
@@ -65,10 +77,10 @@ int show_job_file_help(const Context& context, const std::vector<std::string>& a
 }
 
 int show_help(const Context& context, std::vector<std::string> about) {
-  if (is_any(about.back(), {"-markdown", "--markdown"})) return context.ui.raw(help::page(commands())), 0;
-  if (is_any(about.back(), {"-routes", "--routes"})) return context.ui.raw(::agent::routes_page()), 0;
-  if (is_any(about.back(), {"-settings", "--settings"})) return context.ui.raw(::agent::settings_page()), 0;
-  if (is_any(about.back(), {"-job-file", "--job-file"})) return context.ui.raw(help::job_file_page()), 0;
+  if (const auto page = generated_page(about.back())) {
+    context.ui.raw(*page);
+    return 0;
+  }
   std::erase_if(about, [](const std::string& word) { return word == "help" || word.starts_with('-'); });
   if (!about.empty() && about.front() == help::kJobFile) return show_job_file_help(context, about);
   if (const auto* named = find(about))

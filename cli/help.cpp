@@ -51,12 +51,6 @@ std::string argument(std::string_view word) {
   return optional ? "[" + out + "]" : out;
 }
 
-std::string arguments(const Spec& spec) {
-  std::string out;
-  for (const auto word : spec.words) out += (out.empty() ? "" : " ") + argument(word);
-  return out;
-}
-
 std::string usage(const Spec& spec, std::string_view spelling) {
   const bool options = !spec.flags.empty() || spec.asks != Asks::no_agent;
   return "nomad " + std::string(spelling) + (options ? " [options]" : "") +
@@ -85,10 +79,6 @@ std::string listed(const std::vector<std::pair<std::string, std::string>>& rows)
     out += fits ? indented(does, column, column - 4 - typed.size()) : "\n" + indented(does, column, column);
   }
   return out;
-}
-
-std::string typed(const Flag& flag) {
-  return "-" + std::string(flag.name) + (flag.value.empty() ? "" : "=<" + std::string(flag.value) + ">");
 }
 
 std::string options(const std::vector<Flag>& flags) {
@@ -121,6 +111,16 @@ std::string synopsis(const Commands& commands, std::string_view word) {
 }
 
 }  // namespace
+
+std::string arguments(const Spec& spec) {
+  std::string out;
+  for (const auto word : spec.words) out += (out.empty() ? "" : " ") + argument(word);
+  return out;
+}
+
+std::string typed(const Flag& flag) {
+  return "-" + std::string(flag.name) + (flag.value.empty() ? "" : "=<" + std::string(flag.value) + ">");
+}
 
 std::string paragraphs(std::string_view text, std::size_t indent) {
   std::string out;

@@ -9,6 +9,10 @@
 
 namespace cli::help {
 
+// "<job> [<task>]".
+std::string arguments(const Spec& spec);
+// "-address=<url>".
+std::string typed(const Flag& flag);
 // Paragraphs, separated by empty lines, each wrapped to the width of the help and indented.
 std::string paragraphs(std::string_view text, std::size_t indent);
 // The complete help of a command, as -help prints it, under the name that the user typed.

@@ -209,6 +209,7 @@ TEST_CASE("an agent that is not there is named, with how to start one", "[cli]")
 TEST_CASE("the reference pages are what the declarations say", "[cli]") {
   for (const auto& [flag, path] : {std::pair("-markdown", "docs/commands.md"),
                                    {"-routes", "docs/routes.md"},
+                                   {"-man", "agent/package/nomad.1"},
                                    {"-job-file", "docs/job-reference.md"},
                                    {"-settings", "docs/settings.md"}}) {
     std::ifstream file(path);
@@ -217,6 +218,18 @@ TEST_CASE("the reference pages are what the declarations say", "[cli]") {
     CHECK(shell.run({"help", flag}) == 0);
     INFO("build/nomad help " << flag << " > " << path);
     CHECK(page == shell.ui.shown);
+  }
+}
+
+TEST_CASE("the manual page lists every command", "[cli]") {
+  Shell shell;
+  REQUIRE(shell.run({"help", "-man"}) == 0);
+  auto page = shell.ui.shown;
+  std::erase_if(page, [](char c) { return c == '\\' || c == '&'; });
+  for (const auto& command : cli::commands()) {
+    const auto item = "\n.It Ic " + std::string(command.spec.name);
+    CAPTURE(item);
+    CHECK(page.find(item + (command.spec.words.empty() ? "\n" : " ")) != page.npos);
   }
 }
 
