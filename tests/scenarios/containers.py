@@ -267,7 +267,7 @@ awk '$2 !~ /^.sys.fs.cgroup.|^.proc.interrupts|powercap/ { print $2, $2 ~ /keys|
 cd /sys/fs/cgroup; cat memory.max memory/memory.limit_in_bytes pids.max pids/pids.max cpu/cpu.shares cpu/cpu.cfs_quota_us 2>/dev/null
 for file in /x /data/x /local/x /etc/hosts; do touch $file 2>/dev/null && echo writes $file; done
 unshare -U true 2>/dev/null && echo unshares; mknod /tmp/disk b 7 0 2>/dev/null && head -c1 /tmp/disk 2>&1
-grep -c "$(hostname)" /etc/hosts; grep db /etc/hosts | xargs; grep 10.1.1.1 /etc/resolv.conf; ls /sys/class/net | grep -x 'lo\|eth0'; cat /proc/sys/net/core/somaxconn"""
+grep -c "$(hostname)" /etc/hosts; grep -w db /etc/hosts | xargs; grep 10.1.1.1 /etc/resolv.conf; ls /sys/class/net | grep -x 'lo\|eth0'; cat /proc/sys/net/core/somaxconn"""
 PROBES: dict[str, dict[str, Any]] = {
     'plain': {}, 'image': {'image': f'{registry.ADDRESS}/app:1'}, 'bridge': {'group': 'network { mode = "bridge" }'},
     'host': {'config': 'network_mode = "host"'}, 'none': {'config': 'network_mode = "none"\ntty = true'},
