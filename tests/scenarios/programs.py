@@ -64,5 +64,6 @@ def install(names: list[str]) -> str:
             subprocess.call(['micromamba', 'create', '-y', '-q', '-p', prefix(name),
                              '--override-channels', '-c', 'conda-forge', f'{CONDA_PACKAGES.get(name, name)}={CONDA[name]}'], stdout=subprocess.DEVNULL)
         if not find(name):
-            return f'{name} is not installed' + (f'; OFFICIAL_{name.upper()} may name it' if name in CONDA else '')
+            hint = f', and Debian does not package it; install micromamba, or name the program in OFFICIAL_{name.upper()}'
+            return f'{name} is not installed' + (hint if name in CONDA else '')
     return ''

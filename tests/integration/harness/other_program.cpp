@@ -26,7 +26,9 @@ OtherProgram other_program(const std::string& name, const std::string& version) 
          "sh", (others / release).string(), name + "=" + version});
   ::close(lock);
   if (::access(program.c_str(), X_OK) == 0) return {.path = program, .missing = ""};
-  return {.path = "", .missing = name + " " + version + " is not installed, and micromamba cannot fetch it"};
+  return {
+      .path = "",
+      .missing = name + " " + version + " is not in Debian, and micromamba is missing or cannot fetch it"};
 }
 
 }  // namespace integration
