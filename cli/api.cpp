@@ -67,24 +67,27 @@ std::string path_id(std::string_view id) { return net::http::percent_encode(id);
 const std::vector<Flag>& Api::flags() {
   static const std::vector<Flag> kFlags{
       option("address", "url",
-             "The agent to ask, or a socket as unix://<path>; else $NOMAD_ADDR, the context, or "
+             "The agent's address, or a socket as unix://<path>. Default: $NOMAD_ADDR, the context, or "
              "http://127.0.0.1:4646."),
-      option("region", "name", "The region that handles the request; else $NOMAD_REGION or the agent's own."),
-      option("namespace", "name", "The namespace to work in; else $NOMAD_NAMESPACE."),
-      option("token", "secret", "The ACL token; else $NOMAD_TOKEN."),
+      option("region", "name",
+             "The region that handles the request. Default: $NOMAD_REGION or the agent's region."),
+      option("namespace", "name", "The namespace to work in. Default: $NOMAD_NAMESPACE."),
+      option("token", "secret", "The ACL token. Default: $NOMAD_TOKEN."),
       flag("no-color", "Print plans and diffs without colours; also with $NO_COLOR or $NOMAD_CLI_NO_COLOR."),
-      flag("force-color", "Print them in colours even into a pipe; also with $NOMAD_CLI_FORCE_COLOR."),
+      flag("force-color",
+           "Print plans and diffs in colours even in a pipe; also with $NOMAD_CLI_FORCE_COLOR."),
       option("ca-cert", "file",
-             "The CA certificate that verifies the agent; else $NOMAD_CACERT or the system's CAs."),
-      option("ca-path", "folder", "The same, with every certificate in the folder; else $NOMAD_CAPATH."),
+             "The CA certificate that verifies the agent. Default: $NOMAD_CACERT or the system's CAs."),
+      option("ca-path", "folder",
+             "A directory of CA certificates that verify the agent. Default: $NOMAD_CAPATH."),
       option("client-cert", "file",
-             "The certificate to show to agents that ask for one; else $NOMAD_CLIENT_CERT."),
-      option("client-key", "file", "Its key; else $NOMAD_CLIENT_KEY."),
+             "The client certificate, for agents that require one. Default: $NOMAD_CLIENT_CERT."),
+      option("client-key", "file", "The private key of the client certificate. Default: $NOMAD_CLIENT_KEY."),
       option("tls-server-name", "name",
-             "The name in the agent's certificate, if it is not that of the address; else "
+             "The name in the agent's certificate, if it differs from the address. Default: "
              "$NOMAD_TLS_SERVER_NAME."),
       flag("tls-skip-verify", "Do not verify the agent's certificate; also with $NOMAD_SKIP_VERIFY=true."),
-      flag("insecure", "The same.")};
+      flag("insecure", "The same as -tls-skip-verify.")};
   return kFlags;
 }
 
@@ -250,7 +253,8 @@ core::Result<Reply> Api::send(Method method, std::string_view path, std::string 
   if (!conflict) TRY(refusal(*response));
   const auto text = response->body.text();
   auto document = core::json::parse(text.empty() ? "null" : text, {.bytes = 256 * core::limits::kMiB});
-  if (!document.ok()) return core::within(shown + "the answer is not JSON", std::move(document).error());
+  if (!document.ok())
+    return core::within(shown + "the agent's response is not JSON", std::move(document).error());
   return Reply{std::move(*document), index_of(*response),
                std::string(response->headers.find("X-Nomad-NextToken").value_or("")), conflict};
 }

@@ -97,8 +97,8 @@ core::Status Call::check_words() const {
                          return flag.name == name.substr(0, name.find('='));
                        });
     if (meant)
-      return misused("Flags stand before the arguments: nomad " + std::string(spelling) + " " + word + " " +
-                     words.front());
+      return misused("Flags must come before the arguments: nomad " + std::string(spelling) + " " + word +
+                     " " + words.front());
   }
   if (words.size() >= static_cast<std::size_t>(least) && (endless || words.size() <= spec.words.size()))
     return core::ok_status();
@@ -139,7 +139,7 @@ core::Result<std::map<std::string, std::string>> Call::pairs(std::string_view fl
   for (const auto& entry : all(flag)) {
     const auto sign = entry.find('=');
     if (sign == std::string::npos || sign == 0)
-      return misused("-" + std::string(flag) + " needs the form key=value, which \"" + entry + "\" has not");
+      return misused("-" + std::string(flag) + " needs the form key=value, not \"" + entry + "\"");
     out[entry.substr(0, sign)] = entry.substr(sign + 1);
   }
   return out;

@@ -82,17 +82,16 @@ core::Result<int> open_ui(Call& call) {
 }  // namespace
 
 Commands ui_commands() {
-  return {
-      {{"ui",
-        "Opens the web pages in a browser",
-        {"[id]"},
-        {flag("show-url", "Print the address and open nothing."),
-         flag("authenticate",
-              "Sign in with the token in use; the default, but with -show-url only for a context's token. "
-              "The link is valid for 10 minutes.")},
-        "Opens the agent's web pages with xdg-open; with the id of a job, an allocation or a node, or the "
-        "beginning of it, the page about that."},
-       open_ui}};
+  return {{{"ui",
+            "Opens the web pages in a browser",
+            {"[id]"},
+            {flag("show-url", "Print the address and open nothing."),
+             flag("authenticate",
+                  "Sign in with the token in use. This is the default; with -show-url, it is the default "
+                  "only for a context's token. The link is valid for 10 minutes.")},
+            "Opens the agent's web pages with xdg-open. An ID or ID prefix of a job, an allocation or a node "
+            "opens that object's page."},
+           open_ui}};
 }
 
 }  // namespace cli

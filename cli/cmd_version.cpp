@@ -26,9 +26,8 @@ Commands version_commands() {
             "Prints the version",
             {},
             {},
-            "Prints the version of Nomad whose API, commands and job files this program speaks, which "
-            "${attr.nomad.version} is too, and "
-            "below it the program's own.",
+            "Prints two versions. The first is the version of Nomad with which this program is compatible, "
+            "and the value of ${attr.nomad.version}. The second is the program's own release.",
             {},
             {},
             Asks::no_agent},

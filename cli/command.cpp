@@ -134,19 +134,19 @@ std::string hint(const core::Error& error, const Api& api) {
     return "\nIs an agent running at " + api.address() +
            "? Start one with 'nomad agent -dev', or name another with -address or NOMAD_ADDR.";
   if (says("certificate signed by unknown authority"))
-    return "\nName the file of who signed the agent's certificate with -ca-cert or NOMAD_CACERT.";
+    return "\nName the CA certificate that signed the agent's certificate with -ca-cert or NOMAD_CACERT.";
   if (says("x509: certificate is valid for"))
-    return "\nAsk the agent by one of these names, or say with -tls-server-name which of them to expect.";
+    return "\nUse one of these names in the address, or set the expected name with -tls-server-name.";
   if (says("certificate has expired"))
     return "\nThe agent needs a new certificate, which it reads after a SIGHUP; 'nomad tls cert create' "
-           "makes one. If the certificate is new, look at the clocks.";
+           "makes one. If the certificate is new, check the clocks.";
   if (says("server gave HTTP response to HTTPS client"))
-    return "\nThis agent speaks plain HTTP: the address begins with http://.";
+    return "\nThis agent speaks plain HTTP: the address must begin with http://.";
   if (says("Client sent an HTTP request to an HTTPS server"))
-    return "\nThis agent speaks https: the address begins with https://.";
+    return "\nThis agent speaks https: the address must begin with https://.";
   if (says("tls: certificate required") || says("tls: handshake failure"))
-    return "\nThe agent wants to see a certificate: name its file and that of its key with -client-cert and "
-           "-client-key, or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY.";
+    return "\nThe agent requires a client certificate: name the certificate and its key with -client-cert "
+           "and -client-key, or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY.";
   if (says("No cluster leader"))
     return "\nThe servers have no leader at the moment; 'nomad server members' shows the members.";
   return "";

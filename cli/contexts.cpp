@@ -27,7 +27,7 @@ core::Result<StoredContexts> read_contexts(const std::string& path) {
 }
 
 core::Status write_contexts(const std::string& path, const StoredContexts& contexts) {
-  if (path.empty()) return core::invalid("there is no place for contexts: $HOME is not set");
+  if (path.empty()) return core::invalid("cannot locate the contexts file: $HOME is not set");
   std::error_code told_below;
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), told_below);
   TRY(const auto text, core::json::pretty(core::to_json(contexts)));
@@ -41,7 +41,7 @@ core::Result<std::optional<StoredContext>> chosen_context(const Context& context
   if (found != contexts.all.end()) return std::optional(found->second);
   if (named.empty()) return std::optional<StoredContext>();
   return core::invalid("$NOMAD_CONTEXT is " + core::quoted(named) +
-                       ", which `nomad context list` does not have");
+                       ", but no such context exists; see `nomad context list`");
 }
 
 core::Status write_whole(const std::string& path, std::string_view text, mode_t mode) {

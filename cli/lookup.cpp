@@ -78,7 +78,8 @@ core::Result<std::vector<Stub>> matching(const Api& api, const Kind& kind, const
 core::Result<std::string> resolve(const Api& api, const Kind& kind, const std::string& typed) {
   // The empty string is a prefix of every id, so it would match if there is only one object.
   if (typed.empty())
-    return core::invalid("An empty word names no " + std::string(kind.noun) + ": is a variable not set?");
+    return core::invalid("An empty argument names no " + std::string(kind.noun) +
+                         ": is a shell variable not set?");
   const bool names = kind.path == kNodes.path;
   if (kind.path != kJobs.path && core::is_uuid(typed)) return typed;
   if (typed.size() == 1 && kind.path != kJobs.path && !names)

@@ -30,7 +30,7 @@ constexpr Flag unused(std::string_view name, std::string_view value, std::string
 
 inline constexpr Flag kVerbose = flag("verbose", "Show whole ids and exact times.");
 inline constexpr Flag kUi =
-    flag("ui", "Also open the web page about it.");  // offer_page() in cli/common/web_page.h
+    flag("ui", "Also open the object's web page.");  // offer_page() in cli/common/web_page.h
 inline constexpr Flag kJson = flag("json", "Print the API's response as JSON.");
 // Call::parse() sends all requests to that moment. Not the -at of `job plan`, which is a time to come.
 inline constexpr Flag kAt = option(
@@ -38,7 +38,7 @@ inline constexpr Flag kAt = option(
     "Show the state at this moment: an index, 14:05, \"2026-11-22 14:05\", or 10m for ten minutes ago.");
 // For lists: Call::choice() makes the request's parameters of them.
 inline constexpr Flag kFilter = option("filter", "expression", "Only items that match this expression.");
-inline constexpr Flag kPerPage = number("per-page", "The most items on one page.");
+inline constexpr Flag kPerPage = number("per-page", "The maximum number of items on a page.");
 inline constexpr Flag kPageToken =
     option("page-token", "token", "Where to start; the previous page prints this token.");
 inline constexpr Flag kTemplate = option("t", "template", "Format the response with a Go template.");

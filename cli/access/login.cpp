@@ -68,7 +68,7 @@ core::Result<Reply> login_by_browser(const Call& call, const AuthMethodStub& met
   TRY(const auto begun, call.put(kLoginFailing, "/v1/acl/oidc/auth-url", core::to_json(body)));
   TRY(const auto there, call.shown<AuthUrl>(kLoginFailing, begun.body.root()));
   if (!there.url.starts_with("https://") && !there.url.starts_with("http://"))
-    return core::invalid("The provider has no web address to sign in at");
+    return core::invalid("The provider's sign-in address is not an http or https URL");
   const net::http::Query query(
       std::string_view(there.url).substr(std::min(there.url.find('?') + 1, there.url.size())));
   const auto back = listener.wait(std::string(query.get("state").value_or("")), kBrowserTimeout, [&] {
@@ -96,16 +96,16 @@ core::Result<int> log_in(Call& call) {
 Commands login_commands() {
   return {
       {{"login",
-        "Gets a token for an account of another system",
+        "Logs in with an auth method and gets a token",
         {},
-        {option("method", "name", "The auth method; without it the default one."),
+        {option("method", "name", "The auth method. Default: the cluster's default method."),
          option("login-token", "token",
-                "For methods of type JWT: the token of the provider, or '-' to read it from the input."),
+                "For methods of type JWT: the token of the provider, or '-' to read it from standard input."),
          option("oidc-callback-addr", "address",
-                "For methods of type OIDC: where the browser comes back to; localhost:4649 if not set."),
+                "For methods of type OIDC: the callback address. Default: localhost:4649."),
          kJson, kTemplate},
-        "Signs in with an auth method ('nomad acl auth-method list') and shows the token that you get: put "
-        "its Secret ID into NOMAD_TOKEN. Methods of type OIDC open a browser."},
+        "Signs in with an auth method ('nomad acl auth-method list') and shows the new token. Put its Secret "
+        "ID into NOMAD_TOKEN. Methods of type OIDC open a browser."},
        log_in}};
 }
 

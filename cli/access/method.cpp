@@ -233,21 +233,24 @@ core::Result<int> delete_rule(Call& call) {
 }
 
 const std::vector<Flag> kMethodFlags{
-    option("type", "type", "JWT: people show a token of the provider. OIDC: they sign in with a browser."),
-    option("token-locality", "word", "local, or global: its tokens are valid in all regions."),
+    option("type", "type",
+           "The type: JWT (users present a token of the provider) or OIDC (users sign in with a browser)."),
+    option("token-locality", "word",
+           "The locality of the method's tokens: local, or global (valid in all regions)."),
     option("token-name-format", "text",
-           "Names of the tokens that it makes, like '${auth_method_type}-${value.user}'."),
-    option("max-token-ttl", "time", "How long these tokens are valid: 1m to 24h."),
-    flag("default", "'nomad login' uses it if no method is named."),
-    option("config", "json", "Its settings as JSON, '@' and the path of a file with them, or '-'."),
+           "The format of the tokens' names, like '${auth_method_type}-${value.user}'."),
+    option("max-token-ttl", "time", "How long the method's tokens are valid: 1m to 24h."),
+    flag("default", "Make this the default method of 'nomad login'."),
+    option("config", "json",
+           "The method's settings: JSON, '@' and the path of a JSON file, or '-' for standard input."),
     kJson,
     kTemplate};
 
 const std::vector<Flag> kRuleFlags{
-    option("description", "text", "What it is for."),
+    option("description", "text", "A description."),
     option("selector", "filter",
-           "Which users it applies to, like 'engineering in list.groups'. Without one: for all who sign in."),
-    option("bind-type", "type", "What it grants: role, policy or management."),
+           "The users to whom the rule applies, like 'engineering in list.groups'. Default: all users."),
+    option("bind-type", "type", "What the rule grants: role, policy or management."),
     option("bind-name", "name", "The name of the role or policy. '${value.team}' stands for a claim."),
     kJson,
     kTemplate};
@@ -262,17 +265,17 @@ std::vector<Flag> first_flag(Flag more, std::vector<Flag> flags) {
 Commands acl_method_commands() {
   return {
       {{"acl auth-method create",
-        "Makes an auth method",
+        "Creates an auth method",
         {},
-        first_flag(option("name", "name", "Its name."), kMethodFlags),
-        "Makes an auth method: people and programs that a provider knows can sign in with 'nomad login'. "
-        "docs/access.md shows the settings."},
+        first_flag(option("name", "name", "The auth method's name."), kMethodFlags),
+        "Creates an auth method. Users and programs that the provider knows can then sign in with 'nomad "
+        "login'. docs/access.md shows the settings."},
        create_method},
       {{"acl auth-method delete",
         "Deletes an auth method",
         {"name"},
         {},
-        "Deletes an auth method and its binding rules. Tokens that it made stay valid until they expire."},
+        "Deletes an auth method and its binding rules. Tokens that it created stay valid until they expire."},
        delete_method},
       {{"acl auth-method info", "Shows an auth method", {"name"}, {kJson, kTemplate}}, method_info},
       {{"acl auth-method list", "Lists auth methods", {}, {kJson, kTemplate}}, list_methods},
@@ -280,14 +283,15 @@ Commands acl_method_commands() {
         "Changes an auth method",
         {"name"},
         kMethodFlags,
-        "Changes an auth method. -config replaces all its settings; a client secret written as \"redacted\" "
-        "stays."},
+        "Changes an auth method. -config replaces all its settings. A client secret of \"redacted\" keeps "
+        "the stored secret."},
        update_method},
       {{"acl binding-rule create",
-        "Makes a binding rule",
+        "Creates a binding rule",
         {},
-        first_flag(option("auth-method", "name", "The auth method to which it belongs."), kRuleFlags),
-        "Makes a binding rule: it gives a role or a policy to those who sign in with an auth method."},
+        first_flag(option("auth-method", "name", "The auth method to which the rule belongs."), kRuleFlags),
+        "Creates a binding rule. The rule gives a role or a policy to users who sign in with an auth "
+        "method."},
        create_rule},
       {{"acl binding-rule delete", "Deletes a binding rule", {"id"}, {}}, delete_rule},
       {{"acl binding-rule info", "Shows a binding rule", {"id"}, {kJson, kTemplate}}, rule_info},

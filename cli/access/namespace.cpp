@@ -62,7 +62,7 @@ core::Result<Namespace> wanted_namespace(const Call& call) {
     return out;
   }
   if (call.has("description") || call.has("quota"))
-    return call.misused("Flags are not used with a file: write it there");
+    return call.misused("Flags cannot be combined with a file: put the settings into the file");
   TRY(const auto text, read_file(input));
   if (call.has("json")) return core::from_json<Namespace>(text);
   return namespace_in(text, input == "-" ? "stdin" : input);
@@ -152,30 +152,29 @@ core::Result<int> show_namespace(Call& call) {
 }  // namespace
 
 Commands namespace_commands() {
-  return {
-      {{"namespace apply",
-        "Makes or changes a namespace",
-        {"name-or-file"},
-        {option("description", "text", "What it is for."),
-         option("quota", "name", "Quotas are not supported by this release."),
-         flag("json", "The file is the API's JSON.")},
-        "Makes a namespace, or changes the one of that name. A file (or '-') says more in HCL or JSON: name, "
-        "description, meta, capabilities (the task drivers and network modes that its jobs may use) and "
-        "node_pool_config (their default node pool, and the allowed or denied ones)."},
-       apply_namespace},
-      {{"namespace delete",
-        "Deletes a namespace",
-        {"name"},
-        {},
-        "Deletes a namespace. Its jobs must be stopped, and its volumes and variables deleted."},
-       delete_namespace},
-      {{"namespace inspect",
-        "Prints a namespace as JSON",
-        {"name"},
-        {flag("json", "As without this flag."), kTemplate}},
-       inspect_namespace},
-      {{"namespace list", "Lists namespaces", {}, {kJson, kTemplate}}, list_namespaces},
-      {{"namespace status", "Shows a namespace", {"name"}, {kJson, kTemplate}}, show_namespace}};
+  return {{{"namespace apply",
+            "Creates or updates a namespace",
+            {"name-or-file"},
+            {option("description", "text", "A description."),
+             option("quota", "name", "Quotas are not supported by this release."),
+             flag("json", "Read the file as JSON, in the format of the API.")},
+            "Creates or updates a namespace. An HCL or JSON file (or '-') can set: name, description, meta, "
+            "capabilities (the task drivers and network modes that its jobs may use) and node_pool_config "
+            "(their default node pool, and the allowed or denied ones)."},
+           apply_namespace},
+          {{"namespace delete",
+            "Deletes a namespace",
+            {"name"},
+            {},
+            "Deletes a namespace. Its jobs must be stopped, and its volumes and variables deleted."},
+           delete_namespace},
+          {{"namespace inspect",
+            "Prints a namespace as JSON",
+            {"name"},
+            {flag("json", "Has no effect: the output is always JSON."), kTemplate}},
+           inspect_namespace},
+          {{"namespace list", "Lists namespaces", {}, {kJson, kTemplate}}, list_namespaces},
+          {{"namespace status", "Shows a namespace", {"name"}, {kJson, kTemplate}}, show_namespace}};
 }
 
 }  // namespace cli

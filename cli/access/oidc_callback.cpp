@@ -26,7 +26,7 @@ core::Result<OidcListener> OidcListener::at(const std::string& address) {
   OidcListener out;
   out.ip_ = place.host == "localhost" ? "127.0.0.1" : place.host;
   if (!net::uv::is_ip(out.ip_) || (!out.ip_.starts_with("127.") && out.ip_ != "::1"))
-    return core::invalid("the callback address must be one of this machine only, like localhost:4649, not " +
+    return core::invalid("the callback address must be a loopback address, like localhost:4649, not " +
                          core::quoted(address));
   out.port_ = place.port;
   out.redirect_uri_ =
@@ -41,8 +41,10 @@ core::Result<OidcCallback> OidcListener::wait(const std::string& state, core::Du
   net::uv::Timer end(loop, [&loop] { loop.stop(); });
   net::http::Server server(loop, [&](const net::http::Request& request, const net::http::Responder& browser) {
     const auto given = [&](const char* name) { return std::string(request.query.get(name).value_or("")); };
-    if (request.path != kCallbackPath) return browser.send(page(404, "There is nothing here."));
-    if (given("state") != state) return browser.send(page(400, "This is not the login that was begun."));
+    if (request.path != kCallbackPath)
+      return browser.send(page(404, "Not found: this address only receives the login callback."));
+    if (given("state") != state)
+      return browser.send(page(400, "This callback does not belong to the login in progress."));
     if (const auto error = given("error"); !error.empty()) {
       outcome = core::Error{core::Errc::denied, "the provider refused the login: " + error};
       browser.send(page(200, "The login was refused. You can close this page."));
@@ -53,13 +55,13 @@ core::Result<OidcCallback> OidcListener::wait(const std::string& state, core::Du
     end.arm(loop.now());  // after this turn, which sends the answer
   });
   const auto listening = server.listen({ip_, port_});
-  if (!listening.ok()) return core::within("cannot wait for the browser", listening.error());
+  if (!listening.ok()) return core::within("cannot listen for the login callback", listening.error());
   end.arm(loop.now() + timeout);
   ready();
   loop.run();
   if (!outcome)
     return core::Error{core::Errc::timeout,
-                       "the browser did not come back within " + core::format_duration(timeout)};
+                       "no login callback arrived from the browser within " + core::format_duration(timeout)};
   return std::move(*outcome);
 }
 

@@ -164,8 +164,8 @@ core::Result<int> delete_role(Call& call) {
 }
 
 const std::vector<Flag> kRoleFlags{
-    option("name", "name", "The role's name."), option("description", "text", "What it is for."),
-    option("policy", "name", "A policy that it has; may be repeated."), kJson, kTemplate};
+    option("name", "name", "The role's name."), option("description", "text", "A description."),
+    option("policy", "name", "A policy of the role; may be repeated."), kJson, kTemplate};
 
 std::vector<Flag> with_flag(std::vector<Flag> flags, Flag more) {
   flags.push_back(more);
@@ -179,23 +179,22 @@ Commands acl_policy_commands() {
       {{"acl policy apply",
         "Writes a policy",
         {"name", "path"},
-        {option("description", "text", "What it is for."),
-         option("job", "id", "Only the tasks of this job have it; needs -namespace."),
-         option("group", "name", "Only those of this group of the job."),
-         option("task", "name", "Only this task of the group.")},
-        "Creates or updates a policy from the rules in a file (or '-'): docs/access.md shows some. With "
-        "-namespace, the "
-        "tasks there have the policy without a token."},
+        {option("description", "text", "A description."),
+         option("job", "id", "Attach the policy to the tasks of this job. Needs -namespace."),
+         option("group", "name", "Attach the policy only to this group of the job."),
+         option("task", "name", "Attach the policy only to this task of the group.")},
+        "Creates or updates a policy from the rules in a file (or '-'). docs/access.md has examples. With "
+        "-namespace, the tasks in that namespace have the policy without a token."},
        apply_policy},
       {{"acl policy delete", "Deletes a policy", {"name"}, {}}, delete_policy},
       {{"acl policy info", "Shows a policy with its rules", {"name"}, {kJson, kTemplate}}, show_policy},
       {{"acl policy list", "Lists policies", {}, {kJson, kTemplate}}, list_policies},
       {{"acl policy self", "Lists the policies of the token in use", {}, {kJson, kTemplate}}, own_policies},
       {{"acl role create",
-        "Makes a role",
+        "Creates a role",
         {},
         kRoleFlags,
-        "Makes a role: several policies under one name, for tokens."},
+        "Creates a role. A role gives tokens several policies under one name."},
        create_role},
       {{"acl role delete", "Deletes a role", {"id"}, {}}, delete_role},
       {{"acl role info",
@@ -209,7 +208,7 @@ Commands acl_policy_commands() {
         {"id"},
         with_flag(kRoleFlags,
                   flag("no-merge", "Replace all settings instead of merging with the present ones.")),
-        "Changes a role: policies are added to those it has."},
+        "Changes a role. The given policies are added to the role's policies."},
        update_role}};
 }
 

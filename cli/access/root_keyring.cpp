@@ -36,7 +36,8 @@ void show_keys(const Call& call, const std::vector<RootKeyLine>& keys) {
 
 core::Result<int> list_root_keys(Call& call) {
   TRY(const auto keys, call.read<std::vector<RootKeyLine>>("error", "/v1/operator/keyring/keys"));
-  if (keys.empty()) return call.out("There is no root key yet: the first variable or identity makes one."), 0;
+  if (keys.empty())
+    return call.out("There is no root key yet: the first variable or identity creates one."), 0;
   show_keys(call, keys);
   return 0;
 }
@@ -73,26 +74,26 @@ core::Result<int> remove_root_key(Call& call) {
 Commands root_keyring_commands() {
   return {
       {{"operator root keyring list",
-        "Lists the keys that seal variables",
+        "Lists the keys that encrypt variables",
         {},
         {kVerbose},
         "Lists the root keys: they encrypt variables and sign the identities of tasks."},
        list_root_keys},
       {{"operator root keyring rotate",
-        "Makes another root key",
+        "Creates a new root key",
         {},
-        {flag("now", "It is used at once."),
-         option(
-             "prepublish", "duration",
-             "Publish it now and use it after this time, so that verifiers of identities have it by then."),
-         flag("full", "It is used at once, and all variables are encrypted again with it."), kVerbose},
+        {flag("now", "Use the new key at once."),
+         option("prepublish", "duration",
+                "Publish the new key now, and use it after this duration. Verifiers of identities can fetch "
+                "it meanwhile."),
+         flag("full", "Use the new key at once, and re-encrypt all variables with it."), kVerbose},
         "Creates a new root key, as servers do every 30 days. Data encrypted with older keys stays "
         "readable."},
        rotate_root_keys},
       {{"operator root keyring remove",
-        "Forgets a root key",
+        "Removes a root key",
         {"key"},
-        {flag("force", "Even if variables are encrypted with it; these are lost.")}},
+        {flag("force", "Remove the key even if variables are encrypted with it. These variables are lost.")}},
        remove_root_key}};
 }
 

@@ -241,9 +241,9 @@ vault {
 Commands setup_commands() {
   const std::vector<Flag> flags{
       option("jwks-url", "url",
-             "Where it gets the servers' public keys. Default: http://localhost:4646/.well-known/jwks.json."),
-      option("jwks-ca-file", "path", "The authority that has signed the certificate of that address."),
-      flag("destroy", "Delete what this command creates."), flag("y", "Do not ask.")};
+             "The URL of the servers' public keys. Default: http://localhost:4646/.well-known/jwks.json."),
+      option("jwks-ca-file", "path", "The CA certificate that verifies that URL."),
+      flag("destroy", "Delete what this command creates."), flag("y", "Do not ask for confirmation.")};
   auto for_vault = flags;
   for_vault.push_back(option("kv-path", "path", "Where the KV v2 engine is mounted. Default: secret."));
   return {{{"setup consul",

@@ -76,7 +76,7 @@ core::Result<int> create_certificate(Call& call) {
   std::string role;
   for (const auto one : {"server", "client", "cli"}) {
     if (!call.has(one)) continue;
-    if (!role.empty()) return call.misused("Only one of -server, -client and -cli is possible");
+    if (!role.empty()) return call.misused("Only one of -server, -client and -cli can be given");
     role = one;
   }
   if (role.empty()) return call.misused("Please provide either -server, -client, or -cli");
@@ -128,38 +128,42 @@ Command info(std::string_view name, std::string_view synopsis) {
 Commands tls_commands() {
   return {
       {{"tls ca create",
-        "Makes an authority that signs certificates",
+        "Creates a certificate authority (CA)",
         {},
-        {option("common-name", "name", "Its name; else \"Nomad Agent CA\" and a number."),
-         number("days", "Days until it expires; else 1825."),
-         flag("name-constraint", "It can sign only names in -domain, localhost and \"nomad\"."),
-         option("domain", "name", "See -name-constraint; else \"nomad\". The files are named after it."),
-         option("additional-domain", "name", "A further one; may be repeated."),
-         option("country", "text", "Its country in its full name, in two letters."),
-         option("province", "text", "Its province or state."), option("locality", "text", "Its town."),
-         option("postal-code", "text", "Its postal code."),
-         option("street-address", "text", "Its street and number."),
-         option("organization", "text", "The organization."),
-         option("organizational-unit", "text", "The unit of the organization.")},
-        "Writes nomad-agent-ca.pem, which every agent and user needs, and nomad-agent-ca-key.pem, with which "
-        "certificates are signed: keep this one secret. Existing files stay as they are.",
+        {option("common-name", "name", "The CA's common name. Default: \"Nomad Agent CA\" and a number."),
+         number("days", "Days until the certificate expires. Default: 1825."),
+         flag("name-constraint", "Restrict the CA to names in -domain, localhost and \"nomad\"."),
+         option("domain", "name",
+                "The domain for -name-constraint. Default: \"nomad\". The files are named after it."),
+         option("additional-domain", "name", "An additional domain for -name-constraint; may be repeated."),
+         option("country", "text", "The country in the CA's subject, as a two-letter code."),
+         option("province", "text", "The province or state in the CA's subject."),
+         option("locality", "text", "The city in the CA's subject."),
+         option("postal-code", "text", "The postal code in the CA's subject."),
+         option("street-address", "text", "The street address in the CA's subject."),
+         option("organization", "text", "The organization in the CA's subject."),
+         option("organizational-unit", "text", "The organizational unit in the CA's subject.")},
+        "Writes nomad-agent-ca.pem and nomad-agent-ca-key.pem. Every agent and user needs the certificate. "
+        "The key signs certificates: keep it secret. Existing files are not overwritten.",
         {},
         {},
         Asks::no_agent},
        create_authority},
-      info("tls ca info", "Shows an authority's certificate"),
+      info("tls ca info", "Shows a CA certificate"),
       {{"tls cert create",
-        "Makes a certificate for an agent or a user",
+        "Creates a certificate for an agent or a user",
         {},
-        {flag("server", "For a server,"), flag("client", "for a client,"),
-         flag("cli", "or for a user of the commands and the API."),
-         option("region", "name", "The agent's region; else \"global\"."),
-         option("domain", "name", "The end of its names; else \"nomad\"."),
+        {flag("server", "Create a certificate for a server."),
+         flag("client", "Create a certificate for a client."),
+         flag("cli", "Create a certificate for a user of the commands and the API."),
+         option("region", "name", "The agent's region. Default: \"global\"."),
+         option("domain", "name", "The domain of the certificate's names. Default: \"nomad\"."),
          option("additional-dnsname", "name", "An additional DNS name; may be repeated."),
          option("additional-ipaddress", "ip", "An additional IP address; may be repeated."),
-         number("days", "Days until it expires; else 365."),
-         option("ca", "file", "The CA certificate that signs it; else <domain>-agent-ca.pem."),
-         option("key", "file", "Its key; else <domain>-agent-ca-key.pem.")},
+         number("days", "Days until the certificate expires. Default: 365."),
+         option("ca", "file",
+                "The CA certificate that signs the new certificate. Default: <domain>-agent-ca.pem."),
+         option("key", "file", "The CA's private key. Default: <domain>-agent-ca-key.pem.")},
         "Writes for example global-server-nomad.pem and global-server-nomad-key.pem, for the names "
         "server.global.nomad and localhost, and 127.0.0.1.",
         {},

@@ -18,10 +18,11 @@ using core::model::VariableMeta;
 
 constexpr Flag kOut = option(
     "out", "format",
-    "How to show the variable: go-template, hcl, json, none or table. Into a pipe the default is json.");
+    "How to show the variable: go-template, hcl, json, none or table. In a pipe, the default is json.");
 constexpr Flag kThrough = option("template", "template", "The template of -out=go-template.");
-constexpr Flag kCheckIndex = option(
-    "check-index", "n", "Only if the variable was last changed at this index; 0: only if there is none.");
+constexpr Flag kCheckIndex =
+    option("check-index", "n",
+           "Proceed only if this is the variable's modify index. 0 means that the variable must not exist.");
 
 // The output format: from -out, else `otherwise` on a terminal and "json" elsewhere.
 core::Result<std::string> format_of(const Call& call, const std::string& otherwise,
@@ -94,14 +95,15 @@ Error conflict(const Call& call, std::uint64_t wanted, const Reply& reply) {
   const auto there = stored.ok() ? stored->modify_index.value : 0;
   // The answer has only the name of a variable that somebody else has locked.
   if (there == 0 && stored.ok() && call.api.get("/v1/var/" + path_id(stored->path)).ok())
-    return {Errc::conflict, "The variable is locked: only who holds the lock can change it"};
+    return {Errc::conflict, "The variable is locked: only the holder of the lock can change it"};
   std::string text = "Check-and-Set conflict: ";
   if (wanted == 0)
     text += "the variable exists already, last changed at index " + std::to_string(there);
   else if (there == 0)
-    text += "there is no such variable, and it was to have index " + std::to_string(wanted);
+    text += "the variable does not exist, but the expected index is " + std::to_string(wanted);
   else
-    text += "the variable was to have index " + std::to_string(wanted) + ", and has " + std::to_string(there);
+    text += "the variable's expected index is " + std::to_string(wanted) + ", but its index is " +
+            std::to_string(there);
   if (there > 0 && stored->modify_time.set()) text += " (" + absolute_time(stored->modify_time) + ")";
   return {Errc::conflict, text + ". To change it nevertheless, add -check-index=" + std::to_string(there) +
                               (call.spec.name == "var put" ? " or -force." : ".")};
@@ -207,7 +209,7 @@ core::Result<int> get(Call& call) {
   if (item == variable.items.end())
     return Error{Errc::not_found, "Variable does not contain " + core::quoted(call.text("item")) + " item"};
   // Without an added newline, so that $(...) and files get exactly the value.
-  if (!call.context.ui.raw(item->second)) return Error{Errc::io, "The value could not be written"};
+  if (!call.context.ui.raw(item->second)) return Error{Errc::io, "Cannot write the value to standard output"};
   return 0;
 }
 
@@ -291,37 +293,34 @@ Commands var_commands() {
             {"path-or-file", "[key=value...]"},
             {kCheckIndex, flag("force", "Overwrite the variable without checking its index."),
              option("in", "format",
-                    "Of a specification without a known ending, or from standard input: hcl or json."),
-             kOut, kThrough, flag("verbose", "Say on standard error what was done."), kUi},
-            "Writes the items of a variable; items that it had before and that are not named are gone. The "
-            "path is the "
-            "first word, unless a "
-            "specification says it: \"@spec.nv.hcl\", or \"-\" for standard input. Behind the path another "
-            "specification may stand, and items: "
-            "\"key=value\", \"key=@file\", \"key=-\"; \"key=\" leaves one out of the specification. Without "
-            "-force or "
-            "-check-index a variable "
-            "that exists already is left alone."},
+                    "The format of a specification from standard input or without a known file extension: "
+                    "hcl or json."),
+             kOut, kThrough, flag("verbose", "Report the result on standard error."), kUi},
+            "Replaces all items of a variable. The first argument is the path, or a specification that "
+            "contains the path: \"@spec.nv.hcl\", or \"-\" for standard input. A specification and items may "
+            "follow the path: \"key=value\", \"key=@file\" or \"key=-\". \"key=\" removes an item from the "
+            "specification. An existing variable is changed only with -force or -check-index."},
            put},
           {{"var get",
             "Shows a variable",
             {"path"},
-            {option("item", "key", "Only this item's value, as it is."), kOut, kThrough, kUi}},
+            {option("item", "key", "Print only the raw value of this item."), kOut, kThrough, kUi}},
            get},
           {{"var list",
             "Lists variables",
             {"[prefix]"},
             {option("filter", "expression", "Only variables that match this expression."),
-             number("per-page", "The most items on one page."),
-             option("page-token", "token", "Where the page before ended."),
-             option("out", "format", "go-template, json, table, or terse: only paths."), kThrough, kUi},
+             number("per-page", "The maximum number of items on a page."),
+             option("page-token", "token", "Where to start; the previous page prints this token."),
+             option("out", "format", "The format: go-template, json, table, or terse (only paths)."),
+             kThrough, kUi},
             "Lists variables without their items."},
            list},
           {{"var purge", "Deletes a variable", {"path"}, {kCheckIndex}}, purge},
           {{"var init",
             "Writes an example of a variable's file",
             {"[file]"},
-            {option("out", "format", "hcl, or json."), flag("quiet", "Say nothing.")},
+            {option("out", "format", "The format: hcl or json."), flag("quiet", "Print no message.")},
             {},
             {},
             {},

@@ -106,7 +106,7 @@ core::Result<HeldLock> acquire(const Call& call, const LockOptions& options, net
     if (!reply->conflict) {
       OpenVariable locked;
       TRY(core::decode(reply->body.root(), locked));
-      if (!locked.lock) return Error{Errc::unsupported, "the servers know no locks"};
+      if (!locked.lock) return Error{Errc::unsupported, "the servers do not support variable locks"};
       OpenVariable mine;
       mine.ns = locked.ns;
       mine.lock = {.id = locked.lock->id, .ttl = {}, .delay = {}};
@@ -160,7 +160,7 @@ class GuardedCommand {
       passed_on.emplace_back(loop_, number, [this, number] { signal(number); });
     renew_.arm(lock_.until - options_.ttl * 3 / 10);
     loop_.run();
-    if (lost_) return core::within("the lock was lost, and the command ended", *lost_);
+    if (lost_) return core::within("the lock was lost, so the command was stopped", *lost_);
     release();
     return exit_.signal != 0 ? 128 + exit_.signal : static_cast<int>(exit_.status);
   }
@@ -170,7 +170,7 @@ class GuardedCommand {
 
   void renew() {
     const auto asked = loop_.now();
-    if (asked >= lock_.until) return lose({Errc::timeout, "it could not be renewed in time"});
+    if (asked >= lock_.until) return lose({Errc::timeout, "the lock could not be renewed in time"});
     net::http::Outgoing request{
         .method = net::http::Method::put,
         .target = server_.base_path + call_.api.target(lock_.path, {{"lock-renew", ""}}),
@@ -207,7 +207,8 @@ class GuardedCommand {
 
   void release() {
     const auto released = call_.api.put(lock_.path, lock_.body, {{"lock-release", ""}});
-    if (!released.ok()) call_.err("The lock stays until it lapses: " + released.error().detail);
+    if (!released.ok())
+      call_.err("Cannot release the lock, so it is held until its TTL ends: " + released.error().detail);
   }
 
   const Call& call_;
@@ -247,14 +248,12 @@ Commands var_lock_commands() {
          option("backoff", "duration", "How long to wait before trying again; by default 1.1 x -ttl."),
          flag("early-return", "Give up at once if somebody else holds the lock."),
          number("max-retry", "Failed attempts to renew the lock until it counts as lost; 5 by default."),
-         flag("shell", "Run the command in $SHELL, else in /bin/sh: the default. -shell=false: directly."),
-         flag("verbose", "Say on standard error what is done.")},
+         flag("shell", "Run the command in $SHELL or /bin/sh (the default). -shell=false runs it directly."),
+         flag("verbose", "Report progress on standard error.")},
         "Waits until nobody else holds the variable's lock, acquires it and runs the command. The variable "
-        "is "
-        "created if it does not exist; a specification as \"@spec.nv.hcl\" names its items, and its path "
-        "if that is not the first word. When the command ends, its lock is released, and its exit code is "
-        "that "
-        "of nomad. If the lock is lost, the command gets SIGTERM, and SIGKILL when the delay is over."},
+        "is created if it does not exist. A specification such as \"@spec.nv.hcl\" sets its items, and can "
+        "set its path. When the command ends, nomad releases the lock and exits with the command's exit "
+        "code. If the lock is lost, the command gets SIGTERM, and SIGKILL when the delay is over."},
        lock_variable}};
 }
 

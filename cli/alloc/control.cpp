@@ -63,16 +63,15 @@ Commands alloc_control_commands() {
   return {{{"alloc restart",
             "Restarts tasks where they run",
             {"allocation", "[task]"},
-            {option("task", "name", "As the second argument."),
-             flag("all-tasks", "Also those that have ended, such as tasks that ran before the others."),
-             kVerbose},
+            {option("task", "name", "The task, as an alternative to the second argument."),
+             flag("all-tasks", "Also restart tasks that have ended, such as prestart tasks."), kVerbose},
             "Restarts the allocation's running tasks, or one of them, on the same node."},
            restart_alloc},
           {{"alloc signal",
             "Sends tasks a signal",
             {"allocation", "[task]"},
             {option("s", "signal", "The signal; default SIGKILL."),
-             option("task", "name", "As the second argument."), kVerbose},
+             option("task", "name", "The task, as an alternative to the second argument."), kVerbose},
             "Sends the allocation's running tasks, or one of them, a signal."},
            signal_alloc},
           {{"alloc stop",
@@ -80,7 +79,7 @@ Commands alloc_control_commands() {
             {"allocation"},
             {flag("no-shutdown-delay", "Stop at once, without the shutdown delays of group and tasks."),
              flag("detach", "Print the evaluation's id and return."), kVerbose},
-            "Stops an allocation; another is placed instead."},
+            "Stops an allocation. The scheduler places a replacement."},
            stop_alloc}};
 }
 

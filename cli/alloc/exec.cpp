@@ -61,13 +61,12 @@ Commands alloc_exec_commands() {
              flag("t", "Allocate a terminal (the default on a terminal); -t=false turns that off."),
              option("task", "name", "The task; may be left out when there is only one."), kByJob, kOfGroup,
              option("e", "character",
-                    "At the beginning of a line, this and a full stop end a terminal's session; default ~, "
-                    "or \"none\"."),
+                    "The escape character: at the start of a line, it and a period end a terminal session. "
+                    "Default: ~. \"none\" disables it."),
              kVerbose},
-            "Runs a command in a running task: with its files, its user, its limits and its "
-            "environment. Exits as the command does. The command ends with the "
-            "task, and with this one.\n\nFlags go before the allocation; everything after it is the command "
-            "to run.",
+            "Runs a command in a running task: with its files, its user, its limits and its environment. The "
+            "exit code is the command's. The command is stopped when the task or 'alloc exec' ends.\n\nFlags "
+            "go before the allocation; everything after it is the command to run.",
             {},
             {"exec"}},
            exec_in_alloc}};

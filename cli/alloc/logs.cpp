@@ -18,7 +18,8 @@ bool ended(const Allocation& alloc, const std::string& task) {
 
 core::Result<int> logs(Call& call) {
   TRY(const auto tail, Tail::of(call));
-  if (call.has("stdout") && call.has("stderr")) return call.misused("Give one of -stdout and -stderr");
+  if (call.has("stdout") && call.has("stderr"))
+    return call.misused("-stdout and -stderr cannot be used together");
   TRY(const auto alloc, named_alloc(call));
   auto task = call.words.size() == 2 ? call.word(1) : call.text("task");
   if (task.empty()) {
@@ -47,9 +48,9 @@ core::Result<int> logs(Call& call) {
 }  // namespace
 
 Commands alloc_logs_commands() {
-  std::vector<Flag> flags{flag("stdout", "Its standard output (the default)."),
-                          flag("stderr", "Its standard error instead."),
-                          option("task", "name", "Another way to name the task."),
+  std::vector<Flag> flags{flag("stdout", "Print the task's standard output (the default)."),
+                          flag("stderr", "Print the task's standard error."),
+                          option("task", "name", "The task, as an alternative to the second argument."),
                           flag("f", "Follow the output until the task ends."),
                           kByJob,
                           kOfGroup,

@@ -128,8 +128,9 @@ class Conversation {
 
   void on_end(const net::http::WebSocketEnd& how) {
     if (code_) return end(*code_);
-    end(Error{Errc::rejected,
-              how.reason.empty() ? "the connection ended before the command did" : how.reason});
+    end(Error{Errc::rejected, how.reason.empty()
+                                  ? "the connection to the agent closed before the command finished"
+                                  : how.reason});
   }
 
   void end(core::Result<int> outcome) {
@@ -141,7 +142,7 @@ class Conversation {
   const RemoteCommand& command_;
   Ui& ui_;
   Escape escape_;
-  core::Result<int> outcome_ = Error{Errc::unavailable, "no answer"};
+  core::Result<int> outcome_ = Error{Errc::unavailable, "the agent did not answer"};
   std::optional<int> code_;
   bool over_ = false;
   std::optional<RawTerminal> raw_;

@@ -145,9 +145,8 @@ Commands service_commands() {
             "Lists services that are registered natively",
             {},
             {kJson, kTemplate},
-            "Lists the services in the cluster's own catalogue, with the tags of all their instances. Those "
-            "of provider "
-            "\"consul\" are in Consul."},
+            "Lists the services in the cluster's own catalogue, with the tags of all their instances. "
+            "Services with provider \"consul\" are in Consul."},
            service_list},
           {{"service info",
             "Shows the instances of a service",
@@ -155,13 +154,11 @@ Commands service_commands() {
             {kFilter, kPerPage, kPageToken, kVerbose, kJson, kTemplate}},
            service_info},
           {{"service delete",
-            "Strikes an instance of a service off",
+            "Deletes the registration of a service instance",
             {"service", "id"},
             {},
-            "Takes an instance out of the cluster's own catalogue: one that its node left behind. A node "
-            "enters those that "
-            "it still runs again "
-            "within five minutes."},
+            "Removes an instance from the cluster's own catalogue. Use it for a registration that a node "
+            "left behind. A node registers its running instances again within five minutes."},
            service_delete}};
 }
 

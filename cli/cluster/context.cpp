@@ -17,7 +17,7 @@ core::Error no_context(const std::string& name) {
 void warn_of_variables(const Call& call) {
   for (const char* name : {"NOMAD_ADDR", "NOMAD_TOKEN", "NOMAD_CONTEXT"})
     if (!call.context.env(name).empty())
-      call.err(std::string("Warning: $") + name + " is set, and wins over the context");
+      call.err(std::string("Warning: $") + name + " is set, and overrides the context");
 }
 
 core::Result<int> list_contexts(Call& call) {
@@ -84,42 +84,42 @@ core::Result<int> delete_context(Call& call) {
 namespace cli {
 
 Commands context_commands() {
-  return {{{"context delete", "Forgets a cluster and its token", {"name"}, {}, {}, {}, {}, Asks::no_agent},
-           enroll::delete_context},
-          {{"context list",
-            "Lists the stored clusters",
-            {},
-            {flag("show-tokens", "Print the tokens too.")},
-            {},
-            {},
-            {},
-            Asks::no_agent},
-           enroll::list_contexts},
-          {{"context set",
-            "Stores a cluster, or changes the current one",
-            {"[name]"},
-            {option("address", "url", "The agent to ask."),
-             option("ca-cert", "file", "The CA certificate that verifies it."),
-             option("token", "secret", "The ACL token; \"-\" reads it from standard input."),
-             option("namespace", "name", "The namespace to work in."),
-             option("region", "name", "The region to ask.")},
-            "Contexts are kept in ~/.config/nomad/contexts.json. Flags and NOMAD_ variables win over them, "
-            "and a context's "
-            "token is never sent to another address than its own.",
-            {},
-            {},
-            Asks::no_agent},
-           enroll::set_context},
-          {{"context use",
-            "Chooses the cluster that commands ask",
-            {"[name]"},
-            {},
-            "Without a name, commands ask the agent on this machine again. $NOMAD_CONTEXT chooses for one "
-            "command.",
-            {},
-            {},
-            Asks::no_agent},
-           enroll::use_context}};
+  return {
+      {{"context delete", "Deletes a stored cluster and its token", {"name"}, {}, {}, {}, {}, Asks::no_agent},
+       enroll::delete_context},
+      {{"context list",
+        "Lists the stored clusters",
+        {},
+        {flag("show-tokens", "Print the tokens too.")},
+        {},
+        {},
+        {},
+        Asks::no_agent},
+       enroll::list_contexts},
+      {{"context set",
+        "Stores a cluster, or changes the current one",
+        {"[name]"},
+        {option("address", "url", "The agent's address."),
+         option("ca-cert", "file", "The CA certificate that verifies the agent."),
+         option("token", "secret", "The ACL token; \"-\" reads it from standard input."),
+         option("namespace", "name", "The namespace to work in."),
+         option("region", "name", "The region that handles requests.")},
+        "Contexts are kept in ~/.config/nomad/contexts.json. Flags and NOMAD_ variables override a context. "
+        "A context's token is sent only to the context's address.",
+        {},
+        {},
+        Asks::no_agent},
+       enroll::set_context},
+      {{"context use",
+        "Chooses the cluster that commands ask",
+        {"[name]"},
+        {},
+        "Without a name, commands ask the agent on this machine again. $NOMAD_CONTEXT chooses the context "
+        "for one command.",
+        {},
+        {},
+        Asks::no_agent},
+       enroll::use_context}};
 }
 
 }  // namespace cli

@@ -138,18 +138,16 @@ core::Result<int> doctor(Call& call) {
 namespace cli {
 
 Commands doctor_commands() {
-  return {
-      {{"doctor",
-        "Checks the machines and the cluster, and says what to do",
-        {},
-        {number("nodes", "Check so many clients at most; else 100."),
-         flag("json", "Print the findings as JSON.")},
-        "Checks control groups, missing packages, the TCP ports between servers, clocks, disks, the number "
-        "of servers, "
-        "releases, open RPC or HTTP, certificates and backups. Without an agent it checks this machine.\n\n"
-        "Ends with 0 if all is well, 1 for warnings, 2 for failures, and 3 if it was called wrongly."},
-       enroll::doctor,
-       3}};
+  return {{{"doctor",
+            "Checks the machines and the cluster, and says what to do",
+            {},
+            {number("nodes", "The maximum number of clients to check. Default: 100."),
+             flag("json", "Print the findings as JSON.")},
+            "Checks control groups, missing packages, the TCP ports between servers, clocks, disks, the "
+            "number of servers, releases, open RPC or HTTP, certificates and backups. Without an agent it "
+            "checks this machine.\n\nExit code 0: no problems; 1: warnings; 2: failures; 3: wrong usage."},
+           enroll::doctor,
+           3}};
 }
 
 }  // namespace cli

@@ -72,7 +72,7 @@ core::Status make_first_token(const Machine& machine, const Installation& instal
     made = bootstrap();
     ::unlink(reset.c_str());
   }
-  return made.ok() ? core::ok_status() : core::within("Error making the first token", made.error());
+  return made.ok() ? core::ok_status() : core::within("Error creating the first token", made.error());
 }
 
 core::Status print_tickets(const Call& call, const Api& api) {
@@ -86,8 +86,9 @@ core::Status print_tickets(const Call& call, const Api& api) {
 
 core::Result<int> init_again(Call& call, Installation& installation) {
   if (call.has("restore"))
-    return core::invalid("This machine is set up already, in " + installation.configuration() +
-                         ". A running cluster takes a backup with `nomad operator snapshot restore`.");
+    return core::invalid(
+        "This machine is set up already, in " + installation.configuration() +
+        ". To restore a backup into a running cluster, use `nomad operator snapshot restore`.");
   TRY(const auto code, installation.resume());
   if (!call.has("foreground")) call.say("`nomad cluster ticket` prints the command for another machine.");
   return code;
@@ -162,29 +163,24 @@ core::Result<int> init_cluster(Call& call) {
 namespace cli {
 
 Commands cluster_init_commands() {
-  return {
-      {{"cluster init",
-        "Makes this machine the first of a secured cluster",
-        {},
-        enroll::with_machine_flags(
-            {option("region", "name", "The cluster's region; else global."),
-             option("backup-to", "place",
-                    "A directory that all servers have, or s3://bucket/prefix with the keys, region and "
-                    "endpoint of "
-                    "the AWS_ variables. Else each server's own disk."),
-             option(
-                 "restore", "file",
-                 "Bring back the cluster of this backup, with the recovery key from $NOMAD_RECOVERY_KEY or "
-                 "standard input.")}),
-        "Makes a certificate authority, keys and the first token, writes a configuration, starts the agent "
-        "as server "
-        "and client, stores a context for you, and prints the commands for the other machines. If it fails, "
-        "nothing "
-        "is left; run again, it only starts the agent.",
-        {},
-        {},
-        Asks::no_agent},
-       enroll::init_cluster}};
+  return {{{"cluster init",
+            "Makes this machine the first of a secured cluster",
+            {},
+            enroll::with_machine_flags({option("region", "name", "The cluster's region. Default: global."),
+                                        option("backup-to", "place",
+                                               "Where backups are stored: a directory that all servers have, "
+                                               "or s3://bucket/prefix. S3 uses the keys, region and endpoint "
+                                               "of the AWS_ variables. Default: each server's own disk."),
+                                        option("restore", "file",
+                                               "Restore the cluster from this backup. The recovery key is "
+                                               "read from $NOMAD_RECOVERY_KEY or standard input.")}),
+            "Creates a CA, keys and the first token. Writes a configuration, and starts the agent as server "
+            "and client. Stores a context, and prints the commands for the other machines. A failed run "
+            "leaves nothing behind. A repeated run only starts the agent.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::init_cluster}};
 }
 
 }  // namespace cli

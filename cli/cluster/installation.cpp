@@ -36,7 +36,7 @@ core::Status make_directory(const fs::path& path, mode_t mode, std::vector<fs::p
   if (is_there(path)) return core::ok_status();
   TRY(make_directory(path.parent_path(), 0755, made));
   if (::mkdir(path.c_str(), mode) != 0 || ::chmod(path.c_str(), mode) != 0)
-    return core::Error{core::Errc::io, "Cannot make " + path.string() + ": " + std::strerror(errno) +
+    return core::Error{core::Errc::io, "Cannot create " + path.string() + ": " + std::strerror(errno) +
                                            (errno == EACCES ? ". Use sudo, or -dir." : "")};
   made.push_back(path);
   return core::ok_status();

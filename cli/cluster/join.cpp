@@ -63,7 +63,8 @@ core::Result<Contact> contact(const Call& call, const TicketText& ticket, const 
   unverified.use_timeout(kAnswerPatience);
   TRY(const auto said, decoded<ClusterInfo>(unverified.get("/v1/cluster")));
   if (!has_fingerprint(said.authority, ticket))
-    return core::Error{core::Errc::denied, address + " is no server of the cluster that issued the ticket"};
+    return core::Error{core::Errc::denied,
+                       address + " is not a server of the cluster that issued the ticket"};
   TRY(check_clock(call, address, said.time.at));
   // Only the certificate that has the fingerprint is trusted, not whatever follows it in the text.
   TRY(const auto authority, net::tls::read_certificate(said.authority));
@@ -95,11 +96,12 @@ core::Status be_admitted(const Contact& server, const TicketText& ticket, Machin
   TRY(const auto answer, server.api.raw(net::http::Method::put, "/v1/cluster/join", core::to_json(ask), {}));
   if (answer.status != 200)
     return core::Error{core::Errc::denied,
-                       "The cluster refuses: " + answer.body.text() +
+                       "The cluster refused the join: " + answer.body.text() +
                            (answer.status == 403 ? ". `nomad cluster ticket` makes a new one." : "")};
   TRY(auto admission, core::from_json<core::server::Admission>(answer.body.text()));
   if (admission.secrets.has_value() != (ticket.role == core::server::MemberRole::server))
-    return core::invalid("The ticket was changed: it is for another role than it says");
+    return core::invalid(
+        "The ticket was altered: its prefix does not match the role for which it was issued");
   machine.name = std::move(admission.name);
   machine.region = server.info.region;
   machine.authority = server.info.authority;
@@ -116,7 +118,7 @@ core::Result<int> join_cluster(Call& call) {
   const bool server = ticket.role == core::server::MemberRole::server;
   if (server != call.has("server"))
     return call.misused(
-        server ? "This ticket makes a server: add -server"
+        server ? "This ticket is for servers: add -server"
                : "This ticket is for clients; `nomad cluster ticket -server` makes one for servers");
   Installation installation(call);
   if (installation.complete()) {
@@ -155,10 +157,8 @@ Commands cluster_join_commands() {
             {"ticket"},
             enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
             "Verifies the cluster by the ticket, gets a certificate for a key that stays on this machine, "
-            "writes a "
-            "configuration and starts the agent. \"-\" reads the ticket from standard input. If it fails, "
-            "nothing is left; "
-            "run again, it only starts the agent.",
+            "writes a configuration and starts the agent. \"-\" reads the ticket from standard input. A "
+            "failed run leaves nothing behind. A repeated run only starts the agent.",
             {},
             {},
             Asks::no_agent},

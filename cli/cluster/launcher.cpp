@@ -149,7 +149,8 @@ class Service final : public Launcher {
   core::Status check() override {
     if (::access("/run/systemd/system", F_OK) != 0)
       return core::invalid(
-          "This machine does not run systemd. Add -foreground, and have its service manager run that.");
+          "This machine does not run systemd. Add -foreground, and run that command from the machine's "
+          "service manager.");
     if (::geteuid() != 0) return core::invalid("A service needs root: use sudo, or -foreground with -dir.");
     if ((own_program() + configuration_).find_first_of(" \t\n\"'\\%$;") != std::string::npos)
       return core::invalid("A service needs paths without spaces and quotes: " + own_program() + ", " +

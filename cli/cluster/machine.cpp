@@ -74,8 +74,9 @@ core::Status check_free(const Machine& machine, bool server) {
     if (!listener.ok())
       return core::Error{
           listener.error().code,
-          fmt::format("Port {} cannot be used: {}. Stop what has it, or choose others with -port.", port,
-                      listener.error().detail)};
+          fmt::format(
+              "Port {} cannot be used: {}. Stop the program that uses it, or choose other ports with -port.",
+              port, listener.error().detail)};
   }
   return core::ok_status();
 }
@@ -136,13 +137,15 @@ std::vector<Flag> with_machine_flags(std::vector<Flag> others) {
   others.insert(
       others.end(),
       {option("advertise", "ip", "The address at which the other machines reach this one."),
-       option("name", "name", "The machine's name; else that of the host."),
-       option("dc", "name", "Its datacenter; else dc1."),
+       option("name", "name", "The machine's name. Default: the host name."),
+       option("dc", "name", "The machine's datacenter. Default: dc1."),
        number("port",
-              "The HTTP port; a server takes the next two as well, a client the seventh for DNS. Else 4646."),
-       flag("no-client", "A server that runs no tasks."),
+              "The HTTP port. A server also uses the next two ports. A client uses this port plus 7 for DNS. "
+              "Default: 4646."),
+       flag("no-client", "Set up a server that runs no tasks."),
        option("dir", "path",
-              "Put all files into config/ and data/ there, instead of into /etc/nomad.d and /var/lib/nomad."),
+              "Put all files into config/ and data/ below this directory, instead of into /etc/nomad.d and "
+              "/var/lib/nomad."),
        flag("foreground", "Run the agent until it is interrupted, instead of starting a systemd service.")});
   return others;
 }
@@ -155,7 +158,7 @@ core::Result<Machine> choose_machine(const Call& call, bool server, const std::s
   out.datacenter = call.has("dc") ? call.text("dc") : "dc1";
   for (const auto& name : {out.name, out.datacenter}) TRY(core::server::check_member_name(name));
   out.client = !call.has("no-client");
-  if (!out.client && !server) return call.misused("-no-client is for servers");
+  if (!out.client && !server) return call.misused("-no-client can be used only for a server");
   const auto port = call.number("port", 4646);
   if (port < 1 || port > 65528) return call.misused("-port must be from 1 to 65528");
   out.port = static_cast<std::uint16_t>(port);
@@ -256,9 +259,9 @@ core::Status store_context(const Call& call, const Machine& machine, const std::
   const auto group = ::getegid();
   auto stored = ::setegid(user->pw_gid) == 0 && ::seteuid(user->pw_uid) == 0
                     ? add_context(user->pw_dir + std::string(kContextsInHome), name, context)
-                    : core::invalid("cannot become that user");
-  if (::seteuid(0) != 0 || ::setegid(group) != 0) PANIC("cannot become root again");
-  if (!stored.ok()) call.err("Warning: only root has the context: " + stored.error().detail);
+                    : core::invalid("cannot switch to the user who ran sudo");
+  if (::seteuid(0) != 0 || ::setegid(group) != 0) PANIC("cannot switch back to root");
+  if (!stored.ok()) call.err("Warning: the context was stored only for root: " + stored.error().detail);
   return core::ok_status();
 }
 

@@ -25,7 +25,7 @@ core::Result<int> list_tickets(const Call& call) {
 core::Result<int> cluster_ticket(Call& call) {
   const bool makes = call.has("server") || call.has("ttl") || call.has("uses");
   if (int{makes} + int{call.has("list")} + int{call.has("revoke")} > 1)
-    return call.misused("Make, list or revoke tickets, one at a time");
+    return call.misused("-list, -revoke and the flags that create a ticket cannot be combined");
   if (call.has("list")) return list_tickets(call);
   if (call.has("revoke")) {
     const auto whole = core::server::parse_ticket(call.text("revoke"));
@@ -39,7 +39,7 @@ core::Result<int> cluster_ticket(Call& call) {
   const auto made = issue_ticket(
       call.api, call.has("server") ? core::server::MemberRole::server : core::server::MemberRole::client,
       call.text("ttl"), static_cast<std::uint64_t>(call.number("uses", 0)));
-  if (!made.ok()) return core::within("Error making ticket", made.error());
+  if (!made.ok()) return core::within("Error creating ticket", made.error());
   TRY(const auto json, core::json::parse(core::to_json(*made)));
   return call.has("json") ? call.show_json(json.root()) : (call.out(made->command()), 0);
 }
@@ -96,8 +96,9 @@ Commands cluster_member_commands() {
       {{"cluster backup",
         "Shows the newest backup, or makes one",
         {},
-        {flag("now", "Make one first, on the server that answers."), kJson, kTemplate, kVerbose},
-        "Ends with 1 if the last attempt has failed."},
+        {flag("now", "Make a backup first, on the server that receives the request."), kJson, kTemplate,
+         kVerbose},
+        "The exit code is 1 if the last backup attempt failed."},
        enroll::cluster_backup},
       {{"cluster members", "Lists the machines that have a certificate", {}, {kJson, kTemplate, kVerbose}},
        enroll::list_members},
@@ -105,18 +106,17 @@ Commands cluster_member_commands() {
         "Makes a new key for backups",
         {},
         {},
-        "Prints a new recovery key. The servers get only its public half, with which they seal their keys "
-        "into each "
-        "backup."},
+        "Prints a new recovery key. The servers get only its public key. They use it to encrypt their keys "
+        "in each backup."},
        enroll::recovery_key},
       {{"cluster ticket",
         "Makes, lists or revokes join tickets",
         {},
-        {flag("server", "For a server. Whoever has it can get all keys of the cluster."),
-         option("ttl", "duration", "How long it is valid; else 24h, for a server 1h."),
-         number("uses", "How many machines may join with it; else any number."),
+        {flag("server", "Create a ticket for a server. Its holder can get all keys of the cluster."),
+         option("ttl", "duration", "How long the ticket is valid. Default: 24h, or 1h for a server."),
+         number("uses", "How many machines may join with the ticket. Default: no limit."),
          flag("list", "List the tickets, without their secrets."),
-         option("revoke", "id", "End this ticket, given by its id or as a whole."), kJson, kVerbose},
+         option("revoke", "id", "Revoke this ticket, given by its ID or in full."), kJson, kVerbose},
         "Prints the command with which a machine joins."},
        enroll::cluster_ticket}};
 }

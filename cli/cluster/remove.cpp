@@ -131,10 +131,11 @@ Commands cluster_remove_commands() {
       {{"cluster remove",
         "Takes a machine out of the cluster",
         {"name"},
-        {option("deadline", "duration", "Stop the tasks that have not moved by then; else 1h. 0: at once.")},
-        "Moves the machine's work away, takes a server's vote, and makes the servers refuse its certificate. "
-        "It is "
-        "refused if the other servers would have no majority."},
+        {option(
+            "deadline", "duration",
+            "Stop the tasks that have not moved after this duration; 0 stops them at once. Default: 1h.")},
+        "Drains the machine, removes it from the voters if it is a server, and revokes its certificate. The "
+        "command fails if the other servers would have no majority."},
        enroll::remove_machine}};
 }
 

@@ -65,7 +65,7 @@ core::Result<Backup> open_backup(const Call& call, const std::string& path) {
   const auto key = net::secure::parse_key(core::ascii::trim(typed));
   const auto opened =
       key.ok() ? net::secure::open_box(*key, core::from_base64(recovery.sealed).value_or("")) : key.error();
-  if (!opened.ok()) return core::Error{core::Errc::denied, "That is not the recovery key of " + path};
+  if (!opened.ok()) return core::Error{core::Errc::denied, "The recovery key does not decrypt " + path};
   Backup out{path, state.region, file.bytes, {}, core::server::members_of(*state.view)};
   TRY(out.kit, core::from_json<core::server::RecoveryKit>(*opened));
   // A snapshot that an operator saved before the first backup has the keys of the cluster's first moment.

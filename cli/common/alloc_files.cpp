@@ -151,9 +151,9 @@ std::string_view last_lines(std::string_view text, std::size_t lines) {
 }
 
 const std::vector<Flag>& Tail::flags() {
-  static const std::vector<Flag> kFlags{flag("tail", "Only the end: 10 lines,"),
-                                        cli::number("n", "so many lines,"),
-                                        cli::number("c", "or so many bytes.")};
+  static const std::vector<Flag> kFlags{flag("tail", "Print only the end; by default the last 10 lines."),
+                                        cli::number("n", "The number of lines for -tail."),
+                                        cli::number("c", "The number of bytes for -tail.")};
   return kFlags;
 }
 
@@ -200,7 +200,7 @@ void FramePrinter::print(std::string_view text) { unread_ = unread_ || !ui_.raw(
 
 core::Status FramePrinter::finish() {
   if (holding_) release();
-  if (broken_) return Error{Errc::corrupt, "the answer is not a stream of frames"};
+  if (broken_) return Error{Errc::corrupt, "the agent's response is not a valid stream of file frames"};
   return core::ok_status();
 }
 

@@ -21,7 +21,7 @@ core::Result<core::model::Allocation> find_alloc(const Api& api, const std::stri
                                                  const std::string& group = {});
 // The same for a command with these flags.
 inline constexpr Flag kByJob = flag("job", "The argument is a job: use one of its allocations.");
-inline constexpr Flag kOfGroup = option("group", "name", "With -job: of this group.");
+inline constexpr Flag kOfGroup = option("group", "name", "With -job: use an allocation of this group.");
 inline core::Result<core::model::Allocation> named_alloc(const Call& call) {
   return find_alloc(call.api, call.word(0), call.has("job"), call.text("group"));
 }

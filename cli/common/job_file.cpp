@@ -80,7 +80,7 @@ core::model::JobSubmission as_written(const std::string& text, const core::jobsp
 std::vector<Flag> with_file_flags(std::vector<Flag> others) {
   others.insert(others.end(),
                 {option("var", "name=value", "A value for a variable of the file; may be repeated."),
-                 option("var-file", "path", "A file of such values; may be repeated."),
+                 option("var-file", "path", "A file with values for variables; may be repeated."),
                  flag("hcl2-strict",
                       "Refuse values for variables that the file lacks (the default); "
                       "-hcl2-strict=false ignores them."),
@@ -102,7 +102,9 @@ core::Result<std::string> read_file(const std::string& path) {
   if (file < 0) {
     const std::string why = std::strerror(errno);
     const bool address = path.find("://") != path.npos;
-    return Error{Errc::not_found, path + ": " + (address ? "files are not downloaded: fetch it first" : why)};
+    return Error{
+        Errc::not_found,
+        path + ": " + (address ? "job files cannot be read from a URL: download the file first" : why)};
   }
   std::string text;
   char buffer[64 * 1024];

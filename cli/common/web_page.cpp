@@ -35,7 +35,7 @@ core::Status open_browser(const std::string& address) {
   const int failed = ::posix_spawnp(&browser, program.c_str(), &files, nullptr, arguments, environ);
   ::posix_spawn_file_actions_destroy(&files);
   if (failed == 0) return core::ok_status();
-  return core::Error{core::Errc::not_found, "There is no xdg-open here, which would start a browser"};
+  return core::Error{core::Errc::not_found, "Cannot open a browser: xdg-open is not installed"};
 }
 
 void offer_page(const Call& call, std::string_view path) {

@@ -136,7 +136,7 @@ core::Status Carrier::carry(const Wanted& wanted) {
     if (!written.ok() && written.error().code == core::Errc::unavailable) return written.error();
     if (!written.ok() || written->conflict)
       item = {wanted.kind, wanted.name, Outcome::refused,
-              written.ok() ? "it was changed here meanwhile" : written.error().detail};
+              written.ok() ? "it was changed in the target during the import" : written.error().detail};
   }
   note(std::move(item));
   return core::ok_status();

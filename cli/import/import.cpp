@@ -74,7 +74,7 @@ core::Result<Api> source_api(const Call& call) {
 core::Result<int> import_cluster(Call& call) {
   if (!call.has("from")) return call.misused("-from must name an agent of the cluster to read");
   if (call.text("from") == call.api.address())
-    return call.misused("-from is the cluster that would be written to");
+    return call.misused("-from names the target cluster: the source must be another cluster");
   if (call.has("overlap") && !call.has("start")) return call.misused("-overlap needs -start");
   TRY(auto source, source_api(call));
   auto target = call.api;
@@ -99,26 +99,27 @@ namespace cli {
 
 Commands operator_import_commands() {
   return {{{"operator import",
-            "Carries a running Nomad cluster's objects over",
+            "Imports the objects of a running Nomad cluster",
             {},
-            {option("from", "url", "An agent of the cluster to read."),
-             option("from-token", "secret", "A management token of it; else $NOMAD_FROM_TOKEN."),
-             option("from-ca-cert", "file", "The CA certificate that verifies that agent."),
-             option("from-client-cert", "file", "The certificate to show to it."),
-             option("from-client-key", "file", "Its key."),
-             option("from-tls-server-name", "name", "The name in that agent's certificate."),
+            {option("from", "url", "The address of an agent of the source cluster."),
+             option("from-token", "secret",
+                    "A management token of the source cluster. Default: $NOMAD_FROM_TOKEN."),
+             option("from-ca-cert", "file", "The CA certificate that verifies the source agent."),
+             option("from-client-cert", "file", "The client certificate for the source agent."),
+             option("from-client-key", "file", "The private key of the client certificate."),
+             option("from-tls-server-name", "name", "The name in the source agent's certificate."),
              flag("plan", "Write nothing: list what would happen."),
              option("config", "path",
-                    "Also say what an agent would refuse or ignore of this configuration; may be repeated."),
-             option("start", "job", "Start this job of -namespace here; may be repeated."),
-             flag("overlap", "Start it although it still runs in the source."),
+                    "Also report the settings in this configuration that an agent would refuse or ignore; "
+                    "may be repeated."),
+             option("start", "job", "Start this job of -namespace in the target cluster; may be repeated."),
+             flag("overlap", "Start the job even if it still runs in the source."),
              flag("verbose", "List unchanged objects too.")},
             "Reads namespaces, node pools, policies, roles, tokens, auth methods, binding rules, variables, "
-            "scheduler "
-            "settings, volumes and jobs, and writes those that differ here. It changes nothing in the "
-            "source, deletes nothing "
-            "here, and can be repeated. Jobs arrive stopped, and finished batch jobs not at all.\n\n"
-            "Ends with 2 if something was refused."},
+            "scheduler settings, volumes and jobs, and writes those that differ in the target cluster. The "
+            "import changes nothing in the source, deletes nothing in the target, and can be repeated. Jobs "
+            "are imported stopped. Finished batch jobs are not imported.\n\nThe exit code is 2 if something "
+            "was refused."},
            takeover::import_cluster}};
 }
 

@@ -42,7 +42,7 @@ class JobImport {
     // Stopping makes a version, so only a job that has never run here is stopped at version 0.
     if (present && (present->text("Stop") != "true" || (present->text("Version") != "0" && !starts_)))
       return tell(same_job(source_, *present) ? Outcome::same : Outcome::left_out,
-                  "it has been started here");
+                  "it has been started in the target");
     TRY(const auto obstacle, starts_ && !overlap_ ? still_runs() : std::string());
     if (!obstacle.empty()) return tell(Outcome::refused, obstacle);
     if (present && !starts_ && same_job(source_, *present)) return tell(Outcome::same, "");
@@ -137,8 +137,9 @@ core::Status carry_jobs(Carrier& carrier, const JobChoice& choice) {
     if (job) TRY(JobImport(carrier, std::move(*job), starts, choice.overlap).run());
   }
   for (const auto& id : unknown)
-    carrier.note({"job", choice.ns + "/" + id, Outcome::refused,
-                  "the source has no such job; `nomad job start` starts one that is here"});
+    carrier.note(
+        {"job", choice.ns + "/" + id, Outcome::refused,
+         "the source has no such job; `nomad job start` starts a job that is already in the target"});
   return core::ok_status();
 }
 

@@ -129,7 +129,7 @@ core::Status carry_auth_methods(Carrier& carrier) {
     if (auto config = source->object("Config"); config.text("OIDCClientSecret") == "redacted") {
       if (present) {
         carrier.note({wanted.kind, name, Outcome::left_out,
-                      "it is here already; an update would lose its client secret"});
+                      "it already exists in the target; an update would lose its client secret"});
         continue;
       }
       config.set("OIDCClientSecret", "\"not-imported\"");
@@ -178,7 +178,7 @@ core::Status note_withdrawn(Carrier& carrier, const char* kind, const std::strin
       carrier.note({kind,
                     key == "Name" ? object.text(key)
                                   : object.text(key).substr(0, kShortId) + " " + object.text("Name"),
-                    Outcome::left_out, "only here: delete it if the source has withdrawn it"});
+                    Outcome::left_out, "only in the target: delete it if the source has withdrawn it"});
   return core::ok_status();
 }
 
@@ -198,7 +198,8 @@ core::Status carry_variables(Carrier& carrier) {
       carrier.note({"variable", name, Outcome::left_out, "it is a lock that is held"});
     } else if (present && modified(*present) > modified(*source) &&
                !present->only(kMembers).says_the_same(source->only(kMembers))) {
-      carrier.note({"variable", name, Outcome::left_out, "it was changed here later than in the source"});
+      carrier.note(
+          {"variable", name, Outcome::left_out, "it was changed in the target later than in the source"});
     } else {
       where.emplace_back("cas", present ? present->text("ModifyIndex") : "0");
       TRY(carrier.carry(

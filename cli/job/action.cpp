@@ -79,14 +79,15 @@ Commands job_action_commands() {
             {option("job", "id", "The job."),
              option("group", "name", "The group, if several have such an action."),
              option("task", "name", "The task, if several have such an action."),
-             option("alloc", "id", "Where to run it; by default in the newest running allocation."),
+             option("alloc", "id",
+                    "The allocation in which the action runs. Default: the newest running allocation."),
              flag("i", "Pass standard input to the command (the default); -i=false turns that off."),
              flag("t", "Allocate a terminal (the default on a terminal); -t=false turns that off."),
              option("e", "character",
-                    "At the beginning of a line, this and a full stop end a terminal's session; default ~, "
-                    "or \"none\".")},
-            "Runs a command that the job defines in an `action` block of a task, beside that task. Exits as "
-            "the command does.",
+                    "The escape character: at the start of a line, it and a period end a terminal session. "
+                    "Default: ~. \"none\" disables it.")},
+            "Runs a command that the job defines in an `action` block of a task, beside that task. The exit "
+            "code is the command's.",
             {},
             {"action"}},
            run_action}};

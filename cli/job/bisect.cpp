@@ -73,7 +73,7 @@ core::Result<Verdict> judge(const Call& call, const std::vector<std::string>& co
   if (!process.ok()) return core::within("cannot run " + core::quoted(command.front()), process.error());
   loop.run();
   if (exit.signal != 0 || exit.status > kBadMax)
-    return core::invalid("The command was ended at " + step_text(step) + ": the search stops");
+    return core::invalid("The command was interrupted at " + step_text(step) + ": the search stops");
   const auto verdict = exit.status == 0             ? Verdict::good
                        : exit.status == kCannotTell ? Verdict::unknown
                                                     : Verdict::bad;
@@ -89,7 +89,8 @@ core::Result<int> bisect_job(Call& call) {
     return call.misused("Give either -good or -good-at, and at most one of -bad and -bad-at");
   const std::vector<std::string> command(call.words.begin() + (call.word(1) == "--" ? 2 : 1),
                                          call.words.end());
-  if (command.empty()) return call.misused("Name the command that tells good from bad");
+  if (command.empty())
+    return call.misused("A test command is required: its exit code marks a step as good or bad");
   TRY(const auto history, whole_history(call, call.word(0)));
   if (history.empty())
     return core::Error{core::Errc::not_found, "The history has no job " + core::quoted(call.word(0))};
@@ -100,7 +101,9 @@ core::Result<int> bisect_job(Call& call) {
   if (steps.empty()) return core::invalid("The job has not changed between the good and the bad end");
   TRY(const auto suspects,
       core::history::bisect(steps, [&](const auto& step) { return judge(call, command, step); }));
-  if (suspects.empty()) return core::invalid("The bad end is good: there is nothing to find");
+  if (suspects.empty())
+    return core::invalid(
+        "The command succeeds for the version or moment given as bad: there is nothing to find");
   call.say(suspects.size() == 1 ? "The first bad one is:" : "Some were skipped; the first bad one is among:");
   for (const auto& step : suspects)
     for (const auto& one : history)
@@ -118,17 +121,15 @@ Commands job_bisect_commands() {
             "Finds the version or moment since which a check of a job fails",
             {"job", "command..."},
             {option("good", "version", "A version that was good."),
-             option("bad", "version", "One that is bad; else the newest."),
+             option("bad", "version", "A version that is bad. Default: the newest."),
              option("good-at", "moment",
-                    "A moment that was good: then every change of the job and its allocations is a step."),
-             option("bad-at", "moment", "One that is bad.")},
+                    "A moment that was good. With this flag, every change of the job and its allocations is "
+                    "a step."),
+             option("bad-at", "moment", "A moment that is bad.")},
             "Runs the command for some steps between the two ends, with NOMAD_JOB_ID, NOMAD_JOB_VERSION and "
-            "NOMAD_AT, an "
-            "index for -at, in its environment. Its exit code is 0 for good, 125 if it cannot tell, and else "
-            "up to 127 "
-            "for bad. The search itself changes nothing in the cluster. The exit code is 2 if skipped steps "
-            "leave several "
-            "suspects."},
+            "NOMAD_AT, an index for -at, in its environment. The command's exit code 0 means good, 125 means "
+            "skip, and any other up to 127 means bad. The search itself changes nothing in the cluster. The "
+            "exit code is 2 if skipped steps leave several suspects."},
            bisect_job}};
 }
 

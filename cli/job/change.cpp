@@ -67,7 +67,7 @@ core::Result<int> scale_job(Call& call) {
   constexpr auto kFailing = "Error submitting scaling request";
   const auto wanted = call.words.back();
   const auto count = core::parse_integer<std::int64_t>(wanted);
-  if (!count) return call.misused("\"" + wanted + "\" is not a count");
+  if (!count) return call.misused("\"" + wanted + "\" is not a valid count of allocations");
   TRY(const auto id, call.resolve(kFailing, kJobs));
   TRY(const auto group, group_of(call, id));
   core::json::Writer w;
@@ -116,18 +116,19 @@ Commands job_change_commands() {
       {{"job revert",
         "Goes back to an earlier version of a job",
         {"job", "[version or tag]"},
-        {flag("now", "Without canaries. The version must be stable; by default the last one that is."),
-         detach, kVerbose, unused("consul-token", "secret", "the agent's own is used"),
-         unused("vault-token", "secret", "the agent's own is used")},
+        {flag("now",
+              "Revert without canaries. The version must be stable. Default: the last stable version."),
+         detach, kVerbose, unused("consul-token", "secret", "the agent's own token is used"),
+         unused("vault-token", "secret", "the agent's own token is used")},
         "Registers an earlier version of a job again, as its newest, and follows the evaluation. 'nomad job "
         "history' lists the "
         "versions that are kept."},
        revert_job},
       {{"job scale",
-        "Changes how often a group runs",
+        "Changes the count of a group",
         {"job", "[group]", "count"},
-        {option("check-index", "n", "Only if that is the job's modify index; 0: whatever it is."), detach,
-         kVerbose},
+        {option("check-index", "n", "Scale only if this is the job's modify index. 0 skips the check."),
+         detach, kVerbose},
         "Changes the count of one group of a job and follows the evaluation. The group may be left out where "
         "there "
         "is only one."},

@@ -49,7 +49,7 @@ core::Result<int> deployment_list(Call& call) {
 }
 
 core::Result<int> deployment_status(Call& call) {
-  if (call.has("monitor") && call.looks_back()) return call.misused("-monitor does not go with -at");
+  if (call.has("monitor") && call.looks_back()) return call.misused("-monitor cannot be combined with -at");
   if (call.words.empty()) return show_list(call, kListing, "/v1/deployments");
   TRY(const auto id, deployment_id(call));
   TRY(const auto reply, call.get(kReading, "/v1/deployment/" + path_id(id)));
@@ -166,22 +166,22 @@ Commands deployment_commands() {
       {{"deployment status",
         "Shows a deployment",
         {"[deployment]"},
-        {flag("monitor", "Follow it until it is over."),
+        {flag("monitor", "Follow the deployment until it ends."),
          unused("wait", "duration", "changes are shown when they happen"), kVerbose, kUi, kJson, kTemplate},
         "Shows the progress of a deployment. Without a deployment, lists all."},
        deployment_status},
       {{"deployment promote",
-        "Lets a version follow its canaries",
+        "Promotes the canaries of a deployment",
         {"deployment"},
         {group, detach, kVerbose},
         "Promotes the canaries of a deployment, and updates the remaining allocations."},
        deployment_promote},
       {{"deployment pause",
-        "Holds a deployment",
+        "Pauses a deployment",
         {"deployment"},
         {kVerbose},
-        "Pauses a deployment: no more allocations are updated until it is resumed. Lost ones are replaced in "
-        "the version they had."},
+        "Pauses a deployment: no more allocations are updated until it is resumed. Lost allocations are "
+        "replaced with their current version."},
        deployment_pause},
       {{"deployment resume", "Resumes a paused deployment", {"deployment"}, {detach, kVerbose}},
        deployment_resume},
@@ -189,11 +189,11 @@ Commands deployment_commands() {
         "Ends a deployment as failed",
         {"deployment"},
         {detach, kVerbose},
-        "Ends a deployment. Where its job says auto_revert, the newest version that was good is "
-        "registered again."},
+        "Marks a deployment as failed. If its job sets auto_revert, the newest stable version is registered "
+        "again."},
        deployment_fail},
       {{"deployment unblock",
-        "Goes on with a deployment that waits for other regions",
+        "Unblocks a deployment that waits for other regions",
         {"deployment"},
         {detach, kVerbose},
         "Only multiregion deployments can be blocked, and these are not supported."},
@@ -201,14 +201,14 @@ Commands deployment_commands() {
       {{"job deployments",
         "Lists the deployments of a job",
         {"job"},
-        {flag("latest", "Show only the newest, whole."),
-         flag("all", "Those of earlier jobs with this id, too."), kVerbose, kJson, kTemplate}},
+        {flag("latest", "Show only the newest deployment, in full."),
+         flag("all", "Include the deployments of earlier jobs with this ID."), kVerbose, kJson, kTemplate}},
        job_deployments},
       {{"job promote",
-        "Lets a job's newest version follow its canaries",
+        "Promotes the canaries of a job's newest deployment",
         {"job"},
         {group, detach, kVerbose},
-        "As 'nomad deployment promote', for the job's newest deployment."},
+        "Works like 'nomad deployment promote', for the job's newest deployment."},
        job_promote}};
 }
 

@@ -100,13 +100,14 @@ struct Deleted {
 core::Result<int> eval_delete(Call& call) {
   constexpr auto kFailing = "Error deleting evaluations";
   const bool by_filter = call.has("filter");
-  if (by_filter != call.words.empty()) return call.misused("Name an evaluation, or some with -filter");
+  if (by_filter != call.words.empty())
+    return call.misused("Name an evaluation, or select evaluations with -filter");
   std::string body;
   if (by_filter) {
     body = "{\"Filter\":" + core::to_json(call.text("filter")) + "}";
     if (!call.has("yes"))
       if (const auto end = unless_confirmed(
-              call.context, "Are you sure you want to delete all evaluations that the filter chooses?",
+              call.context, "Are you sure you want to delete all evaluations that match the filter?",
               "Cancelling eval deletion"))
         return *end;
   } else {
@@ -128,8 +129,8 @@ Commands eval_commands() {
       {{"eval delete",
         "Deletes evaluations",
         {"[evaluation]"},
-        {option("filter", "expression", "All evaluations that match this expression."),
-         flag("yes", "Do not ask.")},
+        {option("filter", "expression", "Delete all evaluations that match this expression."),
+         flag("yes", "Do not ask for confirmation.")},
         "Deletes an evaluation, or those that match a filter, when too many wait. The scheduler must be "
         "paused: 'nomad operator scheduler set-config -pause-eval-broker=true'. Ended allocations of these "
         "evaluations stay until 'nomad system gc'."},
@@ -137,17 +138,17 @@ Commands eval_commands() {
       {{"eval list",
         "Lists evaluations",
         {},
-        {option("job", "id", "Only of this job."), option("status", "status", "Only with this status."),
-         kFilter, kPerPage, kPageToken, kVerbose, kJson, kTemplate, kUi}},
+        {option("job", "id", "Only evaluations of this job."),
+         option("status", "status", "Only evaluations with this status."), kFilter, kPerPage, kPageToken,
+         kVerbose, kJson, kTemplate, kUi}},
        eval_list},
       {{"eval status",
         "Shows an evaluation",
         {"[evaluation]"},
-        {flag("monitor", "Follow it until it is done."), kVerbose, kJson, kTemplate, kUi},
-        "Shows an evaluation and what it could not place; as eval-monitor, it follows it. Without an "
-        "evaluation, "
-        "-json and -t print all.\n\n"
-        "With -monitor, exit code 2 means that some could not be placed.",
+        {flag("monitor", "Follow the evaluation until it is complete."), kVerbose, kJson, kTemplate, kUi},
+        "Shows an evaluation and what it could not place. 'nomad eval-monitor' follows the evaluation. "
+        "Without an evaluation, -json and -t print all evaluations.\n\nWith -monitor, exit code 2 means that "
+        "some allocations could not be placed.",
         {"eval-monitor"},
         {"eval-status"}},
        eval_status}};

@@ -82,15 +82,14 @@ core::Result<int> format_files(Call& call) {
 
 Commands fmt_commands() {
   return {{{"fmt",
-            "Lays out job files and other HCL",
+            "Formats job files and other HCL",
             {"[path...]"},
             {flag("check", "Changes nothing; the exit code is 1 if something would change."),
              flag("list", "Names the files that change; -list=false does not."),
              flag("recursive", "Include subdirectories."),
              flag("write", "Changes the files; -write=false only names them.")},
-            "Lays out the .nomad and .hcl files given, or those of the directories given, or of this one. "
-            "'-' reads "
-            "standard input and prints it.",
+            "Formats the given .nomad and .hcl files, or those in the given directories. The default is the "
+            "current directory. '-' reads standard input and prints it.",
             {},
             {},
             Asks::no_agent},

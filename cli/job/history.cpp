@@ -81,23 +81,24 @@ core::Result<int> evaluate(Call& call) {
 }  // namespace
 
 Commands job_history_commands() {
-  return {{{"job eval",
-            "Evaluates a job again",
-            {"job"},
-            {flag("force-reschedule", "Replace failed allocations now, whatever the job's policy."),
-             flag("detach", "Print the evaluation's id and return."), kVerbose},
-            "Evaluates a job again and follows the evaluation."},
-           evaluate},
-          {{"job history",
-            "Shows the versions of a job",
-            {"job"},
-            {flag("p", "Show what each version changed."),
-             option("diff-version", "n", "Show what each version changed compared to this one."),
-             option("diff-tag", "name", "Likewise, compared to the version with this tag."),
-             flag("full", "Print each version whole, as JSON."), option("version", "n", "Only this one."),
-             kJson, kTemplate},
-            "Shows the versions of a job that are kept, newest first."},
-           history}};
+  return {
+      {{"job eval",
+        "Evaluates a job again",
+        {"job"},
+        {flag("force-reschedule", "Replace failed allocations now, whatever the job's policy."),
+         flag("detach", "Print the evaluation's id and return."), kVerbose},
+        "Evaluates a job again and follows the evaluation."},
+       evaluate},
+      {{"job history",
+        "Shows the versions of a job",
+        {"job"},
+        {flag("p", "Show what each version changed."),
+         option("diff-version", "n", "Show what each version changed compared to this version."),
+         option("diff-tag", "name", "Show what each version changed compared to the version with this tag."),
+         flag("full", "Print each version whole, as JSON."),
+         option("version", "n", "Show only this version."), kJson, kTemplate},
+        "Shows the versions of a job that are kept, newest first."},
+       history}};
 }
 
 }  // namespace cli

@@ -24,7 +24,7 @@ std::string next_launch_text(const core::model::Job& job, core::WallTime now) {
   if (!job.periodic->enabled) return "none (disabled)";
   const auto next = core::model::next_launch(job, now);
   return next ? absolute_time(*next) + " (" + relative_time(*next, now) + ")"
-              : "none (no such time is to come)";
+              : "none (the schedule has no future time)";
 }
 
 std::string next_launches_text(const core::model::Job& job, core::WallTime now) {

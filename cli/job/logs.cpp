@@ -15,7 +15,8 @@ namespace {
 constexpr std::int64_t kFollowedLines = 10;
 
 core::Result<Api::Parameters> log_parameters(const Call& call) {
-  if (call.has("stdout") && call.has("stderr")) return call.misused("Give one of -stdout and -stderr");
+  if (call.has("stdout") && call.has("stderr"))
+    return call.misused("-stdout and -stderr cannot be used together");
   if (call.number("n", 0) < 0) return call.misused("-n must not be negative");
   Api::Parameters out;
   if (call.has("f")) out.emplace_back("follow", "true");
@@ -78,9 +79,12 @@ Commands job_logs_commands() {
             "Prints what all instances of a job wrote",
             {"job"},
             {flag("f", "Follow the output, also of instances that start later."),
-             option("since", "moment", "Only what came after a time such as 14:05, or in the last 10m."),
+             option("since", "moment",
+                    "Only lines after a time such as 14:05, or within a duration such as 10m."),
              option("grep", "pattern", "Only lines that match this regular expression (RE2)."),
-             number("n", "Only the last n lines of each task's stdout and stderr; with -f and no -since 10."),
+             number("n",
+                    "Only the last n lines of each task's stdout and stderr. Default with -f and without "
+                    "-since: 10."),
              option("group", "name", "Only this group."), option("task", "name", "Only this task."),
              flag("stdout", "Only standard output."), flag("stderr", "Only standard error."),
              flag("timestamps", "Begin each line with its time."), flag("json", "Print each line as JSON.")},

@@ -151,7 +151,7 @@ core::Result<std::optional<core::WallTime>> launches_from(const Call& call, cons
   if (!call.has("at")) return std::optional<core::WallTime>();
   if (plans_as_data(call)) return call.misused("-at cannot be used with -json-output or -t");
   if (!job.periodic || job.parameterized)
-    return call.misused("-at is for jobs that are periodic and not parameterized");
+    return call.misused("-at can be used only with jobs that are periodic and not parameterized");
   const auto at = core::parse_rfc3339(call.text("at"));
   if (!at.ok()) return call.misused("-at needs a time like 2030-01-31T12:00:00Z");
   return std::optional(*at);
@@ -190,26 +190,25 @@ core::Result<int> plan_job(Call& call) {
 }  // namespace
 
 Commands job_plan_commands() {
-  return {
-      {{"job plan",
-        "Shows what running a job file would change",
-        {"path"},
-        with_file_flags(
-            {flag("diff", "What changes in the job; -diff=false leaves it out."),
-             flag("verbose", "Show added and removed groups and tasks in full."),
-             option("at", "time",
-                    "Show the launches of a periodic job after this time, like 2030-01-31T12:00:00Z."),
-             flag("json-output", "Print the API's response as JSON."), kTemplate,
-             unused("policy-override", "", "there are no policies that could forbid a job"),
-             unused("vault-token", "secret", "the agent's own is used"),
-             unused("vault-namespace", "name", "the agent's own is used")}),
-        "Shows how a job file differs from the registered job, and what the scheduler would do. Changes "
-        "nothing.\n\nExit code 0: the job is unchanged, or no allocation is touched; 1: some are; 255: an "
-        "error.",
-        {},
-        {"plan"}},
-       plan_job,
-       kFailed}};
+  return {{{"job plan",
+            "Shows what running a job file would change",
+            {"path"},
+            with_file_flags(
+                {flag("diff", "Show the job's diff (the default); -diff=false leaves it out."),
+                 flag("verbose", "Show added and removed groups and tasks in full."),
+                 option("at", "time",
+                        "Show the launches of a periodic job after this time, like 2030-01-31T12:00:00Z."),
+                 flag("json-output", "Print the API's response as JSON."), kTemplate,
+                 unused("policy-override", "", "this release has no Sentinel policies"),
+                 unused("vault-token", "secret", "the agent's own token is used"),
+                 unused("vault-namespace", "name", "the agent's own token is used")}),
+            "Shows how a job file differs from the registered job, and what the scheduler would do. Changes "
+            "nothing.\n\nExit code 0: the job is unchanged, or no allocation is touched; 1: allocations "
+            "would change; 255: an error.",
+            {},
+            {"plan"}},
+           plan_job,
+           kFailed}};
 }
 
 }  // namespace cli

@@ -188,22 +188,22 @@ core::Result<int> restart_job(Call& call) {
 }  // namespace
 
 Commands job_restart_commands() {
-  return {
-      {{"job restart",
-        "Restarts the tasks of a job where they run",
-        {"job"},
-        {option("group", "name", "Only allocations of this group; may be repeated."),
-         option("task", "name", "Only this task; may be repeated."),
-         flag("all-tasks", "Also tasks that have ended, such as those that ran before the others."),
-         option("batch-size", "n", "So many allocations at once, or n% of them; 1 if not given."),
-         option("batch-wait", "duration", "Pause between batches."),
-         flag("reschedule", "Stop the allocations and place others, instead of restarting their tasks."),
-         flag("no-shutdown-delay", "With -reschedule: stop at once, without shutdown delays."), kVerbose,
-         unused("yes", "", "nothing is asked"),
-         unused("on-error", "action", "it always ends with the first error")},
-        "Restarts the running tasks of a job's allocations, batch after batch: the next one begins when the "
-        "tasks of the one before run again."},
-       restart_job}};
+  return {{{"job restart",
+            "Restarts the tasks of a job where they run",
+            {"job"},
+            {option("group", "name", "Only allocations of this group; may be repeated."),
+             option("task", "name", "Only this task; may be repeated."),
+             flag("all-tasks", "Also restart tasks that have ended, such as prestart tasks."),
+             option("batch-size", "n",
+                    "The number of allocations in a batch, or a percentage such as 25%. Default: 1."),
+             option("batch-wait", "duration", "Pause between batches."),
+             flag("reschedule", "Stop the allocations and place others, instead of restarting their tasks."),
+             flag("no-shutdown-delay", "With -reschedule: stop at once, without shutdown delays."), kVerbose,
+             unused("yes", "", "the command never asks for confirmation"),
+             unused("on-error", "action", "the command always stops at the first error")},
+            "Restarts the running tasks of a job's allocations, in batches. A batch begins when the tasks of "
+            "the previous batch run again."},
+           restart_job}};
 }
 
 }  // namespace cli

@@ -102,8 +102,8 @@ core::Result<int> run_job(Call& call) {
     return Error{Errc::invalid, "Error validating job: " + core::model::multi_error(errors)};
   if (call.has("wait") && (!checked.ends() || checked.starts_others() || call.has("detach")))
     return call.misused(
-        "-wait needs a batch or sysbatch job that is neither periodic nor parameterized, and does not go "
-        "with -detach");
+        "-wait needs a batch or sysbatch job that is neither periodic nor parameterized, and cannot be "
+        "combined with -detach");
   TRY(const auto body, request_body(file, call));
   // The evaluation must be queried in the job's region. In a job, "global" (the default) means the region of
   // the agent.
@@ -149,7 +149,7 @@ core::Result<int> stop_job(const Call& call, const std::string& typed) {
   if (!reply.ok()) return core::within(kFailing, std::move(reply).error());
   TRY(const auto eval, call.evaluation(kFailing, *reply));
   if (!eval.empty()) return call.follow(eval);
-  call.out("Job stopped; what it started runs on");
+  call.out("Job stopped; the instances that it launched keep running");
   return 0;
 }
 
@@ -168,7 +168,7 @@ core::Result<int> stop_jobs(Call& call) {
 }  // namespace
 
 Commands job_run_commands() {
-  constexpr std::string_view kNoPolicies = "there are no policies that could forbid a job";
+  constexpr std::string_view kNoPolicies = "this release has no Sentinel policies";
   return {
       {{"job run",
         "Registers a job and follows its placement",
@@ -182,10 +182,10 @@ Commands job_run_commands() {
              flag("preserve-resources", "Keep the resources of a registered job's tasks."),
              number("eval-priority", "The evaluation's priority; by default the job's."), kVerbose, kUi,
              unused("policy-override", "", kNoPolicies),
-             unused("consul-token", "secret", "the agent's own is used"),
-             unused("consul-namespace", "name", "the agent's own is used"),
-             unused("vault-token", "secret", "the agent's own is used"),
-             unused("vault-namespace", "name", "the agent's own is used")}),
+             unused("consul-token", "secret", "the agent's own token is used"),
+             unused("consul-namespace", "name", "the agent's own token is used"),
+             unused("vault-token", "secret", "the agent's own token is used"),
+             unused("vault-namespace", "name", "the agent's own token is used")}),
         "Registers the job described in a file (HCL or JSON; \"-\" reads standard input), or a new version "
         "of it, "
         "and follows the "

@@ -43,7 +43,7 @@ class BatchWait {
     if (!status_.ok()) return core::within(kWaitFailing, status_.error());
     if (!dead_at_)
       return core::Error{core::Errc::io,
-                         std::string(kWaitFailing) + ": the stream has ended, and the job runs on"};
+                         std::string(kWaitFailing) + ": the stream has ended, but the job is still running"};
     return outcome();
   }
 
@@ -64,7 +64,7 @@ class BatchWait {
     TRY(const auto reply, api_.get("/v1/job/" + path_id(id_)));
     TRY(decode_shown(reply.body.root(), job));
     if (job.job_modify_index != from_ && !job.stop)
-      return core::Error{core::Errc::conflict, "another version has replaced it"};
+      return core::Error{core::Errc::conflict, "another version has replaced the job"};
     if (job.status != core::model::JobStatus::dead) return tell_trouble(), core::ok_status();
     TRY(const auto list, api_.get("/v1/job/" + path_id(id_) + "/allocations"));
     TRY(decode_shown(list.body.root(), allocs_));

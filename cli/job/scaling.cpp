@@ -135,25 +135,24 @@ core::Result<int> scaling_events(Call& call) {
 }  // namespace
 
 Commands scaling_commands() {
-  return {
-      {{"job scaling-events",
-        "Shows how a job was scaled",
-        {"job"},
-        {kVerbose},
-        "Shows the last changes of the counts of a job's groups, and what programs that scale them noted."},
-       scaling_events},
-      {{"scaling policy info",
-        "Shows the scaling policy of a group",
-        {"policy"},
-        {kVerbose, kJson, kTemplate}},
-       show_scaling},
-      {{"scaling policy list",
-        "Lists the scaling policies in jobs",
-        {},
-        {option("job", "id", "Only of this job."), option("type", "type", "Only of this type: horizontal."),
-         kVerbose, kJson, kTemplate},
-        "Lists the scaling blocks of jobs, which programs such as nomad-autoscaler follow."},
-       list_scaling}};
+  return {{{"job scaling-events",
+            "Shows how a job was scaled",
+            {"job"},
+            {kVerbose},
+            "Shows the last changes of the counts of a job's groups, with the messages of autoscalers."},
+           scaling_events},
+          {{"scaling policy info",
+            "Shows the scaling policy of a group",
+            {"policy"},
+            {kVerbose, kJson, kTemplate}},
+           show_scaling},
+          {{"scaling policy list",
+            "Lists the scaling policies in jobs",
+            {},
+            {option("job", "id", "Only policies of this job."),
+             option("type", "type", "Only policies of this type: horizontal."), kVerbose, kJson, kTemplate},
+            "Lists the scaling blocks of jobs, which programs such as nomad-autoscaler follow."},
+           list_scaling}};
 }
 
 }  // namespace cli

@@ -409,33 +409,35 @@ core::Result<int> inspect_job(Call& call) {
 }  // namespace
 
 Commands job_status_commands() {
-  return {{{"job allocs",
-            "Lists the allocations of a job",
-            {"job"},
-            {flag("all", "Also those of earlier jobs with this id."), kVerbose, kJson, kTemplate}},
-           job_allocs},
-          {{"job inspect",
-            "Prints a job as JSON, or as it was written",
-            {"job"},
-            {flag("json", "As without this flag."), kTemplate, option("version", "n", "This version."),
-             flag("hcl", "Print the job file from which it was registered."),
-             flag("with-vars", "With -hcl, also the values that were given for its variables.")},
-            "Prints the job as the servers hold it, as JSON.",
-            {},
-            {"inspect"}},
-           inspect_job},
-          {{"job status",
-            "Lists jobs, or shows one",
-            {"[job]"},
-            {flag("short", "Show only the job's own fields."), flag("evals", "Show evaluations too."),
-             flag("all-allocs", "Show allocations of earlier jobs with this id, too."), kVerbose, kUi, kJson,
-             kTemplate},
-            "Lists the jobs, or shows one with its allocations. A job may be named by the beginning of its "
-            "id; then -json and -t print its allocations, evaluations, latest deployment and summary. 'nomad "
-            "status' takes the id of an allocation, evaluation, deployment or node as well, on a terminal or "
-            "with -verbose, -json or -t.",
-            {"status"}},
-           job_status}};
+  return {
+      {{"job allocs",
+        "Lists the allocations of a job",
+        {"job"},
+        {flag("all", "Include the allocations of earlier jobs with this ID."), kVerbose, kJson, kTemplate}},
+       job_allocs},
+      {{"job inspect",
+        "Prints a job as JSON, or as it was written",
+        {"job"},
+        {flag("json", "Has no effect: the output is always JSON."), kTemplate,
+         option("version", "n", "Print this version of the job."),
+         flag("hcl", "Print the job file from which the job was registered."),
+         flag("with-vars", "With -hcl, also the values that were given for its variables.")},
+        "Prints the job as the servers hold it, as JSON.",
+        {},
+        {"inspect"}},
+       inspect_job},
+      {{"job status",
+        "Lists jobs, or shows one",
+        {"[job]"},
+        {flag("short", "Show only the job's own fields."), flag("evals", "Show evaluations too."),
+         flag("all-allocs", "Show allocations of earlier jobs with this id, too."), kVerbose, kUi, kJson,
+         kTemplate},
+        "Lists the jobs, or shows one with its allocations. A job may be named by the beginning of its "
+        "id; then -json and -t print its allocations, evaluations, latest deployment and summary. 'nomad "
+        "status' takes the id of an allocation, evaluation, deployment or node as well, on a terminal or "
+        "with -verbose, -json or -t.",
+        {"status"}},
+       job_status}};
 }
 
 }  // namespace cli

@@ -51,17 +51,17 @@ core::Result<int> unset_tag(Call& call) {
 }  // namespace
 
 Commands job_tag_commands() {
-  const auto name = option("name", "name", "The tag.");
+  const auto name = option("name", "name", "The tag's name.");
   return {{{"job tag apply",
             "Gives a version of a job a name",
             {"job"},
-            {name, option("description", "text", "What the version is about."),
+            {name, option("description", "text", "A description of the version."),
              option("version", "n", "The version; by default the newest.")},
-            "Gives a version of a job a name. The version is then kept however many follow, and 'nomad job "
-            "revert' and 'nomad job history -diff-tag' take the name."},
+            "Gives a version of a job a name. A tagged version is kept, however many versions follow. 'nomad "
+            "job revert' and 'nomad job history -diff-tag' take the name."},
            apply_tag},
           {{"job tag unset",
-            "Takes the name of a version away",
+            "Removes a tag from a version of a job",
             {"job"},
             {name},
             "Removes a tag from a job's version, which is then kept only as long as untagged ones."},

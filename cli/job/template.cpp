@@ -26,27 +26,28 @@ core::Result<int> render(Call& call) {
   if (!tried.missing.empty()) {
     std::string names;
     for (const auto& need : tried.missing) names += (names.empty() ? "" : ", ") + core::tmpl::to_text(need);
-    return core::Error{core::Errc::not_found, "The template waits for what the data does not have: " + names};
+    return core::Error{core::Errc::not_found,
+                       "The template needs values that are missing from the data: " + names};
   }
-  if (!call.context.ui.raw(tried.text)) return core::Error{core::Errc::io, "The text could not be written"};
+  if (!call.context.ui.raw(tried.text))
+    return core::Error{core::Errc::io, "Cannot write the rendered template to standard output"};
   return 0;
 }
 
 }  // namespace
 
 Commands template_commands() {
-  return {{{"template render",
-            "Tries a template of a task, without a cluster",
-            {"path"},
-            {option("data", "path", "What is known: JSON with env, kv, services, secrets, variables.")},
-            "Prints what a task would find in its file. A task waits until all that its template needs is "
-            "there; what "
-            "the data does not have "
-            "is named instead. docs/templates.md has the functions, and an example of the data.",
-            {},
-            {},
-            Asks::no_agent},
-           render}};
+  return {
+      {{"template render",
+        "Renders a template of a task, without a cluster",
+        {"path"},
+        {option("data", "path", "The template's data: JSON with env, kv, services, secrets, variables.")},
+        "Prints the rendered template. If the data lacks values that the template needs, the command lists "
+        "them; a task would wait for them. docs/templates.md has the functions, and an example of the data.",
+        {},
+        {},
+        Asks::no_agent},
+       render}};
 }
 
 }  // namespace cli

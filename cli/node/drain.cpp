@@ -146,7 +146,7 @@ core::Result<int> servers(Call& call) {
   return 0;
 }
 
-const Flag kSelf = flag("self", "The node of the agent that answers.");
+const Flag kSelf = flag("self", "Use the node of the agent that receives the request.");
 
 }  // namespace
 
@@ -155,7 +155,7 @@ Commands node_drain_commands() {
             "Shows or changes a client's servers",
             {"[address...]"},
             {flag("servers", "Print the servers, one a line."),
-             flag("update-servers", "Replace them by the addresses that follow.")},
+             flag("update-servers", "Replace the servers with the addresses in the arguments.")},
             "Shows or changes which servers a client talks to.",
             {"client-config"}},
            servers},
@@ -164,24 +164,23 @@ Commands node_drain_commands() {
             {"[node]"},
             {flag("enable", "Begin."), flag("disable", "End the drain, and make the node eligible again."),
              kSelf, option("deadline", "duration", "How long work may take to move or finish; default 1h."),
-             flag("force", "Move everything at once."), flag("no-deadline", "Wait for as long as it takes."),
+             flag("force", "Move everything at once."), flag("no-deadline", "Drain without a deadline."),
              flag("ignore-system", "Leave system jobs running."),
-             flag("keep-ineligible", "With -disable: still take no new work."),
-             option("m", "text", "The reason; shown with the node's last drain."),
+             flag("keep-ineligible", "With -disable: keep the node ineligible."),
+             option("m", "text", "The reason for the drain, shown with the node's last drain."),
              option("meta", "key=value", "Metadata of the drain; may be repeated."),
              flag("monitor", "Only follow a drain that has begun."),
              flag("detach", "Do not wait until all work has moved."),
              flag("yes", "Do not ask when the node was named by part of its id.")},
-            "Moves the work on a node to others, and gives it no new work. As node-drain into a pipe, all "
-            "work moves "
-            "at once.",
+            "Moves the work on a node to others, and gives it no new work. 'nomad node-drain' with its "
+            "output in a pipe moves all work at once.",
             {"node-drain"}},
            drain},
           {{"node eligibility",
-            "Says whether a node takes new work",
+            "Sets whether a node takes new work",
             {"[node]"},
-            {flag("enable", "It may get new work."), flag("disable", "It may not; what runs there stays."),
-             kSelf},
+            {flag("enable", "Make the node eligible for new allocations."),
+             flag("disable", "Make the node ineligible. Its running allocations stay."), kSelf},
             "Sets whether new work may be placed on a node."},
            eligibility}};
 }

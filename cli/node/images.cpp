@@ -34,14 +34,13 @@ core::Result<int> node_images(Call& call) {
 }  // namespace
 
 Commands node_images_commands() {
-  return {
-      {{"node images",
-        "Lists or removes the container images of a node",
-        {"[node]"},
-        {flag("prune", "Removes the images that no task uses."), kVerbose, kJson, kTemplate},
-        "Lists the images that a node, by default that of the agent, keeps for containers without an engine. "
-        "A size includes the layers that the image shares with others."},
-       node_images}};
+  return {{{"node images",
+            "Lists or removes the container images of a node",
+            {"[node]"},
+            {flag("prune", "Removes the images that no task uses."), kVerbose, kJson, kTemplate},
+            "Lists the images that a node keeps for containers without an engine. The default node is the "
+            "agent's. A size includes the layers that the image shares with others."},
+           node_images}};
 }
 
 }  // namespace cli

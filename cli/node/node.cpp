@@ -214,20 +214,21 @@ core::Result<int> node_status(Call& call) {
 }  // namespace
 
 Commands node_commands() {
-  return {{{"node status",
-            "Lists nodes, or shows one",
-            {"[node]"},
-            {flag("self", "The node of the agent that answers."),
-             flag("short", "Show only the node's own fields."),
-             flag("allocs", "In the list, count running allocations."),
-             flag("os", "In the list, name the operating systems."), flag("quiet", "List only the ids."),
-             kFilter, kPerPage, kPageToken, flag("stats", "What the host uses, by processor and disk."),
-             kVerbose, kUi, kJson, kTemplate},
-            "Lists the nodes, or shows one with its allocations. A node may be named by its name or by the "
-            "beginning "
-            "of its id.",
-            {"node-status"}},
-           node_status}};
+  return {
+      {{"node status",
+        "Lists nodes, or shows one",
+        {"[node]"},
+        {flag("self", "Use the node of the agent that receives the request."),
+         flag("short", "Show only the node's own fields."),
+         flag("allocs", "In the list, count running allocations."),
+         flag("os", "In the list, name the operating systems."), flag("quiet", "List only the ids."), kFilter,
+         kPerPage, kPageToken, flag("stats", "Show the host's resource usage for each CPU and disk."),
+         kVerbose, kUi, kJson, kTemplate},
+        "Lists the nodes, or shows one with its allocations. A node may be named by its name or by the "
+        "beginning "
+        "of its id.",
+        {"node-status"}},
+       node_status}};
 }
 
 }  // namespace cli

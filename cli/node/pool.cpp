@@ -192,13 +192,11 @@ std::vector<Flag> paged(std::vector<Flag> flags) {
 Commands node_pool_commands() {
   return {
       {{"node pool apply",
-        "Makes or changes a node pool",
+        "Creates or updates a node pool",
         {"file"},
-        {flag("json", "The file is the API's JSON.")},
-        "Makes a pool of nodes, or changes the one of that name, by a file (or '-'): node_pool \"name\" "
-        "{ description "
-        "= \"...\" }. Nodes say in their "
-        "configuration which pool they are in, jobs with node_pool in which they run. A scheduler_config "
+        {flag("json", "Read the file as JSON, in the format of the API.")},
+        "Creates or updates a node pool from a file (or '-'): node_pool \"name\" { description = \"...\" }. "
+        "A node sets its pool in its configuration. A job selects a pool with node_pool. A scheduler_config "
         "block sets scheduler_algorithm and memory_oversubscription_enabled for the jobs of the pool."},
        apply_pool},
       {{"node pool delete",
@@ -211,7 +209,7 @@ Commands node_pool_commands() {
       {{"node pool init",
         "Writes an example of a node pool's file",
         {"[file]"},
-        {option("out", "format", "hcl, or json."), flag("quiet", "Say nothing.")},
+        {option("out", "format", "The format: hcl or json."), flag("quiet", "Print no message.")},
         {},
         {},
         {},

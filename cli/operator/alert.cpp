@@ -37,7 +37,7 @@ core::Result<int> list_alerts(Call& call) {
 
 core::Result<int> test_alert(Call& call) {
   TRY(call.put("Error posting the test", "/v1/alerts/test/" + path_id(call.word(0)), "{}"));
-  call.out("The receiver has taken the test message");
+  call.out("The receiver has accepted the test message");
   return 0;
 }
 
@@ -65,29 +65,28 @@ core::Result<int> silence_alerts(Call& call) {
 }  // namespace
 
 Commands alert_commands() {
-  return {
-      {{"alert list",
-        "Lists the alert blocks, what they have announced, and the silences",
-        {},
-        {kJson, kTemplate}},
-       list_alerts},
-      {{"alert test",
-        "Posts a test message",
-        {"name"},
-        {},
-        "Has a server post a message to the webhook of the alert block with this name, and says whether it "
-        "was taken."},
-       test_alert},
-      {{"alert silence",
-        "Holds alerts back for a while",
-        {"name"},
-        {option("for", "duration", "How long; default 1h."),
-         option("kind", "kind", "Only job, node, server, backup or certificate."),
-         option("comment", "text", "Why."), flag("end", "The argument is the id of a silence: end it.")},
-        "Nothing new is announced about the job, node or server of this name, in which * stands for any "
-        "text; "
-        "with -namespace only about jobs there. What still needs attention afterwards is announced then."},
-       silence_alerts}};
+  return {{{"alert list",
+            "Lists the alert blocks, what they have announced, and the silences",
+            {},
+            {kJson, kTemplate}},
+           list_alerts},
+          {{"alert test",
+            "Posts a test message",
+            {"name"},
+            {},
+            "Has a server post a message to the webhook of the alert block with this name, and says whether "
+            "the receiver accepted it."},
+           test_alert},
+          {{"alert silence",
+            "Silences alerts for a while",
+            {"name"},
+            {option("for", "duration", "The duration of the silence. Default: 1h."),
+             option("kind", "kind", "Silence only this kind: job, node, server, backup or certificate."),
+             option("comment", "text", "Why."), flag("end", "The argument is the id of a silence: end it.")},
+            "Suppresses new alerts about the job, node or server with this name. In the name, * matches any "
+            "text. With -namespace, the silence applies only to jobs in that namespace. Problems that remain "
+            "when the silence ends are announced then."},
+           silence_alerts}};
 }
 
 }  // namespace cli

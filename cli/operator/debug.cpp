@@ -151,52 +151,52 @@ core::Result<int> gather_debug(Call& call) {
 }  // namespace
 
 Commands operator_debug_commands() {
-  constexpr std::string_view kOneAgent = "a bundle is of one agent: run it with the -address of each";
-  constexpr std::string_view kNoProfiles = "there are no profiles";
+  constexpr std::string_view kOneAgent =
+      "an archive covers one agent: run the command with the -address of each agent";
+  constexpr std::string_view kNoProfiles = "this program has no Go profiles";
   constexpr std::string_view kNoEvents = "'nomad operator api /v1/event/stream' prints events";
   constexpr std::string_view kNoLogFile = "'nomad monitor export -on-disk' prints the log file";
   constexpr std::string_view kOnlyNomad = "neither Consul nor Vault is asked";
-  return {
-      {{"operator debug",
-        "Gathers what helps to find a fault",
-        {},
-        {option("duration", "duration", "How long to follow the agent's log; 2m if not given."),
-         option("interval", "duration",
-                "How often to gather the cluster's state meanwhile; 30s if not given."),
-         option("log-level", "level", "Of the log; debug if not given."),
-         option("output", "directory", "Where to write the archive, instead of here."),
-         unused("max-nodes", "n", kOneAgent),
-         unused("node-id", "ids", kOneAgent),
-         unused("node-class", "class", kOneAgent),
-         unused("server-id", "ids", kOneAgent),
-         unused("stale", "", "lists are read from the agent's region as always"),
-         unused("pprof-duration", "duration", kNoProfiles),
-         unused("pprof-interval", "duration", kNoProfiles),
-         unused("event-topic", "topics", kNoEvents),
-         unused("event-index", "index", kNoEvents),
-         unused("log-include-location", "", "lines have no location"),
-         unused("log-file-export", "", kNoLogFile),
-         unused("log-lookback", "duration", kNoLogFile),
-         unused("verbose", "", "the output is always complete"),
-         unused("consul-http-addr", "value", kOnlyNomad),
-         unused("consul-token", "value", kOnlyNomad),
-         unused("consul-token-file", "value", kOnlyNomad),
-         unused("consul-client-cert", "value", kOnlyNomad),
-         unused("consul-client-key", "value", kOnlyNomad),
-         unused("consul-ca-cert", "value", kOnlyNomad),
-         unused("consul-ca-path", "value", kOnlyNomad),
-         unused("vault-address", "value", kOnlyNomad),
-         unused("vault-token", "value", kOnlyNomad),
-         unused("vault-client-cert", "value", kOnlyNomad),
-         unused("vault-client-key", "value", kOnlyNomad),
-         unused("vault-ca-cert", "value", kOnlyNomad),
-         unused("vault-ca-path", "value", kOnlyNomad)},
-        "Writes an archive with an agent's log, settings and host, and the cluster's jobs, allocations, "
-        "evaluations, nodes and metrics. Secrets are left out, but names, addresses and messages of tasks "
-        "are in it: look before you pass it on.",
-        {},
-        {"debug"}},
-       gather_debug}};
+  return {{{"operator debug",
+            "Writes an archive of diagnostic data",
+            {},
+            {option("duration", "duration", "How long to follow the agent's log; 2m if not given."),
+             option("interval", "duration",
+                    "How often to gather the cluster's state meanwhile; 30s if not given."),
+             option("log-level", "level", "The level of the captured log. Default: debug."),
+             option("output", "directory", "The directory for the archive. Default: the current directory."),
+             unused("max-nodes", "n", kOneAgent),
+             unused("node-id", "ids", kOneAgent),
+             unused("node-class", "class", kOneAgent),
+             unused("server-id", "ids", kOneAgent),
+             unused("stale", "", "lists are read from the agent's region as always"),
+             unused("pprof-duration", "duration", kNoProfiles),
+             unused("pprof-interval", "duration", kNoProfiles),
+             unused("event-topic", "topics", kNoEvents),
+             unused("event-index", "index", kNoEvents),
+             unused("log-include-location", "", "log lines have no source location"),
+             unused("log-file-export", "", kNoLogFile),
+             unused("log-lookback", "duration", kNoLogFile),
+             unused("verbose", "", "the output is always complete"),
+             unused("consul-http-addr", "value", kOnlyNomad),
+             unused("consul-token", "value", kOnlyNomad),
+             unused("consul-token-file", "value", kOnlyNomad),
+             unused("consul-client-cert", "value", kOnlyNomad),
+             unused("consul-client-key", "value", kOnlyNomad),
+             unused("consul-ca-cert", "value", kOnlyNomad),
+             unused("consul-ca-path", "value", kOnlyNomad),
+             unused("vault-address", "value", kOnlyNomad),
+             unused("vault-token", "value", kOnlyNomad),
+             unused("vault-client-cert", "value", kOnlyNomad),
+             unused("vault-client-key", "value", kOnlyNomad),
+             unused("vault-ca-cert", "value", kOnlyNomad),
+             unused("vault-ca-path", "value", kOnlyNomad)},
+            "Writes an archive with an agent's log, settings and host, and the cluster's jobs, allocations, "
+            "evaluations, nodes and metrics. Secrets are left out, but names, addresses and messages of "
+            "tasks are included. Review the archive before you share it.",
+            {},
+            {"debug"}},
+           gather_debug}};
 }
 
 }  // namespace cli

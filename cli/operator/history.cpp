@@ -40,7 +40,7 @@ std::string time_of(const Call& call, const HistoryEntry& one) {
 }
 
 core::Error nothing_known(const Call& call, const HistoryPage& page) {
-  auto text = "The history has nothing of " + core::quoted(call.word(0));
+  auto text = "The history has no record of " + core::quoted(call.word(0));
   if (page.begins.value > 0) text += " since it begins, after entry " + to_string(page.begins);
   return {core::Errc::not_found, text + ". Name a job, a node, or at least 8 characters of an id."};
 }
@@ -171,7 +171,7 @@ Commands history_commands() {
       {{"history",
         "Shows what happened to a job, node, allocation, evaluation or variable",
         {"object"},
-        {option("since", "moment", "Only what came after it."),
+        {option("since", "moment", "Only changes after this moment."),
          number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
         "Lists the changes in order, each with who or what made it. The object is a job, the name of a node, "
         "the path of a variable, or at least 8 characters of an id; it need not exist any more."},

@@ -72,51 +72,51 @@ core::Result<int> list_gossip_keys(Call& call) { return print_gossip_keys(call);
 }  // namespace
 
 Commands operator_keyring_commands() {
-  return {{{"operator keygen",
-            "Makes a key for gossip",
-            {},
-            {option("clients-of", "key",
-                    "Instead, the key that clients of a cluster with this one hold: their rpc_key setting.")},
-            "Prints a new cluster key: 32 random bytes in base64, for the servers' encrypt setting or for "
-            "'operator "
-            "keyring -install'.",
-            {},
-            {"keygen", "operator gossip keyring generate"},
-            Asks::no_agent},
-           keygen},
-          {{"operator keyring",
-            "Shows or changes the keys of gossip",
-            {},
-            {flag("list", "Show the keys that are installed."),
-             option("install", "key", "Also accept messages that are encrypted with this key."),
-             option("use", "key", "Encrypt with this key from now on; it must be installed."),
-             option("remove", "key", "Remove this key; refused while it is in use.")},
-            "Shows or changes the cluster keys of all servers, those of other regions too. A change that one "
-            "of them "
-            "cannot make is made on "
-            "none. To change the key: install the new one, give clients theirs, use it, remove the old one.",
-            {},
-            {"keyring"}},
-           keyring},
-          {{"operator gossip keyring install",
-            "Takes what is sealed with another key, too",
-            {"key"},
-            {},
-            "As 'nomad operator keyring -install'."},
-           change_by_word},
-          {{"operator gossip keyring list", "Lists the keys of gossip", {}, {}}, list_gossip_keys},
-          {{"operator gossip keyring remove",
-            "Forgets a key of gossip",
-            {"key"},
-            {},
-            "As 'nomad operator keyring -remove'."},
-           change_by_word},
-          {{"operator gossip keyring use",
-            "Seals with another key from now on",
-            {"key"},
-            {},
-            "As 'nomad operator keyring -use'."},
-           change_by_word}};
+  return {
+      {{"operator keygen",
+        "Generates a gossip encryption key",
+        {},
+        {option("clients-of", "key",
+                "Print the clients' rpc_key that is derived from this cluster key, instead of a new key.")},
+        "Prints a new cluster key: 32 random bytes in base64, for the servers' encrypt setting or for "
+        "'operator "
+        "keyring -install'.",
+        {},
+        {"keygen", "operator gossip keyring generate"},
+        Asks::no_agent},
+       keygen},
+      {{"operator keyring",
+        "Shows or changes the gossip encryption keys",
+        {},
+        {flag("list", "Show the keys that are installed."),
+         option("install", "key", "Also accept messages that are encrypted with this key."),
+         option("use", "key", "Encrypt with this key from now on; it must be installed."),
+         option("remove", "key", "Remove this key; refused while it is in use.")},
+        "Shows or changes the cluster keys of all servers, those of other regions too. A change is made on "
+        "all servers or on none. To change the key: install the new one, give clients their new rpc_key, use "
+        "it, remove the old one.",
+        {},
+        {"keyring"}},
+       keyring},
+      {{"operator gossip keyring install",
+        "Installs an additional gossip key",
+        {"key"},
+        {},
+        "Works like 'nomad operator keyring -install'."},
+       change_by_word},
+      {{"operator gossip keyring list", "Lists the gossip keys", {}, {}}, list_gossip_keys},
+      {{"operator gossip keyring remove",
+        "Removes a gossip key",
+        {"key"},
+        {},
+        "Works like 'nomad operator keyring -remove'."},
+       change_by_word},
+      {{"operator gossip keyring use",
+        "Changes the primary gossip key",
+        {"key"},
+        {},
+        "Works like 'nomad operator keyring -use'."},
+       change_by_word}};
 }
 
 }  // namespace cli

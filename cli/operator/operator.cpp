@@ -14,11 +14,11 @@ using core::Error;
 core::Result<int> salvage(Call& call) {
   if (!call.has("yes"))
     return Error{Errc::invalid,
-                 "What is behind the damage will be lost. Give -yes if no other server has a copy."};
+                 "The log entries after the damage will be lost. Give -yes if no other server has a copy."};
   const auto salvaged = ::agent::salvage(call.word(0));
   if (!salvaged.ok()) return core::within("Error salvaging the log", salvaged.error());
   if (salvaged->damage.empty()) {
-    call.out("The log is sound; nothing was changed.");
+    call.out("The log is intact; nothing was changed.");
     return 0;
   }
   for (const auto& damage : salvaged->damage) call.out("Damaged: " + damage);
@@ -41,7 +41,7 @@ core::Result<int> log(Call& call) {
 core::Result<int> metrics(Call& call) {
   const auto format = call.text("format");
   if (call.as_data() && format == "prometheus")
-    return Error{Errc::invalid, "-json and -t do not go with -format=prometheus"};
+    return Error{Errc::invalid, "-json and -t cannot be combined with -format=prometheus"};
   constexpr auto kFailing = "Error querying metrics";
   if (call.has("t")) {
     TRY(const auto reply, call.get(kFailing, "/v1/metrics"));
@@ -69,10 +69,11 @@ core::Result<int> collect_garbage(Call& call) {
 Commands operator_commands() {
   return {
       {{"operator log",
-        "Prints what was committed",
+        "Prints the committed entries of the Raft log",
         {},
         {option("from", "index", "The first entry to print; by default the oldest that is kept."),
-         option("type", "names", "Only these, separated by commas: JobRegistered, PlansApplied, ..."),
+         option("type", "names",
+                "Only these event types, separated by commas: JobRegistered, PlansApplied, ..."),
          flag("f", "Follow the log as entries are committed.")},
         "Prints the committed entries of a server's log as lines of JSON: Index, Term, Time, Type, Digest "
         "(of the "
@@ -80,28 +81,25 @@ Commands operator_commands() {
         "entry) and the Event."},
        log},
       {{"operator metrics",
-        "Prints what an agent counted",
+        "Prints an agent's metrics",
         {},
-        {flag("pretty", "Indent the JSON."),
-         option("format", "name", "json, or prometheus for its text format."), kJson, kTemplate},
+        {flag("pretty", "Indent the JSON."), option("format", "name", "The format: json or prometheus."),
+         kJson, kTemplate},
         "Prints what an agent counted and measured in the last finished interval."},
        metrics},
       {{"operator salvage",
         "Saves what is intact of a damaged log",
         {"data-dir"},
-        {flag("yes", "Do it.")},
-        "For a server that refuses to start on a damaged log and whose entries no other server has: ends the "
-        "log "
-        "before the damage. What "
-        "had been acknowledged behind it is lost. The files as they were are kept beside it. The agent must "
-        "be "
-        "stopped.",
+        {flag("yes", "Confirm that the log is truncated.")},
+        "Truncates a damaged Raft log before the damage. Use it if a server refuses to start and no other "
+        "server has the entries. Acknowledged writes after the damage are lost. Copies of the original files "
+        "are kept beside the log. The agent must be stopped.",
         {},
         {},
         Asks::no_agent},
        salvage},
       {{"system gc",
-        "Forgets what is finished",
+        "Runs garbage collection",
         {},
         {},
         "Removes everything that is finished, whatever its age."},

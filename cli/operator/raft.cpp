@@ -106,7 +106,7 @@ core::Result<int> transfer_leadership(Call& call) {
   TRY(const auto reply, call.put(failing, "/v1/operator/raft/transfer-leadership", "", peer.parameters()));
   TRY(const auto handed, call.shown<HandedOver>(failing, reply.body.root()));
   if (handed.noop)
-    call.out("The peer with " + peer.text() + " leads already");
+    call.out("The peer with " + peer.text() + " is already the leader");
   else if (handed.to)
     call.out("Transferred leadership to peer with id \"" + handed.to->id + "\" and address \"" +
              handed.to->address + "\"");
@@ -118,8 +118,9 @@ core::Result<int> transfer_leadership(Call& call) {
 }  // namespace
 
 Commands operator_raft_commands() {
-  const std::vector<Flag> peer{option("peer-id", "id", "The server's ID, as list-peers shows it."),
-                               option("peer-address", "ip:port", "Or its address.")};
+  const std::vector<Flag> peer{
+      option("peer-id", "id", "The server's ID, as list-peers shows it."),
+      option("peer-address", "ip:port", "The server's address, as an alternative to its ID.")};
   return {
       {{"operator raft list-peers",
         "Lists the voters",
@@ -131,9 +132,8 @@ Commands operator_raft_commands() {
         "Takes a server out of the cluster",
         {},
         peer,
-        "Takes a server out of the cluster, one that is gone for good: the others then need one vote less. A "
-        "server that is still running "
-        "stays up, outside of it."},
+        "Removes a server from the Raft configuration. Use it for a server that is permanently gone. A "
+        "server that is still running stays up, outside the cluster."},
        remove_peer},
       {{"operator raft transfer-leadership",
         "Makes another server the leader",

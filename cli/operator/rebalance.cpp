@@ -40,11 +40,11 @@ Commands system_rebalance_commands() {
       {{"system rebalance",
         "Moves services to make room or to even out the load",
         {},
-        {flag("plan", "Only show what would move; the default."), flag("apply", "Move them."),
-         number("max", "At most so many at a time, 10 by default."), kVerbose, kJson, kTemplate},
-        "Proposes moves of running services that make room for allocations which find no place or, if the "
-        "scheduler's algorithm is 'spread', even out the load of the nodes. Of each group only as many "
-        "move as its migrate block allows at a time."},
+        {flag("plan", "Only show what would move; the default."), flag("apply", "Move the allocations."),
+         number("max", "The maximum number of moves at a time. Default: 10."), kVerbose, kJson, kTemplate},
+        "Proposes moves of running services that make room for unplaced allocations. With the scheduler "
+        "algorithm 'spread', the moves also even out the load of the nodes. A group's migrate block limits "
+        "how many of its allocations move at a time."},
        rebalance}};
 }
 

@@ -63,7 +63,8 @@ core::Result<bool> compare_with(const Call& call, const Api& other) {
   TRY(const auto own, of_server<HistoryReach>(call, call.api, "/v1/history"));
   TRY(const auto theirs, of_server<HistoryReach>(call, other, "/v1/history"));
   auto low = std::max(own.begins, theirs.begins), high = std::min(own.ends, theirs.ends);
-  if (low > high) return core::invalid("The two servers keep no entry in common");
+  if (low > high)
+    return core::invalid("Cannot compare: the retained logs of the two servers have no entry in common");
   const auto agree_at = [&](core::Index index) -> core::Result<bool> {
     TRY(const auto here,
         of_server<Digests>(call, call.api, "/v1/operator/replay", {{"at", to_string(index)}}));
@@ -96,7 +97,7 @@ core::Result<int> operator_replay(Call& call) {
         {{"Index", to_string(found.index)}, {"Log digest", found.log}, {"State digest", found.state}}));
     return 0;
   }
-  if (call.looks_back()) return call.misused("-at does not go with -verify or -against");
+  if (call.looks_back()) return call.misused("-at cannot be combined with -verify or -against");
   bool sound = true;
   if (call.has("verify")) {
     TRY(sound, verify_stored(call));

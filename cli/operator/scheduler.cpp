@@ -30,7 +30,8 @@ struct StoredSettings {
 
 core::Result<StoredSettings> settings_in(const Call& call, const Reply& reply) {
   const auto found = reply.body.root().find("SchedulerConfig");
-  if (!found.present) return core::invalid(std::string(kQueryingScheduler) + ": the answer has none");
+  if (!found.present)
+    return core::invalid(std::string(kQueryingScheduler) + ": the response contains no configuration");
   TRY(auto config, call.shown<SchedulerConfig>(kQueryingScheduler, found.value));
   TRY(const auto indexes, call.shown<SettingsIndex>(kQueryingScheduler, found.value));
   return StoredSettings{std::move(config), indexes.modify_index};
@@ -95,16 +96,20 @@ Commands operator_scheduler_commands() {
       {{"operator scheduler set-config",
         "Changes settings of the scheduler",
         {},
-        {number("check-index", "Only if their modify index is still this, as get-config shows it."),
+        {number("check-index",
+                "Apply the change only if this is the configuration's modify index, as get-config shows it."),
          option("scheduler-algorithm", "name", "'binpack' fills nodes, 'spread' uses all of them evenly."),
          flag("memory-oversubscription",
               "Tasks may use more memory than is reserved, up to their memory_max."),
          flag("reject-job-registration", "Accept jobs only with a management token."),
          flag("pause-eval-broker", "Schedule nothing until this is off again."),
-         flag("preempt-batch-scheduler", "Batch jobs may stop allocations of less important jobs."),
-         flag("preempt-service-scheduler", "The same for service jobs."),
-         flag("preempt-sysbatch-scheduler", "The same for sysbatch jobs."),
-         flag("preempt-system-scheduler", "The same for system jobs.")},
+         flag("preempt-batch-scheduler", "Batch jobs may preempt allocations of jobs with lower priority."),
+         flag("preempt-service-scheduler",
+              "Service jobs may preempt allocations of jobs with lower priority."),
+         flag("preempt-sysbatch-scheduler",
+              "Sysbatch jobs may preempt allocations of jobs with lower priority."),
+         flag("preempt-system-scheduler",
+              "System jobs may preempt allocations of jobs with lower priority.")},
         "Changes the given settings; the others stay. Turn a switch off with '=false'."},
        set_config}};
 }

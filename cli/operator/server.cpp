@@ -149,27 +149,29 @@ core::Result<int> force_leave(Call& call) {
 }  // namespace
 
 Commands server_commands() {
-  return {{{"server force-leave",
-            "Declares a server gone",
-            {"node"},
-            {flag("prune", "Forget it at once, instead of listing it as left for a day.")},
-            "Declares a failed server, named <node>.<region>, gone for good.",
-            {"server-force-leave"}},
-           force_leave},
-          {{"server join",
-            "Makes servers know each other",
-            {"address..."},
-            {},
-            "Joins the server to a cluster; the address of one member is enough.",
-            {"server-join"}},
-           join},
-          {{"server members",
-            "Lists the servers",
-            {},
-            {flag("detailed", "Show each member's tags."), kVerbose, kUi, kJson, kTemplate},
-            "Lists the servers that the agent knows.",
-            {"server-members"}},
-           members}};
+  return {
+      {{"server force-leave",
+        "Declares a server gone",
+        {"node"},
+        {flag("prune",
+              "Remove the server from the member list at once, instead of listing it as left for a day.")},
+        "Declares a failed server, named <node>.<region>, gone for good.",
+        {"server-force-leave"}},
+       force_leave},
+      {{"server join",
+        "Joins a server to a cluster",
+        {"address..."},
+        {},
+        "Joins the server to a cluster; the address of one member is enough.",
+        {"server-join"}},
+       join},
+      {{"server members",
+        "Lists the servers",
+        {},
+        {flag("detailed", "Show each member's tags."), kVerbose, kUi, kJson, kTemplate},
+        "Lists the servers that the agent knows.",
+        {"server-members"}},
+       members}};
 }
 
 }  // namespace cli

@@ -117,10 +117,12 @@ core::Result<int> simulate(Call& call) {
 // A job file in JSON is found out without a flag, so -json is free for the answer.
 std::vector<Flag> simulate_flags() {
   auto out = with_file_flags(
-      {option("drain", "node", "A node is drained; may be repeated, as the next four."),
-       option("remove-node", "node", "A node is lost."),
-       option("add-nodes", "n[:like node]", "New nodes, like that one or else the most frequent kind."),
-       option("job", "path", "The job in this file is run."), option("stop-job", "job", "A job is stopped."),
+      {option("drain", "node", "Simulate the drain of this node; may be repeated."),
+       option("remove-node", "node", "Simulate the loss of this node; may be repeated."),
+       option("add-nodes", "n[:like node]",
+              "Simulate n new nodes, copied from the named node or the most frequent kind; may be repeated."),
+       option("job", "path", "Simulate running the job in this file; may be repeated."),
+       option("stop-job", "job", "Simulate stopping this job; may be repeated."),
        option("snapshot", "file", "Begin with the state in this snapshot, without an agent.")});
   std::erase_if(out, [](const Flag& flag) { return flag.name == kJson.name; });
   out.insert(out.end(), {kJson, kTemplate});

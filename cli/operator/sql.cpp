@@ -12,7 +12,7 @@ constexpr std::string_view kSqlFailing = "Error running the statement";
 
 core::Result<core::json::Document> sql_on_file(const Call& call) {
   if (call.has("address") || call.has("stale") || call.looks_back())
-    return call.misused("-file asks no agent: leave out -address, -stale and -at");
+    return call.misused("-file cannot be combined with -address, -stale or -at");
   const auto allowed = core::parse_duration(call.has("timeout") ? call.text("timeout") : "5s");
   if (!allowed.ok() || *allowed <= core::Duration::zero())
     return call.misused("-timeout must be a duration, such as 10s");
@@ -65,7 +65,7 @@ void show_csv_line(const Call& call, core::json::Value values) {
 }
 
 core::Result<int> operator_sql(Call& call) {
-  if (call.has("csv") && call.as_data()) return call.misused("-csv does not go with -json or -t");
+  if (call.has("csv") && call.as_data()) return call.misused("-csv cannot be combined with -json or -t");
   TRY(const auto answer, call.has("file") ? sql_on_file(call) : sql_on_server(call));
   const auto root = answer.root();
   const auto is = [&](const char* name, core::json::Kind kind) {
@@ -74,7 +74,7 @@ core::Result<int> operator_sql(Call& call) {
   };
   if (!is("Columns", core::json::Kind::array) || !is("Rows", core::json::Kind::array) ||
       !is("Truncated", core::json::Kind::boolean))
-    return core::within(kSqlFailing, core::invalid("the answer has no rows and columns"));
+    return core::within(kSqlFailing, core::invalid("the agent's response has no rows and columns"));
   const auto columns = root.find("Columns").value, rows = root.find("Rows").value;
   if (call.as_data()) {
     TRY(call.show_data(root));
@@ -103,7 +103,8 @@ Commands operator_sql_commands() {
                 "Instead of asking an agent, read a snapshot, a state.db or a server's data directory."),
          flag("csv", "Print comma-separated values."), kJson, kTemplate,
          flag("stale", "Let the server answer without asking the leader."),
-         option("timeout", "duration", "How long the statement may take: 5s, on a server at most 30s.")},
+         option("timeout", "duration",
+                "How long the statement may take. Default: 5s. A server allows at most 30s.")},
         "Runs one statement that only reads, such as \"SELECT * FROM jobs\". It needs a management token. "
         "Secrets are left out. The exit code is 2 if the answer was cut off, at 10,000 rows or 16 MiB."},
        operator_sql}};

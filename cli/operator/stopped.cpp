@@ -56,7 +56,7 @@ Commands stopped_commands() {
         Asks::no_agent},
        client_state},
       {{"operator raft info",
-        "Sums up the log of a stopped server",
+        "Summarizes the log of a stopped server",
         {"data-dir"},
         {},
         "Checks a server's log and shows which entries it has. The agent must be stopped.",

@@ -155,7 +155,7 @@ core::Result<AnyVolume> volume_in_file(const Call& call) {
 }
 
 core::Result<VolumeRequest> volume_request(const Call& call, const VolumeFile& volume) {
-  if (call.has("id")) return call.misused("-id is for volumes of type host");
+  if (call.has("id")) return call.misused("-id can be used only with volumes of type host");
   if (volume.id.empty()) return core::invalid("Error parsing the volume definition: it has no id");
   core::json::Writer w;
   w.begin_object();
@@ -225,7 +225,7 @@ core::Result<int> delete_volume(Call& call) {
       return delete_host_volume(call, *volume);
     return Error{Errc::not_found, "Error deleting volume: no such volume: " + call.word(0)};
   }
-  if (call.has("force")) return call.misused("-force is for volumes of type host");
+  if (call.has("force")) return call.misused("-force can be used only with volumes of type host");
   TRY(auto secrets, secrets_header(call));
   const auto gone =
       call.api.remove("/v1/volume/csi/" + path_id(call.word(0)) + "/delete", {}, std::move(secrets));
@@ -402,12 +402,11 @@ core::Result<int> plugin_status(Call& call) {
   return 0;
 }
 
-constexpr Flag kPluginType = option("type", "type", "\"csi\", the default.");
+constexpr Flag kPluginType = option("type", "type", "The type of volume: \"csi\" (the default).");
 constexpr Flag kVolumeDetach = flag("detach", "Do not print the state of a host volume.");
 constexpr Flag kVolumeId = option("id", "volume", "Change this host volume instead of making one.");
-constexpr Flag kNoVolumePolicies =
-    unused("policy-override", "", "there are no policies that could forbid a volume");
-constexpr Flag kVolumeShort = flag("short", "Without the allocations.");
+constexpr Flag kNoVolumePolicies = unused("policy-override", "", "this release has no Sentinel policies");
+constexpr Flag kVolumeShort = flag("short", "Do not list the allocations.");
 
 }  // namespace
 
@@ -420,8 +419,8 @@ Commands volume_commands() {
       {{"volume init",
         "Writes an example volume file",
         {"[file]"},
-        {option("type", "type", "\"csi\", the default, or \"host\"."),
-         flag("json", "Write it as JSON, to volume.json.")},
+        {option("type", "type", "The type of volume: \"csi\" (the default) or \"host\"."),
+         flag("json", "Write the example as JSON, to volume.json.")},
         "Writes an example of a volume specification, volume.hcl unless another name is given.",
         {},
         {},
@@ -446,16 +445,16 @@ Commands volume_commands() {
       {{"volume deregister",
         "Deregisters a volume",
         {"volume"},
-        {flag("force", "Even if allocations that have ended still claim it.")},
+        {flag("force", "Deregister the volume even if terminal allocations still claim it.")},
         "Removes an unused volume of a storage plugin from the cluster. It stays in the storage, with its "
         "data."},
        deregister_volume},
       {{"volume delete",
         "Deletes a volume",
         {"volume"},
-        {option("type", "type", "\"csi\", the default, or \"host\"."), kVolumeSecret,
-         flag("force", "Even if the node of the host volume is down. Its data stays there.")},
-        "Deletes an unused volume with its data, and from the cluster."},
+        {option("type", "type", "The type of volume: \"csi\" (the default) or \"host\"."), kVolumeSecret,
+         flag("force", "Delete a host volume even if its node is down. The data stays on the node.")},
+        "Deletes an unused volume with its data, and removes it from the cluster."},
        delete_volume},
       {{"volume detach",
         "Detaches a volume from a node",
@@ -486,7 +485,7 @@ Commands volume_commands() {
       {{"volume claim delete",
         "Deletes a claim on a host volume",
         {"claim"},
-        {flag("y", "Do not ask."), kVerbose},
+        {flag("y", "Do not ask for confirmation."), kVerbose},
         "The next allocation may then get another volume of that name."},
        delete_claim},
       {{"plugin status",

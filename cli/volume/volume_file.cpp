@@ -88,7 +88,7 @@ core::Result<AnyVolume> parse_volume(const std::string& text, const std::string&
   TRY(core::hcl::read_spec(text, name, [&](BodyReader& in) {
     in.attribute("type", type);
     if (type == "host") return read_host_volume(in, host);
-    if (type != "csi") in.error("type", "unknown type of volume " + core::quoted(type));
+    if (type != "csi") in.error("type", "unknown volume type " + core::quoted(type));
     read_csi_volume(in, csi);
   }));
   if (type == "host") return AnyVolume(std::move(host));

@@ -109,7 +109,7 @@ TEST_CASE("every command refuses flags that it does not have, and names the near
 TEST_CASE("a flag behind the arguments is told apart from them", "[cli]") {
   Shell shell;
   CHECK(shell.run({"job", "status", "web", "-short"}) == 1);
-  CHECK(shell.ui.errors.starts_with("Flags stand before the arguments: nomad job status -short web\n"));
+  CHECK(shell.ui.errors.starts_with("Flags must come before the arguments: nomad job status -short web\n"));
 }
 
 TEST_CASE("help lists the commands in groups", "[cli]") {
@@ -164,7 +164,7 @@ TEST_CASE("an empty word names nothing, rather than whatever there is only one o
                                                     {"node", "drain", "-enable", "-yes", ""}}) {
     Shell shell;
     CHECK(shell.run(arguments) == 1);
-    CHECK(shell.ui.errors.find("An empty word names no ") != std::string::npos);
+    CHECK(shell.ui.errors.find("An empty argument names no ") != std::string::npos);
   }
 }
 

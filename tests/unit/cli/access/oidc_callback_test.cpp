@@ -16,8 +16,7 @@ TEST_CASE("the browser comes back to an address that only this machine reaches",
   for (const std::string elsewhere :
        {"0.0.0.0:4649", "10.0.0.1:4649", "example.com:4649", "127.evil.example:1"})
     CHECK(redirect(elsewhere) ==
-          "the callback address must be one of this machine only, like localhost:4649, not \"" + elsewhere +
-              "\"");
+          "the callback address must be a loopback address, like localhost:4649, not \"" + elsewhere + "\"");
 }
 
 TEST_CASE("a browser that does not come back is not waited for without end", "[cli][login]") {
@@ -27,5 +26,5 @@ TEST_CASE("a browser that does not come back is not waited for without end", "[c
   const auto outcome = listener->wait("state", std::chrono::milliseconds(10), [&] { ready = true; });
   CHECK(ready);
   REQUIRE_FALSE(outcome.ok());
-  CHECK(outcome.error().detail == "the browser did not come back within 10ms");
+  CHECK(outcome.error().detail == "no login callback arrived from the browser within 10ms");
 }

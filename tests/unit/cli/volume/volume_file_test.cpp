@@ -57,7 +57,7 @@ TEST_CASE("a volume file that says something else is refused with its place", "[
     return volume.ok() ? std::string() : volume.error().detail;
   };
   CHECK_THAT(refused("id = \"a\"\ncolour = \"red\""), Catch::Contains("v.hcl:2"));
-  CHECK_THAT(refused("type = \"tape\""), Catch::Contains("unknown type of volume \"tape\""));
+  CHECK_THAT(refused("type = \"tape\""), Catch::Contains("unknown volume type \"tape\""));
   CHECK_THAT(refused("capacity_min = \"much\""), Catch::Contains("\"much\" is not a size"));
 }
 
