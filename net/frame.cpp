@@ -35,7 +35,8 @@ core::Status FrameReader::check_preamble(core::ByteView preamble) const {
   if (magic != kFrameMagic) return core::Error{core::Errc::corrupt, "peer does not speak our protocol"};
   TRY(const auto version, in.u16());
   if (version != kFrameVersion)
-    return core::Error{core::Errc::unsupported, "peer speaks frame version " + std::to_string(version)};
+    return core::Error{core::Errc::unsupported,
+                       "peer uses the unsupported frame version " + std::to_string(version)};
   TRY(const auto flags, in.u16());
   if (flags == static_cast<std::uint16_t>(expected_)) return core::ok_status();
   if (expected_ == FrameFlags::gossip)
@@ -52,7 +53,8 @@ core::Result<std::size_t> FrameReader::length_of(core::ByteView header) {
   for (std::size_t i = 0; i < kFrameHeaderBytes; ++i)
     length |= static_cast<std::size_t>(static_cast<unsigned char>(header[i])) << (8 * i);
   if (length > core::limits::kFrameBytesMax)
-    return core::Error{core::Errc::too_large, "frame of " + std::to_string(length) + " bytes"};
+    return core::Error{core::Errc::too_large,
+                       "peer sent an oversized frame of " + std::to_string(length) + " bytes"};
   return length;
 }
 

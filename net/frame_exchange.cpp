@@ -35,7 +35,7 @@ class FirstFrame {
       return core::ok_status();
     }));
     if (reader_.pending_bytes() > bytes_max_ || (frame && frame->size() > bytes_max_))
-      return Error{Errc::too_large, "more than an exchange may hold"};
+      return Error{Errc::too_large, "the gossip exchange exceeds its size limit"};
     return frame;
   }
 
@@ -67,7 +67,8 @@ struct FrameQuestion::State {
     stream.emplace(std::move(*connected));
     stream->read([this](ByteView bytes) { on_bytes(bytes); },
                  [this](core::Status end) {
-                   finish(end.ok() ? Error{Errc::unavailable, "closed without an answer"} : end.error());
+                   finish(end.ok() ? Error{Errc::unavailable, "peer closed the connection without an answer"}
+                                   : end.error());
                  });
     stream->write(std::move(question));
   }
@@ -122,13 +123,13 @@ core::Result<std::unique_ptr<FrameAnswerer>> FrameAnswerer::listen(uv::Loop& loo
 void FrameAnswerer::accept(uv::Stream stream) {
   auto from = stream.peer();
   if (connections_.size() >= options_.connections_max)
-    return handlers_.on_refused(from, {Errc::busy, "too many exchanges at once"});
+    return handlers_.on_refused(from, {Errc::busy, "too many gossip exchanges are in progress"});
   const auto ticket = next_++;
-  auto connection =
-      std::make_unique<Connection>(Connection{std::move(from), FirstFrame(options_.question_bytes_max), false,
-                                              std::move(stream), uv::Timer(loop_, [this, ticket] {
-                                                refuse(ticket, {Errc::timeout, "took too long"});
-                                              })});
+  auto connection = std::make_unique<Connection>(
+      Connection{std::move(from), FirstFrame(options_.question_bytes_max), false, std::move(stream),
+                 uv::Timer(loop_, [this, ticket] {
+                   refuse(ticket, {Errc::timeout, "the gossip exchange timed out"});
+                 })});
   connection->deadline.arm(loop_.now() + options_.timeout);
   auto& reading = connection->stream;
   connections_.emplace(ticket, std::move(connection));
@@ -139,7 +140,8 @@ void FrameAnswerer::accept(uv::Stream stream) {
 
 void FrameAnswerer::on_bytes(Ticket ticket, ByteView bytes) {
   auto& connection = *connections_.at(ticket);
-  if (connection.asked) return refuse(ticket, {Errc::corrupt, "more than one question"});
+  if (connection.asked)
+    return refuse(ticket, {Errc::corrupt, "peer sent more than one request in a gossip exchange"});
   auto frame = connection.question.feed(bytes);
   if (!frame.ok()) return refuse(ticket, frame.error());
   if (!*frame) return;

@@ -14,7 +14,7 @@ constexpr std::size_t kPacketBytesMax = core::limits::kGossipPacketBytesMax + se
 
 GossipGate::GossipGate(secure::Keyring keys, secure::Packets::Options packets, core::Logger logger)
     : packets_(std::move(keys), std::move(packets)),
-      refusals_(std::move(logger), "refused what came to the gossip port") {}
+      refusals_(std::move(logger), "refused a message on the gossip port") {}
 
 core::Result<core::Bytes> GossipGate::open(core::ByteView sealed, const std::string& source,
                                            core::Instant now) {
@@ -28,7 +28,8 @@ core::Result<std::vector<core::gossip::Message>> GossipGate::open_packet(core::B
                                                                          core::Instant now) {
   auto decoded = [&]() -> core::Result<std::vector<core::gossip::Message>> {
     if (datagram.size() > kPacketBytesMax)
-      return core::Error{core::Errc::too_large, "packet of " + std::to_string(datagram.size()) + " bytes"};
+      return core::Error{core::Errc::too_large,
+                         "oversized gossip packet of " + std::to_string(datagram.size()) + " bytes"};
     TRY(const auto packet, packets_.open(datagram));
     return core::gossip::decode_packet(packet);
   }();

@@ -87,7 +87,8 @@ void GossipSocket::ask_host(const core::gossip::Endpoint& to, ByteView message, 
                             uv::Done<core::Bytes> done) {
   question(to, marked(message), timeout, [done = std::move(done)](Result<core::Bytes> bytes) {
     if (!bytes.ok()) return done(std::move(bytes));
-    if (!bytes->starts_with(kHostMark)) return done(Error{core::Errc::corrupt, "not a host's answer"});
+    if (!bytes->starts_with(kHostMark))
+      return done(Error{core::Errc::corrupt, "invalid answer to a gossip exchange"});
     done(bytes->substr(1));
   });
 }

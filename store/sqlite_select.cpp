@@ -170,7 +170,7 @@ class Selection {
   core::Result<Statement> prepare_users(std::string_view sql) {
     if (sql.find('\0') != sql.npos) return core::invalid("the statement contains a zero byte");
     TRY(auto statement, take_statement(sql));
-    if (!statement) return core::invalid("there is no statement");
+    if (!statement) return core::invalid("the SQL statement is empty");
     if (!sqlite3_stmt_readonly(statement.get()) || sqlite3_column_count(statement.get()) == 0)
       return more_than_reads();
     if (const auto next = take_statement(sql); !next.ok() || *next)

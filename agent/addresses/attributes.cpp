@@ -42,7 +42,8 @@ Result<Network> calculated(std::string_view operation, std::string_view value, N
   if (!number) return core::invalid(core::quoted(value) + " is not a number");
   if (operation == "mask") {
     if (*number < 0 || *number > network.width)
-      return core::invalid("no mask has " + std::string(value) + " bits here");
+      return core::invalid("invalid mask: this address cannot have a prefix of " + std::string(value) +
+                           " bits");
     const auto own = network.prefix;
     network.prefix = static_cast<int>(*number);
     network.address = network.first();

@@ -170,7 +170,7 @@ class RunningTask {
   }
 
  private:
-  static constexpr const char* kNoCommands = "the task's driver runs no commands inside its tasks";
+  static constexpr const char* kNoCommands = "the task's driver does not support exec";
 };
 
 // A setup step that is running. Destroying the object cancels it.

@@ -49,14 +49,16 @@ void Migration::find(const core::model::Node& node) {
         if (!body.ok()) return end(body.error());
         auto fetched = core::from_json<cs::DataSources>(*body, {.bytes = core::limits::kFrameBytesMax});
         if (!fetched.ok()) return end(fetched.error());
-        if (fetched->sources.empty()) return end(Error{Errc::not_found, "its node is gone"});
+        if (fetched->sources.empty())
+          return end(Error{Errc::not_found, "the previous allocation's node is gone"});
         source_ = std::move(fetched->sources.front());
         const auto url = net::http::parse_url(source_.address, 4646, net::http::Schemes::http_and_https);
         if (!url.ok()) return end(url.error());
         server_ = *url;
         if (server_.https && !other_agents_)
           return end(
-              Error{Errc::unsupported, "its node speaks https, and this agent has no usable tls.ca_file"});
+              Error{Errc::unsupported,
+                    "the previous allocation's node uses HTTPS, and this agent has no usable tls.ca_file"});
         list();
       }));
 }
@@ -105,7 +107,7 @@ void Migration::on_list(const core::Result<net::http::Response>& answer) {
   const auto roots = data_roots(*alloc_);
   for (const auto& entry : entries_)
     if (!is_data(roots, entry.path))
-      return end(Error{Errc::denied, entry.path + " is not data of an allocation"});
+      return end(Error{Errc::denied, entry.path + " is outside the directories that are migrated"});
   next();
 }
 
@@ -129,7 +131,8 @@ void Migration::fetch() {
         if (!answer.ok()) return end(answer.error());
         auto piece = answer->body.text();
         if (answer->status != 200) return end(Error{Errc::unavailable, piece});
-        if (piece.empty()) return end(Error{Errc::corrupt, entries_[at_].path + " is shorter than it was"});
+        if (piece.empty())
+          return end(Error{Errc::corrupt, entries_[at_].path + " was truncated during the migration"});
         write(std::move(piece));
       });
 }

@@ -109,7 +109,7 @@ void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done
 
 void NodeDriver::mount(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done) {
   if (options_.volumes == nullptr)
-    return done(core::Error{core::Errc::unsupported, "this node mounts no volumes"});
+    return done(core::Error{core::Errc::unsupported, "this node cannot mount CSI volumes"});
   options_.volumes->mount(
       alloc, lifetime_.guard([this, id = alloc->id, done](const core::Result<MountedVolumes>& mounted) {
         if (!mounted.ok()) return done(mounted.error());

@@ -152,7 +152,7 @@ void TaskHookDriver::start(CallId call, const hooks::SignIdentity& request) {
       [done = reply<hooks::SignedToken>(call)](const core::Result<core::server::SignedIdentities>& answer) {
         if (!answer.ok()) return done(answer.error());
         if (answer->identities.size() != 1)
-          return done(hooks::SignedToken{"", "the servers are of another release"});
+          return done(hooks::SignedToken{"", "the servers run another release"});
         const auto& identity = answer->identities.front();
         done(hooks::SignedToken{identity.token, identity.refused, identity.expires});
       });

@@ -37,9 +37,10 @@ class Resolver {
     const auto rendered = addresses::render(text, *host_);
     if (!rendered.ok()) return core::within(name + " = \"" + text + "\"", rendered.error());
     const auto found = words(*rendered);
-    if (found.empty()) return core::invalid(name + ": " + text + " finds nothing on this host");
+    if (found.empty()) return core::invalid(name + ": " + text + " matches no address on this host");
     if (found.size() > 1)
-      return core::invalid(name + ": " + text + " finds " + *rendered + ", and one is needed");
+      return core::invalid(name + ": " + text + " matches " + *rendered +
+                           ", but exactly one address is needed");
     text = found.front();
     return core::ok_status();
   }
@@ -61,7 +62,7 @@ Status complete_advertised(const std::string& name, std::string& text, std::int6
   if (is_wildcard(address->host))
     return core::invalid(
         name + " = \"" + text +
-        "\" is not an address that others can reach: name one of this host's, or leave it out");
+        "\" is not an address that others can reach: set an address of this host, or remove the setting");
   text = net::uv::join_host_port(address->host, address->port);
   return core::ok_status();
 }
@@ -102,8 +103,8 @@ Status check_joined(const Config& c) {
     for (const auto& text : *list) {
       if (text.find("provider=") != text.npos)
         return core::invalid(std::string(name) + ": \"" + text +
-                             "\" asks a cloud for addresses, which this release does not do: name the "
-                             "servers, or let Consul find them");
+                             "\" uses cloud auto-join, which this release does not support: list the "
+                             "servers' addresses, or use Consul to find them");
       const auto address = net::uv::parse_host_port(text, 1);
       if (!address.ok()) return core::within(name, address.error());
       if (address->host.empty() || address->host.find_first_of(" \t\r\n=/{}\"'") != text.npos)

@@ -27,7 +27,7 @@ core::Result<net::http::Url> webhook_url(const Alert& alert) {
       text.find(' ') != text.npos)
     return core::invalid("webhook must be an address that begins with http:// or https://");
   if (text.substr(0, target).find('@') != text.npos)
-    return core::invalid("webhook must not hold a login: set authorization");
+    return core::invalid("webhook must not contain a user name or password: set authorization instead");
   url->base_path = (text.substr(target).starts_with('/') ? "" : "/") + std::string(text.substr(target));
   return url;
 }
@@ -40,13 +40,13 @@ core::Status check_alert(const Alert& alert) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_';
   };
   if (alert.name.empty() || !std::ranges::all_of(alert.name, fits))
-    return refuse("a name consists of letters, digits, - and _");
+    return refuse("the name may contain only letters, digits, - and _");
   if (const auto url = webhook_url(alert); !url.ok()) return refuse(url.error().detail);
   if (!alert.format.empty() && !core::from_word<AlertFormat>(alert.format))
     return refuse("format must be json, slack, ntfy or alertmanager, not " + core::quoted(alert.format));
   for (const auto& kind : alert.kinds)
     if (!core::from_word<AlertKind>(kind))
-      return refuse("kinds are job, node, server, backup and certificate, not " + core::quoted(kind));
+      return refuse("kinds must be job, node, server, backup or certificate, not " + core::quoted(kind));
   if (alert.hold && *alert.hold < core::Duration::zero()) return refuse("hold must not be negative");
   if (has_control(alert.authorization.text)) return refuse("authorization must be one line");
   return core::ok_status();

@@ -30,7 +30,7 @@ core::Status check_atlas(const Config& c) {
       return broken("atlas.token must be set to use atlas.endpoint");
   }
   if (c.atlas_rendezvous.enabled.value_or(false) && c.atlas_rendezvous.token.empty() && atlas.token.empty())
-    return broken("atlas_rendezvous.token must be set: without one, anybody could enter servers");
+    return broken("atlas_rendezvous.token must be set: without one, anybody could register servers");
   return core::ok_status();
 }
 

@@ -12,7 +12,8 @@ constexpr std::string_view kSocketScheme = "unix://";
 core::Result<net::http::Url> consul_url(const Consul& consul) {
   if (consul.address.starts_with(kSocketScheme)) {
     auto path = consul.address.substr(kSocketScheme.size());
-    if (!path.starts_with('/')) return core::invalid("the path of a socket begins with /: " + consul.address);
+    if (!path.starts_with('/'))
+      return core::invalid("the path of a socket must begin with /: " + consul.address);
     return net::http::Url{.server = {std::move(path), 0}, .base_path = {}, .https = false};
   }
   TRY(auto out, net::http::parse_url(consul.address, kConsulPort, net::http::Schemes::http_and_https));

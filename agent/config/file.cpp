@@ -135,7 +135,8 @@ core::Result<Config> load_noted(const std::string& path, Texts& notes) {
 void note_idle_replication(const Config& config, Texts& notes) {
   if (!config.server.enabled || !authority_of(config).empty()) return;
   if (config.server.authoritative_region != config.region)
-    notes.push_back("server.authoritative_region has no effect: regions copy only with acl.enabled");
+    notes.push_back(
+        "server.authoritative_region has no effect: replication between regions needs acl.enabled");
   else if (!config.acl.replication_token.empty())
     notes.push_back("acl.replication_token has no effect: server.authoritative_region names no other region");
 }
@@ -169,7 +170,7 @@ core::Result<Config> load(const Flags& flags, Texts& notes) {
   complete(config);
   note_idle_replication(config, notes);
   if (!config.atlas.infrastructure.empty() && !config.server.enabled)
-    notes.push_back("atlas has no effect: it is for servers, and this agent is none");
+    notes.push_back("atlas has no effect: it applies to servers, and this agent is not a server");
   TRY(validate(config));
   return config;
 }

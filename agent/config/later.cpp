@@ -96,8 +96,8 @@ void read_later(core::hcl::BodyReader& in, std::string_view block, Texts& notes)
     if (later.block != block) continue;
     if (in.has(later.name) && !asks_nothing(in.expression(later.name))) {
       const auto name = std::string(block) + (block.empty() ? "" : ".") + std::string(later.name);
-      const auto why =
-          "it came with Nomad " + std::string(later.since) + ", and this release does not have it yet";
+      const auto why = "the setting was added in Nomad " + std::string(later.since) +
+                       ", and this release does not have it yet";
       if (later.missed == Missed::harmless)
         notes.push_back(name + " has no effect: " + why);
       else

@@ -78,7 +78,7 @@ void read_templates(BodyReader& in, TemplateSettings& out, Texts& notes) {
   for (const auto* retry : {"consul_retry", "nomad_retry", "vault_retry"}) {
     if (in.has(retry))
       notes.push_back("client.template." + std::string(retry) +
-                      " has no effect: templates ask until they are answered");
+                      " has no effect: templates retry their queries without limit");
     in.ignore(retry);
   }
   read_later(in, "client.template", notes);

@@ -107,9 +107,9 @@ void read_dns(BodyReader& in, Dns& out) {
 void refuse_delivery(BodyReader& identity) {
   for (const auto key : {"env", "file"})
     if (bool wanted = false; identity.attribute(key, wanted) && wanted)
-      identity.error(key,
-                     std::string(key) +
-                         " is not supported by this release: tasks get the token, not what it is got with");
+      identity.error(key, std::string(key) +
+                              " is not supported by this release: tasks get the token, but not the workload "
+                              "identity that is used to log in");
 }
 
 void read_consul_identity(BodyReader& in, const char* name, std::optional<ConsulIdentity>& out) {

@@ -33,12 +33,12 @@ bool is_given(const std::vector<T>& value) {
   return !value.empty();
 }
 
-constexpr const char* kAclAtOnce = "servers know at once what changes, and are asked each time";
+constexpr const char* kAclAtOnce = "tokens, roles and policies are not cached for a fixed time";
 
 constexpr const char* kNoPlugins = "this release loads no plugins";
 constexpr const char* kTemplatesStay = "templates read and write in the directories of their tasks only";
-constexpr const char* kNoUpgrades = "this release has no such upgrades";
-constexpr const char* kNoZones = "every server here is equal";
+constexpr const char* kNoUpgrades = "this release has no upgrade migrations";
+constexpr const char* kNoZones = "this release has no redundancy zones or non-voting servers";
 
 // clang-format off
 #define UNUSED(name, member, why) {name, [](const Config& c) { return is_given(c.member); }, why}
@@ -56,21 +56,21 @@ constexpr Unused kUnused[] = {
     UNUSED("client.client_max_port", client.client_max_port, kNoPlugins),
     {"client.no_host_uuid", [](const Config& c) { return c.client.no_host_uuid == false; }, "the node's id is random, and kept in state_dir"},
     UNUSED("client.template.disable_file_sandbox", client.templates.disable_file_sandbox, kTemplatesStay),
-    UNUSED("consul.allow_unauthenticated", consul.allow_unauthenticated, "jobs bring no Consul tokens here"),
+    UNUSED("consul.allow_unauthenticated", consul.allow_unauthenticated, "this release does not use Consul tokens from jobs"),
     UNUSED("consul.share_ssl", consul.share_ssl, "tasks are not given the certificates for Consul"),
-    UNUSED("server.csi_plugin_gc_threshold", server.csi_plugin_gc_threshold, "a plugin is there as long as a node has it"),
+    UNUSED("server.csi_plugin_gc_threshold", server.csi_plugin_gc_threshold, "a CSI plugin is listed as long as a node runs it"),
     UNUSED("server.license_path", server.license_path, "no licence is needed"),
     UNUSED("server.non_voting_server", server.non_voting_server, kNoZones),
     UNUSED("server.redundancy_zone", server.redundancy_zone, kNoZones),
     UNUSED("server.upgrade_version", server.upgrade_version, kNoUpgrades),
     {"server.raft_protocol", [](const Config& c) { return is_given(c.server.raft_protocol) && c.server.raft_protocol != 3; },
-     "servers here speak a protocol of their own"},
-    UNUSED("server.search.limit_query", server.search.limit_query, "a search looks at everything"),
+     "the servers use their own Raft implementation"},
+    UNUSED("server.search.limit_query", server.search.limit_query, "a search always covers all objects"),
     UNUSED("telemetry.circonus_*", telemetry.circonus, "nothing is sent to Circonus"),
     UNUSED("telemetry.datadog_address", telemetry.datadog_address, "use telemetry.statsd_address, which a Datadog agent reads too"),
     UNUSED("telemetry.datadog_tags", telemetry.datadog_tags, "no tags are sent"),
     {"vault.allow_unauthenticated = false", [](const Config& c) { return c.vault.allow_unauthenticated == false; },
-     "jobs bring no tokens of Vault here: who may register jobs may use the policies that they name"},
+     "this release does not use Vault tokens from jobs: whoever may register a job may use the policies that it names"},
 };
 #undef UNUSED
 // clang-format on

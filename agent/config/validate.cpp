@@ -68,7 +68,7 @@ Status check_headers(const TextMap& headers) {
   };
   for (const auto& [name, value] : headers) {
     if (name.empty() || !std::all_of(name.begin(), name.end(), usable))
-      return broken("http_api_response_headers: \"" + name + "\" is not a name of a header");
+      return broken("http_api_response_headers: \"" + name + "\" is not a valid HTTP header name");
     for (const auto own : kOwnHeaders)
       if (net::http::same_name(name, own))
         return broken("http_api_response_headers: " + name + " is set by the agent itself");
@@ -94,7 +94,7 @@ Status check_logging(const Config& c) {
   if (c.log_rotate_duration.count() < 0) return broken("log_rotate_duration must not be negative");
   if (!is_syslog_facility(c.syslog_facility))
     return broken("syslog_facility: \"" + c.syslog_facility +
-                  "\" is none; LOCAL0 to LOCAL7, DAEMON and USER are");
+                  "\" is not a facility; use LOCAL0 to LOCAL7, DAEMON or USER");
   return Unit{};
 }
 
@@ -311,14 +311,13 @@ Status check_dns(const Dns& d) {
   };
   if (!std::all_of(d.domain.begin(), d.domain.end(), fits) || d.domain.starts_with('.') ||
       d.domain.ends_with('.') || d.domain.find("..") != d.domain.npos)
-    return broken("dns.domain: \"" + d.domain + "\" is not a domain, as \"nomad\" is one");
+    return broken("dns.domain: \"" + d.domain + "\" is not a valid domain name, such as \"nomad\"");
   return Unit{};
 }
 
 Status check_tls(const Tls& t) {
   if (t.rpc && (t.ca_file.empty() || t.cert_file.empty() || t.key_file.empty()))
-    return broken(
-        "tls.rpc needs an authority and a certificate: tls.ca_file, tls.cert_file and tls.key_file");
+    return broken("tls.rpc needs a CA and a certificate: tls.ca_file, tls.cert_file and tls.key_file");
   if (t.verify_https_client && !t.http)
     return broken("tls.verify_https_client needs tls.http: without it the HTTP port asks for no certificate");
   if (t.verify_server_hostname && !t.http && t.ca_file.empty())
@@ -327,8 +326,7 @@ Status check_tls(const Tls& t) {
   if (t.cert_file.empty() || t.key_file.empty())
     return broken("tls.http needs a certificate: tls.cert_file and tls.key_file");
   if (t.verify_https_client && t.ca_file.empty())
-    return broken(
-        "tls.verify_https_client needs tls.ca_file, whose authority signs the clients' certificates");
+    return broken("tls.verify_https_client needs tls.ca_file, the CA that signs the clients' certificates");
   return Unit{};
 }
 
@@ -338,14 +336,15 @@ Status check_authority(const Config& c) {
   if (!t.ca_key_file.empty() && !(c.server.enabled && verified && c.acl.enabled))
     return broken(
         "tls.ca_key_file needs a server with tls.http, tls.rpc, tls.verify_server_hostname and acl.enabled: "
-        "else anybody could get a certificate");
+        "otherwise anybody could get a certificate");
   if (t.auto_renew && (!verified || (c.server.enabled && t.ca_key_file.empty())))
     return broken(
         "tls.auto_renew needs tls.http, tls.rpc and tls.verify_server_hostname, and on a server "
         "tls.ca_key_file");
   if (t.certificate_ttl.count() == 0) return Unit{};
   if (t.ca_key_file.empty())
-    return broken("tls.certificate_ttl needs tls.ca_key_file: only an authority sets it");
+    return broken(
+        "tls.certificate_ttl needs tls.ca_key_file: only a server that issues certificates uses it");
   return check_at_least("tls.certificate_ttl", t.certificate_ttl, std::chrono::seconds(5));
 }
 

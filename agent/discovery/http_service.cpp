@@ -28,7 +28,7 @@ std::string reason(core::ByteView body) {
 
 core::Error refused(const std::string& what, const net::http::Response& answer) {
   const int status = answer.status;
-  const auto detail = what + " is answered with " + std::to_string(status);
+  const auto detail = what + " failed with " + std::to_string(status);
   if (status == 401 || status == 403) {
     const bool unknown = answer.body.text().find(kNoSuchToken) != std::string::npos;
     return {core::Errc::denied,

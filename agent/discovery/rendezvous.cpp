@@ -26,8 +26,8 @@ bool Rendezvous::knows(std::string_view token) const {
 core::Result<std::string> Rendezvous::visit(std::string_view token, core::ByteView body, core::Instant now) {
   if (!knows(token)) return kDenied;
   if (body.size() > kRendezvousBodyBytesMax)
-    return core::Error{core::Errc::too_large,
-                       "a visit is at most " + std::to_string(kRendezvousBodyBytesMax) + " bytes"};
+    return core::Error{core::Errc::too_large, "a rendezvous request may have at most " +
+                                                  std::to_string(kRendezvousBodyBytesMax) + " bytes"};
   TRY(const auto visit, core::from_json<RendezvousVisit>(body));
   TRY(validate(visit));
   TRY(auto others, registry_.visit(visit, now));

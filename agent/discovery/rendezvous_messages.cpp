@@ -21,10 +21,10 @@ bool is_name(std::string_view text) {
 core::Status validate(const RendezvousVisit& visit) {
   const auto wrong = [](std::string what) { return core::Error{core::Errc::invalid, std::move(what)}; };
   if (!config::is_infrastructure(visit.infrastructure))
-    return wrong("Infrastructure: 1 to 128 letters, digits, '.', '_', '-' and '/'");
-  if (!is_name(visit.peer.name)) return wrong("Peer.Name: 1 to 128 characters, no space");
-  if (!is_name(visit.peer.region)) return wrong("Peer.Region: 1 to 128 characters, no space");
-  if (!usable_address(visit.peer.address)) return wrong("Peer.Address: host:port");
+    return wrong("Infrastructure: must be 1 to 128 letters, digits, '.', '_', '-' and '/'");
+  if (!is_name(visit.peer.name)) return wrong("Peer.Name: must be 1 to 128 characters without spaces");
+  if (!is_name(visit.peer.region)) return wrong("Peer.Region: must be 1 to 128 characters without spaces");
+  if (!usable_address(visit.peer.address)) return wrong("Peer.Address: must have the form host:port");
   return core::ok_status();
 }
 

@@ -9,8 +9,10 @@ core::Result<std::vector<RendezvousPeer>> RendezvousRegistry::visit(const Rendez
   const Key key{visit.infrastructure, visit.peer.address};
   auto others = of(visit.infrastructure);
   if (entries_.erase(key) == 0) {
-    if (entries_.size() >= limits_.entries) return core::Error{core::Errc::busy, "the rendezvous is full"};
-    if (others.size() >= limits_.of_one) return core::Error{core::Errc::busy, "the infrastructure is full"};
+    if (entries_.size() >= limits_.entries)
+      return core::Error{core::Errc::busy, "the rendezvous has reached its limit of entries"};
+    if (others.size() >= limits_.of_one)
+      return core::Error{core::Errc::busy, "the infrastructure has reached its limit of servers"};
   }
   std::erase_if(others, [&](const RendezvousPeer& peer) { return peer.address == visit.peer.address; });
   entries_.emplace(key, visit.peer);

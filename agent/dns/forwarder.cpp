@@ -35,7 +35,7 @@ Forwarder::~Forwarder() = default;
 
 void Forwarder::ask(Servers servers, core::Bytes question, bool over_tcp, net::uv::Done<core::Bytes> done) {
   if (exchanges_.size() >= core::limits::kDnsForwardsMax)
-    return done(core::Error{core::Errc::busy, "too many questions are being forwarded"});
+    return done(core::Error{core::Errc::busy, "too many DNS queries are being forwarded"});
   const auto exchange = std::make_shared<Exchange>();
   exchange->servers = std::move(servers);
   exchange->question = std::move(question);
@@ -53,7 +53,7 @@ void Forwarder::try_next(Exchange& exchange) {
   exchange.stream.reset();
   exchange.received.clear();
   if (exchange.servers.empty())
-    return finish(exchange, core::Error{core::Errc::unavailable, "no resolver answers"});
+    return finish(exchange, core::Error{core::Errc::unavailable, "no upstream DNS resolver answers"});
   const auto server = exchange.servers.front();
   exchange.servers.erase(exchange.servers.begin());
   exchange.timer->arm(loop_.now() + kServerTimeout);

@@ -107,8 +107,8 @@ class PastGateway final : public Gateway {
 
   static core::Error refusal() {
     return core::invalid(
-        "the query parameter \"at\" is not known here: only what servers store can be read as it was, "
-        "without its secrets");
+        "the query parameter \"at\" is not supported by this route: only state that the servers store has a "
+        "history, and secrets have none");
   }
 
  private:
@@ -170,7 +170,7 @@ core::Status history_why(const Call& call) {
 core::Status history_diff(const Call& call) {
   TRY(auto view, view_of(call));
   TRY(const auto since, moment_in(call.request(), "since"));
-  if (!since) return core::invalid("missing since: the moment to compare with");
+  if (!since) return core::invalid("missing query parameter \"since\": the index or time to compare with");
   call.api().history->difference(std::move(view), *since, answering(call));
   return core::ok_status();
 }
@@ -184,7 +184,7 @@ core::Status operator_replay(const Call& call) {
   }
   const auto index = core::parse_integer<std::uint64_t>(*after);
   if (!index || call.request().query.has("at"))
-    return core::invalid("verify_after must be an index, and does not go with at");
+    return core::invalid("verify_after must be an index, and cannot be combined with \"at\"");
   call.api().history->verify(core::Index{*index}, answering(call));
   return core::ok_status();
 }

@@ -216,7 +216,8 @@ net::http::Router routes_of_node(const net::http::Router& all) {
 }
 
 void pass_to_node(const Call& call, ObjectKind object, const std::string& id) {
-  if (call.api().streams.crowded()) return call.fail(500, "too many connections of this kind are open here");
+  if (call.api().streams.crowded())
+    return call.fail(500, "this agent has reached its limit of open streaming connections; try again later");
   find_agent(call, object, id, [call](const core::Result<OtherAgent>& agent) {
     if (!agent.ok()) return call.fail(agent.error());
     const auto passing = std::make_shared<Passing>(call);

@@ -64,18 +64,19 @@ std::optional<std::string> foreign_page(const Request& request, std::string_view
       (site.empty() &&
        (origin.empty() || (!from.empty() && (from == host || from == header(request, "X-Forwarded-Host")))));
   if (!own)
-    return "a web page of " + (origin.empty() ? std::string("another site") : origin) + " may not do this";
+    return "a web page of " + (origin.empty() ? std::string("another site") : origin) +
+           " may not send this request (cross-origin protection)";
   // Any page can cause such a request with a link or an image, and old browsers do not say which page it was.
   const bool silent_browser = site.empty() && origin.empty() && request.method == net::http::Method::get &&
                               header(request, "User-Agent").starts_with("mozilla/");
-  if (silent_browser) return "a browser may do this only by PUT";
+  if (silent_browser) return "a browser must send this request with the method PUT (cross-origin protection)";
   // DNS rebinding: the owner of a name can point it to this agent, and then his pages have the same origin as
   // the agent. With https this fails, since the agent has no certificate for the name.
   const bool may_be_led_here =
       origin.starts_with("http://") ||
       (origin.empty() && is_loopback(request.peer.ip) && !came_through_proxy(request));
   if (may_be_led_here && anybodys_name(host))
-    return "\"" + host + "\" is not known to be a name of this agent: ask it by its address";
+    return "\"" + host + "\" is not known to be a name of this agent: use the agent's IP address";
   return std::nullopt;
 }
 

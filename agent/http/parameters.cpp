@@ -57,7 +57,7 @@ Request with_parameter(Request request, std::string_view name, std::optional<std
 core::Status check_parameters(const Request& request, std::string_view known) {
   const auto& query = request.query;
   const auto refused = [](const std::string& why) { return core::Error{core::Errc::invalid, why}; };
-  if (loses_some(request)) return refused("a query parameter is not escaped as URLs are: write % as %25");
+  if (loses_some(request)) return refused("a query parameter is not correctly URL-encoded: write % as %25");
   for (const auto& [name, value] : query.parameters()) {
     const auto how = known_in(known, name);
     // Clients may send "false" for options that they do not want.

@@ -36,7 +36,7 @@ void choose(const Call& call, core::server::Query query, const Then& then, const
         stubs.clear();
     if (stubs.size() > 1)
       return call.fail(
-          400, "\"" + call.id() + "\" is meant for several: " + stubs[0].id + ", " + stubs[1].id + " ...");
+          400, "\"" + call.id() + "\" matches several objects: " + stubs[0].id + ", " + stubs[1].id + " ...");
     stubs.empty() ? otherwise(call) : then(call.with_id(stubs[0].id));
   });
 }

@@ -298,7 +298,8 @@ core::Status operator_log(const Call& call);
 core::Status operator_sql(const Call& call);
 // routing.cpp: "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.
 bool may_name_action(const Call& call);
-inline constexpr std::string_view kNoJobOrAction = "job not found, and jobs have no such action";
+inline constexpr std::string_view kNoJobOrAction =
+    "job not found, and the end of the path is not an operation on jobs";
 // agent/http/operator/rendezvous.cpp
 void visit_rendezvous(const Call& call);
 void leave_rendezvous(const Call& call);

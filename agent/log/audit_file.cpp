@@ -73,7 +73,7 @@ core::Status AuditFile::open() {
 
 void AuditFile::add(const std::string& line) {
   if (gathered_.size() + line.size() > core::limits::kAuditQueuedBytesMax)
-    return lose(1, "the disk is too slow");
+    return lose(1, "the disk cannot keep up with the audit log");
   gathered_ += line;
   if (!writing_) write_gathered();
 }

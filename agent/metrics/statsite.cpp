@@ -35,11 +35,11 @@ void Statsite::connected(net::uv::Stream stream) {
   LOG(log_, info, "statsite connected", {"address", net::uv::to_string(stream.peer())});
   told_ = false;
   stream_.emplace(std::move(stream));
-  stream_->read(
-      [](core::ByteView) {},  // statsite sends nothing
-      [this](const core::Status& ended) {
-        failed(ended.ok() ? core::Error{core::Errc::unavailable, "it closed the connection"} : ended.error());
-      });
+  stream_->read([](core::ByteView) {},  // statsite sends nothing
+                [this](const core::Status& ended) {
+                  failed(ended.ok() ? core::Error{core::Errc::unavailable, "statsite closed the connection"}
+                                    : ended.error());
+                });
 }
 
 void Statsite::failed(const core::Error& error) {

@@ -11,7 +11,8 @@ core::Result<Salvaged> salvage(const std::string& data_dir) {
   store::PosixEnv env;
   const auto directory = data_dir + "/server";
   TRY(const bool there, env.exists(directory + "/log"));
-  if (!there) return core::Error{core::Errc::not_found, data_dir + ": no server has its log here"};
+  if (!there)
+    return core::Error{core::Errc::not_found, data_dir + ": the directory contains no Raft log of a server"};
   TRY(const auto lock, env.lock(directory + "/lock"));
   TRY(auto snapshots,
       store::snapshot::Snapshots::open(env, directory + "/snapshots", store::state::check_image));

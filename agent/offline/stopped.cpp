@@ -22,7 +22,7 @@ using core::raft::Entry;
 
 core::Result<std::unique_ptr<store::Lock>> lock_server(store::Env& env, const std::string& directory) {
   TRY(const bool there, env.exists(directory + "/log"));
-  if (!there) return Error{Errc::not_found, directory + ": no server has its log here"};
+  if (!there) return Error{Errc::not_found, directory + ": the directory contains no Raft log of a server"};
   return env.lock(directory + "/lock");
 }
 

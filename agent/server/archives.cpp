@@ -74,7 +74,7 @@ Status check_space(store::Env& env, const std::string& directory, std::uint64_t 
   const auto needed = database_bytes * 9 / 2;
   TRY(const auto free, env.free_bytes(directory));
   if (free + database_bytes >= needed) return core::ok_status();  // the upload is removed in time
-  return Error{Errc::no_space, "it needs " + std::to_string(needed / kMiB + 1) +
+  return Error{Errc::no_space, "restoring the snapshot needs " + std::to_string(needed / kMiB + 1) +
                                    " MiB of free disk space on each server, and " + directory + " has " +
                                    std::to_string((free + database_bytes) / kMiB)};
 }
@@ -203,7 +203,7 @@ void Archives::check(const ComingPtr& coming) {
           if (level <= core::model::cluster_level(*driver_.view())) return send_next(coming);
           finish(coming,
                  Error{Errc::rejected,
-                       "it needs release " + release_of(level) +
+                       "the snapshot needs release " + release_of(level) +
                            " on all servers, and one runs an earlier release or has not been reached yet"});
         }));
       });

@@ -71,7 +71,7 @@ void NodeTunnels::on_request(const net::rpc::Inbound& inbound) {
 void NodeTunnels::join(const net::rpc::Reply& asker, MadeTunnel onward) {
   if (!onward.ok()) return asker.fail(onward.error());
   if (joints_.size() >= core::limits::kTunnelsMax)
-    return asker.fail({core::Errc::busy, "too many tunnels are open here"});
+    return asker.fail({core::Errc::busy, "this server has reached its limit of tunnels to nodes"});
   auto back = asker.tunnel();
   if (!back.ok()) return;
   const auto number = ++last_joint_;

@@ -144,7 +144,7 @@ core::Result<OpenedKey> Secrets::opened(const core::model::RootKey& sealed) {
         return opened_.emplace(sealed.id, std::move(key)).first->second;
       }
   return Error{Errc::unavailable, "no such key " + core::quoted(sealed.id) +
-                                      " in keyring: this server has not been given what opens it"};
+                                      " in keyring: this server does not have the key that decrypts it"};
 }
 
 core::Result<OpenedKey> Secrets::opened(const std::string& id) {

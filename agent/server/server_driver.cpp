@@ -78,9 +78,8 @@ ServerDriver::ServerDriver(net::uv::Loop& loop, Options options, Recovered recov
            .on_large_log =
                [this](std::uint64_t bytes) {
                  LOG(log_, warn,
-                     "the state database's write-ahead log grows, because a program reads an old state for "
-                     "long: "
-                     "end what has it open",
+                     "the state database's write-ahead log grows, because a program keeps a read transaction "
+                     "open: stop that program",
                      {"file", state_path_ + "-wal"}, {"bytes", bytes});
                },
            .on_write =
@@ -275,8 +274,9 @@ void ServerDriver::arm() {
 void ServerDriver::carry_out(core::server::Output& out) {
   for (auto& raft : out.raft) carry_out(raft);
   if (out.diverged) {
-    hooks_.on_failed({core::Errc::corrupt,
-                      "this server's history is not the cluster's; remove its data directory to join again"});
+    hooks_.on_failed(
+        {core::Errc::corrupt,
+         "this server's Raft log has diverged from the cluster's; remove its data directory to join again"});
     return;
   }
   for (const auto took : out.plans_settled) meters().plan_submit.add(took);

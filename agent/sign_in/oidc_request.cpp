@@ -40,12 +40,12 @@ core::Status check_state(const OidcRequest& request, std::string_view client_sec
   const auto made = core::parse_integer<std::int64_t>(begin.substr(0, begin.find('.')));
   if (!made ||
       !net::secure::same_secret(shown, proof(client_secret, "oidc state", signed_part(request, begin))))
-    return core::Error{core::Errc::denied, "this login was not begun here: the state is unknown"};
+    return core::Error{core::Errc::denied, "unknown OIDC state: this login was not started on this cluster"};
   const auto age = now - core::WallTime{*made};
   if (age > core::limits::kOidcLoginTimeMax || age < -kClocksOfServers)
     return core::Error{core::Errc::denied, "this login took longer than " +
                                                core::format_duration(core::limits::kOidcLoginTimeMax) +
-                                               ": begin again"};
+                                               ": log in again"};
   return core::ok_status();
 }
 

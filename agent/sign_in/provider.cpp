@@ -35,7 +35,7 @@ core::Result<Place> place_of(const std::string& url) {
   const auto scheme = url.find("://");
   const auto path = scheme == url.npos ? url.npos : std::min(url.find_first_of("/?", scheme + 3), url.size());
   if (path == url.npos || path == scheme + 3)
-    return core::invalid(core::quoted(url) + " is not a web address");
+    return core::invalid(core::quoted(url) + " is not an http or https URL");
   TRY(auto at, net::http::parse_url(url.substr(0, path), url.starts_with("https://") ? kHttpsPort : kHttpPort,
                                     net::http::Schemes::http_and_https));
   const auto target = url.substr(path, url.find('#', path) - path);
@@ -122,8 +122,8 @@ core::Result<ProviderPtr> discovered(const AuthConfig& config) {
   const auto found = core::from_json<Discovered>(text);
   if (!found.ok()) return Error{Errc::unavailable, "the answer of " + url + ": " + found.error().detail};
   if (without_slash(found->issuer) != without_slash(config.discovery_url))
-    return Error{Errc::denied, "the provider at " + config.discovery_url + " calls itself " +
-                                   core::quoted(found->issuer) + ": OIDCDiscoveryURL must be that"};
+    return Error{Errc::denied, "the provider at " + config.discovery_url + " reports the issuer " +
+                                   core::quoted(found->issuer) + ": OIDCDiscoveryURL must equal the issuer"};
   // Browsers are sent there.
   if (!found->authorize_url.empty()) TRY(place_of(found->authorize_url));
   Provider out{.keys = {},

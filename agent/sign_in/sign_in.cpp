@@ -31,7 +31,8 @@ core::Result<std::string> merged(const std::string& token_claims, const std::str
   TRY(auto claims, core::from_json<Members>(token_claims));
   TRY(auto more, core::from_json<Members>(user_claims));
   if (more["sub"] != claims["sub"])
-    return core::Error{core::Errc::denied, "the provider's user info is about somebody else"};
+    return core::Error{core::Errc::denied,
+                       "the provider's user info has another subject (sub) than the ID token"};
   more.erase("iss");
   for (auto& [name, value] : more) claims.insert_or_assign(name, std::move(value));
   return core::to_json(claims);
@@ -127,7 +128,7 @@ void SignIn::complete(const Method& method, std::string client_secret, Return ba
         TRY(find_provider(task, tokens.id_token));
         if (!back.issuer.empty() && back.issuer != task.provider->issuer)
           return core::Error{core::Errc::denied,
-                             "the browser comes from another provider than it was sent to"};
+                             "the issuer (iss) in the callback is not the auth method's provider"};
         auto demands = demands_of(config);
         demands.issuers = {task.provider->issuer};
         demands.audiences.push_back({config.client_id});

@@ -58,7 +58,7 @@ core::Result<net::tls::PublicKey> key_of(const WebKey& key) {
   if (key.type == "RSA") return net::tls::PublicKey::rsa(number(key.n), number(key.e));
   if (key.type == "EC") return net::tls::PublicKey::ec(key.curve, number(key.x), number(key.y));
   if (key.type == "OKP" && key.curve == "Ed25519") return net::tls::PublicKey::ed25519(number(key.x));
-  return core::invalid("unknown type of key");
+  return core::invalid("unsupported key type");
 }
 
 bool holds(const Texts& texts, std::string_view text) {
@@ -102,8 +102,8 @@ core::Status check_times(Value claims, const Demands& demands, WallTime now) {
   TRY(const auto not_before, time_in(claims, "nbf"));
   TRY(auto end, time_in(claims, "exp"));
   const auto begin = std::max(issued, not_before);
-  if (!begin.set() && !end.set()) return denied("it does not say when it is valid");
-  if (!end.set() && demands.id_token) return denied("it does not say when it expires");
+  if (!begin.set() && !end.set()) return denied("it has none of the claims iat, nbf and exp");
+  if (!end.set() && demands.id_token) return denied("it has no expiration time (exp)");
   if (!end.set()) end = begin + leeway_of(demands.expiration_leeway, kLeeway);
   const auto skew = leeway_of(demands.clock_skew, kSkew);
   if (end + skew <= now) return denied("it expired at " + core::format_rfc3339(end));
@@ -119,20 +119,21 @@ core::Status check_claims(Value claims, const Demands& demands, WallTime now) {
   TRY(check_times(claims, demands, now));
   const auto subject = claim_of(claims, "sub");
   if (demands.id_token && (!subject || subject->kind() != Kind::string || subject->string().empty()))
-    return denied("it does not say whom it is about");
+    return denied("it has no subject (sub)");
   const auto issuer = texts_in(claims, "iss");
   if (!demands.issuers.empty() && (issuer.size() != 1 || !holds(demands.issuers, issuer.front())))
-    return denied(issuer.empty()
-                      ? "it does not say who issued it"
-                      : "it was issued by " + listed(issuer) + ", whom the auth method does not name");
+    return denied(issuer.empty() ? "it has no issuer (iss)"
+                                 : "it was issued by " + listed(issuer) +
+                                       ", which is not an issuer that the auth method allows");
   const auto audience = texts_in(claims, "aud");
   for (const auto& wanted : demands.audiences)
     if (std::none_of(audience.begin(), audience.end(), [&](const auto& one) { return holds(wanted, one); }))
-      return denied(audience.empty() ? "it does not say for whom it is"
-                                     : "it is for " + listed(audience) + ", not for this cluster");
+      return denied(audience.empty()
+                        ? "it has no audience (aud)"
+                        : "its audience is " + listed(audience) + ", which the auth method does not allow");
   const auto nonce = texts_in(claims, "nonce");
   if (!demands.nonce.empty() && (nonce.size() != 1 || !net::secure::same_secret(nonce[0], demands.nonce)))
-    return denied("it was not made for this login");
+    return denied("its nonce does not match this login");
   return core::ok_status();
 }
 
@@ -151,7 +152,7 @@ core::Result<SigningKeys> keys_in(std::string_view key_set) {
     if (!core::decode(all.value.element(i), key).ok() || (!key.use.empty() && key.use != "sig")) continue;
     if (auto usable = key_of(key); usable.ok()) out.push_back({key.id, std::move(*usable)});
   }
-  if (out.empty()) return core::invalid("there are no usable keys in it");
+  if (out.empty()) return core::invalid("the key set has no usable keys");
   return out;
 }
 
@@ -195,14 +196,14 @@ core::Result<std::string> verified_claims(std::string_view token, const SigningK
   if (!holds(algorithms, header->algorithm))
     return denied("it is signed with " + core::quoted(header->algorithm) + ", and the auth method allows " +
                   listed(algorithms));
-  if (header->critical.given()) return denied("it has extensions that are not known here");
+  if (header->critical.given()) return denied("its header has unsupported critical extensions (crit)");
   const bool is_genuine = std::any_of(keys.begin(), keys.end(), [&](const SigningKey& key) {
     return may_sign(key, *header) &&
            key.key.signed_by(header->algorithm, parts->signed_text, parts->signature);
   });
   if (!is_genuine) return denied("no key of the auth method's provider has signed it");
   const auto claims = core::json::parse(parts->claims);
-  if (!claims.ok()) return denied("its claims are no JSON");
+  if (!claims.ok()) return denied("its claims are not valid JSON");
   TRY(check_claims(claims->root(), demands, now));
   return std::move(parts->claims);
 }

@@ -420,7 +420,7 @@ std::optional<Instant> Client::disconnect_deadline(const AllocRunner& runner) co
 
 void Client::stop_disconnected(Now now, Output& out) {
   for (const auto& id : disconnects_.take_due(now.at)) {
-    LOG(log_, warn, "stopping an allocation: no server was heard for too long", {"alloc", id});
+    LOG(log_, warn, "stopping an allocation: no server was reachable for too long", {"alloc", id});
     find(id)->stop(now, out.save.then);
     touch(id);
   }

@@ -73,7 +73,7 @@ void write_part(json::Writer& w, std::string_view name, ByteView data, bool clos
 
 Result<Bytes> bytes_in(const StreamPart& part) {
   auto bytes = from_base64(part.data);
-  if (!bytes) return Error{Errc::invalid, "data is not base64"};
+  if (!bytes) return Error{Errc::invalid, "the data of the exec frame is not base64"};
   return std::move(*bytes);
 }
 

@@ -37,7 +37,7 @@ class MessageReader {
     std::array<char, NS_MAXDNAME> out{};
     const auto* begin = raw(message_.data());
     const int size = ::dn_expand(begin, begin + message_.size(), begin + at_, out.data(), out.size());
-    if (size < 0) return Error{Errc::corrupt, "no name at offset " + std::to_string(at_)};
+    if (size < 0) return Error{Errc::corrupt, "invalid DNS name at offset " + std::to_string(at_)};
     at_ += static_cast<std::size_t>(size);
     return std::string(out.data());
   }
@@ -48,7 +48,9 @@ class MessageReader {
   }
 
  private:
-  Error cut() const { return {Errc::corrupt, "the message ends at offset " + std::to_string(at_)}; }
+  Error cut() const {
+    return {Errc::corrupt, "the DNS message is truncated at offset " + std::to_string(at_)};
+  }
 
   ByteView message_;
   std::size_t at_ = 0;
@@ -173,7 +175,7 @@ Result<Question> read_question(ByteView message) {
   Question out;
   TRY(out.id, in.u16());
   TRY(const auto flags, in.u16());
-  if ((flags & kReply) != 0) return Error{Errc::corrupt, "this is a reply, not a question"};
+  if ((flags & kReply) != 0) return Error{Errc::corrupt, "the DNS message is a response, not a query"};
   out.recursion_desired = (flags & kRecursionDesired) != 0;
   std::array<std::uint16_t, 4> counts{};
   for (auto& count : counts) {

@@ -37,7 +37,9 @@ static void put_text(Out& w, std::string_view text) {
 }
 static Status get_text(In& r, std::string& out, std::size_t limit) {
   TRY(const auto size, r.u16());
-  if (size > limit) return Error{Errc::too_large, "text of " + std::to_string(size) + " bytes"};
+  if (size > limit)
+    return Error{Errc::too_large,
+                 "gossip message has an oversized string of " + std::to_string(size) + " bytes"};
   TRY(const auto text, r.raw(size));
   out = text;
   return ok_status();
@@ -47,7 +49,7 @@ static Status get_text(In& r, std::string& out, std::size_t limit) {
 static void put(Out& w, const std::string& name) { put_text(w, name); }
 static Status get(In& r, std::string& out) {
   TRY(get_text(r, out, limits::kGossipNameBytesMax));
-  return out.empty() ? Status(corrupt("empty name")) : ok_status();
+  return out.empty() ? Status(corrupt("gossip message has an empty member name")) : ok_status();
 }
 
 static Status get(In& r, Endpoint& out) {
@@ -64,7 +66,7 @@ static void put(Out& w, const Tags& tags) {
 }
 static Status get(In& r, Tags& out) {
   TRY(const auto count, r.u8());
-  if (count > limits::kGossipTagsMax) return Error{Errc::too_large, "too many tags"};
+  if (count > limits::kGossipTagsMax) return Error{Errc::too_large, "gossip member has too many tags"};
   std::size_t left = limits::kGossipTagsBytesMax;
   for (unsigned i = 0; i < count; ++i) {
     std::string key, value;
@@ -72,7 +74,8 @@ static Status get(In& r, Tags& out) {
     left -= key.size();
     TRY(get_text(r, value, left));
     left -= value.size();
-    if (!out.emplace(std::move(key), std::move(value)).second) return corrupt("a tag twice");
+    if (!out.emplace(std::move(key), std::move(value)).second)
+      return corrupt("gossip member has a duplicate tag");
   }
   return ok_status();
 }
@@ -84,13 +87,15 @@ void put(Out& w, Ordinal<Tag> v) {
 template <class Tag>
 Status get(In& r, Ordinal<Tag>& out) {
   TRY(out.value, r.u64());
-  return out.value > kOrdinalMax ? Status(corrupt("incarnation or time out of range")) : ok_status();
+  return out.value > kOrdinalMax ? Status(corrupt("gossip member's incarnation or time is out of range"))
+                                 : ok_status();
 }
 
 static void put(Out& w, Condition condition) { w.u8(static_cast<std::uint8_t>(condition)); }
 static Status get(In& r, Condition& out) {
   TRY(const auto condition, r.u8());
-  if (condition > static_cast<std::uint8_t>(Condition::left)) return corrupt("unknown condition of a member");
+  if (condition > static_cast<std::uint8_t>(Condition::left))
+    return corrupt("gossip member has an unknown status");
   out = static_cast<Condition>(condition);
   return ok_status();
 }
@@ -111,8 +116,8 @@ static void put(Out& w, const std::vector<Record>& records) {
 }
 static Status get(In& r, std::vector<Record>& out) {
   TRY(const auto count, r.u32());
-  if (count == 0) return corrupt("a table without its sender");
-  if (count > r.remaining() / kRecordBytesMin) return corrupt("more members than there are bytes for");
+  if (count == 0) return corrupt("gossip member list does not include its sender");
+  if (count > r.remaining() / kRecordBytesMin) return corrupt("gossip member list is truncated");
   for (std::uint32_t i = 0; i < count; ++i) {
     TRY(get(r, out.emplace_back()));
   }
@@ -134,11 +139,11 @@ Bytes encode(const Message& message) {
 
 Result<std::vector<Message>> decode_packet(ByteView bytes) {
   if (bytes.size() > limits::kGossipPacketBytesMax)
-    return Error{Errc::too_large, "packet of " + std::to_string(bytes.size()) + " bytes"};
+    return Error{Errc::too_large, "oversized gossip packet of " + std::to_string(bytes.size()) + " bytes"};
   In r(bytes);
   TRY(const auto version, r.u8());
   if (version != static_cast<std::uint8_t>(kVersion))
-    return Error{Errc::unsupported, "packet of version " + std::to_string(version)};
+    return Error{Errc::unsupported, "unsupported gossip packet version " + std::to_string(version)};
   std::vector<Message> out;
   while (r.remaining() > 0) {
     TRY(const auto kind, r.u8());
@@ -162,20 +167,20 @@ Bytes encode(const Exchanged& exchanged) {
 
 Result<Exchanged> decode_exchange(ByteView bytes) {
   if (bytes.size() > limits::kGossipExchangeBytesMax)
-    return Error{Errc::too_large, "exchange of " + std::to_string(bytes.size()) + " bytes"};
+    return Error{Errc::too_large, "oversized gossip exchange of " + std::to_string(bytes.size()) + " bytes"};
   In r(bytes);
   TRY(const auto version, r.u8());
   if (version != static_cast<std::uint8_t>(kVersion))
-    return Error{Errc::unsupported, "exchange of version " + std::to_string(version)};
+    return Error{Errc::unsupported, "unsupported gossip exchange version " + std::to_string(version)};
   TRY(const auto kind, r.u8());
   return get_alternative<Exchanged>(r, kind);
 }
 
 Status check(const Alive& alive) {
   if (alive.name.empty() || alive.name.size() > limits::kGossipNameBytesMax)
-    return Error{Errc::invalid, "a member's name has 1 to 128 bytes"};
+    return Error{Errc::invalid, "a member's name must have 1 to 128 bytes"};
   if (alive.endpoint.ip.empty() || alive.endpoint.ip.size() > limits::kGossipIpBytesMax)
-    return Error{Errc::invalid, "a member needs a numeric address"};
+    return Error{Errc::invalid, "a gossip member's address must be an IP address"};
   std::size_t bytes = 0;
   for (const auto& [key, value] : alive.tags) bytes += key.size() + value.size();
   if (alive.tags.size() > limits::kGossipTagsMax || bytes > limits::kGossipTagsBytesMax)

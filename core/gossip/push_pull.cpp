@@ -254,7 +254,9 @@ void on_input(State& s, const Answered& in, Output& out) {
   if (reply != nullptr) return on_reply(s, *comparison, *reply, reply->records.front().about.endpoint, out);
   if (!comparison->join) return;
   finish_join(s, *comparison->join,
-              in.answer.ok() ? Error{Errc::corrupt, "unexpected answer"} : in.answer.error(), out);
+              in.answer.ok() ? Error{Errc::corrupt, "unexpected answer to a gossip state exchange"}
+                             : in.answer.error(),
+              out);
 }
 
 }  // namespace core::gossip

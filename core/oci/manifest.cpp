@@ -44,20 +44,21 @@ Status verify(ByteView bytes, const std::string& digest, const std::string& what
 
 Result<Manifest> parse_manifest(std::string_view text) {
   auto manifest = from_json<Manifest>(text, {.bytes = limits::kManifestBytesMax});
-  if (!manifest.ok()) return invalid("its manifest cannot be read: " + manifest.error().detail);
+  if (!manifest.ok()) return invalid("the image's manifest cannot be read: " + manifest.error().detail);
   if (!manifest->config && manifest->manifests.empty())
-    return Error{Errc::unsupported, "its manifest is neither an index nor one of schema 2"};
+    return Error{Errc::unsupported, "the image's manifest is neither an index nor a schema 2 manifest"};
   if (manifest->layers.size() > limits::kImageLayersMax)
-    return invalid(fmt::format("it has more than {} layers", limits::kImageLayersMax));
+    return invalid(fmt::format("the image has more than {} layers", limits::kImageLayersMax));
   auto all = manifest->config ? manifest->layers : manifest->manifests;
   if (manifest->config) all.push_back(*manifest->config);
   for (const auto& one : all)
     if (!is_digest(one.digest))
-      return invalid("its manifest has " + quoted(one.digest.substr(0, 100)) + " for a SHA-256 digest");
+      return invalid("the image's manifest has " + quoted(one.digest.substr(0, 100)) +
+                     " where a SHA-256 digest is expected");
   for (const auto& layer : manifest->layers)
     if (layer.media_type.find("tar") == std::string::npos || layer.media_type.ends_with("+encrypted"))
-      return Error{Errc::unsupported,
-                   "it has a layer of the type " + quoted(layer.media_type.substr(0, 100))};
+      return Error{Errc::unsupported, "the image has a layer of the unsupported type " +
+                                          quoted(layer.media_type.substr(0, 100))};
   return manifest;
 }
 
@@ -79,7 +80,7 @@ Result<Descriptor> choose_manifest(const Manifest& index, const std::string& arc
 
 Result<ImageConfig> parse_config(std::string_view text, const std::string& architecture) {
   auto file = from_json<ConfigFile>(text, {.bytes = limits::kManifestBytesMax});
-  if (!file.ok()) return invalid("its configuration cannot be read: " + file.error().detail);
+  if (!file.ok()) return invalid("the image's configuration cannot be read: " + file.error().detail);
   if ((!file->os.empty() && file->os != "linux") ||
       (!file->architecture.empty() && file->architecture != architecture))
     return other_platform(architecture, {file->os + "/" + file->architecture});
@@ -91,7 +92,7 @@ Result<ResolvedImage> resolve_image(std::string reference, const std::string& ar
   ResolvedImage out;
   for (int depth = 0; depth < 4; ++depth) {
     TRY(const auto text, get(false, reference));
-    if (reference.find(':') != std::string::npos) TRY(verify(text, reference, "its manifest"));
+    if (reference.find(':') != std::string::npos) TRY(verify(text, reference, "the image's manifest"));
     if (depth == 0) out.digest = digest_of(text);
     TRY(auto manifest, parse_manifest(text));
     if (!manifest.config) {
@@ -100,12 +101,12 @@ Result<ResolvedImage> resolve_image(std::string reference, const std::string& ar
       continue;
     }
     TRY(const auto config, get(true, manifest.config->digest));
-    TRY(verify(config, manifest.config->digest, "its configuration"));
+    TRY(verify(config, manifest.config->digest, "the image's configuration"));
     TRY(out.config, parse_config(config, architecture));
     out.layers = std::move(manifest.layers);
     return out;
   }
-  return invalid("its indexes are nested too deeply");
+  return invalid("the image's indexes are nested too deeply");
 }
 
 }  // namespace core::oci

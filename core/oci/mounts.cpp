@@ -56,7 +56,8 @@ Result<Mount> tmpfs_at(const std::string& target, std::string_view list) {
 // "source:target[:options]"
 Result<Mount> bind_from(std::string_view text) {
   const auto parts = ascii::fields(text, ":");
-  if (parts.size() < 2 || parts.size() > 3) return invalid("volumes must say \"source:target[:options]\"");
+  if (parts.size() < 2 || parts.size() > 3)
+    return invalid("volumes must have the form \"source:target[:options]\"");
   Mount out{
       parts[0].starts_with('/') ? "bind" : "volume", std::string(parts[0]), std::string(parts[1]), {}, true};
   TRY(add_bind_options(out, parts.size() > 2 ? parts[2] : ""));
@@ -104,7 +105,7 @@ Result<std::vector<Mount>> mounts_of(const HostConfig& request, const ImageConfi
       return invalid("the target of a mount must be an absolute path below /, not " + quoted(given));
     if (!targets.insert(mount->target).second) return invalid("two mounts have the target " + quoted(given));
     if (mount->type == "volume" && !is_volume_name(mount->source))
-      return invalid(quoted(mount->source) + " is not the name of a volume");
+      return invalid(quoted(mount->source) + " is not a valid volume name");
     out.push_back(std::move(*mount));
     return ok_status();
   };

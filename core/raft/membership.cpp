@@ -25,7 +25,7 @@ std::optional<Error> objection(const State& s) {
   if (s.lead->transfer) return Error{Errc::no_leader, "leadership is being handed over"};
   if (s.commit < s.lead->noop)
     return Error{Errc::busy, "the leader has not committed an entry of its term yet"};
-  if (change_in_flight(s)) return Error{Errc::busy, "another change of the servers is under way"};
+  if (change_in_flight(s)) return Error{Errc::busy, "another Raft membership change is in progress"};
   return std::nullopt;
 }
 
@@ -61,7 +61,7 @@ void ask(State& s, const AddPeer& in, std::uint64_t ticket, Output& out) {
   const Peer* present = next.find(in.peer.id);
   const bool catch_up = in.peer.voter && (present == nullptr || !present->voter);
   if (present == nullptr && next.peers.size() >= limits::kRaftPeersMax)
-    return done(ticket, Error{Errc::rejected, "the cluster has as many servers as it can have"}, out);
+    return done(ticket, Error{Errc::rejected, "the cluster has reached its maximum number of servers"}, out);
   if (present != nullptr && present->address == in.peer.address) {
     if (catch_up) return start_catch_up(s, in.peer.id, ticket, out);
     return done(ticket, ok_status(), out);
@@ -74,14 +74,16 @@ void ask(State& s, const AddPeer& in, std::uint64_t ticket, Output& out) {
 
 void ask(State& s, const PromotePeer& in, std::uint64_t ticket, Output& out) {
   const Peer* present = s.configuration().find(in.id);
-  if (present == nullptr) return done(ticket, Error{Errc::not_found, "no such server"}, out);
+  if (present == nullptr)
+    return done(ticket, Error{Errc::not_found, "no such server in the Raft configuration"}, out);
   if (present->voter) return done(ticket, ok_status(), out);
   start_catch_up(s, in.id, ticket, out);
 }
 
 void ask(State& s, const RemovePeer& in, std::uint64_t ticket, Output& out) {
   const Peer* present = s.configuration().find(in.id);
-  if (present == nullptr) return done(ticket, Error{Errc::not_found, "no such server"}, out);
+  if (present == nullptr)
+    return done(ticket, Error{Errc::not_found, "no such server in the Raft configuration"}, out);
   if (present->voter && s.configuration().voters() == 1)
     return done(ticket, Error{Errc::rejected, "the last voter cannot be removed"}, out);
   const auto waiting = s.lead->catching_up.find(in.id);
@@ -97,7 +99,8 @@ void ask(State& s, const RemovePeer& in, std::uint64_t ticket, Output& out) {
 void ask(State& s, const UpdateAddress& in, std::uint64_t ticket, Output& out) {
   Configuration next = s.configuration();
   const Peer* present = next.find(in.id);
-  if (present == nullptr) return done(ticket, Error{Errc::not_found, "no such server"}, out);
+  if (present == nullptr)
+    return done(ticket, Error{Errc::not_found, "no such server in the Raft configuration"}, out);
   if (present->address == in.address) return done(ticket, ok_status(), out);
   next.put({in.id, in.address, present->voter});
   propose(s, std::move(next), {{}, ticket, std::nullopt}, out);

@@ -46,7 +46,7 @@ void put(Out& w, Ordinal<Tag> v) {
 template <class Tag>
 Status get(In& r, Ordinal<Tag>& out) {
   TRY(out.value, r.u64());
-  if (out.value > kOrdinalMax) return Error{Errc::corrupt, "term or index out of range"};
+  if (out.value > kOrdinalMax) return Error{Errc::corrupt, "Raft message has a term or index out of range"};
   return ok_status();
 }
 
@@ -70,7 +70,7 @@ static Status get(In& r, SnapshotMeta& out) {
   TRY(const auto configuration, r.string(kConfigurationBytesMax));
   TRY(out.configuration, decode_configuration(configuration));
   if (out.last.index.value == 0 || out.configuration_index > out.last.index)
-    return Error{Errc::corrupt, "snapshot indexes"};
+    return Error{Errc::corrupt, "Raft message has inconsistent snapshot indexes"};
   return ok_status();
 }
 
@@ -88,7 +88,7 @@ static Status get(In& r, Entry& out) {
   TRY(get(r, out.id.term));
   TRY(const auto kind, r.u8());
   if (kind > static_cast<std::uint8_t>(EntryKind::command))
-    return Error{Errc::corrupt, "unknown kind of entry"};
+    return Error{Errc::corrupt, "Raft message has an unknown kind of entry"};
   out.kind = static_cast<EntryKind>(kind);
   TRY(out.type, r.u16());
   TRY(out.time.ns, r.i64());
@@ -139,7 +139,8 @@ Result<Message> decode_message(ByteView bytes) {
   TRY(const auto magic, r.u32());
   if (magic != kMagic) return Error{Errc::corrupt, "not a Raft message"};
   TRY(const auto version, r.u8());
-  if (version != kVersion) return Error{Errc::unsupported, "Raft message version " + std::to_string(version)};
+  if (version != kVersion)
+    return Error{Errc::unsupported, "unsupported Raft message version " + std::to_string(version)};
   TRY(const auto kind, r.u8());
   return get_alternative<Message>(r, kind);
 }

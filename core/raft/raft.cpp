@@ -221,7 +221,8 @@ void set_commit(State& s, Index index, Output& out) {
 
 void diverge(State& s, Index index, Output& out) {
   if (s.diverged) return;
-  LOG(s.logger, error, "our history is not the cluster's; this server must stop", {"index", index});
+  LOG(s.logger, error, "this server's Raft log has diverged from the cluster's; this server must stop",
+      {"index", index});
   s.diverged = true;
   out.outcomes.push_back(Diverged{index});
 }

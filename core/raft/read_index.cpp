@@ -178,8 +178,8 @@ void on_message(State& s, const ServerId& from, const ReadReply& r, Output& out)
   if (r.confirmed) {
     out.outcomes.push_back(ReadReady{r.ticket, r.index});
   } else {
-    out.outcomes.push_back(
-        Refused{r.ticket, Error{Errc::no_leader, "the leader could not confirm that it leads"}});
+    out.outcomes.push_back(Refused{
+        r.ticket, Error{Errc::no_leader, "the leader could not confirm its leadership with a majority"}});
   }
 }
 

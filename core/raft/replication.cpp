@@ -18,7 +18,8 @@ std::optional<Error> objection(const State& s, const Proposal& proposal) {
   if (!s.lead) return Error{Errc::no_leader, "this server is not the leader"};
   if (s.lead->transfer) return Error{Errc::no_leader, "leadership is being handed over"};
   if (proposal.payload->size() > limits::kEventBytesMax)
-    return Error{Errc::too_large, "event of " + std::to_string(proposal.payload->size()) + " bytes"};
+    return Error{Errc::too_large, "cannot append an oversized event of " +
+                                      std::to_string(proposal.payload->size()) + " bytes"};
   const auto bytes = s.lead->uncommitted_bytes;
   if (bytes > 0 && bytes + proposal.payload->size() > s.config.uncommitted_bytes)
     return Error{Errc::busy, "too many writes wait for their commit"};

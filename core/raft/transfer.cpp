@@ -27,8 +27,9 @@ void on_input(State& s, const TransferAsked& in, Output& out) {
   if (s.lead->transfer) return refuse(Errc::busy, "leadership is being handed over already");
   if (in.target == s.config.self) return out.outcomes.push_back(TransferDone{in.ticket, ok_status()});
   const auto target = in.target ? in.target : best_successor(s);
-  if (!target) return refuse(Errc::unavailable, "no other voter is there to take over");
-  if (!s.configuration().is_voter(*target)) return refuse(Errc::not_found, "the target is not a voter");
+  if (!target) return refuse(Errc::unavailable, "cannot transfer leadership: there is no other voter");
+  if (!s.configuration().is_voter(*target))
+    return refuse(Errc::not_found, "cannot transfer leadership: the target server is not a voter");
   LOG(s.logger, info, "handing leadership over", {"to", *target});
   s.lead->transfer = Transfer{*target, in.ticket, s.now + s.config.election_timeout, false};
   drive_transfer(s, out);
@@ -39,9 +40,10 @@ void drive_transfer(State& s, Output& out) {
   auto& transfer = *s.lead->transfer;
   const auto peer = s.lead->peers.find(transfer.target);
   if (peer == s.lead->peers.end())
-    return end_transfer(s, Error{Errc::not_found, "the target was removed"}, out);
+    return end_transfer(s, Error{Errc::not_found, "the target of the leadership transfer was removed"}, out);
   if (s.now >= transfer.deadline)
-    return end_transfer(s, Error{Errc::timeout, "the target did not take over"}, out);
+    return end_transfer(s, Error{Errc::timeout, "the target server did not take over leadership in time"},
+                        out);
   if (transfer.told || peer->second.match() < s.log.last().index) return;
   transfer.told = true;
   s.lead->lease_void = true;

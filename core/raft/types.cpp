@@ -69,10 +69,11 @@ Bytes encode(const Configuration& configuration) {
 Result<Configuration> decode_configuration(ByteView bytes) {
   Reader r(bytes);
   TRY(const auto version, r.u8());
-  if (version != 1) return Error{Errc::corrupt, "configuration version " + std::to_string(version)};
+  if (version != 1)
+    return Error{Errc::corrupt, "unsupported Raft configuration version " + std::to_string(version)};
   TRY(const auto count, r.u32());
   if (count > limits::kRaftPeersMax)
-    return Error{Errc::corrupt, "configuration of " + std::to_string(count) + " peers"};
+    return Error{Errc::corrupt, "oversized Raft configuration of " + std::to_string(count) + " peers"};
   Configuration out;
   for (std::uint32_t i = 0; i < count; ++i) {
     Peer peer;
@@ -80,7 +81,7 @@ Result<Configuration> decode_configuration(ByteView bytes) {
     TRY(peer.address, r.string(limits::kIdBytesMax));
     TRY(peer.voter, r.boolean());
     if (!out.peers.empty() && !(out.peers.back().id < peer.id))
-      return Error{Errc::corrupt, "configuration peers are not in order"};
+      return Error{Errc::corrupt, "the peers of the Raft configuration are not sorted"};
     out.peers.push_back(std::move(peer));
   }
   TRY(r.end());

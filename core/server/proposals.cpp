@@ -53,7 +53,7 @@ Status Proposals::add(model::Event event, WallTime now, Pending pending) {
     return Error{Errc::too_large, "the change takes " + std::to_string(payload->size()) +
                                       " bytes, over the limit of " + std::to_string(limits::kEventBytesMax)};
   if (auto status = json::check_depth(*payload, json::glance(*payload), limits::kEventDepthMax); !status.ok())
-    return within("the change could not be read again", std::move(status).error());
+    return within("the change is nested too deeply to be stored", std::move(status).error());
   if (pending.job) ++jobs_;
   const auto ticket = next_ticket_++;
   queued_.proposals.push_back({.type = type,

@@ -83,8 +83,10 @@ struct Take {
       // The first copy of the request may still be on its way through the log, and be the reason why this one
       // was refused. Then the caller is told to ask again.
       const bool twice = request.id.set() && s.proposals.under_way(request.id);
-      out.replies.push_back({request.ticket, twice ? Error{Errc::unavailable, "the same request is under way"}
-                                                   : std::move(prepared).error()});
+      out.replies.push_back(
+          {request.ticket, twice
+                               ? Error{Errc::unavailable, "a request with the same ID is already in progress"}
+                               : std::move(prepared).error()});
       return;
     }
     if (auto* answer = std::get_if<Answer>(&*prepared)) {
@@ -231,7 +233,7 @@ struct OnOutcome {
     out.configuration = o.configuration;
   }
   void operator()(const raft::Diverged& o) const {
-    LOG(s.log, error, "this server's history is not the cluster's", {"index", o.index});
+    LOG(s.log, error, "this server's Raft log has diverged from the cluster's", {"index", o.index});
     out.diverged = true;
   }
 };

@@ -149,7 +149,7 @@ class Toml {
       return ok_status();
     }
     if (value.map() != nullptr || value.is_nil())
-      return invalid("TOML has no place for " + std::string(value.is_nil() ? "nothing" : "a table") +
+      return invalid("TOML cannot represent " + std::string(value.is_nil() ? "nil" : "a table") +
                      " in a list");
     if (value.type() == type::kJsonNumber || value.boolean() != nullptr)
       return out += to_text(value), ok_status();

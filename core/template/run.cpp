@@ -86,7 +86,7 @@ class Run final : public Context {
     return "{{" + data + "}}";
   }
   Status step() {
-    if (depth_ > limits::kTemplateRunDepthMax) return wrong("too many parts within one another");
+    if (depth_ > limits::kTemplateRunDepthMax) return wrong("templates and blocks are nested too deeply");
     if (auto charged = charge(limits::kTemplateStepWork); !charged.ok()) return wrong(charged.error().detail);
     return ok_status();
   }

@@ -187,7 +187,8 @@ Result<Value> from_yaml(std::string_view text) {
       }
       value = Value(std::move(members), &node == &nodes.back() ? type::kAnyMap : type::kKeyMap);
     }
-    if (value.weight() > limits::kTemplateBytesMax) return invalid("the text stands for too large a value");
+    if (value.weight() > limits::kTemplateBytesMax)
+      return invalid("the YAML document expands to a value that is too large");
     values.push_back(std::move(value));
   }
   return values.empty() ? Value(Value::Map(), type::kAnyMap) : values.back();

@@ -24,7 +24,7 @@ struct Call::State {
 
   State(uv::Loop& loop, const Request& request, uv::Done<core::Bytes> told)
       : exchange(request), done(std::move(told)), limit(loop, [this] {
-          finish(core::Error{core::Errc::timeout, "no answer in time"});
+          finish(core::Error{core::Errc::timeout, "the gRPC call timed out"});
         }) {
     limit.arm(loop.now() + request.timeout);
   }

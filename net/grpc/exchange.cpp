@@ -77,7 +77,7 @@ struct Exchange::State {
   void on_data(core::ByteView bytes) {
     received += bytes;
     if (received.size() >= kPrefixBytes && size_in(received) > core::limits::kGrpcMessageBytesMax)
-      end(Error{Errc::too_large, "the answer has more than 4 MiB"});
+      end(Error{Errc::too_large, "the gRPC response exceeds 4 MiB"});
     else if (received.size() > kPrefixBytes + core::limits::kGrpcMessageBytesMax)
       fail("more than one message");
   }
@@ -86,15 +86,15 @@ struct Exchange::State {
     if (!http_status.empty() && http_status != "200") return fail("HTTP status " + http_status);
     if (error != NGHTTP2_NO_ERROR)
       return end(Error{Errc::unavailable,
-                       std::string("the server broke the call off: ") + nghttp2_http2_strerror(error)});
-    fail("it ends without a status");
+                       std::string("the server reset the gRPC call: ") + nghttp2_http2_strerror(error)});
+    fail("the response ends without a status");
   }
   core::Result<core::Bytes> whole_answer() {
     TRY(status_from(*status, message));
     if (received.size() < kPrefixBytes) return Error{Errc::corrupt, "no gRPC answer: it has no message"};
     if (received[0] != 0) return Error{Errc::corrupt, "the answer is compressed, which was not asked for"};
     if (received.size() != kPrefixBytes + size_in(received))
-      return Error{Errc::corrupt, "no gRPC answer: its message has another size than it says"};
+      return Error{Errc::corrupt, "no gRPC answer: the message's size does not match its length prefix"};
     return received.substr(kPrefixBytes);
   }
   void submit(const Request& request);

@@ -8,7 +8,7 @@
 namespace net::grpc {
 namespace {
 
-core::Error cut_short() { return {core::Errc::corrupt, "the message ends within a field"}; }
+core::Error cut_short() { return {core::Errc::corrupt, "the protobuf message is truncated within a field"}; }
 
 core::Result<std::uint64_t> take_varint(core::ByteView& rest) {
   std::uint64_t value = 0;
@@ -19,7 +19,7 @@ core::Result<std::uint64_t> take_varint(core::ByteView& rest) {
     value |= static_cast<std::uint64_t>(byte & 0x7F) << shift;
     if (byte < 0x80) return value;
   }
-  return core::Error{core::Errc::corrupt, "a number of the message has more than 64 bits"};
+  return core::Error{core::Errc::corrupt, "a varint in the protobuf message has more than 64 bits"};
 }
 
 core::Result<core::ByteView> take_bytes(core::ByteView& rest, std::uint64_t size) {
@@ -55,7 +55,7 @@ core::Result<WireField> take_field(core::ByteView& rest) {
   TRY(const auto tag, take_varint(rest));
   WireField field{.number = static_cast<std::uint32_t>(tag >> 3), .type = static_cast<WireType>(tag & 7)};
   if (tag >> 3 == 0 || tag >> 32 != 0)
-    return core::Error{core::Errc::corrupt, "the message has a field without a number"};
+    return core::Error{core::Errc::corrupt, "the protobuf message has a field without a number"};
   if (field.type == WireType::varint) {
     TRY(field.value, take_varint(rest));
     return field;
@@ -71,14 +71,15 @@ core::Result<WireField> take_field(core::ByteView& rest) {
 }
 
 core::Error wrong_type(const WireField& field) {
-  return {core::Errc::corrupt, "field " + std::to_string(field.number) + " of the message has another type"};
+  return {core::Errc::corrupt,
+          "field " + std::to_string(field.number) + " of the protobuf message has an unexpected wire type"};
 }
 
 core::Result<std::string> text_of(const WireField& field) {
   if (field.type != WireType::bytes) return wrong_type(field);
   if (core::utf8::find_invalid(field.bytes) != core::ByteView::npos)
     return core::Error{core::Errc::corrupt,
-                       "field " + std::to_string(field.number) + " of the message is not text"};
+                       "field " + std::to_string(field.number) + " of the protobuf message is not a string"};
   return std::string(field.bytes);
 }
 

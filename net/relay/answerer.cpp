@@ -109,7 +109,7 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
   void abandon(http::Exchange& exchange) override {
     if (!exchange.streaming) return send(exchange, http::Response::text(500, "no answer"));
     exchange.carrier = nullptr;
-    reply_.fail({core::Errc::unavailable, "the answer was broken off"});
+    reply_.fail({core::Errc::unavailable, "the forwarded response was interrupted"});
   }
 
  private:

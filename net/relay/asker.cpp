@@ -78,7 +78,7 @@ class Asked : public std::enable_shared_from_this<Asked> {
     }
     if (!status.ok()) return hooks_.on_failed(status.error());
     if (!head_ || whole_.size() != *head_->body_bytes)
-      return hooks_.on_failed({Errc::corrupt, "the answer is not whole"});
+      return hooks_.on_failed({Errc::corrupt, "the forwarded response is incomplete"});
     auto answer = response();
     answer.body = std::move(whole_);
     responder_.send(std::move(answer));

@@ -101,7 +101,7 @@ core::Result<Head> decode_head(core::ByteView bytes) {
   core::Reader in(bytes);
   Head head;
   TRY(const auto status, in.u16());
-  if (status < 200 || status > 599) return bad("a status of " + std::to_string(status));
+  if (status < 200 || status > 599) return bad("invalid HTTP status " + std::to_string(status));
   head.status = status;
   TRY(const auto length, in.u64());
   if (length != kStream) head.body_bytes = length;

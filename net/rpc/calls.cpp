@@ -27,8 +27,8 @@ CallId Connection::State::add_call(Method method, core::ByteView body, core::Dur
   const auto id = ++last_id;
   if (closed) return fail_later(std::move(call), {core::Errc::unavailable, "connection is closed"}), id;
   if (!Link::fits(body.size()))
-    return fail_later(std::move(call),
-                      {core::Errc::too_large, "request of " + std::to_string(body.size()) + " bytes"}),
+    return fail_later(std::move(call), {core::Errc::too_large, "cannot send an oversized RPC request of " +
+                                                                   std::to_string(body.size()) + " bytes"}),
            id;
   // The asking side keeps the reserve, so it also works with peers that know of none.
   const bool reserved = is_reserved(method);
@@ -36,7 +36,9 @@ CallId Connection::State::add_call(Method method, core::ByteView body, core::Dur
   if (calls.size() + withheld >= core::limits::kRpcInFlightMax)
     return fail_later(std::move(call), {core::Errc::busy, "too many requests in flight"}), id;
   if (!reserved && link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
-    return fail_later(std::move(call), {core::Errc::busy, "peer does not keep up"}), id;
+    return fail_later(std::move(call),
+                      {core::Errc::busy, "the send queue is full: the peer reads too slowly"}),
+           id;
   if (timeout > core::Duration(0)) {
     call.deadline = loop.now() + timeout;
     if (call_timer == nullptr) call_timer = std::make_unique<uv::Timer>(loop, [this] { expire_calls(); });

@@ -59,7 +59,7 @@ core::Status Connection::State::on_envelope(const Envelope& envelope) {
   if (!open) return on_hello(envelope);
   switch (envelope.kind) {
     case Kind::hello:
-      return core::Error{core::Errc::corrupt, "peer introduced itself twice"};
+      return core::Error{core::Errc::corrupt, "peer sent a second RPC hello"};
     case Kind::request:
       on_request(envelope);
       break;
@@ -85,7 +85,8 @@ core::Status Connection::State::on_envelope(const Envelope& envelope) {
 }
 
 core::Status Connection::State::on_hello(const Envelope& envelope) {
-  if (envelope.kind != Kind::hello) return core::Error{core::Errc::corrupt, "peer did not introduce itself"};
+  if (envelope.kind != Kind::hello)
+    return core::Error{core::Errc::corrupt, "peer did not begin with an RPC hello"};
   TRY(peer.hello, decode_hello(envelope.body));
   const auto refuse = [this](std::string why) {
     core::Error stranger{core::Errc::denied, std::move(why)};
@@ -95,7 +96,7 @@ core::Status Connection::State::on_hello(const Envelope& envelope) {
   };
   if (!may_talk(*options.ours, peer.hello))
     return refuse("clusters \"" + options.ours->cluster + "\" and \"" + peer.hello.cluster +
-                  "\" do not talk to each other");
+                  "\" differ: the peer belongs to another cluster");
   if (!may_be(peer.hello.role, link->peer_rank()))
     return refuse("a " + std::string(to_string(peer.hello.role)) +
                   " must hold the cluster's key, not the clients'");
@@ -118,11 +119,11 @@ core::Status Connection::State::check_tls() const {
     return core::Error{core::Errc::denied, std::string(kTlsRequired)};
   }
   if (authority != settings.authority)
-    return core::Error{core::Errc::unavailable, "the trusted authorities have changed"};
+    return core::Error{core::Errc::unavailable, "the trusted CA certificates have changed"};
   for (const auto& name : *link->peer_names())
     if (options.tls->revoked.contains(name))
       return core::Error{core::Errc::denied,
-                         "the certificate is of a machine that was removed from the cluster"};
+                         "the certificate belongs to a machine that was removed from the cluster"};
   return check_certificate(*link->peer_names(), peer.hello.role, peer.hello.cluster, settings.verify_names);
 }
 
@@ -178,9 +179,10 @@ void Connection::resume(CallId call) { state_->set_paused(call, false); }
 core::Status Connection::notify(Method method, core::ByteView body) {
   if (state_->closed) return core::Error{core::Errc::unavailable, "connection is closed"};
   if (!Link::fits(body.size()))
-    return core::Error{core::Errc::too_large, "message of " + std::to_string(body.size()) + " bytes"};
+    return core::Error{core::Errc::too_large,
+                       "cannot send an oversized RPC message of " + std::to_string(body.size()) + " bytes"};
   if (state_->link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
-    return core::Error{core::Errc::busy, "peer does not keep up"};
+    return core::Error{core::Errc::busy, "the send queue is full: the peer reads too slowly"};
   state_->send({.kind = Kind::notice, .method = method, .body = body});
   return core::ok_status();
 }

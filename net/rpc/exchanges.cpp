@@ -25,16 +25,17 @@ void Connection::State::on_request(const Envelope& envelope) {
     return refuse(core::Errc::busy, "too many requests in flight");
   // If the peer does not read its responses, new requests are refused.
   if (!is_reserved(envelope.method) && link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
-    return refuse(core::Errc::busy, "answers are not read");
+    return refuse(core::Errc::busy, "peer does not read its RPC responses");
   const bool way_back = envelope.method == kWayBack;
-  if (!way_back && !handlers.on_request) return refuse(core::Errc::unsupported, "no requests are taken here");
+  if (!way_back && !handlers.on_request)
+    return refuse(core::Errc::unsupported, "this connection does not accept RPC requests");
   auto exchange = std::make_shared<Exchange>();
   exchange->connection = this;
   exchange->id = envelope.id;
   exchange->credit = core::limits::kStreamWindowBytes;
   if (!exchanges.emplace(envelope.id, exchange.get()).second) {
     exchange->connection = nullptr;
-    return refuse(core::Errc::invalid, "request number is in use");
+    return refuse(core::Errc::invalid, "peer reused the ID of an RPC request in progress");
   }
   if (way_back) return on_way_back(envelope.body, Reply(std::move(exchange)));
   handlers.on_request({envelope.method, envelope.body, std::chrono::milliseconds(envelope.timeout_ms), peer,
@@ -143,7 +144,8 @@ void Reply::ok(core::ByteView body) const {
   if (hold->connection == nullptr) return;
   ASSERT(!hold->streaming);
   if (!Link::fits(body.size()))
-    return fail({core::Errc::too_large, "answer of " + std::to_string(body.size()) + " bytes"});
+    return fail({core::Errc::too_large,
+                 "cannot send an oversized RPC response of " + std::to_string(body.size()) + " bytes"});
   hold->connection->answer(*hold, {.kind = Kind::reply, .id = hold->id, .body = body});
 }
 

@@ -89,7 +89,7 @@ struct Server::State {
       strangers.pop_front();
       const auto found = connections.find(id);
       if (found != connections.end() && !found->second->introduced())
-        remove(id, {core::Errc::timeout, "peer did not introduce itself in time"});
+        remove(id, {core::Errc::timeout, "the RPC handshake timed out"});
     }
     if (!strangers.empty()) stranger_timer.arm(strangers.front().first);
   }

@@ -68,7 +68,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
     if (broken || bytes.empty()) return;
     if (reading && unread.empty()) return deliver(bytes);
     if (unread.size() + bytes.size() > kUnreadBytesMax)
-      return break_off({core::Errc::corrupt, "the peer sends more than it was granted"});
+      return break_off({core::Errc::corrupt, "the peer exceeded the tunnel's flow-control window"});
     unread.append(bytes);
     set_paused(true);
   }
@@ -175,7 +175,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
     closed = true;
     if (outgoing && waiting.empty() && !broken) outgoing->end();
     if (outgoing && (!waiting.empty() || broken))
-      outgoing->fail({core::Errc::unavailable, "the tunnel broke off"});
+      outgoing->fail({core::Errc::unavailable, "the tunnel was interrupted"});
     outgoing.reset();
     if (const auto on = connection.lock()) on->cancel(incoming);
   }

@@ -44,7 +44,7 @@ core::ByteView raw(const Key& key) { return {reinterpret_cast<const char*>(key.d
 
 core::Result<Key> key_of(core::ByteView raw) {
   std::array<unsigned char, kKeyBytes> bytes{};
-  if (raw.size() != bytes.size()) return core::Error{core::Errc::corrupt, "not a key"};
+  if (raw.size() != bytes.size()) return core::Error{core::Errc::corrupt, "invalid encryption key"};
   std::copy(raw.begin(), raw.end(), reinterpret_cast<char*>(bytes.data()));
   return Key(bytes);
 }
@@ -61,13 +61,14 @@ core::Bytes seal(const Key& key, std::string_view context, core::ByteView plain)
 
 core::Result<core::Bytes> open(const Key& key, std::string_view context, core::ByteView sealed) {
   if (sealed.size() < kSealOverheadBytes || sealed[0] != kSealVersion)
-    return core::Error{core::Errc::unsupported, "sealed in another version"};
+    return core::Error{core::Errc::unsupported, "the encrypted data has an unsupported format version"};
   core::Bytes out(sealed.size() - kSealOverheadBytes, '\0');
   const auto* const nonce = bytes_of(sealed) + 1;
   if (crypto_aead_xchacha20poly1305_ietf_decrypt(bytes_of(out), nullptr, nullptr, nonce + kSealNonceBytes,
                                                  sealed.size() - 1 - kSealNonceBytes, bytes_of(context),
                                                  context.size(), nonce, key.data()) != 0)
-    return core::Error{core::Errc::denied, "sealed under another key, or changed"};
+    return core::Error{core::Errc::denied,
+                       "cannot decrypt: the data was encrypted with another key, or is damaged"};
   return out;
 }
 

@@ -19,7 +19,7 @@ void Channel::seal(core::ByteView message, core::Bytes& out) {
 }
 
 core::Result<core::Bytes> Channel::open(core::ByteView sealed) {
-  const core::Error forged{core::Errc::corrupt, "message does not open under the session's key"};
+  const core::Error forged{core::Errc::corrupt, "cannot decrypt a message with the session key"};
   if (sealed.size() < kOverheadBytes) return forged;
   core::Bytes message(sealed.size() - kOverheadBytes, '\0');
   unsigned char tag = 0;

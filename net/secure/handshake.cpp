@@ -109,8 +109,10 @@ struct Handshake::State {
 };
 
 core::Result<core::Bytes> Handshake::State::on_first(core::ByteView message) {
-  if (message.size() != kFirstBytes) return fail(core::Errc::corrupt, "handshake message of a wrong size");
-  if (message[0] != kVersion) return fail(core::Errc::unsupported, "handshake of another version");
+  if (message.size() != kFirstBytes)
+    return fail(core::Errc::corrupt, "the handshake message has the wrong size");
+  if (message[0] != kVersion)
+    return fail(core::Errc::unsupported, "peer uses an unsupported handshake version");
   first = message;
   const auto proof = message.substr(1 + kPublicBytes);
   for (const auto& key : keys.keys())
@@ -124,7 +126,8 @@ core::Result<core::Bytes> Handshake::State::on_first(core::ByteView message) {
 }
 
 core::Result<core::Bytes> Handshake::State::on_second(core::ByteView message) {
-  if (message.size() != kSecondBytes) return fail(core::Errc::corrupt, "handshake message of a wrong size");
+  if (message.size() != kSecondBytes)
+    return fail(core::Errc::corrupt, "the handshake message has the wrong size");
   const auto header = message.substr(kPublicBytes, kHeaderBytes);
   if (!derive(keys.primary(), message.substr(0, kPublicBytes)))
     return fail(core::Errc::denied, "peer sent a degenerate public key");
@@ -138,7 +141,8 @@ core::Result<core::Bytes> Handshake::State::on_second(core::ByteView message) {
 }
 
 core::Result<core::Bytes> Handshake::State::on_third(core::ByteView message) {
-  if (message.size() != kThirdBytes) return fail(core::Errc::corrupt, "handshake message of a wrong size");
+  if (message.size() != kThirdBytes)
+    return fail(core::Errc::corrupt, "the handshake message has the wrong size");
   const auto header = message.substr(0, kHeaderBytes);
   if (!same_secret(confirm(receive_key, "third", header), message.substr(kHeaderBytes)) || !opens(header))
     return fail(core::Errc::denied, "peer does not know our cluster key");
@@ -170,7 +174,7 @@ core::Result<core::Bytes> Handshake::receive(core::ByteView message) {
     case State::Step::start:
     case State::Step::done:
     case State::Step::failed:
-      return state_->fail(core::Errc::corrupt, "handshake message out of turn");
+      return state_->fail(core::Errc::corrupt, "peer sent a handshake message out of order");
   }
   UNREACHABLE();
 }

@@ -67,11 +67,14 @@ core::Bytes Packets::seal(core::ByteView packet) {
 }
 
 core::Result<core::Bytes> Packets::open(core::ByteView sealed) {
-  if (sealed.size() < kPacketOverheadBytes) return core::Error{core::Errc::corrupt, "too short to be sealed"};
-  if (sealed[0] != kPacketVersion) return core::Error{core::Errc::unsupported, "sealed in another version"};
+  if (sealed.size() < kPacketOverheadBytes)
+    return core::Error{core::Errc::corrupt, "the packet is too short to be encrypted"};
+  if (sealed[0] != kPacketVersion)
+    return core::Error{core::Errc::unsupported, "the packet has an unsupported encryption version"};
   const auto* nonce = bytes_of(sealed) + 1;
   const auto sender = word_at(nonce);
-  if (sender == options_.sender) return core::Error{core::Errc::denied, "sealed by ourselves"};
+  if (sender == options_.sender)
+    return core::Error{core::Errc::denied, "the packet was sent by this agent itself"};
   core::Bytes packet(sealed.size() - kPacketOverheadBytes, '\0');
   const auto opens = [&](const Key& key) {
     return crypto_aead_xchacha20poly1305_ietf_decrypt(bytes_of(packet), nullptr, nullptr, nonce + kNonceBytes,
@@ -79,7 +82,8 @@ core::Result<core::Bytes> Packets::open(core::ByteView sealed) {
                                                       associated_.size(), nonce, key.data()) == 0;
   };
   if (!std::any_of(keys_.keys().begin(), keys_.keys().end(), opens))
-    return core::Error{core::Errc::denied, "of another cluster, or sealed under no key of ours"};
+    return core::Error{core::Errc::denied,
+                       "the packet is from another cluster, or is encrypted with an unknown key"};
   TRY(admit(sender, word_at(nonce + 8), word_at(nonce + 16)));
   return packet;
 }
@@ -92,7 +96,7 @@ core::Status Packets::admit(std::uint64_t sender, std::uint64_t session, std::ui
   auto& known = windows_[sender];
   known.heard = ++opened_;
   if (known.window.take(session, number)) return core::ok_status();
-  return core::Error{core::Errc::conflict, "opened before, or too old"};
+  return core::Error{core::Errc::conflict, "the packet is a replay, or too old"};
 }
 
 }  // namespace net::secure

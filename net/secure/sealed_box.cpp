@@ -25,12 +25,13 @@ core::Result<core::Bytes> seal_box(core::ByteView public_key, core::ByteView pla
   core::Bytes out(plain.size() + crypto_box_SEALBYTES, '\0');
   if (public_key.size() != crypto_box_PUBLICKEYBYTES || sodium_init() < 0 ||
       crypto_box_seal(box_output(out), box_input(plain), plain.size(), box_input(public_key)) != 0)
-    return core::invalid("not a public key of X25519");
+    return core::invalid("not an X25519 public key");
   return out;
 }
 
 core::Result<core::Bytes> open_box(const Key& secret, core::ByteView sealed) {
-  const core::Error refused{core::Errc::denied, "it was sealed for another key, or is damaged"};
+  const core::Error refused{core::Errc::denied,
+                            "cannot decrypt: the data was encrypted for another key, or is damaged"};
   if (sealed.size() < crypto_box_SEALBYTES) return refused;
   core::Bytes out(sealed.size() - crypto_box_SEALBYTES, '\0');
   if (crypto_box_seal_open(box_output(out), box_input(sealed), sealed.size(),

@@ -122,7 +122,7 @@ core::Result<Certificate> sign(X509* certificate, EVP_PKEY* own_key, EVP_PKEY* s
   int digest = NID_undef;
   const bool needs_none = EVP_PKEY_get_default_digest_nid(signer, &digest) == 2 && digest == NID_undef;
   if (X509_sign(certificate, signer, needs_none ? nullptr : EVP_sha256()) == 0)
-    return core::invalid("the authority's key cannot sign: " + error_text(take_error()));
+    return core::invalid("cannot sign with the CA key: " + error_text(take_error()));
   const OwnedBio shown(BIO_new(BIO_s_mem()));
   PEM_write_bio_X509(shown.get(), certificate);
   return Certificate{written(shown.get()), own_key != nullptr ? private_pem(own_key) : ""};
@@ -188,10 +188,10 @@ core::Result<Certificate> make_certificate(const CertificatePlan& plan, const Ce
   if (!signer.ok()) return core::within("CA key", std::move(signer).error());
   if (X509_check_private_key(issuer->get(), signer->get()) != 1) {
     take_error();
-    return core::invalid("the CA key is not that of the CA certificate");
+    return core::invalid("the CA key does not match the CA certificate");
   }
   if (X509_check_ca(issuer->get()) == 0)
-    return core::invalid("the CA certificate is not one of an authority");
+    return core::invalid("the certificate given as CA is not a CA certificate");
   TRY(const auto key, plan.public_key.empty() ? key_in(make_key()) : public_key_in(plan.public_key));
   const auto made = begin_certificate(key.get(), plan.days, plan.life);
   auto* const own = made.get();

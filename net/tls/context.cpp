@@ -40,7 +40,7 @@ Status use_certificate(SSL_CTX* context, const std::string& cert_file, const std
   if (SSL_CTX_use_PrivateKey_file(context, key_file.c_str(), SSL_FILETYPE_PEM) == 1) return core::ok_status();
   const auto code = take_error();
   if (ERR_GET_LIB(code) == ERR_LIB_X509 && ERR_GET_REASON(code) == X509_R_KEY_VALUES_MISMATCH)
-    return bad_file(key_file, "this is not the key of the certificate in " + cert_file);
+    return bad_file(key_file, "the key does not match the certificate in " + cert_file);
   return bad_file(key_file, "no usable key without a passphrase in PEM format (" + error_text(code) + ")");
 }
 
@@ -60,7 +60,8 @@ Status trust_directory(SSL_CTX* context, const std::string& path) {
     if (entry->d_name[0] != '.')
       any = SSL_CTX_load_verify_file(context, (path + "/" + entry->d_name).c_str()) == 1 || any;
   take_error();
-  return any ? core::ok_status() : Status(bad_file(path, "no file in it has a certificate in PEM format"));
+  return any ? core::ok_status()
+             : Status(bad_file(path, "no file in the directory has a certificate in PEM format"));
 }
 
 Status trust_text(SSL_CTX* context, const std::string& pem) {
@@ -70,7 +71,7 @@ Status trust_text(SSL_CTX* context, const std::string& pem) {
     any = X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get()) == 1 || any;
   const auto code = take_error();
   if (any) return core::ok_status();
-  return core::invalid("no usable certificate of an authority in PEM format (" + error_text(code) + ")");
+  return core::invalid("no usable CA certificate in PEM format (" + error_text(code) + ")");
 }
 
 Status set_min_version(SSL_CTX* context, const std::string& word) {
@@ -86,7 +87,7 @@ Status set_min_version(SSL_CTX* context, const std::string& word) {
     SSL_CTX_set_min_proto_version(context, version);
     return core::ok_status();
   }
-  return core::invalid("unsupported TLS version \"" + word + "\": tls10, tls11, tls12 and tls13 are there");
+  return core::invalid("unsupported TLS version \"" + word + "\": use tls10, tls11, tls12 or tls13");
 }
 
 // Go has two names without the digest that IANA's end with.
@@ -104,8 +105,8 @@ Status set_ciphers(SSL_CTX* context, std::string_view names) {
     const std::string known = OPENSSL_cipher_name(standard_name(name).c_str());
     if (known == "(NONE)" || known.starts_with("TLS_"))
       return core::invalid("unsupported TLS cipher \"" + name +
-                           "\": names are like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256; those of TLS 1.3 are "
-                           "always there");
+                           "\": names are like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256; the ciphers of TLS 1.3 "
+                           "are always enabled");
     list += (list.empty() ? "" : ":") + known;
   }
   if (list.empty() || SSL_CTX_set_cipher_list(context, list.c_str()) == 1) return core::ok_status();
@@ -113,8 +114,7 @@ Status set_ciphers(SSL_CTX* context, std::string_view names) {
 }
 
 Status verify_clients(SSL_CTX* context, const std::string& ca_file) {
-  if (ca_file.empty())
-    return core::invalid("clients can only be verified with the certificate of who signs theirs");
+  if (ca_file.empty()) return core::invalid("verifying client certificates needs a CA certificate");
   TRY(trust_file(context, ca_file));
   SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(ca_file.c_str()));
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
@@ -181,7 +181,7 @@ core::Result<ContextPtr> Context::of_client(const ClientOptions& options) {
   if (!options.min_version.empty()) TRY(set_min_version(context, options.min_version));
   TRY(set_ciphers(context, options.cipher_suites));
   if (options.cert_file.empty() != options.key_file.empty())
-    return core::invalid("a client certificate needs both its file and that of its key");
+    return core::invalid("a client certificate needs both a certificate file and a key file");
   if (!options.cert_file.empty()) TRY(use_certificate(context, options.cert_file, options.key_file));
   if (options.skip_verify) return ContextPtr(new Context(std::move(native)));
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);

@@ -29,7 +29,7 @@ core::Bytes number_in(const EVP_PKEY* key, const char* name) {
 
 core::Result<SigningKey> SigningKey::make() {
   std::shared_ptr<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", kSigningKeyBits), EVP_PKEY_free);
-  if (key == nullptr) return openssl_failure("no RSA key can be made");
+  if (key == nullptr) return openssl_failure("cannot generate an RSA key");
   return SigningKey(std::move(key));
 }
 
@@ -61,7 +61,7 @@ core::Result<core::Bytes> SigningKey::sign(core::ByteView text) const {
   if (EVP_DigestSignInit(context.get(), nullptr, EVP_sha256(), nullptr, key_.get()) != 1 ||
       EVP_DigestSign(context.get(), reinterpret_cast<unsigned char*>(out.data()), &size,
                      reinterpret_cast<const unsigned char*>(text.data()), text.size()) != 1)
-    return openssl_failure("the token is not signed");
+    return openssl_failure("cannot sign the token");
   out.resize(size);
   return out;
 }

@@ -120,7 +120,7 @@ Result<ClientDb> ClientDb::open(Env& env, const std::string& directory) {
 Result<ClientDb> ClientDb::open_to_read(Env& env, const std::string& directory) {
   const auto path = directory + "/state.db";
   TRY(const bool there, env.exists(path));
-  if (!there) return Error{Errc::not_found, path + ": no client has its state here"};
+  if (!there) return Error{Errc::not_found, path + ": no client state found"};
   TRY(auto lock, env.lock(directory + "/lock"));
   TRY(auto db, Connection::open(path, {.access = Access::read_only, .application_id = kApplicationId}));
   TRY(const auto version, db.user_version());
@@ -169,7 +169,7 @@ Status ClientDb::put_last_index(std::uint64_t index) {
   TRY(const auto before, last_index());
   if (index < before)
     return Error{Errc::conflict, "index " + std::to_string(index) + " is older than " +
-                                     std::to_string(before) + ", which was acted on already"};
+                                     std::to_string(before) + ", which the client has already applied"};
   return index == before ? core::ok_status() : put_value(kLastIndex, std::to_string(index));
 }
 

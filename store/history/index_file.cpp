@@ -60,9 +60,10 @@ struct Table {
 
 Result<Table> table_of(File& file) {
   TRY(const auto size, file.size());
-  if (size < kIndexFileFootBytes + kWordBytes) return Error{Errc::corrupt, file.path() + ": is cut short"};
+  if (size < kIndexFileFootBytes + kWordBytes) return Error{Errc::corrupt, file.path() + ": is truncated"};
   TRY(const auto foot, read_checked(file, size - kIndexFileFootBytes - kWordBytes, kIndexFileFootBytes));
-  if (!foot.ends_with(kIndexFileMagic)) return Error{Errc::corrupt, file.path() + ": is of another format"};
+  if (!foot.ends_with(kIndexFileMagic))
+    return Error{Errc::corrupt, file.path() + ": has an unsupported format"};
   core::Reader in(foot);
   const auto offset = in.u64().value();
   return Table{file, offset, in.u64().value()};

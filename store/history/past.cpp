@@ -102,7 +102,7 @@ Result<core::server::Applied> Past::advance(Index last) {
 Result<Replica*> Past::state_at(Index index, const Late& late, bool replayed) {
   if (index > last_)
     return Error{Errc::not_found,
-                 "there is no entry " + to_string(index) + " yet: the log ends with " + to_string(last_)};
+                 "there is no log entry " + to_string(index) + " yet: the log ends with " + to_string(last_)};
   if (index < archive_.begin())
     return Error{Errc::not_found, "the state at entry " + to_string(index) +
                                       " is not kept: the history of this server begins with entry " +

@@ -62,8 +62,8 @@ Result<std::unique_ptr<Replica>> Replica::load(Env& env, const Archive& archive,
   }
   TRY(out->machine_, state::StateMachine::open(out->path_));
   if (out->machine_->applied() != checkpoint.last)
-    return Error{Errc::corrupt,
-                 "the snapshot of entry " + to_string(checkpoint.last.index) + " is of another entry"};
+    return Error{Errc::corrupt, "the snapshot of entry " + to_string(checkpoint.last.index) +
+                                    " contains the state of a different entry"};
   out->machine_->omit(omitted);
   out->crosses_upgrade_ = out->machine_->migrated();
   return out;

@@ -102,7 +102,7 @@ Result<SegmentHeader> decode_one(ByteView block) {
     return Error{Errc::unsupported, "log format version " + std::to_string(version) + ", this build reads " +
                                         std::to_string(kSegmentVersion)};
   if (header.first.value == 0 || reset > 1)
-    return Error{Errc::corrupt, "offset 0: impossible segment header"};
+    return Error{Errc::corrupt, "offset 0: the segment header has invalid values"};
   header.previous = Digest::from(previous);
   header.reset = reset == 1;
   return header;
@@ -204,8 +204,8 @@ Result<Entry> verify_record(ByteView bytes, const Digest& salt, Index index, con
   if (!record) return wrong(" has no valid header");
   auto& entry = record->entry;
   if (entry.id.index != index)
-    return wrong(" is missing; entry " + std::to_string(entry.id.index.value) + " lies there");
-  if (record_size(record->payload_bytes) > bytes.size()) return wrong(" is cut short");
+    return wrong(" is missing; entry " + std::to_string(entry.id.index.value) + " is in its place");
+  if (record_size(record->payload_bytes) > bytes.size()) return wrong(" is truncated");
   payload->assign(bytes.substr(kRecordBytes, record->payload_bytes));
   entry.payload = std::move(payload);
   if (core::raft::chain_digest(previous, entry) != entry.digest) return wrong(" does not match its digest");

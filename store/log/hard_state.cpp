@@ -38,7 +38,7 @@ Bytes encode(const Slot& slot) {
 Result<Slot> decode(ByteView bytes) {
   core::Reader r(bytes);
   TRY(const auto magic, r.raw(kMagic.size()));
-  if (magic != kMagic) return Error{Errc::corrupt, "no hard state here"};
+  if (magic != kMagic) return Error{Errc::corrupt, "the slot contains no Raft hard state"};
   TRY(const auto version, r.u32());
   Slot slot;
   TRY(slot.sequence, r.u64());
@@ -48,7 +48,7 @@ Result<Slot> decode(ByteView bytes) {
   TRY(const auto sum, r.raw(sizeof(core::Digest)));
   if (core::digest({checked}).view() != sum) return Error{Errc::corrupt, "digest does not match"};
   if (version != kHardStateVersion)
-    return Error{Errc::unsupported, "hard state format version " + std::to_string(version)};
+    return Error{Errc::unsupported, "unsupported hard state format version " + std::to_string(version)};
   slot.state.voted_for.text = voted_for;
   return slot;
 }

@@ -88,7 +88,8 @@ Status RaftLog::save(std::span<const core::raft::Save> saves) {
 
 Status RaftLog::fail(const Error& error) {
   // Errc::no_space would tell the caller that it may try again, which is not possible here.
-  failed_ = Error{error.code == Errc::no_space ? Errc::io : error.code, "the log stopped: " + error.detail};
+  failed_ = Error{error.code == Errc::no_space ? Errc::io : error.code,
+                  "the Raft log accepts no writes after an earlier error: " + error.detail};
   return *failed_;
 }
 

@@ -60,7 +60,7 @@ class Recovery {
       TRY(const auto bytes, file->read_exactly(0, size));
       TRY(file->write_at(0, bytes));
       TRY(file->sync());
-      out_.corrected.push_back("wrote a segment again that lost entries were being put back into: " + path);
+      out_.corrected.push_back("rewrote a segment whose repair was interrupted: " + path);
     }
     return env_.remove(mark);
   }
@@ -112,9 +112,9 @@ class Recovery {
     const SegmentHeader header{generation, snapshot.last.index.next(), snapshot.last.term, snapshot.digest,
                                true};
     TRY(begin_segment(header, *entries));
-    out_.corrected.push_back("began the log again behind the snapshot at entry " +
+    out_.corrected.push_back("restarted the log after the snapshot at entry " +
                              std::to_string(snapshot.last.index.value) +
-                             ", which stands for what is damaged: " + damage.detail);
+                             ", which covers the damaged entries: " + damage.detail);
     return core::ok_status();
   }
 
@@ -129,7 +129,7 @@ class Recovery {
 
   Status settle(Scan& scan) {
     if (scan.torn)
-      out_.corrected.push_back("cut a write that was never finished: " + scan.segment.path() + ": offset " +
+      out_.corrected.push_back("truncated an incomplete write: " + scan.segment.path() + ": offset " +
                                std::to_string(scan.segment.end()) + ", after entry " +
                                std::to_string(scan.segment.last().index.value));
     // Entries that an earlier process wrote but did not sync are kept, so they must be made durable now.
@@ -197,7 +197,7 @@ class Recovery {
       if (log.before_first().index.value == 0) return core::ok_status();
       return Error{Errc::corrupt, directory_ + ": the log begins at entry " +
                                       std::to_string(log.first().value) +
-                                      ", and there is no valid snapshot of what came before"};
+                                      ", and there is no valid snapshot of the earlier entries"};
     }
     const auto at = snapshot->last.index;
     if (log.before_first().index > at)
@@ -216,7 +216,7 @@ class Recovery {
     TRY(log.save({&anew, 1}));
     out_.terms.clear();
     out_.configurations.clear();
-    out_.corrected.push_back("began the log again behind the snapshot at entry " + std::to_string(at.value));
+    out_.corrected.push_back("restarted the log after the snapshot at entry " + std::to_string(at.value));
     return core::ok_status();
   }
 

@@ -80,7 +80,8 @@ Status put_back(Env& env, const std::string& directory, const Hole& hole, File& 
 
 // Checks that the new entries are the lost ones. `last` is the last of them, `digest` its digest.
 Status prove(const Hole& hole, File& file, const Digest& salt, Index last, const Digest& digest) {
-  const Error wrong{Errc::corrupt, hole.describe() + ": what was offered is not what was lost"};
+  const Error wrong{Errc::corrupt,
+                    hole.describe() + ": the entries from the other server do not match the lost entries"};
   if (hole.witness && last == hole.witness->index) {
     if (digest == hole.witness->digest) return core::ok_status();
     return wrong;
@@ -105,7 +106,7 @@ Status check_chain(const Hole& hole, std::span<const Entry> entries) {
   for (const auto& entry : entries) {
     if (entry.id.index != index || core::raft::chain_digest(digest, entry) != entry.digest)
       return Error{Errc::corrupt, hole.describe() + ": entry " + std::to_string(index.value) +
-                                      " that was offered does not continue the log"};
+                                      " from the other server does not continue the log"};
     index = index.next();
     digest = entry.digest;
   }
@@ -172,8 +173,8 @@ Status fill_hole(Env& env, const std::string& directory, const Hole& hole, std::
   const auto segment = std::find_if(listing.live.begin(), listing.live.end(), [&](const FoundSegment& found) {
     return found.file->path() == hole.path;
   });
-  if (segment == listing.live.end()) return wrong("the segment is not of the log any more");
-  if (entries.empty()) return wrong("what was offered is not what was lost");
+  if (segment == listing.live.end()) return wrong("the segment is no longer part of the log");
+  if (entries.empty()) return wrong("the entries from the other server do not match the lost entries");
   const auto salt = salt_of(segment->header);
   TRY(check_chain(hole, entries));
   TRY(prove(hole, *segment->file, salt, entries.back().id.index, entries.back().digest));
@@ -187,7 +188,8 @@ Status fill_hole(Env& env, const std::string& directory, const Hole& hole, std::
     append_record(bytes, salt, entry.id.index, entry);
     if (entry.id.index <= hole.last) hole_bytes = bytes.size();
   }
-  if (hole.bytes != 0 && hole_bytes != hole.bytes) return wrong("what was offered does not fit");
+  if (hole.bytes != 0 && hole_bytes != hole.bytes)
+    return wrong("the entries from the other server do not fit into the damaged range");
   return put_back(env, log_directory(directory), hole, *segment->file, bytes);
 }
 
@@ -222,7 +224,7 @@ class Salvage {
       const bool joins = i == 0 ? found.header.first.prev() <= covered_
                                 : found.header.first == next.first && found.header.previous == next.previous;
       if (!joins) {
-        out_.reasons.push_back(found.file->path() + ": offset 0: does not continue what comes before it");
+        out_.reasons.push_back(found.file->path() + ": offset 0: does not continue the previous segment");
         return core::ok_status();
       }
       std::optional<Index> must_reach;

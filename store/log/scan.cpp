@@ -48,11 +48,10 @@ Index proven_durable(ByteView bytes, const Digest& salt) {
 }
 
 Error Damage::error() const {
-  return Error{Errc::corrupt,
-               path + ": offset " + std::to_string(offset) + ": " + what + ", though entries up to " +
-                   std::to_string(durable.value) +
-                   " were durable once. The log was left as it is: put the file back, or give up "
-                   "what follows with 'nomad operator salvage'"};
+  return Error{Errc::corrupt, path + ": offset " + std::to_string(offset) + ": " + what +
+                                  ", though entries up to " + std::to_string(durable.value) +
+                                  " were durable once. The log was left as it is: restore the file, or "
+                                  "discard the following entries with 'nomad operator salvage'"};
 }
 
 Result<Scan> scan_segment(Env& env, std::unique_ptr<File> file, const SegmentHeader& header,

@@ -33,10 +33,10 @@ Bytes encode_body(const Trailer& trailer) {
 
 Result<Trailer> decode_body(ByteView body) {
   core::Reader r(body);
-  if (body.size() < sizeof(Digest)) return Error{Errc::corrupt, "the trailer is too short"};
+  if (body.size() < sizeof(Digest)) return Error{Errc::corrupt, "the snapshot's trailer is too short"};
   const auto checked = body.substr(0, body.size() - sizeof(Digest));
   if (core::digest({checked}).view() != body.substr(checked.size()))
-    return Error{Errc::corrupt, "the trailer does not match its digest"};
+    return Error{Errc::corrupt, "the snapshot's trailer does not match its digest"};
   TRY(const auto version, r.u32());
   if (version != kVersion)
     return Error{Errc::unsupported, "snapshot format version " + std::to_string(version) +
@@ -68,21 +68,22 @@ Result<Foot> decode_foot(ByteView bytes, std::uint64_t size) {
   TRY(foot.body_bytes, r.u32());
   TRY(foot.trailer_bytes, r.u32());
   TRY(const auto magic, r.raw(kMagic.size()));
-  if (magic != kMagic) return Error{Errc::corrupt, "no trailer at the end"};
+  if (magic != kMagic)
+    return Error{Errc::corrupt, "the file has no snapshot trailer: it is truncated, or not a snapshot"};
   const auto total = foot.trailer_bytes;
   if (total > kTrailerBytesMax || total > size || total < kFootBytes || foot.body_bytes > total - kFootBytes)
-    return Error{Errc::corrupt, "impossible trailer"};
+    return Error{Errc::corrupt, "the snapshot's trailer has invalid values"};
   return foot;
 }
 
 Result<Trailer> decode_trailer(ByteView bytes, const Foot& foot, std::uint64_t size) {
   TRY(auto trailer, decode_body(bytes.substr(0, foot.body_bytes)));
   if (trailer.database_bytes > size || trailer.database_bytes + foot.trailer_bytes != size)
-    return Error{Errc::corrupt, "not as long as its trailer says"};
+    return Error{Errc::corrupt, "the snapshot's size does not match its trailer"};
   return trailer;
 }
 
-const Error kTooShort{Errc::corrupt, "too short for a snapshot"};
+const Error kTooShort{Errc::corrupt, "the file is too short for a snapshot"};
 
 }  // namespace
 

@@ -187,8 +187,8 @@ Result<std::uint64_t> Snapshots::store(const core::raft::StoreSnapshot& piece) {
   TRY(const auto have, received(piece.snapshot.last));
   const auto next = piece.offset + piece.bytes->size();
   if (piece.offset > have)
-    return Error{Errc::conflict, path + ": holds " + std::to_string(have) + " bytes, a piece at " +
-                                     std::to_string(piece.offset) + " does not follow"};
+    return Error{Errc::conflict, path + ": holds " + std::to_string(have) + " bytes, so a chunk at offset " +
+                                     std::to_string(piece.offset) + " is out of order"};
   {
     TRY(auto file, env_->open(path, have == 0 ? Open::replace : Open::write));
     if (piece.offset < have) TRY(file->truncate(piece.offset));
@@ -207,7 +207,8 @@ Result<Snapshot> Snapshots::finish(const std::string& part, const SnapshotMeta& 
   TRY(auto file, env_->open(part, Open::write));
   TRY(const auto trailer, read_trailer(*file));
   if (trailer.meta != expected)
-    return Error{Errc::corrupt, part + ": is snapshot " + name_of(trailer.meta.last) + " of another history"};
+    return Error{Errc::corrupt,
+                 part + ": is snapshot " + name_of(trailer.meta.last) + " of a different Raft log"};
   TRY(const auto digest, digest_of(*file, trailer.database_bytes));
   if (digest != trailer.digest) return Error{Errc::corrupt, part + ": does not match its digest"};
   TRY(check_(part));

@@ -23,7 +23,7 @@ Status Commit::check_log() {
   TRY(empty_log(db_));
   if (store::log_bytes(db_) < kLogBytesMax) return core::ok_status();
   return core::Error{core::Errc::busy,
-                     "a program that reads an old state keeps the write-ahead log too large"};
+                     "cannot truncate the write-ahead log: another program keeps a read transaction open"};
 }
 
 Status Commit::carry_out() {

@@ -77,7 +77,7 @@ def five_hosts(results: Results) -> None:
         server.crash()
     six, seven = Machine('six', 6), Machine('seven', 7)
     code, said = six.run(f'NOMAD_RECOVERY_KEY={"A" * 43}= nomad cluster init -foreground -restore {backup}')
-    results.check(code == 1 and 'not the recovery key' in said and not six.files(), f'with a wrong key: {said}')
+    results.check(code == 1 and 'recovery key does not decrypt' in said and not six.files(), f'with a wrong key: {said}')
     printed = six.set_up(f'export NOMAD_RECOVERY_KEY={recovery_key(printed)}; nomad cluster init -restore {backup}')
     results.check('2 of 2 clients' in printed, printed)
     host.until('the clients are back', lambda: all(
@@ -148,12 +148,12 @@ def refusals(results: Results) -> None:
     other.set_up('nomad cluster init')
     once = one.ok('nomad cluster ticket -uses 1')
     two.ok(f'iptables -t nat -A OUTPUT -d {one.ip} -j DNAT --to-destination {other.ip}')
-    refused(two, once, 'no server of the cluster')
+    refused(two, once, 'not a server of the cluster')
     two.ok('iptables -t nat -F')
     refused(other, once, 'belongs to another cluster')
     two.set_up(once.replace('join', 'join -name one'))
     results.equal('the members', [member['Name'] for member in one.get('/v1/cluster/members')], ['one', 'one-2'])
-    refused(other, once.replace('join', 'join -dir second -port 5646'), 'used up')
+    refused(other, once.replace('join', 'join -dir second -port 5646'), 'maximum number of uses')
 
     # Without a ticket.
     for path in ('jobs', 'cluster/tickets', 'cluster/members', 'agent/diagnosis'):

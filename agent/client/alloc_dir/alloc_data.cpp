@@ -46,8 +46,8 @@ Status list_inside(const Descriptor& directory, const std::string& path, int dep
     if (::fstatat(directory.number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0) continue;
     if (!S_ISDIR(info.st_mode) && !S_ISREG(info.st_mode) && !S_ISLNK(info.st_mode)) continue;
     if (out.size() >= core::limits::kMigratedEntriesMax)
-      return Error{Errc::too_large,
-                   "more than " + std::to_string(core::limits::kMigratedEntriesMax) + " files"};
+      return Error{Errc::too_large, "the allocation's data is too large to migrate: it has more than " +
+                                        std::to_string(core::limits::kMigratedEntriesMax) + " files"};
     out.push_back(entry_of(path + "/" + name, info));
     if (S_ISLNK(info.st_mode)) out.back().target = target_of(directory.number(), name);
     if (!S_ISDIR(info.st_mode)) continue;
@@ -64,11 +64,12 @@ struct DataPlace {
 Result<DataPlace> place_of(const AllocDir& dir, const std::string& path) {
   const auto slash = path.rfind('/');
   if (slash == std::string::npos || slash + 1 == path.size())
-    return Error{Errc::invalid, "no place for " + path};
+    return Error{Errc::invalid, "cannot migrate the allocation's data: no destination for " + path};
   TRY(const auto root, paths::open_root(dir.path()));
   DataPlace place;
   place.name = path.substr(slash + 1);
-  if (place.name == "." || place.name == "..") return Error{Errc::invalid, "no place for " + path};
+  if (place.name == "." || place.name == "..")
+    return Error{Errc::invalid, "cannot migrate the allocation's data: no destination for " + path};
   TRY(place.parent, paths::find_directory(root.number(), path.substr(0, slash)));
   return place;
 }

@@ -158,7 +158,7 @@ Status AllocDir::build(const std::vector<std::string>& tasks, Guests guests) con
 Status AllocDir::build_task(int alloc, const std::string& task, const std::optional<Identity>& owner) const {
   if (task.empty() || task == "." || task == ".." || task == kShared ||
       task.find_first_of(std::string_view("/\0", 2)) != std::string::npos)
-    return Error{Errc::invalid, "task name \"" + task + "\" cannot be a directory"};
+    return Error{Errc::invalid, "task name \"" + task + "\" is not usable as the name of a directory"};
   TRY(make_open(alloc, task, 0777, owner));
   TRY(make_open(alloc, task + "/local", 0777, owner));
   TRY(make_open(alloc, task + "/tmp", 01777, owner));

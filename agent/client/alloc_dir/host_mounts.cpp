@@ -31,7 +31,7 @@ Status on_host(const std::function<Status()>& step) {
   return in_child([&]() -> Status {
     const Descriptor mounts(::open("/proc/1/ns/mnt", O_RDONLY | O_CLOEXEC));
     if (mounts.number() < 0 || ::setns(mounts.number(), CLONE_NEWNS) != 0)
-      return posix::failure("enter the host's mounts");
+      return posix::failure("enter the host's mount namespace");
     return step();
   });
 }
@@ -67,7 +67,9 @@ core::Result<bool> mount_on_host(const MountPoint& place, unsigned long flags, c
     TRY(const auto found, identity(there));
     // If the agent is in a container that shares the host's process list, the path may be another directory
     // on the host.
-    if (!same(before, found)) return Error{Errc::not_found, path + " is another directory on the host"};
+    if (!same(before, found))
+      return Error{Errc::not_found,
+                   path + " is not the same directory in the agent's and the host's mount namespace"};
     return mount_here(there, flags, options);
   }));
   TRY(const auto after, identity(place));

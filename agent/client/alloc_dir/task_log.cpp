@@ -30,7 +30,8 @@ Result<std::vector<TaskLog::File>> TaskLog::files() const {
         core::parse_integer<decltype(File::index)>(std::string_view(entry.name).substr(prefix_.size()));
     if (index) found.push_back({*index, entry.size});
   }
-  if (found.empty()) return Error{Errc::not_found, "no logs of " + prefix_.substr(0, prefix_.size() - 1)};
+  if (found.empty())
+    return Error{Errc::not_found, "no log files found for " + prefix_.substr(0, prefix_.size() - 1)};
   std::sort(found.begin(), found.end(), [](const File& a, const File& b) { return a.index < b.index; });
   return found;
 }

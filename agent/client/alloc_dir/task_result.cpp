@@ -16,7 +16,8 @@ constexpr const char* kResultFile = "result.env";
 core::Result<std::map<std::string, std::string>> values_in(const paths::Place& local) {
   TRY(const auto text, read_from({.root = local.root, .path = local.path + "/" + kResultFile}));
   if (text.size() > core::limits::kTaskResultBytesMax)
-    return core::invalid("it has more than " + std::to_string(core::limits::kTaskResultBytesMax) + " bytes");
+    return core::invalid("the result file has more than " +
+                         std::to_string(core::limits::kTaskResultBytesMax) + " bytes");
   return parse_env_file(text);
 }
 
@@ -30,9 +31,10 @@ std::optional<core::model::TaskEvent> read_result(const paths::Place& local, cor
   const auto values = values_in(local);
   if (!values.ok() && values.error().code == core::Errc::not_found) return std::nullopt;
   if (!values.ok())
-    return core::client::events::remark(
-        "Result Refused", "local/" + std::string(kResultFile) + " is not passed on: " + values.error().detail,
-        now);
+    return core::client::events::remark("Result Refused",
+                                        "local/" + std::string(kResultFile) +
+                                            " is not passed to the following jobs: " + values.error().detail,
+                                        now);
   if (values->empty()) return std::nullopt;
   return core::model::result_event(*values, now);
 }

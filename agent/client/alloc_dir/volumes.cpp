@@ -78,7 +78,7 @@ Result<std::vector<TaskVolume>> volumes_of(const core::model::Allocation& alloc,
     const auto place = place_of_volume(offered->second.path, node.host_volumes);
     if (const auto found = paths::find(place); !found.ok() && found.error().code == Errc::not_found)
       return Error{Errc::not_found,
-                   "host volume " + core::quoted(source) + ": " + offered->second.path + " is not there"};
+                   "host volume " + core::quoted(source) + ": " + offered->second.path + " does not exist"};
     out.push_back({.from = offered->second.path,
                    .to = env.replace(mount.destination),
                    .read_only = mount.read_only || asked->second.read_only || offered->second.read_only,

@@ -82,7 +82,7 @@ Result<std::string> checksum_of(int file, const std::string& type) {
 Status compare_checksum(int file, const std::string& type, std::string_view wanted) {
   TRY(const auto found, checksum_of(file, type));
   if (found == small(wanted)) return core::ok_status();
-  return Error{Errc::corrupt, "its " + type + " checksum is " + found + ", not " + small(wanted)};
+  return Error{Errc::corrupt, "the artifact's " + type + " checksum is " + found + ", not " + small(wanted)};
 }
 
 Result<std::string> find_checksum(std::string_view list, std::string_view file_name) {
@@ -94,7 +94,7 @@ Result<std::string> find_checksum(std::string_view list, std::string_view file_n
     if (const auto type = type_of(digits.size()); !type.empty())
       return std::string(type) + ":" + std::string(digits);
   }
-  return Error{Errc::not_found, "the list of checksums has none for " + std::string(file_name)};
+  return Error{Errc::not_found, "the checksum file has no entry for " + std::string(file_name)};
 }
 
 }  // namespace agent::client

@@ -46,7 +46,8 @@ core::Result<std::string> expand_part(int content, const std::string& pattern) {
       auto names = paths::list(directory.number());
       std::erase_if(names,
                     [&](const std::string& one) { return ::fnmatch(name.c_str(), one.c_str(), 0) != 0; });
-      if (names.size() > 1) return core::invalid(core::quoted(pattern) + " matches more than one path in it");
+      if (names.size() > 1)
+        return core::invalid(core::quoted(pattern) + " matches more than one path in the artifact");
       if (!names.empty()) name = names.front();
     }
     path += name + (end < pattern.size() ? "/" : "");
@@ -58,7 +59,7 @@ core::Result<std::string> expand_part(int content, const std::string& pattern) {
 Status deliver_file(int from, const std::string& name, const Fetched& what, const FetchOrder& order) {
   if (what.mode == core::model::ArtifactMode::dir)
     return core::invalid(
-        "it is a single file, and mode \"dir\" needs an archive, a directory or a repository");
+        "the artifact is a single file, but mode \"dir\" needs an archive, a directory or a repository");
   const auto [parent, new_name] = paths::split_last(
       what.mode == core::model::ArtifactMode::file ? what.destination : what.destination + "/");
   TRY(const auto target, make_destination(what.base, parent, order));
@@ -74,7 +75,8 @@ Status deliver(const Fetched& what, const FetchOrder& order) {
   if (!what.part.empty()) {
     TRY(const auto part, expand_part(content.number(), what.part));
     if (!paths::find(content.number(), part).ok())
-      return Error{Errc::not_found, "there is no " + core::quoted(what.part) + " in it"};
+      return Error{Errc::not_found,
+                   "the path " + core::quoted(what.part) + " does not exist in the artifact"};
     auto directory = paths::find_directory(content.number(), part);
     if (!directory.ok()) {
       const auto [above, name] = paths::split_last(part);
@@ -86,7 +88,7 @@ Status deliver(const Fetched& what, const FetchOrder& order) {
   if (is_file || what.mode == core::model::ArtifactMode::file) {
     const auto names = paths::list(content.number());
     if (names.size() != 1 || paths::find_directory(content.number(), names.front()).ok())
-      return core::invalid("it is not a single file, which mode \"file\" needs");
+      return core::invalid("mode \"file\" needs a single file, but the artifact is not one");
     return deliver_file(content.number(), names.front(), what, order);
   }
   TRY(const auto target, make_destination(what.base, what.destination, order));

@@ -68,7 +68,9 @@ class Fetching {
       }
       case Getter::git:
         if (!source_.option("checksum").empty())
-          return Error{Errc::invalid, "a repository has no checksum; name a commit as its ref"};
+          return Error{
+              Errc::invalid,
+              "the option checksum cannot be used with a Git repository; set ref to a commit instead"};
         TRY(make_directory("home", 0700));
         return clone(source_, kFetchedTree, place_.work_path + "/home", artifact_.insecure.value_or(false));
       case Getter::file:
@@ -88,16 +90,18 @@ class Fetching {
     if (::fstat(place_.local, &info) != 0) return posix::failure("stat");
     CopyLimits limits{limits_.files, limits_.bytes};
     if (S_ISDIR(info.st_mode)) {
-      if (!source_.option("checksum").empty()) return Error{Errc::invalid, "a directory has no checksum"};
+      if (!source_.option("checksum").empty())
+        return Error{Errc::invalid, "the option checksum cannot be used with a directory"};
       TRY(const auto content, make_directory(kFetchedTree));
       if (::faccessat(place_.local, ".", R_OK, 0) != 0) return posix::failure("read " + source_.url);
       for (const auto& name : paths::list(place_.local))
         TRY(copy_entry(place_.local, name, content.number(), name, limits));
       return core::ok_status();
     }
-    if (!S_ISREG(info.st_mode)) return Error{Errc::invalid, "it is neither a file nor a directory"};
+    if (!S_ISREG(info.st_mode)) return Error{Errc::invalid, "the source is neither a file nor a directory"};
     if (static_cast<std::uint64_t>(info.st_size) > limits_.bytes)
-      return Error{Errc::too_large, "it is larger than " + std::to_string(limits_.bytes) + " bytes"};
+      return Error{Errc::too_large,
+                   "the artifact is larger than " + std::to_string(limits_.bytes) + " bytes"};
     TRY(const auto original, paths::open_found(place_.local, O_RDONLY, source_.url));
     TRY(const auto file, make_file(kFile));
     TRY(copy_content(original.number(), file.number(), source_.url, limits));
@@ -109,7 +113,7 @@ class Fetching {
   Status open_up(int file, const std::string& name) {
     TRY(check(file, name));
     if (name.empty() || name == "." || name == ".." || name.find('/') != std::string::npos)
-      return Error{Errc::invalid, "its URL does not say how to name the file; the option \"filename\" does"};
+      return Error{Errc::invalid, "the URL has no file name; set the option \"filename\""};
     if (!is_archive(name, source_.option("archive"))) {
       TRY(const auto single, make_directory(kFetchedFile));
       if (::renameat(place_.work, kFile, single.number(), name.c_str()) != 0)
@@ -145,7 +149,7 @@ class Fetching {
                  list.number()));
     if (::lseek(list.number(), 0, SEEK_SET) != 0) return posix::failure("rewind");
     TRY(const auto text,
-        paths::read_all(list.number(), core::limits::kChecksumListBytesMax, "the list of checksums"));
+        paths::read_all(list.number(), core::limits::kChecksumListBytesMax, "the checksum file"));
     return find_checksum(text, name);
   }
 

@@ -191,7 +191,7 @@ class FetchStep final : public SetupStep {
     const auto& order = orders_[next_];
     if (!word.ok())
       return finish(
-          failure_of("the process that fetches " + order.source + " was ended", true, loop_.wall()));
+          failure_of("the process that fetches " + order.source + " was killed", true, loop_.wall()));
     if (!word->error.empty())
       return finish(
           failure_of("failed to download artifact " + core::quoted(order.source) + ": " + word->error,

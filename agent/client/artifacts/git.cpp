@@ -137,7 +137,7 @@ class Git {
     }
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return core::ok_status();
     if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
-      return Error{Errc::unsupported, "this node lacks git (Debian package git)"};
+      return Error{Errc::unsupported, "git is not installed on this node (Debian package git)"};
     const bool final = std::any_of(kFinal.begin(), kFinal.end(),
                                    [&](auto words) { return said.find(words) != std::string::npos; });
     return Error{final ? Errc::not_found : Errc::unavailable, "git: " + reason(said)};
@@ -179,7 +179,8 @@ class Git {
 // Refuses words that git would take for an option.
 Status check_word(const std::string& word, const char* what) {
   if (!word.starts_with('-')) return core::ok_status();
-  return Error{Errc::invalid, std::string(what) + " begins with a dash"};
+  return Error{Errc::invalid,
+               std::string(what) + " must not begin with a dash: git would read it as an option"};
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ class DownloadFile {
     while (!bytes.empty()) {
       const auto n = ::write(file_, bytes.data(), bytes.size());
       if (n < 0 && errno == EINTR) continue;
-      if (n <= 0) return posix::failure("write what " + shown(what_.url) + " sent");
+      if (n <= 0) return posix::failure("write the download from " + shown(what_.url));
       bytes.remove_prefix(static_cast<std::size_t>(n));
     }
     refused_ = false;
@@ -74,7 +74,7 @@ core::Result<net::http::Outgoing> download_request(const Download& what, const n
   for (const auto& [name, value] : what.headers) {
     const auto word = core::ascii::lower(name);
     if (word.empty() || std::ranges::any_of(word, [](char c) { return c <= ' ' || c == ':' || c > '~'; }))
-      return core::invalid(core::quoted(name) + " is not the name of a header");
+      return core::invalid(core::quoted(name) + " is not a valid HTTP header name");
     if (named_server ||
         (word != "authorization" && word != "cookie" && word != "host" && word != "x-amz-security-token"))
       request.headers.set(name, value);

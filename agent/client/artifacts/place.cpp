@@ -74,7 +74,7 @@ Status copy_content(int from, int to, const std::string& shown, CopyLimits& limi
     if (n < 0) return posix::failure("copy " + shown);
     if (n == 0) return core::ok_status();
     if (static_cast<std::uint64_t>(n) > limits.bytes)
-      return Error{Errc::too_large, "there is more than an artifact may have"};
+      return Error{Errc::too_large, "the artifact exceeds the size limit (client.artifact)"};
     limits.bytes -= static_cast<std::uint64_t>(n);
   }
 }
@@ -83,7 +83,8 @@ Status copy_entry(int from, const std::string& name, int to, const std::string& 
                   CopyLimits& limits) {
   struct stat info {};
   if (::fstatat(from, name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0) return posix::failure("stat " + name);
-  if (limits.files == 0) return Error{Errc::too_large, "there are more files than an artifact may have"};
+  if (limits.files == 0)
+    return Error{Errc::too_large, "the artifact exceeds the limit on the number of files (client.artifact)"};
   --limits.files;
   if (S_ISDIR(info.st_mode)) return copy_directory(from, name, to, new_name, info, limits);
   if (S_ISLNK(info.st_mode)) return copy_link(from, name, to, new_name);

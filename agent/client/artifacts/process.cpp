@@ -74,7 +74,7 @@ Result<Descriptor> find_local(const std::string& path, const FetchOrder& order) 
     if (const auto own = paths::find({hidden, ""});
         own.ok() &&
         (paths::is_inside(file->number(), own->number()) || paths::is_inside(own->number(), file->number())))
-      return Error{Errc::denied, path + " is the agent's own"};
+      return Error{Errc::denied, path + " belongs to the agent and cannot be the source of an artifact"};
   return file;
 }
 
@@ -89,7 +89,7 @@ class Worker {
     const auto& within =
         is_below(artifact_.destination, order_.shared_dir) ? order_.shared_dir : order_.task_dir;
     if (!is_below(artifact_.destination, within))
-      return Error{Errc::denied, "its destination is outside of the task's directory"};
+      return Error{Errc::denied, "the artifact's destination is outside the task's directory"};
     const auto [alloc, name] = paths::split_last(within);
     TRY(const auto base, paths::find_directory({alloc, name}));
     TRY(const auto tmp, paths::make_directory(base.number(), "tmp", {.mode = 01777, .uid = {}, .gid = {}}));
@@ -145,7 +145,8 @@ class Worker {
     const auto done = in_child([&] { return fetch_without_rights(source, work); });
     const bool limited = order_.limits.time > core::Duration::zero();
     if (!done.ok() && limited && std::chrono::steady_clock::now() - begun >= order_.limits.time)
-      return Error{Errc::timeout, "it was not there within " + core::format_duration(order_.limits.time)};
+      return Error{Errc::timeout,
+                   "the download timed out after " + core::format_duration(order_.limits.time)};
     return done;
   }
 

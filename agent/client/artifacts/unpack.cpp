@@ -63,18 +63,18 @@ class Unpacking {
     archive_write_disk_set_options(
         out_.get(), ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM | ARCHIVE_EXTRACT_SECURE_SYMLINKS |
                         ARCHIVE_EXTRACT_SECURE_NODOTDOT | ARCHIVE_EXTRACT_SECURE_NOABSOLUTEPATHS);
-    TRY(check(in_, archive_read_open_fd(in_.get(), file, kBlockBytes), "it is not an archive"));
+    TRY(check(in_, archive_read_open_fd(in_.get(), file, kBlockBytes), "the file is not an archive"));
     for (archive_entry* entry = nullptr;;) {
       const int next = archive_read_next_header(in_.get(), &entry);
       if (next == ARCHIVE_EOF) break;
-      TRY(check(in_, next, "it is damaged"));
+      TRY(check(in_, next, "the archive is damaged"));
       if (!single.empty()) {
         archive_entry_set_pathname(entry, single.c_str());
         archive_entry_set_perm(entry, 0644);
       }
       TRY(take(entry));
     }
-    return check(out_, archive_write_close(out_.get()), "it cannot be written");
+    return check(out_, archive_write_close(out_.get()), "cannot write the unpacked files");
   }
 
  private:
@@ -90,19 +90,22 @@ class Unpacking {
     const char* name = archive_entry_pathname(entry);
     const std::string path = name == nullptr ? "" : name;
     if (++files_ > limits_.files)
-      return Error{Errc::too_large, "it holds more than " + std::to_string(limits_.files) + " files"};
+      return Error{Errc::too_large,
+                   "the archive holds more than " + std::to_string(limits_.files) + " files"};
     if (path.empty() || leads_out(path))
-      return Error{Errc::denied, "its entry " + core::quoted(path) + " leads out of it"};
+      return Error{Errc::denied,
+                   "archive entry " + core::quoted(path) + " escapes the destination directory"};
     if (const char* link = archive_entry_hardlink(entry); link != nullptr && leads_out(link))
-      return Error{Errc::denied, "its entry " + core::quoted(path) + " is a hard link out of it"};
+      return Error{Errc::denied,
+                   "archive entry " + core::quoted(path) + " is a hard link to a file outside the archive"};
     const auto type = archive_entry_filetype(entry);
     if (type != 0 && !S_ISREG(type) && !S_ISDIR(type) && !S_ISLNK(type))
       return Error{Errc::denied,
-                   "its entry " + core::quoted(path) + " is neither a file, a directory nor a link"};
+                   "archive entry " + core::quoted(path) + " is neither a file, a directory nor a link"};
     archive_entry_set_perm(entry, archive_entry_perm(entry) & 0777);
-    TRY(check(out_, archive_write_header(out_.get(), entry), "an entry cannot be unpacked"));
+    TRY(check(out_, archive_write_header(out_.get(), entry), "cannot unpack an archive entry"));
     TRY(copy());
-    return check(out_, archive_write_finish_entry(out_.get()), "an entry cannot be unpacked");
+    return check(out_, archive_write_finish_entry(out_.get()), "cannot unpack an archive entry");
   }
 
   Status copy() {
@@ -112,13 +115,13 @@ class Unpacking {
       la_int64_t offset = 0;
       const int next = archive_read_data_block(in_.get(), &data, &size, &offset);
       if (next == ARCHIVE_EOF) return core::ok_status();
-      TRY(check(in_, next, "it is damaged"));
+      TRY(check(in_, next, "the archive is damaged"));
       bytes_ += size;
       if (bytes_ > limits_.unpacked_bytes)
-        return Error{Errc::too_large,
-                     "it is larger than " + std::to_string(limits_.unpacked_bytes) + " bytes when unpacked"};
+        return Error{Errc::too_large, "the archive is larger than " + std::to_string(limits_.unpacked_bytes) +
+                                          " bytes when unpacked"};
       const auto written = archive_write_data_block(out_.get(), data, size, offset);
-      if (written < 0) return check(out_, static_cast<int>(written), "an entry cannot be unpacked");
+      if (written < 0) return check(out_, static_cast<int>(written), "cannot unpack an archive entry");
     }
   }
 

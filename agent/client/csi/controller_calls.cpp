@@ -56,7 +56,7 @@ std::string not_confirmed(const std::vector<VolumeCapability>& asked,
     const bool there = std::any_of(said.begin(), said.end(), [&](const VolumeCapability& one) {
       return one.access.mode == wanted.access.mode && one.block.has_value() == wanted.block.has_value();
     });
-    if (!there) return "the plugin does not confirm all that the volume is to be able to do";
+    if (!there) return "the CSI plugin does not confirm all requested capabilities of the volume";
   }
   return "";
 }
@@ -114,7 +114,7 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
                         then(static_cast<CreateVolume::Response*>(nullptr),
                              [](const CreateVolume::Response& made, ReportCsiWork& report) {
                                if (made.volume.volume_id.empty())
-                                 report.error = "CreateVolume: the plugin does not say which volume it made";
+                                 report.error = "CreateVolume: the plugin's response has no volume ID";
                                report.external_id = made.volume.volume_id;
                                report.capacity = made.volume.capacity_bytes;
                                report.context = made.volume.context;
@@ -174,8 +174,7 @@ void do_work(Calls& plugin, const CsiWork& work, std::function<void(ReportCsiWor
                         then(static_cast<CreateSnapshot::Response*>(nullptr),
                              [](const CreateSnapshot::Response& made, ReportCsiWork& report) {
                                if (made.snapshot.snapshot_id.empty())
-                                 report.error =
-                                     "CreateSnapshot: the plugin does not say which snapshot it made";
+                                 report.error = "CreateSnapshot: the plugin's response has no snapshot ID";
                                report.snapshots.push_back(shown(made.snapshot));
                              }));
     case CsiVerb::remove_snapshot:

@@ -86,7 +86,7 @@ std::vector<MountRecord> read_records(const Places& places, core::Logger& log) {
         out.push_back(std::move(*record));
       else if (!name.ends_with(".new"))  // an agent ended while writing it
         LOG(log, warn, "cannot read the record of a mounted volume", {"file", file},
-            {"error", record.ok() ? "it is another volume's" : record.error().detail});
+            {"error", record.ok() ? "the record belongs to another volume" : record.error().detail});
     }
   return out;
 }

@@ -115,8 +115,8 @@ MakeStep PluginRole::step() {
     const auto mounts = places_.mounts_of(config.id);
     const auto socket = sockets + "/" + kSocket;
     if (config.has_node_half() && (spec.task->driver == "exec" || spec.task->driver == "java"))
-      refusal = core::invalid("what tasks of driver " + core::quoted(spec.task->driver) +
-                              " mount is hidden from other tasks; docker, podman and raw_exec can run it");
+      refusal = core::invalid("a CSI plugin cannot use driver " + core::quoted(spec.task->driver) +
+                              ", whose mounts are hidden from other tasks; use docker, podman or raw_exec");
     spec.env.set("CSI_ENDPOINT", "unix://" + (spec.own_root ? config.mount_dir + "/" + kSocket : socket));
     if (spec.own_root) {
       spec.volumes.push_back({.from = sockets, .to = config.mount_dir});

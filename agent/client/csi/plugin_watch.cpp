@@ -77,7 +77,7 @@ void PluginWatch::ask_node() {
   if (!task_.config.has_node_half()) return well();
   ask(NodeGetInfo{}, [this](const NodeGetInfo::Response& node) {
     if (node.node_id.empty())
-      return unwell({core::Errc::corrupt, "NodeGetInfo: the plugin does not say which node this is"});
+      return unwell({core::Errc::corrupt, "NodeGetInfo: the plugin's response has no node ID"});
     auto& info = learned_.node.emplace();
     info.id = node.node_id;
     info.max_volumes = node.max_volumes;

@@ -24,8 +24,9 @@ Result<JavaVersion> ask_java() {
   const auto said =
       run_program({"java", "-version"}, {std::string("PATH=") + (path == nullptr ? "/usr/bin:/bin" : path)});
   if (!said.ok())
-    return said.error().code == Errc::not_found ? Error{Errc::not_found, "there is no program \"java\""}
-                                                : said.error();
+    return said.error().code == Errc::not_found
+               ? Error{Errc::not_found, "the program \"java\" was not found on this node"}
+               : said.error();
   if (said->code != 0)
     return Error{Errc::unsupported, "java -version: " + said->out.substr(0, said->out.find('\n'))};
   return parse_java_version(said->out);
@@ -48,7 +49,7 @@ Result<JavaVersion> parse_java_version(std::string_view said) {
     out.vm = take_line(said);
     return out;
   }
-  return Error{Errc::unsupported, "java -version does not say which one it is"};
+  return Error{Errc::unsupported, "cannot parse the output of java -version"};
 }
 
 bool Java::probe(net::uv::Worker& worker, const std::function<void()>& done) {

@@ -57,7 +57,8 @@ Result<std::string> read_all(const Descriptor& from) {
     const int polled = ::poll(&ready, 1, kTrialMs);
     if (polled < 0 && errno == EINTR) continue;
     if (polled <= 0)
-      return Error{Errc::unavailable, "no answer within " + std::to_string(kTrialMs / 1000) + " seconds"};
+      return Error{Errc::unavailable,
+                   "the isolation check timed out after " + std::to_string(kTrialMs / 1000) + " seconds"};
     const auto n = ::read(from.number(), buffer, sizeof buffer);
     if (n < 0) return posix::failure("read");
     if (n == 0) return text;

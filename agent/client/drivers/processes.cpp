@@ -32,7 +32,7 @@ class NotRunning final : public RunningTask {
 // Arguments end at the first zero byte, so anything after it would be lost.
 core::Status whole(const std::string& text, const std::string& what) {
   if (text.find('\0') == std::string::npos) return core::ok_status();
-  return Error{Errc::invalid, what + " has a zero byte in it, which cannot be given to a program"};
+  return Error{Errc::invalid, what + " contains a zero byte, which cannot be passed to a program"};
 }
 
 core::Status whole(const Launch& launch) {

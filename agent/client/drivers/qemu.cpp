@@ -29,7 +29,8 @@ Result<std::string> ask_version() {
                                 {std::string("PATH=") + (path == nullptr ? "/usr/bin:/bin" : path)});
   if (!said.ok())
     return said.error().code == Errc::not_found
-               ? Error{Errc::not_found, std::string("there is no program \"") + kEmulator + "\""}
+               ? Error{Errc::not_found,
+                       std::string("this node does not have the program \"") + kEmulator + "\""}
                : said.error();
   constexpr std::string_view kBefore = "version ";
   const auto at = said->out.find(kBefore);
@@ -65,7 +66,7 @@ Result<std::map<std::string, std::string>> read_port_map(const core::model::Task
     const auto one = root.kind() == core::json::Kind::array ? root.element(i) : root;
     if (one.kind() != core::json::Kind::object)
       return Error{Errc::invalid,
-                   "failed to decode driver config: \"port_map\" must say a port for each label"};
+                   "failed to decode driver config: \"port_map\" must have a port number for each label"};
     for (std::size_t k = 0; k < one.size(); ++k) {
       const auto port = one.member(k);
       out[std::string(one.name(k))] =

@@ -134,8 +134,9 @@ void Supervised::look_for(bool was_started) {
   if (tell_recorded_end()) return;
   const auto begun = posix::read_file(control_path(kBegunFile));
   if (!begun.ok() && !was_started) return say(cc::TaskNeverStarted{id_, run_});
-  clear_away(cc::TaskLost{id_, run_,
-                          Error{Errc::not_found, "its supervisor is gone and left no word of how it ended"}});
+  clear_away(cc::TaskLost{
+      id_, run_,
+      Error{Errc::not_found, "the task's supervisor exited without recording the task's exit status"}});
 }
 
 // A socket's path may be too long for an address, so the path of the directory's descriptor is used.
@@ -212,7 +213,8 @@ void Supervised::on_silence() {
   if (!running_ && starting_)
     return clear_away(cc::TaskStartFailed{
         id_, run_, Error{Errc::unavailable, "the supervisor ended before the task began"}, false, true});
-  if (!running_) return clear_away(cc::TaskLost{id_, run_, Error{Errc::not_found, "its supervisor ended"}});
+  if (!running_)
+    return clear_away(cc::TaskLost{id_, run_, Error{Errc::not_found, "the task's supervisor exited"}});
   clear_away(cc::TaskExited{
       id_,
       run_,

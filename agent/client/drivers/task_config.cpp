@@ -83,7 +83,7 @@ Result<std::string> TaskConfig::text(const std::string& key, std::string_view fa
   if (raw == nullptr) return std::string(fallback);
   TRY(const auto document, json::parse(raw->text));
   const auto value = scalar(document.root());
-  if (!value) return bad(key, "text");
+  if (!value) return bad(key, "a string");
   return env_.replace(*value);
 }
 
@@ -117,13 +117,13 @@ Result<std::vector<std::string>> TaskConfig::words(const std::string& key) const
   if (root.kind() == json::Kind::array) {
     for (std::size_t i = 0; i < root.size(); ++i) {
       const auto item = scalar(root.element(i));
-      if (!item) return bad(key, "a list of texts");
+      if (!item) return bad(key, "a list of strings");
       out.push_back(env_.replace(*item));
     }
     return out;
   }
   const auto line = scalar(root);
-  if (!line) return bad(key, "a list of texts");
+  if (!line) return bad(key, "a list of strings");
   TRY(out, split_shell_words(*line));
   for (auto& word : out) word = env_.replace_shell_style(env_.replace(word));
   return out;

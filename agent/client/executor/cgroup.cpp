@@ -95,7 +95,8 @@ Status hand_down(const std::string& group) {
   const auto controllers = core::ascii::fields(std::string_view(there).substr(0, there.find('\n')), " ");
   for (const std::string controller : {"cpu", "memory"}) {
     if (std::find(controllers.begin(), controllers.end(), controller) == controllers.end())
-      return core::Error{core::Errc::unsupported, "there is no " + controller + " controller in " + group};
+      return core::Error{core::Errc::unsupported,
+                         "the " + controller + " cgroup controller is not available in " + group};
     const auto handed = posix::write_file(group + "/cgroup.subtree_control", "+" + controller);
     if (handed.ok()) continue;
     if (!clear(group)) return handed;
@@ -227,9 +228,9 @@ Status Cgroup::limit(const CgroupLimits& limits) {
     return core::ok_status();
   }
   if (cpu.empty() && limits.cpu_shares > 0)
-    return core::Error{core::Errc::unsupported, "there is no cpu controller"};
+    return core::Error{core::Errc::unsupported, "the cpu cgroup controller is not available"};
   if (memory.empty() && limits.memory_bytes > 0)
-    return core::Error{core::Errc::unsupported, "there is no memory controller"};
+    return core::Error{core::Errc::unsupported, "the memory cgroup controller is not available"};
   if (limits.cpu_shares > 0)
     TRY(write_number(cpu + "/cpu.shares", std::max<std::uint64_t>(limits.cpu_shares, 2)));
   if (limits.memory_bytes > 0) TRY(write_number(memory + "/memory.limit_in_bytes", limits.memory_bytes));
@@ -241,7 +242,8 @@ Status Cgroup::limit(const CgroupLimits& limits) {
 
 Status Cgroup::confine(const std::string& cores) {
   const auto path = directory("cpuset");
-  if (path.empty()) return core::Error{core::Errc::unsupported, "there is no cpuset controller"};
+  if (path.empty())
+    return core::Error{core::Errc::unsupported, "the cpuset cgroup controller is not available"};
   return posix::write_file(path + kCores, cores);
 }
 

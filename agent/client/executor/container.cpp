@@ -122,7 +122,7 @@ Status write_bundle(const ContainerLaunch& container) {
 }
 
 core::Error runtime_failure(const ContainerLaunch& container) {
-  std::string why = "the runtime has failed without a word";
+  std::string why = "the OCI runtime failed without an error message";
   const auto log = posix::read_file(container.bundle + "/log");
   const auto text = log.ok() ? *log : "";
   for (const auto line : core::ascii::fields(text, "\n"))
@@ -178,7 +178,7 @@ core::Result<int> await_runtime(const ContainerLaunch& container, int runtime) {
 // Without --process, crun takes only a part of the container's settings, and runtimes differ in which.
 core::Result<RuntimeExec> runtime_exec(std::vector<std::string> words, bool terminal) {
   constexpr std::size_t kBundle = 3;
-  if (words.size() < kBundle + 2) return core::invalid("there is no command");
+  if (words.size() < kBundle + 2) return core::invalid("no command to run in the container was given");
   const auto bundle = words[kBundle];
   TRY(const auto config, posix::read_file(bundle + "/config.json"));
   TRY(const auto text, core::oci::exec_process(config, {words.begin() + kBundle + 1, words.end()}, terminal));
@@ -207,7 +207,7 @@ core::Result<Descriptor> receive_terminal(int listener) {
   const Descriptor connection(::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
   int terminal = -1;
   if (!receive_descriptors(connection.number(), {&terminal, 1}))
-    return core::Error{core::Errc::io, "the runtime has sent no terminal"};
+    return core::Error{core::Errc::io, "the OCI runtime did not provide a terminal"};
   return Descriptor(terminal);
 }
 

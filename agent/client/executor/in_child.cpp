@@ -40,7 +40,7 @@ Status in_child(const std::function<Status()>& step) {
   if (status == 0) return core::ok_status();
   why.resize(static_cast<std::size_t>(std::max<ssize_t>(n, 0)));
   const auto code = WIFEXITED(status) ? static_cast<Errc>(WEXITSTATUS(status) - 1) : Errc::io;
-  return Error{code, why.empty() ? "it was killed" : why};
+  return Error{code, why.empty() ? "the child process was killed" : why};
 }
 
 }  // namespace agent::client

@@ -67,7 +67,7 @@ Result<Rights> rights_of(std::int32_t pid) {
   const auto uid = status_words(status, "Uid"), gid = status_words(status, "Gid"),
              bound = status_words(status, "CapBnd");
   if (uid.empty() || gid.empty() || bound.empty())
-    return core::Error{core::Errc::corrupt, proc(pid, "status") + " has no line of user ids"};
+    return core::Error{core::Errc::corrupt, proc(pid, "status") + " has no Uid line"};
   Rights out;
   out.user.uid = core::parse_integer<std::uint32_t>(uid[0]).value_or(0);
   out.user.gid = core::parse_integer<std::uint32_t>(gid[0]).value_or(0);
@@ -218,7 +218,7 @@ int run_inside(int argc, char** argv) {
   }
   const bool of_runtime = *pid == kOnNode;
   if (of_runtime && (::chdir("/") != 0 || ::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0))
-    fail(posix::failure("prepare for the runtime"));
+    fail(posix::failure("prepare to start the OCI runtime"));
   const auto task = of_runtime ? Result<std::int32_t>(::getpid()) : task_of(*pid);
   if (!task.ok()) fail(task.error());
   const Descriptor life(attended && !of_runtime ? open_life(*pid)

@@ -82,7 +82,7 @@ core::Status mount_merged(int root, int host, int own, const std::string& path) 
   TRY(paths::mount_new(point.number(), "tmpfs", "tmpfs", MS_NOSUID | MS_NODEV, "mode=755", path));
   TRY(const auto merged, paths::find_directory(root, kStaging));
   if (const auto built = merge(host, own, merged.number()); !built.ok())
-    return core::within("cannot show the job's files in " + path, built.error());
+    return core::within("cannot mount the job's files in " + path, built.error());
   TRY(paths::bind(merged.number(), own, {.read_only = true}, path));
   return paths::unmount(root, kStaging);
 }

@@ -112,7 +112,7 @@ Status mount_overlay(const std::vector<std::string>& layers, const std::string& 
   std::string lower;
   for (auto layer = layers.rbegin(); layer != layers.rend(); ++layer) {
     if (posix::exists(*layer + "/" + kLayerCopyOnly))
-      return core::invalid("a layer has no whiteouts of overlayfs");
+      return core::invalid("cannot use overlayfs: a layer was unpacked without whiteout files");
     if (std::find(layers.rbegin(), layer, *layer) != layer) continue;  // it takes no directory twice
     TRY(const auto one, name(*layer + "/" + kLayerTree));
     lower += (lower.empty() ? "" : ":") + one;

@@ -148,10 +148,10 @@ Result<Launch> Supervisor::receive_launch() {
   for (;;) {
     TRY(auto message, take_message(peer.unread));
     if (message && std::holds_alternative<Launch>(*message)) return std::get<Launch>(std::move(*message));
-    if (message) return Error{Errc::corrupt, "a launch must come first"};
+    if (message) return Error{Errc::corrupt, "the supervisor's first message must be a launch request"};
     const auto n = ::read(peer.fd.number(), buffer, sizeof buffer);
     if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return Error{Errc::unavailable, "the agent is gone"};
+    if (n <= 0) return Error{Errc::unavailable, "the agent closed its connection to the supervisor"};
     peer.unread.append(buffer, static_cast<std::size_t>(n));
   }
 }

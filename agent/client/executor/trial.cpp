@@ -51,7 +51,7 @@ Trial try_host() {
   if (tree.mount_point().empty()) {
     trial.gather = trial.limit = trial.confine = "no control groups are mounted";
   } else if (!tree.can_gather()) {
-    trial.gather = trial.confine = "there is no freezer controller";
+    trial.gather = trial.confine = "the freezer cgroup controller is not available";
   } else {
     std::uint64_t name = 0;  // random, because containers on one host may have the same process ids
     std::ignore = ::getentropy(&name, sizeof name);
@@ -79,7 +79,7 @@ Trial parse_trial(std::string_view text) {
   for (auto* why : {&trial.gather, &trial.limit, &trial.mount, &trial.isolate, &trial.confine}) {
     const auto end = text.find('\n');
     if (end == std::string_view::npos) {
-      *why = "it could not be tried";
+      *why = "the isolation check could not be run";
       continue;
     }
     *why = text.substr(0, end);

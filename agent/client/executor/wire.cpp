@@ -47,7 +47,7 @@ core::Status get(In& r, std::vector<T>& out) {
   TRY(const auto count, r.u32());
   // Checks the length against the remaining bytes before allocating: each element takes at least four bytes.
   if (count > core::limits::kTaskListItemsMax || count * std::size_t{4} > r.remaining())
-    return Error{Errc::corrupt, "list length " + std::to_string(count)};
+    return Error{Errc::corrupt, "invalid executor message: list length " + std::to_string(count)};
   out.resize(count);
   for (auto& item : out) {
     TRY(get(r, item));
@@ -118,7 +118,8 @@ Bytes encode(const Message& message) {
 Result<Message> decode_message(ByteView bytes) {
   In r(bytes);
   TRY(const auto version, r.u8());
-  if (version != kVersion) return Error{Errc::corrupt, "message version " + std::to_string(version)};
+  if (version != kVersion)
+    return Error{Errc::corrupt, "unsupported executor message version " + std::to_string(version)};
   TRY(const auto kind, r.u8());
   return core::get_alternative<Message>(r, kind);
 }
@@ -128,7 +129,7 @@ Result<std::optional<Message>> take_message(Bytes& buffer) {
   if (buffer.size() < 4) return std::optional<Message>();
   TRY(const auto length, r.u32());
   if (length > kMessageBytesMax)
-    return Error{Errc::corrupt, "message of " + std::to_string(length) + " bytes"};
+    return Error{Errc::corrupt, "invalid executor message size of " + std::to_string(length) + " bytes"};
   if (r.remaining() < length) return std::optional<Message>();
   TRY(const auto body, r.raw(length));
   TRY(auto message, decode_message(body));
@@ -149,7 +150,7 @@ Result<Begun> parse_begun(std::string_view text, std::string_view boot_id) {
   TRY(read_number(lines, "start_ticks", begun.start_ticks));
   const auto boot = lines.find("boot_id");
   if (boot == lines.end() || boot->second != boot_id)
-    return Error{Errc::not_found, "the machine was started again"};
+    return Error{Errc::not_found, "the machine was rebooted"};
   return begun;
 }
 

@@ -228,8 +228,7 @@ Result<Instance> describe(const Cloud& cloud, Service service) {
     TRY(const auto value, service.ask(std::string(cloud.before).append(key.path).append(cloud.after)));
     if (out.link.empty()) out.link = value;
     if (out.link.empty())
-      return core::Error{core::Errc::not_found,
-                         "the metadata service has no id of an instance in this cloud"};
+      return core::Error{core::Errc::not_found, "the cloud's metadata service returned no instance ID"};
     set(out.attributes, prefix, key.name, key.last_part_only ? last_part(value) : value);
   }
   if (cloud.add_lists != nullptr) TRY(cloud.add_lists(service, out.attributes));

@@ -63,7 +63,7 @@ std::vector<Gpu> find_gpus(const std::string& root) {
     if (gpu.device.id.empty()) {
       gpu.device.id = bus;
       gpu.device.healthy = false;
-      gpu.device.health_description = "NVIDIA's driver does not run it";
+      gpu.device.health_description = "the GPU is not bound to NVIDIA's driver";
     }
     out.push_back(std::move(gpu));
   }

@@ -60,7 +60,8 @@ core::Result<std::string> address_of(const config::HostNetwork& wanted,
                                      const std::vector<net::uv::Interface>& interfaces) {
   TRY(const auto interface, rendered(wanted.interface));
   TRY(const auto cidr, rendered(wanted.cidr));
-  if (interface.empty() && cidr.empty()) return core::invalid("it says neither cidr nor interface");
+  if (interface.empty() && cidr.empty())
+    return core::invalid("the host_network block needs cidr or interface");
   Prefix network;
   if (!cidr.empty()) {
     TRY(network, parse_cidr(cidr));

@@ -49,8 +49,8 @@ void HostVolumeRole::prepare(core::model::Node& node) {
   for (auto& volume : records_.read(log_)) {
     known_.reset();  // servers may have removed it
     if (hanging.contains(volume.plugin_id)) {
-      LOG(log_, error, "a host volume is offered later: its plugin hangs", {"volume", volume.name},
-          {"id", volume.id}, {"plugin", volume.plugin_id});
+      LOG(log_, error, "a host volume is not available yet: its plugin does not respond",
+          {"volume", volume.name}, {"id", volume.id}, {"plugin", volume.plugin_id});
       continue;
     }
     const auto made = plugins_.make(volume);
@@ -139,7 +139,7 @@ core::Status HostVolumeRole::check_unused(const MadeVolume& volume) const {
   for (const auto& [id, runner] : node_->runners())
     if (!runner.done() && runner.alloc()->ns == volume.ns &&
         core::model::host_volume_request(*runner.alloc(), volume.name) != nullptr)
-      return core::Error{core::Errc::in_use, "allocation " + id.text + " still uses it"};
+      return core::Error{core::Errc::in_use, "allocation " + id.text + " still uses the volume"};
   return core::ok_status();
 }
 

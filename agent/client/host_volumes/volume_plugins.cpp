@@ -70,7 +70,7 @@ Result<PluginAnswer> ask_program(const std::string& directory, const std::string
   if (end->code != 0)
     return Error{Errc::rejected, who + " ended with code " + std::to_string(end->code) +
                                      (end->err.empty() ? "" : ": " + last_line(end->err))};
-  if (!answer.ok()) return Error{Errc::rejected, who + " answered with no JSON: " + answer.error().detail};
+  if (!answer.ok()) return Error{Errc::rejected, who + " returned invalid JSON: " + answer.error().detail};
   return answer;
 }
 
@@ -103,7 +103,8 @@ Result<FolderRules> folder_rules(const MadeVolume& volume) {
       if (!id) return core::invalid(wrong.detail + " is not a number");
       (name == "uid" ? out.uid : out.gid) = *id;
     } else {
-      return core::invalid("plugin mkdir has no parameter " + core::quoted(name) + ": mode, uid, gid");
+      return core::invalid("plugin mkdir has no parameter " + core::quoted(name) +
+                           "; its parameters are mode, uid and gid");
     }
   }
   return out;
@@ -162,7 +163,7 @@ std::map<std::string, std::string> VolumePlugins::versions(core::Logger& log) co
       out[name] = answer->version;
     else
       LOG(log, warn, "a host volume plugin is not used", {"plugin", name},
-          {"error", answer.ok() ? "it tells no version" : answer.error().detail});
+          {"error", answer.ok() ? "the plugin's fingerprint has no version" : answer.error().detail});
   }
   return out;
 }
@@ -221,7 +222,7 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
   }
   TRY(auto made, ask(volume, "create"));
   const auto who = "host volume plugin " + core::quoted(volume.plugin_id);
-  if (made.path.empty()) return Error{Errc::rejected, who + " told no path of the volume"};
+  if (made.path.empty()) return Error{Errc::rejected, who + " returned no path for the volume"};
   if (auto usable = check_directory(made.path); !usable.ok())
     return core::within(who, std::move(usable).error());
   if (made.capacity > 0 && made.capacity < volume.capacity_min)

@@ -26,7 +26,7 @@ std::vector<core::model::MadeVolume> VolumeRecords::read(core::Logger& log) cons
       out.push_back(std::move(*volume));
     else
       LOG(log, warn, "the record of a host volume cannot be read", {"file", file},
-          {"error", volume.ok() ? "it is another volume's" : volume.error().detail});
+          {"error", volume.ok() ? "the record belongs to another volume" : volume.error().detail});
   }
   return out;
 }

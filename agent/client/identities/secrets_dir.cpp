@@ -86,10 +86,10 @@ MakeStep close_secrets(net::uv::Loop& loop, std::string alloc_root) {
     if (prepared.ok() && closed.empty()) return nullptr;
     loop.defer([outlets, prepared, closed] {
       if (!prepared.ok())
-        return outlets.done(
-            SetupFailure{.error = core::within("cannot keep other users out of secrets", prepared.error())});
+        return outlets.done(SetupFailure{
+            .error = core::within("cannot restrict access to the secrets directory", prepared.error())});
       outlets.tell("Task Setup", "The task's user cannot reach the task's directories: it may not enter " +
-                                     closed + " (chmod o+x lets it)");
+                                     closed + " (allow it with chmod o+x)");
       outlets.done(std::nullopt);
     });
     return std::make_unique<SetupStep>();

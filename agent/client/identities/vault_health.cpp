@@ -57,7 +57,7 @@ void VaultHealth::hear(const core::Result<std::string>& answer) {
   if (!well && ++silent_ != kSilentMax) return;
   if (!well)
     LOG(log_, warn, "Vault does not answer: tasks that need it are not placed here",
-        {"error", health.ok() ? core::Error{core::Errc::unavailable, "it is sealed"} : health.error()});
+        {"error", health.ok() ? core::Error{core::Errc::unavailable, "Vault is sealed"} : health.error()});
   else
     silent_ = 0;
   node_.change_node(

@@ -15,7 +15,8 @@ core::Result<std::string> read_id(store::Env& env, const std::string& path) {
   if (!there) return std::string();
   TRY(auto file, env.open(path, store::Open::read));
   TRY(const auto size, file->size());
-  if (size > kIdBytesMax) return core::Error{core::Errc::corrupt, path + ": not the id of a cluster"};
+  if (size > kIdBytesMax)
+    return core::Error{core::Errc::corrupt, path + ": does not contain a valid cluster ID"};
   TRY(auto text, file->read_exactly(0, static_cast<std::size_t>(size)));
   text.resize(text.find_last_not_of(" \t\r\n") + 1);
   return text;

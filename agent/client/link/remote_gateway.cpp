@@ -26,7 +26,8 @@ core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, b
   TRY(auto reply, net::rpc::decoded<cs::QueryReply>(body));
   if (selects && !reply.selects)
     return core::Error{core::Errc::unsupported,
-                       "the server that answered is of an earlier release, which cannot choose from a list"};
+                       "the server that answered runs an earlier release, which cannot filter this list; "
+                       "upgrade the servers"};
   cs::QueryAnswer answer;
   if (reply.found) answer.json = std::make_shared<const std::string>(std::move(reply.json));
   answer.index = reply.index;
@@ -97,23 +98,25 @@ void RemoteGateway::leader(bool stale, net::uv::Done<std::string> done) {
 }
 
 void RemoteGateway::save_state(bool, net::uv::Done<SavedState> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is not a server: ask one for a snapshot"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: save the snapshot from a server"});
 }
 
 void RemoteGateway::restore_state(ByteSource, net::uv::Done<core::Index> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is not a server: give the snapshot to one"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: restore the snapshot on a server"});
 }
 
 void RemoteGateway::read_log(core::Index, net::uv::Done<LogPage> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is not a server: it has no log"});
+  done(core::Error{core::Errc::unsupported, "this agent is not a server: only servers have a Raft log"});
 }
 
 void RemoteGateway::remove_server(cs::ServerName, net::uv::Done<core::Unit> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is not a server: ask one to remove another"});
+  done(core::Error{core::Errc::unsupported,
+                   "this agent is not a server: send the request to remove a peer to a server"});
 }
 
 void RemoteGateway::hand_over(cs::ServerName, net::uv::Done<cs::HandedOver> done) {
-  done(core::Error{core::Errc::unsupported, "this agent is not a server: ask one to hand leadership over"});
+  done(core::Error{core::Errc::unsupported,
+                   "this agent is not a server: send the request to transfer leadership to a server"});
 }
 
 // Sends only the digest of a token's secret to the servers. The identity of a task, which has dots, they

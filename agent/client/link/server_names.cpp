@@ -57,7 +57,8 @@ void ServerNames::change(const std::vector<std::string>& texts, net::uv::Done<co
   if (!names.ok()) return answer(std::move(done), std::move(names).error());
   if (change_)
     answer(std::exchange(change_, std::nullopt)->done,
-           core::Error{core::Errc::conflict, "another list of servers has come since"});
+           core::Error{core::Errc::conflict,
+                       "the list of servers was replaced by a newer one during the lookup"});
   if (names->empty()) {
     use({});
     return answer(std::move(done), core::ok_status());
@@ -79,7 +80,7 @@ void ServerNames::found(std::size_t at, core::Result<std::vector<net::uv::Addres
   else if (!change_->first_error)
     change_->first_error =
         core::Error{core::Errc::invalid,
-                    "no server is known by the name \"" + name.host.host + "\": " + result.error().detail};
+                    "cannot resolve the server name \"" + name.host.host + "\": " + result.error().detail};
   if (--change_->looking > 0) return;
   auto change = std::move(*std::exchange(change_, std::nullopt));
   for (auto& known : change.names) known.lookup.reset();

@@ -100,7 +100,7 @@ std::optional<core::json::Value> list_member(core::json::Value object, std::stri
 Result<CniAddress> address_of(const core::json::Raw& result) {
   TRY(const auto document, core::json::parse(result.text));
   const auto root = document.root();
-  if (root.kind() != Kind::object) return core::invalid("the plugins say nothing of a network");
+  if (root.kind() != Kind::object) return core::invalid("the CNI plugins returned no network result");
   CniAddress out;
   const auto interfaces = list_member(root, "interfaces"), ips = list_member(root, "ips");
   for (std::size_t i = 0; ips && i < ips->size(); ++i) {
@@ -126,7 +126,7 @@ Result<CniAddress> address_of(const core::json::Raw& result) {
     out.gateway = text_member(ip, "gateway").value_or("");
   }
   if (out.ip.empty()) out.ip = out.ipv6;
-  if (out.ip.empty()) return Error{Errc::io, "no interface with an address"};
+  if (out.ip.empty()) return Error{Errc::io, "the CNI result has no interface with an address"};
   const auto dns = root.find("dns");
   if (!dns.present || dns.value.kind() != Kind::object) return out;
   for (const auto& [member, into] : {std::pair{"nameservers", &out.dns}, {"search", &out.searches}})

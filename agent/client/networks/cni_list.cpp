@@ -20,7 +20,7 @@ std::string text_of(core::json::Value object, std::string_view name) {
 
 Result<CniPlugin> plugin_of(core::json::Value object) {
   if (object.kind() != Kind::object || text_of(object, "type").empty())
-    return core::invalid("a plugin of a network list has no type");
+    return core::invalid("a plugin in the CNI network list has no type");
   return CniPlugin{text_of(object, "type"), {object.text()}};
 }
 
@@ -58,9 +58,9 @@ CniList bridge_list(const BridgeOptions& options, bool own_rules) {
 Result<CniList> parse_cni_list(std::string_view text) {
   TRY(const auto document, core::json::parse(text));
   const auto root = document.root();
-  if (root.kind() != Kind::object) return core::invalid("a network list is an object");
+  if (root.kind() != Kind::object) return core::invalid("a CNI network list must be a JSON object");
   CniList list{text_of(root, "name"), text_of(root, "cniVersion"), {}};
-  if (list.name.empty()) return core::invalid("a network list has no name");
+  if (list.name.empty()) return core::invalid("the CNI network list has no name");
   if (list.version.empty()) list.version = "0.4.0";
   const auto plugins = root.find("plugins");
   if (!plugins.present) {  // a single plugin, which counts as a list of one
@@ -68,7 +68,8 @@ Result<CniList> parse_cni_list(std::string_view text) {
     list.plugins.push_back(std::move(plugin));
     return list;
   }
-  if (plugins.value.kind() != Kind::array) return core::invalid("plugins is not a list");
+  if (plugins.value.kind() != Kind::array)
+    return core::invalid("\"plugins\" in the CNI network list must be an array");
   for (std::size_t i = 0; i < plugins.value.size(); ++i) {
     TRY(auto plugin, plugin_of(plugins.value.element(i)));
     list.plugins.push_back(std::move(plugin));
@@ -98,7 +99,7 @@ Result<CniList> find_cni_list(const std::string& directory, const std::string& n
     auto list = text.ok() ? parse_cni_list(*text) : Result<CniList>(text.error());
     if (list.ok() && list->name == name) return list;
   }
-  return Error{Errc::not_found, "no network list in " + directory + " is named " + core::quoted(name)};
+  return Error{Errc::not_found, "no CNI network list in " + directory + " is named " + core::quoted(name)};
 }
 
 std::vector<std::string> cni_list_names(const std::string& directory) {

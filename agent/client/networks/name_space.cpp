@@ -36,7 +36,8 @@ Status raise_loopback() {
   ifreq request{};
   std::strcpy(request.ifr_name, "lo");
   request.ifr_flags = IFF_UP;
-  if (::ioctl(socket.number(), SIOCSIFFLAGS, &request) != 0) return posix::failure("raise the loopback");
+  if (::ioctl(socket.number(), SIOCSIFFLAGS, &request) != 0)
+    return posix::failure("bring up the loopback interface");
   return core::ok_status();
 }
 

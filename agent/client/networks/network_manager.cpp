@@ -47,7 +47,7 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
   const auto fail = [&](core::Error error) {
     loop_.defer(lifetime_.guard([done, error = std::move(error)] { done(error); }));
   };
-  if (!networks_) return fail({core::Errc::unsupported, "this node makes no networks"});
+  if (!networks_) return fail({core::Errc::unsupported, "this node cannot create group networks"});
   const auto& network = alloc->shared->networks.front();
   const core::client::TaskEnv env({.alloc = *alloc,
                                    .task = alloc->job->group(alloc->task_group)->tasks.front(),

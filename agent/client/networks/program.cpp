@@ -154,7 +154,7 @@ Result<ProgramEnd> run_program(const std::vector<std::string>& command,
   }
   if (!in_time)
     return Error{Errc::timeout,
-                 command.front() + " had not ended after " + core::format_duration(rules.patience)};
+                 command.front() + " timed out after " + core::format_duration(rules.patience)};
   end.code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
   return end;
 }

@@ -27,7 +27,7 @@ constexpr int kResolveAttempts = 128;
 
 Result<Descriptor> resolve_beneath(int root, const std::string& path, int flags, Links links,
                                    unsigned mode = 0) {
-  if (path.find('\0') != std::string::npos) return core::invalid("a path has a zero byte in it");
+  if (path.find('\0') != std::string::npos) return core::invalid("the path contains a zero byte");
   const auto start = path.find_first_not_of('/');
   const auto relative = start == std::string::npos ? "." : path.substr(start);
   open_how how{};
@@ -40,8 +40,8 @@ Result<Descriptor> resolve_beneath(int root, const std::string& path, int flags,
     if (opened >= 0) return Descriptor(static_cast<int>(opened));
     if (errno != EAGAIN) break;
   }
-  if (errno == ELOOP) return core::invalid("open " + path + ": a symbolic link is in the way");
-  if (errno == EXDEV) return core::invalid("open " + path + ": it leads out of its directory");
+  if (errno == ELOOP) return core::invalid("open " + path + ": the path contains a symbolic link");
+  if (errno == EXDEV) return core::invalid("open " + path + ": the path escapes its directory");
   return posix::failure("open " + path);
 }
 

@@ -13,7 +13,7 @@
 namespace agent::client::paths {
 
 core::Result<Descriptor> find_on_node(const std::string& path) {
-  if (path.find('\0') != std::string::npos) return core::invalid("a path has a zero byte in it");
+  if (path.find('\0') != std::string::npos) return core::invalid("the path contains a zero byte");
   open_how how{};
   how.flags = O_PATH | O_CLOEXEC;
   how.resolve = RESOLVE_NO_MAGICLINKS;
@@ -22,7 +22,7 @@ core::Result<Descriptor> find_on_node(const std::string& path) {
   struct statfs system {};
   if (::fstatfs(found.number(), &system) != 0) return posix::failure("statfs " + path);
   if (system.f_type == PROC_SUPER_MAGIC)
-    return core::Error{core::Errc::denied, path + " is in /proc, which is not for jobs"};
+    return core::Error{core::Errc::denied, path + " is in /proc, which jobs may not read"};
   return found;
 }
 

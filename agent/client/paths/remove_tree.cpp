@@ -24,7 +24,7 @@ Status remove_entry(int parent, const std::string& name, const std::string& show
   TRY(const auto directory, find_directory(parent, name));
   // The top may be a mount point: an operator can give a volume a disk of its own.
   if (depth > 0 && !on_same_mount(directory.number(), parent))
-    return Error{Errc::in_use, shown + " is mounted"};
+    return Error{Errc::in_use, shown + " is a mount point and cannot be removed"};
   if (depth > core::limits::kRemovedDepthMax) return Error{Errc::too_large, shown + " is nested too deeply"};
   if (struct stat info{}; ::fstat(directory.number(), &info) == 0 && (info.st_mode & 0700) != 0700)
     (void)set_owner(directory.number(), {.mode = 0700, .uid = {}, .gid = {}}, shown);

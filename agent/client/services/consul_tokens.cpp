@@ -99,7 +99,7 @@ void ConsulTokens::log_in(const Holder& holder, const std::string& method, Done 
                                                                                      answer) {
     if (answer.ok() && answer->identities.size() == 1)
       return on_signed(holder, method, answer->identities.front());
-    const auto why = answer.ok() ? "they are of another release" : answer.error().detail;
+    const auto why = answer.ok() ? "the servers run another release" : answer.error().detail;
     finish(holder, core::Error{core::Errc::unavailable, "the servers sign no identity for Consul: " + why});
   }));
 }

@@ -30,7 +30,7 @@ CheckOutcome seen_of(int status, const core::Result<net::http::Response>& answer
 CheckOutcome seen_of(CommandEnd end, core::Duration timeout) {
   if (end.timed_out)
     return {CheckStatus::failure, 0,
-            "nomad: no end within " + core::format_duration(timeout) + ": " + end.output};
+            "nomad: timed out after " + core::format_duration(timeout) + ": " + end.output};
   const auto status = end.exit_code == 0   ? CheckStatus::success
                       : end.exit_code == 1 ? CheckStatus::warning
                                            : CheckStatus::failure;

@@ -43,9 +43,9 @@ Status know_defaults(core::client::TaskEnv& env, const std::string& image_key) {
   auto image = find("meta." + image_key);
   if (image.empty()) image = kUsualImage;
   if (envoy.empty() && image.find("${NOMAD_envoy_version}") != std::string::npos)
-    return Error{
-        Errc::unavailable,
-        "Consul does not say which Envoy it speaks to: name an image in the node's meta, as " + image_key};
+    return Error{Errc::unavailable,
+                 "Consul does not report a supported Envoy version: set the image in the node's meta key " +
+                     image_key};
   env.know("NOMAD_envoy_version", envoy);
   env.know("meta." + image_key, env.replace(image));
   for (const auto& [name, value] :
@@ -132,7 +132,7 @@ class ProxySetup final : public SetupStep {
 
   // The entry tells Consul which services the gateway leads to.
   void write_config_entry() {
-    if (!options_.consul) return finish({Errc::unavailable, "this node has no Consul"}, false);
+    if (!options_.consul) return finish({Errc::unavailable, "Consul is not available on this node"}, false);
     if (!consul_) consul_.emplace(loop_, *options_.consul, core::Logger());
     consul_->put(
         "/v1/config", config_entry_.text, lifetime_.guard([this](const core::Result<core::Bytes>& written) {

@@ -81,7 +81,8 @@ core::Result<cc::Restored> restore_records(ClientDb& db, core::Logger& log) {
   for (const auto& stored : allocs) {
     auto decoded = core::from_json<core::model::Allocation>(stored.doc, kLimits);
     const auto job = jobs.find(stored.job);
-    if (decoded.ok() && job == jobs.end()) decoded = core::Error{core::Errc::corrupt, "its job is missing"};
+    if (decoded.ok() && job == jobs.end())
+      decoded = core::Error{core::Errc::corrupt, "the allocation's job is missing from the client's state"};
     if (!decoded.ok()) {
       LOG(log, error, "cannot decode a stored allocation; dropping it", {"alloc_id", stored.id},
           {"error", decoded.error()});

@@ -206,7 +206,7 @@ core::Result<Value> read_own_node(const std::string& body) {
   auto value = document.root();
   for (const auto* member : {"Config", "NodeName"}) {
     const bool there = value.kind() == core::json::Kind::object && value.find(member).present;
-    if (!there) return Error{Errc::corrupt, "Consul's agent does not tell the name of its node"};
+    if (!there) return Error{Errc::corrupt, "the Consul agent's response has no node name"};
     value = value.find(member).value;
   }
   std::string name;

@@ -49,7 +49,7 @@ core::Result<std::string> take_escape(std::string_view& text) {
   }
   if (text[1] != 'u')
     return core::invalid(
-        "a backslash between double quotes begins no escape; write two, or use single quotes");
+        "invalid escape sequence between double quotes; write two backslashes, or use single quotes");
   const auto first = take_code_unit(text);
   if (!first) return core::invalid("\\u is not followed by four hexadecimal digits");
   if (*first < 0xD800 || *first > 0xDFFF) return as_utf8(*first);
@@ -104,7 +104,7 @@ core::Result<std::map<std::string, std::string>> parse_env_file(std::string_view
   std::map<std::string, std::string> out;
   text = core::utf8::without_mark(text);
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
-    return core::invalid("it is in UTF-16, not in UTF-8");
+    return core::invalid("the file is in UTF-16, but must be in UTF-8");
   for (std::size_t number = 1; !text.empty(); ++number) {
     auto line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));

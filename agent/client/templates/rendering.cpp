@@ -93,7 +93,7 @@ class Files {
 
   core::Status add_env(std::string_view text) {
     auto parsed = parse_env_file(text);
-    if (!parsed.ok()) return core::within("cannot be read as environment", parsed.error());
+    if (!parsed.ok()) return core::within("cannot be parsed as environment variables", parsed.error());
     for (auto& [name, value] : *parsed) out_.env.insert_or_assign(name, std::move(value));
     return core::ok_status();
   }

@@ -50,7 +50,9 @@ SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource
     return [cancellation] { cancellation->cancel(core::server::Cancellation::Mode::drop); };
   }
   const auto target = consul_target(need, asked.index, wait_);
-  if (!target) return refuse({core::Errc::unsupported, "this release has no source for it"}, std::move(done));
+  if (!target)
+    return refuse({core::Errc::unsupported, "this release does not support this kind of template query"},
+                  std::move(done));
   if (!consul_.ok()) return refuse(consul_.error(), std::move(done));
   auto headers = consul_->headers;
   if (!consul_token.empty()) headers.set(discovery::kConsulTokenHeader, consul_token);

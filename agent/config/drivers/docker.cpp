@@ -57,7 +57,7 @@ Status read_gc(PluginConfig& gc, DockerSettings& out) {
     if (out.dangling_grace < core::limits::kDanglingGraceMin)
       return dangling.refuse("creation_grace", "must be at least 1m");
     if (out.dangling_period <= core::Duration::zero())
-      return dangling.refuse("period", "must be longer than nothing");
+      return dangling.refuse("period", "must be greater than 0s");
     return core::ok_status();
   });
 }

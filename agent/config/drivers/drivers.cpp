@@ -135,7 +135,7 @@ Status read_plugin_config(const Plugin& plugin, DriverSettings& out) {
     return config.finish();
   }
   if (plugin.name == "oci")
-    return core::invalid("plugin \"oci\": that driver has the settings of plugin \"docker\"");
+    return core::invalid("plugin \"oci\": configure that driver in plugin \"docker\"");
   if (plugin.name == "docker") return read_docker_config(config, out.docker);
   if (plugin.name == "podman" || plugin.name == kPodmanPlugin) return read_docker_config(config, out.podman);
   if (plugin.name == "mock_driver") {

@@ -35,7 +35,8 @@ void store_acl_object(const Call& call, core::model::RecordsChanged change, cons
   call.submit(core::server::ChangeRecords{std::move(change)},
               [call, key, then](const core::Result<core::server::Answer>& written) {
                 if (!written.ok()) return call.fail(written.error());
-                find_acl_object(call, key.kind, key.name, "it was removed meanwhile", then);
+                find_acl_object(call, key.kind, key.name,
+                                "the object was written, but another request has already deleted it", then);
               });
 }
 

@@ -129,7 +129,8 @@ core::Status set_binding_rule(const Call& call) {
   const bool named = !call.id().empty();
   if (named && rule.id.empty()) rule.id = call.id();
   if (named && rule.id != call.id()) return core::invalid("ACL binding rule ID does not match request path");
-  if (!named && !rule.id.empty()) return core::invalid("an ACL binding rule is changed under its own path");
+  if (!named && !rule.id.empty())
+    return core::invalid("to update an ACL binding rule, send the request to /v1/acl/binding-rule/<id>");
   if (!named) rule.id = net::secure::random_uuid();
   const auto write = [rule = rule](const Call& c) {
     store_acl_object(c, {.only_if = {}, .records = {core::model::to_record(rule)}, .removed = {}},

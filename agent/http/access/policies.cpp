@@ -99,7 +99,8 @@ core::Status set_role(const Call& call) {
   const bool named = !call.id().empty();
   if (named && role.id.empty()) role.id = call.id();
   if (named && role.id != call.id()) return core::invalid("ACL role ID does not match request path");
-  if (!named && !role.id.empty()) return core::invalid("an ACL role is changed under its own path");
+  if (!named && !role.id.empty())
+    return core::invalid("to update an ACL role, send the request to /v1/acl/role/<id>");
   const auto write = [role = role](const Call& c) {
     store_acl_object(c, {.only_if = {}, .records = {core::model::to_record(role)}, .removed = {}},
                      answer_with);

@@ -40,7 +40,7 @@ bool refused(const Call& call, const model::VariableKey& key) {
 core::Result<model::VariableKey> variable_of(const Call& call, const std::string& in_body) {
   const auto asked = call.request().query.get("namespace").value_or("");
   const std::string ns = !asked.empty() ? std::string(asked) : !in_body.empty() ? in_body : "default";
-  if (ns == "*") return core::invalid("a variable is in one namespace: \"*\" is none");
+  if (ns == "*") return core::invalid("a variable needs a specific namespace, not \"*\"");
   return model::VariableKey{ns, call.id()};
 }
 

@@ -81,7 +81,7 @@ core::Status pause_deployment(const Call& call) {
 core::Status promote_deployment(const Call& call) {
   TRY(const auto body, deployment_body(call));
   if (body.all && !body.groups.empty()) return core::invalid("All and Groups cannot both be given");
-  if (!body.all && body.groups.empty()) return core::invalid("Groups are missing, and All is not set");
+  if (!body.all && body.groups.empty()) return core::invalid("either Groups or All must be set");
   change(call, Verb::promote, body.groups);
   return core::ok_status();
 }

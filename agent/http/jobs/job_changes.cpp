@@ -109,8 +109,8 @@ void revert(const Call& call, const RevertBody& wanted, std::vector<Job> version
     return call.fail(500, "job " + core::quoted(call.id()) + " in namespace " + core::quoted(current->ns) +
                               " at version " + std::to_string(*wanted.version) + " not found");
   if (wanted.now && !old->stable)
-    return call.fail(400,
-                     "version " + std::to_string(old->version) + " is not stable, so it needs its canaries");
+    return call.fail(400, "version " + std::to_string(old->version) +
+                              " is not stable, so a revert to it cannot skip the canaries");
   auto command = over(std::move(*old), index);
   command.stable = wanted.now;
   register_again(call, std::move(command));

@@ -79,7 +79,8 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
       if (feeds_.size() < core::limits::kLogNodesMax)
         feeds_.push_back({.node = id, .name = name});
       else
-        send({.text = "only " + std::to_string(core::limits::kLogNodesMax) + " nodes are asked",
+        send({.text = "only " + std::to_string(core::limits::kLogNodesMax) +
+                      " nodes are queried for the logs of one job",
               .event = core::logs::kNoAnswer,
               .node = name});
     }
@@ -125,7 +126,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         [this, i](const core::Result<Response>& answer) {
           feeds_[i].call = 0;
           if (!answer.ok()) return end(i, answer.error().detail);
-          if (answer->status == 404) return end(i, "it runs a release without job logs");
+          if (answer->status == 404) return end(i, "the node runs a release without job logs");
           end(i, answer->status != 200
                      ? "status " + std::to_string(answer->status) + ": " + answer->body.text().substr(0, 200)
                      : "");
@@ -178,7 +179,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
       if (feeds_[i].state == Feed::State::closed) {
         if (request_.follow && silence >= kFeedRetry) open(i);
       } else if (silence >= kFeedDead) {
-        end(i, "it has sent nothing for " + core::format_duration(kFeedDead));
+        end(i, "the node has sent nothing for " + core::format_duration(kFeedDead));
       } else if (silence >= kFeedLate) {
         merge_.set_awaited(i, false);
       }
@@ -245,9 +246,11 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
 
 core::Status job_logs(const Call& call) {
   TRY(auto request, log_request(call));
-  if (call.request().query.has("at")) return core::invalid("logs cannot be read as they were");
+  if (call.request().query.has("at"))
+    return core::invalid("logs have no history: \"at\" cannot be used with them");
   if (call.api().streams.crowded())
-    return core::Error{core::Errc::busy, "too many connections of this kind are open here"};
+    return core::Error{core::Errc::busy,
+                       "this agent has reached its limit of open streaming connections; try again later"};
   const auto stream = std::make_shared<JobLogs>(call, std::move(request));
   call.api().streams.keep(stream);
   stream->begin();

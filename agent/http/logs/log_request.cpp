@@ -22,7 +22,7 @@ core::Result<LogRequest> log_request(const Call& call) {
   const auto text = [&](const char* name) { return std::string(request.query.get(name).value_or("")); };
   LogRequest out;
   out.job = {call.ns(), core::JobId{call.id()}};
-  if (out.job.ns == "*") return core::invalid("the logs of a job need its namespace, not \"*\"");
+  if (out.job.ns == "*") return core::invalid("reading a job's logs needs a specific namespace, not \"*\"");
   TRY(out.follow, bool_parameter(request, "follow", false));
   TRY(out.tail, count_parameter(request, "tail"));
   TRY(const auto from, count_parameter(request, "from_index"));

@@ -18,7 +18,8 @@ using core::Result;
 void send_piece(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc, std::string path) {
   const auto offset = core::parse_integer<std::uint64_t>(call.request().query.get("offset").value_or("0"));
   if (!offset) return call.fail(400, "offset must be a number");
-  if (!client::is_data(client::data_roots(*alloc), path)) return call.fail(403, path + " is not handed on");
+  if (!client::is_data(client::data_roots(*alloc), path))
+    return call.fail(403, path + " is outside the directories that are migrated");
   const auto submitted = own.files.submit([dir = own.node.directory(alloc->id), path = std::move(path),
                                            at = *offset] { return client::read_data(dir, path, at); },
                                           [call](Result<core::Bytes> piece) {

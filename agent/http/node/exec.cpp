@@ -189,7 +189,8 @@ core::Result<Words> action_of(const Call& call, const core::model::Allocation& a
                           ? alloc.job->group(alloc.task_group)
                           : nullptr;
   if (group == nullptr)
-    return core::Error{core::Errc::not_found, "the allocation is not one of job " + core::quoted(call.id())};
+    return core::Error{core::Errc::not_found,
+                       "the allocation does not belong to job " + core::quoted(call.id())};
   for (const auto& task : group->tasks)
     for (const auto& action : task.actions) {
       if (task.name != wanted || action.name != name) continue;
@@ -208,7 +209,8 @@ void run_in(const core::AllocId& id, const Call& call,
   const auto terminal = bool_parameter(request, "tty", false);
   if (!terminal.ok()) return call.fail(terminal.error());
   if (call.api().streams.crowded())
-    return refuse(call, {500, "too many connections of this kind are open here"});
+    return refuse(call,
+                  {500, "this agent has reached its limit of open streaming connections; try again later"});
   auto* own = call.api().own_node;
   const auto alloc = own == nullptr ? nullptr : own->node.alloc(id);
   if (!alloc) return run_there(call, id.text);

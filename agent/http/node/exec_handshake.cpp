@@ -139,7 +139,8 @@ void take_handshake(const Call& call, const Route& route, void (*then)(const Cal
   auto accepted = net::http::accept_websocket(call.request());
   if (!accepted.ok()) return call.fail(accepted.error());
   auto& streams = call.api().streams;
-  if (streams.crowded()) return call.fail(500, "too many connections of this kind are open here");
+  if (streams.crowded())
+    return call.fail(500, "this agent has reached its limit of open streaming connections; try again later");
   // The callback must not hold the responder that holds it.
   const auto detached = call.through(Responder(std::make_shared<net::http::Exchange>()));
   call.responder().upgrade(

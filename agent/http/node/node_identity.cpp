@@ -52,7 +52,8 @@ void renew_node_identity(const Call& asked) {
 }
 
 void introduce_node(const Call& call) {
-  call.fail(501, "nodes need no introduction here: they join with the cluster's key (client.rpc_key)");
+  call.fail(501,
+            "node introduction tokens are not supported: nodes join with the cluster's key (client.rpc_key)");
 }
 
 }  // namespace agent::http

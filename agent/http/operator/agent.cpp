@@ -102,7 +102,7 @@ void agent_health(const Call& call) {
 
 void agent_reload(const Call& call) {
   const auto& reload = call.api().self.reload;
-  if (!reload) return call.fail(501, "this agent cannot read its configuration again");
+  if (!reload) return call.fail(501, "this agent cannot reload its configuration");
   const auto reloaded = reload();
   reloaded.ok() ? call.ok_empty({}) : call.fail(500, reloaded.error().detail);
 }

@@ -44,7 +44,7 @@ core::Status add_silence(const Call& call) {
                          core::quoted(body.kind));
   if (body.name.empty() ||
       std::max({body.name.size(), body.ns.size(), body.comment.size()}) > core::limits::kSilenceTextBytesMax)
-    return core::invalid("Name must not be empty, and no text longer than " +
+    return core::invalid("Name must not be empty, and no field may be longer than " +
                          std::to_string(core::limits::kSilenceTextBytesMax) + " bytes");
   const auto silence = call.api().alerts->new_silence(
       {.id = {}, .name = body.name, .ns = body.ns, .kind = body.kind, .until = {}, .comment = body.comment},

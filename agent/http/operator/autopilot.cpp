@@ -52,8 +52,9 @@ void answer_with_settings(const Call& call, const AutopilotReport& report) {
 
 core::Result<AutopilotReport> settings_in(const core::server::QueryAnswer& stored) {
   if (!stored.json)
-    return core::Error{core::Errc::not_found,
-                       "no settings were stored then: the leader went by its configuration file"};
+    return core::Error{
+        core::Errc::not_found,
+        "no autopilot configuration was stored at that time: the leader used its configuration file"};
   TRY(auto out, core::from_json<AutopilotReport>(*stored.json));  // the indexes
   TRY(out.settings, core::from_json<core::server::AutopilotSettings>(*stored.json));
   return out;

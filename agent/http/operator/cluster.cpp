@@ -74,7 +74,8 @@ void answer_from_state(const Call& call, Read read) {
 void cluster_info(const Call& call) { call.ok(core::to_json(call.api().self.cluster())); }
 
 core::Status join_cluster(const Call& call) {
-  if (call.api().authority == nullptr) return core::invalid("only servers admit machines");
+  if (call.api().authority == nullptr)
+    return core::invalid("this agent is not a server: send the join request to a server");
   TRY(const auto ask, body_as<cs::AskCertificate>(call));
   call.api().authority->admit(ask, call.request().peer.ip, answer_with_result(call));
   return core::ok_status();
@@ -87,7 +88,7 @@ core::Status hint_at_server(const Call& call) {
   if (!hint)
     return core::Error{
         core::Errc::unsupported,
-        "this agent is no client that has client.remember_servers and verifies its servers' names"};
+        "a server hint needs a client with client.remember_servers and tls.verify_server_hostname"};
   if (body.port == 0 || body.port > 65535) return core::invalid("RPCPort must be from 1 to 65535");
   hint(core::join_host_port(call.request().peer.ip, static_cast<std::uint16_t>(body.port)));
   call.ok("{}");

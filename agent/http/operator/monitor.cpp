@@ -71,7 +71,7 @@ void agent_monitor(const Call& call) {
   const auto level = core::parse_level(word.empty() ? "info" : word);
   if (!level.ok()) return call.fail(400, "Unknown log level: " + word);
   if (asks_another(call)) return;
-  if (!self.monitor) return call.fail(501, "nothing is logged here");
+  if (!self.monitor) return call.fail(501, "this agent's log cannot be monitored");
   const auto plain = bool_parameter(call.request(), "plain", false),
              json = bool_parameter(call.request(), "log_json", false);
   if (!plain.ok()) return call.fail(400, plain.error().detail);

@@ -117,7 +117,8 @@ void export_journal(const Call& call, const JournalOptions& journal) {
   if (!is_own_unit(journal.unit))
     return call.fail(400, "service_name must be a systemd unit with \"nomad\" in its name");
   auto& streams = call.api().streams;
-  if (streams.crowded()) return call.fail(500, "too many connections of this kind are open here");
+  if (streams.crowded())
+    return call.fail(500, "this agent has reached its limit of open streaming connections; try again later");
   const auto talk = std::make_shared<JournalTalk>(call, journal.plain);
   if (const auto begun = talk->begin(journal); !begun.ok()) return call.fail(begun.error());
   streams.keep(talk);

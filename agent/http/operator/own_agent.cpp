@@ -57,7 +57,7 @@ bool asks_another(const Call& call) {
   if (server.empty() || server == self.name || server == self.name + "." + self.region) return false;
   const auto wanted = server == "leader" && self.leader_id ? self.leader_id() : std::string(server);
   if (call.region() != self.region)
-    call.fail(400, "server_id is for servers of the agent's own region");
+    call.fail(400, "server_id must name a server in the agent's own region");
   else if (wanted.empty())
     call.fail(500, "No cluster leader");
   else if (wanted == self.server_id)

@@ -7,7 +7,8 @@ namespace agent::http {
 
 void visit_rendezvous(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.rendezvous_visit) return call.fail(404, "no rendezvous is offered here");
+  if (!self.rendezvous_visit)
+    return call.fail(404, "this agent is not a rendezvous: atlas_rendezvous is not enabled");
   auto answer = self.rendezvous_visit(
       call.request().headers.find(discovery::kRendezvousTokenHeader).value_or(""), call.request().body);
   answer.ok() ? call.ok(std::move(*answer)) : call.fail(answer.error());
@@ -15,7 +16,8 @@ void visit_rendezvous(const Call& call) {
 
 void leave_rendezvous(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.rendezvous_leave) return call.fail(404, "no rendezvous is offered here");
+  if (!self.rendezvous_leave)
+    return call.fail(404, "this agent is not a rendezvous: atlas_rendezvous is not enabled");
   const auto& request = call.request();
   const auto parameter = [&](std::string_view name) {
     return std::string(request.query.get(name).value_or(""));

@@ -51,7 +51,7 @@ core::Result<Topics> topics_in(const Request& request) {
     const auto key = colon == text.npos ? std::string_view("*") : text.substr(colon + 1);
     if (key.find(':') != key.npos || topic.empty() || key.empty())
       return refuse("error parsing topics: Invalid key value pair for topic, topic: " + std::string(text));
-    if (!is_topic(topic)) return refuse("there is no topic " + core::quoted(topic));
+    if (!is_topic(topic)) return refuse("unknown event topic " + core::quoted(topic));
     out.keys[std::string(topic)].emplace(key);
   }
   if (out.keys.empty()) out.keys["*"].emplace("*");
@@ -122,7 +122,7 @@ class EventHub::Stream : public std::enable_shared_from_this<Stream> {
   void end() {
     const auto hold = shared_from_this();
     leave();
-    started_ ? call_.responder().finish() : call_.fail(500, "the agent stops");
+    started_ ? call_.responder().finish() : call_.fail(500, "the agent is shutting down");
   }
   void leave() {
     if (hub_ == nullptr) return;
@@ -299,7 +299,7 @@ core::Status event_stream(const Call& call) {
   if (!may_listen(call.asker(), topics)) return core::Error{core::Errc::denied, "Permission denied"};
   if (call.api().events == nullptr)
     return core::Error{core::Errc::unsupported,
-                       "this server tells no events: server.enable_event_broker is false"};
+                       "the event stream is disabled on this server: server.enable_event_broker is false"};
   call.api().events->listen(call, std::move(topics), from);
   return core::ok_status();
 }

@@ -93,7 +93,7 @@ void await_node(const std::shared_ptr<const Waiting>& waiting, core::Index seen)
     if (!deletes && now->state != "pending") return waiting->then(answer);
     if (waiting->call.api().streams.loop.now() < waiting->until) return await_node(waiting, answer->index);
     waiting->then(Error{Errc::timeout, "the node has not answered yet: `nomad volume status " + volume.id +
-                                           "` tells when volume is " + (deletes ? "gone" : "ready")});
+                                           "` shows when the volume is " + (deletes ? "gone" : "ready")});
   });
 }
 
@@ -123,7 +123,7 @@ core::Result<WantedVolume> volume_in(const Call& call) {
   if (!body.volume) return core::invalid("missing volume: expected {\"Volume\": {...}}");
   auto& volume = *body.volume;
   if (volume.ns.empty() || volume.ns == "default") volume.ns = call.ns();
-  if (volume.ns == "*") return core::invalid("a volume is in one namespace: \"*\" is none");
+  if (volume.ns == "*") return core::invalid("a volume needs a specific namespace, not \"*\"");
   return std::move(volume);
 }
 
@@ -147,7 +147,7 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
     call.submit(
         host_volume_command(HostVolumeOperation::remove, request.volume.ns, request.volume.id),
         [call, name = request.volume.name, why = answer.error()](const core::Result<core::server::Answer>&) {
-          call.fail(core::within("cannot make volume " + core::quoted(name), why));
+          call.fail(core::within("cannot create volume " + core::quoted(name), why));
         });
   });
 }

@@ -85,7 +85,7 @@ class Taking : public std::enable_shared_from_this<Taking> {
   }
 
   void took(CsiListing made, core::Index index) {
-    if (made.snapshots.empty()) return call_.fail(500, "the plugin does not say which snapshot it made");
+    if (made.snapshots.empty()) return call_.fail(500, "the plugin's response has no snapshot ID");
     auto snapshot = std::move(made.snapshots.front());
     snapshot.source_id = now().source_id;
     snapshot.plugin_id = made.plugin_id;

@@ -165,7 +165,7 @@ core::Result<std::vector<VolumeBody>> volumes_in(const Call& call) {
   for (auto& volume : body.volumes) {
     if (volume.id.empty() && body.volumes.size() == 1) volume.id = call.id();
     if (volume.ns.empty() || volume.ns == "default") volume.ns = call.ns();
-    if (volume.ns == "*") return core::invalid("a volume is in one namespace: \"*\" is none");
+    if (volume.ns == "*") return core::invalid("a volume needs a specific namespace, not \"*\"");
     volume.state = {};
     volume.claims.clear();
   }

@@ -185,7 +185,8 @@ void Alerts::status(net::uv::Done<core::health::AlertsStatus> done) {
     for (const auto& channel : channels_) {
       auto ledger = ledger_in(view, channel->block.name).first;
       if (core::model::cluster_level(view) < core::kLevel3)
-        ledger.error = "alerts begin when all servers have release " + core::release_of(core::kLevel3);
+        ledger.error =
+            "alerts are not available until all servers run release " + core::release_of(core::kLevel3);
       out.rules.push_back({channel->block.name, config::format_of(channel->block), ledger.outbox.size(),
                            ledger.error, std::move(ledger.open)});
     }

@@ -43,7 +43,7 @@ net::rpc::ClientPool& Regions::pool_of(const std::string& region) {
     const auto& told = server.peer().hello.cluster;
     if (told == region) return done(core::Unit{});
     done(Error{Errc::denied,
-               "the server is of region " + core::quoted(told) + ", not " + core::quoted(region)});
+               "the server belongs to region " + core::quoted(told) + ", not " + core::quoted(region)});
   };
   return pools_.try_emplace(region, loop_, std::move(options), rng_.fork()).first->second;
 }

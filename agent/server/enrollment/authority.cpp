@@ -20,7 +20,7 @@ using CurrentState = std::shared_ptr<const core::model::StateView>;
 constexpr int kEnrollmentConflictsMax = 50;
 
 const core::Error kNoAuthority{core::Errc::unsupported,
-                               "this server is no certificate authority: it has no tls.ca_key_file"};
+                               "this server cannot issue certificates: tls.ca_key_file is not set"};
 
 }  // namespace
 
@@ -202,7 +202,8 @@ void Authority::renew_for_peer(const net::rpc::Inbound& inbound) {
   if (!id.ok()) return inbound.reply.fail(id.error());
   if (*id != core::server::member_in(inbound.peer.names, region_))
     return inbound.reply.fail(
-        {core::Errc::denied, "only a certificate from `nomad cluster join` is renewed, for its own key"});
+        {core::Errc::denied,
+         "cannot renew the certificate: it must come from `nomad cluster join`, and keep its key"});
   renew(*ask, MemberRole::client, [reply = inbound.reply](const core::Result<std::string>& certificate) {
     certificate.ok() ? reply.ok(*certificate) : reply.fail(certificate.error());
   });

@@ -23,7 +23,9 @@ core::Result<core::Bytes> backup_piece(store::File& file, std::uint64_t size, st
 
 core::Status check_read_back(core::Sha256& read, const SavedState& state, const std::string& where) {
   if (read.take() == state.sha256) return core::ok_status();
-  return core::Error{core::Errc::corrupt, where + ": what is read back differs from what was written"};
+  return core::Error{
+      core::Errc::corrupt,
+      where + ": verification failed: the backup that was read back differs from the one written"};
 }
 
 class BackupDirectory final : public BackupPlace {

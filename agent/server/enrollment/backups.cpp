@@ -63,7 +63,7 @@ void Backups::look() {
 
 void Backups::save(net::uv::Done<BackupStatus> done) {
   if (!plan_) return done(core::Error{core::Errc::unsupported, "this server has no snapshot_schedule"});
-  if (saving_) return done(core::Error{core::Errc::busy, "a backup is being made"});
+  if (saving_) return done(core::Error{core::Errc::busy, "another backup is in progress"});
   saving_ = std::move(done);
   seal_keys([this](const core::Status& sealed) {
     if (!sealed.ok()) return failed(core::within("sealing the keys", sealed.error()));

@@ -57,7 +57,7 @@ Result<Index> entry_of(store::history::Past& past, const Moment& moment, const E
   if (moment.time) return past.index_at(*moment.time);
   if (!moment.index) return past.last();
   if (const auto entry = epochs.entry_at(*moment.index); entry <= past.last()) return entry;
-  return core::Error{core::Errc::not_found, "there is no entry " + to_string(*moment.index) +
+  return core::Error{core::Errc::not_found, "there is no log entry " + to_string(*moment.index) +
                                                 " yet: the log ends with " +
                                                 to_string(epochs.index_of(past.last()))};
 }
@@ -142,7 +142,8 @@ class Historian final : public History {
 
   void query(View view, core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override {
     using core::server::QueryAnswer;
-    if (!is_shown_of_the_past(query)) return done(core::invalid("secrets are not shown as they were"));
+    if (!is_shown_of_the_past(query))
+      return done(core::invalid("secrets cannot be read from an earlier state"));
     ask<QueryAnswer>(view, std::move(done),
                      [query = std::move(query)](store::history::Past& past, Index at,
                                                 const Late& late) -> Result<QueryAnswer> {
@@ -222,7 +223,8 @@ class Historian final : public History {
     const auto ahead = driver_.view()->index().value - driver_.status().applied.value;
     ask<Events>({.at = {}, .stale = true}, std::move(done),
                 [from, ahead](store::history::Past& past, Index last, const Late& late) -> Result<Events> {
-                  const core::Error gone{core::Errc::not_found, "the log does not have that write"};
+                  const core::Error gone{core::Errc::not_found,
+                                         "the requested write is not in the retained Raft log"};
                   if (from.value <= ahead || from.value - ahead > last.value) return gone;
                   TRY(const auto applied, past.applied_after(Index{from.value - ahead - 1}, late));
                   if (applied.replaced || applied.entries.front().index != from) return gone;

@@ -114,7 +114,7 @@ void PastThread::hand_over() {
 
 void PastThread::ask(Question question, net::uv::Done<core::Unit> done) {
   if (asked_.size() >= core::limits::kPastQueriesWaitingMax)
-    return done(core::Error{core::Errc::busy, "too many questions about the past are waiting"});
+    return done(core::Error{core::Errc::busy, "too many history queries are waiting; try again later"});
   asked_.push_back({std::make_shared<Question>(std::move(question)), std::move(done),
                     loop_.now() + core::limits::kPastQueryTimeMax});
   if (asked_.size() == 1) run_slice();
@@ -139,7 +139,7 @@ void PastThread::end_slice(core::Status status) {
   if (!status.ok() && status.error().code == core::Errc::timeout) {
     if (loop_.now() < asked_.front().give_up) return run_slice();
     status = core::Error{core::Errc::unavailable,
-                         status.error().detail + ": ask again, and it goes on from there"};
+                         status.error().detail + ": repeat the request to continue from there"};
   }
   const auto done = std::move(asked_.front().done);
   asked_.pop_front();

@@ -50,7 +50,7 @@ void Keyrings::ask(KeyringOp op, const std::string& key, net::uv::Done<KeyringRe
     loop_.defer([done = std::move(done), why = std::move(why)] { done(why); });
   };
   if (rounds_.size() >= core::limits::kKeyringOperationsMax)
-    return refuse({Errc::busy, "too many operations on keys at once"});
+    return refuse({Errc::busy, "too many keyring operations are in progress"});
   Round round{.wanted = op, .key = {}, .parties = {}, .done = {}};
   if (op != KeyringOp::list) {
     const auto parsed = net::secure::parse_key(key);
@@ -139,14 +139,14 @@ void Keyrings::answer_to(const KeyringQuestion& question, net::uv::Done<KeyringA
     answer.refused = std::move(why);
     now();
   };
-  if (question.to != links_.self) return refuse("the question is for another server");
+  if (question.to != links_.self) return refuse("the keyring request is addressed to another server");
   if (own_ == nullptr) return refuse(no_encryption(question.op));
   if (question.op == KeyringOp::list) {
     for (const auto& key : own_->keys().keys()) answer.keys.push_back(format_key(key));
     return now();
   }
   // Prevents replay: a question recorded before this server restarted must not be carried out now.
-  if (question.life != links_.life) return refuse("the server was started again meanwhile");
+  if (question.life != links_.life) return refuse("the server restarted during the keyring operation");
   const auto key = net::secure::parse_key(question.key);
   if (!key.ok()) return refuse(key.error().detail);
   own_->change(question.op, *key,

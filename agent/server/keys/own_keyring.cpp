@@ -63,7 +63,7 @@ void OwnKeyring::change(KeyringOp op, const Key& key, net::uv::Done<core::Unit> 
   ASSERT(op != KeyringOp::list);
   if (waiting_.size() >= core::limits::kKeyringChangesMax)
     return loop_.defer([done = std::move(done)] {
-      done(Error{Errc::busy, "too many changes of keys at once"});
+      done(Error{Errc::busy, "too many keyring changes are in progress"});
     });
   waiting_.push_back({op, key, std::move(done)});
   if (waiting_.size() == 1) loop_.defer(lifetime_.guard([this] { begin_next(); }));

@@ -48,7 +48,7 @@ void VaultTokens::make(const core::model::Allocation& alloc, const std::string& 
   if (!api_ || api_->config().token.empty())
     return loop_.defer([done = std::move(done)] {
       done(Error{Errc::unsupported,
-                 "the servers have no token of Vault (vault.token) and sign no identities for it "
+                 "the servers have no Vault token (vault.token) and sign no identities for it "
                  "(vault.default_identity)"});
     });
   const auto& role = access.role.empty() ? api_->config().create_from_role : access.role;

@@ -75,10 +75,10 @@ void WrappingKeys::spread() {
     const auto& configuration = lent_.driver.configuration();
     const auto have = *kept + (configuration.is_voter(lent_.driver.self()) ? 1 : 0);
     secure_ = have * 2 > configuration.voters();
-    secured(secure_
-                ? core::ok_status()
-                : Error{Errc::unavailable,
-                        "too few servers answer: a majority must hold the key of secrets before it is used"});
+    secured(secure_ ? core::ok_status()
+                    : Error{Errc::unavailable,
+                            "too few servers answer: a majority must store the encryption key for secrets "
+                            "before it is used"});
   }));
 }
 
@@ -145,7 +145,8 @@ void WrappingKeys::adopt(const std::vector<std::string>& keys, net::uv::Done<cor
     worker_.emplace(lent_.loop, net::uv::Worker::Options{.name = "secrets",
                                                          .queue_max = core::limits::kRootKeyJobsWaitingMax});
   const auto written = lifetime_.guard([this, more, done](const core::Status& status) {
-    if (!status.ok()) return done(core::within("the key of secrets is not written", status.error()));
+    if (!status.ok())
+      return done(core::within("cannot write the encryption key for secrets", status.error()));
     keys_ = more;
     LOG(log_, info, "stored a wrapping key", {"path", path_}, {"keys", keys_->keys().size()});
     done(core::Unit{});
@@ -160,7 +161,8 @@ void WrappingKeys::serve(net::rpc::Dispatcher& dispatcher) {
   dispatcher.on_request(core::server::kMethodOf<ShareWrapping>, net::rpc::kServers,
                         lifetime_.guard([this](net::rpc::Inbound inbound) {
                           const auto theirs = core::from_json<ShareWrapping>(inbound.body);
-                          if (!theirs.ok()) return inbound.reply.fail({Errc::invalid, "not keys"});
+                          if (!theirs.ok())
+                            return inbound.reply.fail({Errc::invalid, "invalid list of encryption keys"});
                           adopt(theirs->keys,
                                 lifetime_.guard([this, reply = inbound.reply](const core::Status& adopted) {
                                   if (adopted.ok())

@@ -35,7 +35,8 @@ Result<core::ServerId> read_id(store::Env& env, const std::string& directory) {
   TRY(auto text, file->read_exactly(0, size));
   while (!text.empty() && text.back() == '\n') text.pop_back();
   if (!core::is_uuid(text))
-    return Error{Errc::corrupt, path + ": not a UUID: it names this server to its peers; put it back"};
+    return Error{Errc::corrupt,
+                 path + ": not a UUID: the file holds this server's ID; restore its original content"};
   return core::ServerId{std::move(text)};
 }
 
@@ -139,10 +140,12 @@ Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, st
     return machine;
   }
   if (!machine.ok() && machine.error().code != Errc::corrupt) return machine;
-  const auto why = !machine.ok() ? machine.error().detail
-                   : machine->applied().index.value == 0
-                       ? std::string("it is empty")
-                       : std::string("it is not of this log's history, or behind the newest snapshot");
+  const auto why =
+      !machine.ok() ? machine.error().detail
+      : machine->applied().index.value == 0
+          ? std::string("the state database is empty")
+          : std::string(
+                "the state database does not match the Raft log, or is older than the newest snapshot");
   LOG(logger, warn, "state database is rebuilt", {"path", path}, {"reason", why});
   machine = Error{};  // closes the file
   if (past.snapshot)
@@ -151,7 +154,7 @@ Result<StateMachine> agreeing(Result<StateMachine> machine, const Past& past, st
     TRY(store::state::discard(env, path));
   auto rebuilt = open_state(path, logger);
   if (rebuilt.ok() && !agrees(*rebuilt, log, past.snapshot))
-    return Error{Errc::corrupt, path + ": cannot be rebuilt: the log begins behind entry " +
+    return Error{Errc::corrupt, path + ": cannot be rebuilt: the log begins after entry " +
                                     std::to_string(log.before_first().index.value) +
                                     " and there is no snapshot of it"};
   return rebuilt;

@@ -85,7 +85,7 @@ Result<std::optional<LossQuestion>> Repair::look_for_base(
   TRY(auto gap, store::log::find_gap(env_, directory_, snapshot));
   if (!gap) return question_;
   damage_ = directory_ + "/snapshots: no valid snapshot of the entries up to " +
-            std::to_string(gap->last.value) + ", behind which the log begins";
+            std::to_string(gap->last.value) + ", after which the log begins";
   for (const auto& sentence : snapshots_->damaged()) damage_ += "; " + sentence;
   if (second_choice_)
     question_ = hole_.emplace(std::move(*gap)).question();
@@ -186,11 +186,13 @@ Result<core::raft::Message> piece_of(store::snapshot::Snapshots& snapshots, cons
 
 Result<core::raft::Message> Repair::answer(const LossQuestion& question) {
   if (const auto* ask = std::get_if<FetchEntries>(&question)) {
-    if (ask->first.value == 0) return Error{Errc::invalid, "there is no entry 0"};
+    if (ask->first.value == 0)
+      return Error{Errc::invalid, "invalid repair request: log entries begin at index 1"};
     TRY(auto entries,
         store::log::read_remains(env_, directory_, ask->first, ask->last, core::limits::kAppendBatchBytes));
     if (entries.empty())
-      return Error{Errc::not_found, "entry " + std::to_string(ask->first.value) + " cannot be read here"};
+      return Error{Errc::not_found,
+                   "entry " + std::to_string(ask->first.value) + " cannot be read from this server's log"};
     return append_of(ask->first, std::move(entries));
   }
   TRY(auto snapshots, open_snapshots());

@@ -31,7 +31,7 @@ SnapshotHost::SnapshotHost(net::uv::Loop& loop, std::unique_ptr<store::snapshot:
       worker_(loop, {.name = "snapshot"}) {}
 
 void SnapshotHost::make(net::uv::Done<store::snapshot::Snapshot> done) {
-  if (making_) return done(core::Error{core::Errc::busy, "a snapshot is being made"});
+  if (making_) return done(core::Error{core::Errc::busy, "another snapshot is in progress"});
   making_ = true;
   const auto submitted =
       worker_.submit([snapshots = snapshots_, path = state_path_] { return make_snapshot(*snapshots, path); },

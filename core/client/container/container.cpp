@@ -140,7 +140,8 @@ void Container::on(const Replied& in) {
                  [&](const ReadingExit&) {
                    if (status.ok()) return end(in.as<ExitResult>().value());
                    if (!saved_) return finish(TaskNeverStarted{spec_.task, spec_.run});
-                   finish(TaskLost{spec_.task, spec_.run, {Errc::not_found, "its container is gone"}});
+                   finish(TaskLost{
+                       spec_.task, spec_.run, {Errc::not_found, "the task's container no longer exists"}});
                  },
                  [&](const RecordingExit& state) {
                    if (!status.ok())

@@ -39,10 +39,13 @@ model::AllocPtr with_secrets_as_templates(const model::Allocation& alloc, const 
 
 Result<Env> secret_values(std::string_view rendered) {
   const auto secrets = from_json<std::map<std::string, std::map<std::string, json::Raw>>>(rendered);
-  if (!secrets.ok()) return invalid("a secret has no keys and values");  // the parser's error would quote it
+  if (!secrets.ok())
+    return invalid("the secret is not a map of keys and values");  // the parser's error would quote it
   Env out;
   for (const auto& [name, items] : *secrets) {
-    if (items.empty()) return invalid("secret " + quoted(name) + " is empty, or its engine is another");
+    if (items.empty())
+      return invalid("secret " + quoted(name) +
+                     " is empty, or config.engine does not match its secrets engine");
     for (const auto& [key, value] : items) {
       const auto text = from_json<std::string>(value.text);
       out[fmt::format("{}{}.{}", kSecretPrefix, name, key)] = text.ok() ? *text : value.text;

@@ -269,7 +269,7 @@ void Templates::on_script_ended(const RunScript& run, const Result<ScriptExit>& 
   if (exit.ok() && !exit->timed_out && exit->code == 0)
     return context_.emit(run.task, kTemplateEvent, name + "was run");
   const auto cause = !exit.ok()        ? exit.error().detail
-                     : exit->timed_out ? "it did not end within " + format_duration(run.script.timeout)
+                     : exit->timed_out ? "the script timed out after " + format_duration(run.script.timeout)
                                        : fmt::format("exit code {}", exit->code);
   if (!run.script.fail_on_error) return context_.emit(run.task, kTemplateEvent, name + "failed: " + cause);
   context_.to_client.push_back(

@@ -24,7 +24,7 @@ void VaultTokens::add(const TaskId& id, const model::Task& spec, bool released) 
   if (!access.ok() || !*access) return;
   tasks_.emplace(id, Task{.access = **access, .released = released});
   if (context_.settings.vault) return enter(id, Loading{});
-  enter(id, Failed{{Errc::unsupported, "this node has no Vault (vault.enabled)"}});
+  enter(id, Failed{{Errc::unsupported, "Vault is not enabled on this node (vault.enabled)"}});
 }
 
 void VaultTokens::prestart(const TaskId& id, const model::Task& spec) {

@@ -51,7 +51,7 @@ struct Place {
 
 Result<std::uint16_t> number_of(const std::string& label) {
   const auto number = parse_integer<std::uint16_t>(label);
-  if (!number || *number == 0) return invalid("there is no port " + quoted(label));
+  if (!number || *number == 0) return invalid("the group and task define no port " + quoted(label));
   return *number;
 }
 

@@ -107,7 +107,7 @@ Result<MeshPort> group_port(const Source& from, const std::string& label) {
       for (const auto& port : *ports)
         if (port.label == label) return MeshPort{network.ip, port.value, port.to > 0 ? port.to : port.value};
   const auto number = parse_integer<std::uint16_t>(label);
-  if (!number || *number == 0) return invalid("there is no port " + quoted(label));
+  if (!number || *number == 0) return invalid("the group defines no port " + quoted(label));
   return MeshPort{"", *number, *number};
 }
 

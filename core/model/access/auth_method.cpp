@@ -30,7 +30,7 @@ Status check_oidc(const AuthConfig& config) {
   if (config.discovery_url.empty()) return invalid("missing OIDCDiscoveryURL");
   if (config.client_id.empty()) return invalid("missing OIDCClientID");
   if (config.client_secret.empty() && !config.pkce())
-    return invalid("missing OIDCClientSecret: only with PKCE can a client do without one");
+    return invalid("missing OIDCClientSecret: it is required unless PKCE is enabled");
   if (config.redirect_uris.empty()) return invalid("missing AllowedRedirectURIs");
   if (!config.public_keys.empty() || !config.jwks_url.empty())
     return invalid("JWTValidationPubKeys and JWKSURL are for methods of type JWT");
@@ -42,8 +42,7 @@ Status check_jwt(const AuthConfig& config) {
                    static_cast<int>(!config.jwks_url.empty()) +
                    static_cast<int>(!config.discovery_url.empty());
   if (ways != 1)
-    return invalid(
-        "exactly one of JWTValidationPubKeys, JWKSURL and OIDCDiscoveryURL must say who signs tokens");
+    return invalid("exactly one of JWTValidationPubKeys, JWKSURL and OIDCDiscoveryURL must be set");
   if (!config.client_id.empty() || !config.client_secret.empty())
     return invalid("OIDCClientID and OIDCClientSecret are for methods of type OIDC");
   return ok_status();
@@ -61,7 +60,7 @@ Status check_config(const AuthMethod& method) {
       return invalid("unsupported signing algorithm " + quoted(algorithm) + " in SigningAlgs");
   if (config.client_assertion.given()) return invalid("OIDCClientAssertion is not supported by this release");
   if (config.verbose_logging)
-    return invalid("VerboseLogging is not supported: this release never logs what a token says");
+    return invalid("VerboseLogging is not supported: this release never logs a token's claims");
   return ok_status();
 }
 
@@ -110,7 +109,7 @@ Result<std::string> filled_in(std::string_view text, const Values& values) {
       continue;
     }
     const auto end = text.find('}');
-    if (end == text.npos) return invalid("the \"${\" in it has no \"}\"");
+    if (end == text.npos) return invalid("\"${\" has no closing \"}\"");
     std::string name(text.substr(2, end - 2));
     text.remove_prefix(end + 1);
     std::erase(name, ' ');
@@ -119,7 +118,7 @@ Result<std::string> filled_in(std::string_view text, const Values& values) {
     if (const auto found = values.find(name); found != values.end())
       out += found->second;
     else if (lacking.ok())
-      lacking = Error{Errc::not_found, "there is no value " + quoted(name)};
+      lacking = Error{Errc::not_found, "the auth method's claim mappings define no value " + quoted(name)};
   }
   if (!lacking.ok()) return lacking.error();
   return out;

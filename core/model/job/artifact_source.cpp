@@ -145,8 +145,7 @@ bool is_outside(std::string_view path) {
 }
 
 Status check(const ArtifactSource& source, std::string_view text) {
-  if (is_outside(source.subdir))
-    return invalid(quoted(text) + " asks for a part that is outside of what is fetched");
+  if (is_outside(source.subdir)) return invalid(quoted(text) + " names a subdirectory outside the artifact");
   const bool is_path = source.url.starts_with('/');
   if (source.getter == Getter::file && !is_path) return invalid(quoted(text) + " is not an absolute path");
   if (source.getter != Getter::file && !is_path && source.url.find("://") == std::string::npos)
@@ -200,7 +199,7 @@ Result<ArtifactSource> parse_artifact_source(std::string_view text,
   }
   if (!getter)
     return invalid(quoted(text) +
-                   " does not say how to fetch it: begin with https://, git::, s3:: or an absolute path");
+                   " has no known protocol: begin with https://, git::, s3:: or an absolute path");
   out.getter = *getter;
 
   const auto question = out.url.find('?');

@@ -18,11 +18,11 @@ Status validate(const VersionTag& tag) {
   if (tag.name.empty()) return Error{Errc::invalid, "a tag needs a name"};
   if (tag.name.size() > limits::kTagNameMax)
     return Error{Errc::invalid,
-                 "a tag's name has at most " + std::to_string(limits::kTagNameMax) + " characters"};
+                 "a tag's name may have at most " + std::to_string(limits::kTagNameMax) + " characters"};
   if (tag.name.find('/') != std::string::npos)
     return Error{Errc::invalid, "a tag's name cannot include slashes"};
   if (tag.description.size() > limits::kTagDescriptionMax)
-    return Error{Errc::invalid, "a tag's description has at most " +
+    return Error{Errc::invalid, "a tag's description may have at most " +
                                     std::to_string(limits::kTagDescriptionMax) + " characters"};
   return Unit{};
 }

@@ -32,7 +32,7 @@ Result<CheckHeaders> check_headers(const ServiceCheck& check) {
   auto read = from_json<CheckHeaders>(check.header.text);
   if (!read.ok()) return within("header", std::move(read).error());
   for (const auto& [name, values] : *read)
-    if (!is_header_name(name)) return invalid("header " + quoted(name) + " is not a name of a header");
+    if (!is_header_name(name)) return invalid("header " + quoted(name) + " is not a valid HTTP header name");
   return read;
 }
 

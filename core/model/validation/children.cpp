@@ -67,8 +67,7 @@ void check_dispatch_payload(const DispatchPayload& wanted, Faults& faults) {
     names_a_file = !part.empty() && part != ".";
     at = end + 1;
   }
-  if (!names_a_file)
-    faults.add("dispatch_payload needs the name of a file, which " + quoted(file) + " is not");
+  if (!names_a_file) faults.add("dispatch_payload file " + quoted(file) + " is not a file name");
 }
 
 }  // namespace core::model

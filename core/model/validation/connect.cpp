@@ -87,7 +87,7 @@ void check_upstreams(const std::vector<Upstream>& upstreams, Faults& faults) {
                  std::to_string(kPortMax));
     else if (!taken.emplace(upstream.bind_address, upstream.bind_port).second)
       faults.add("upstream " + quoted(upstream.name) + " has the local_bind_port " +
-                 std::to_string(upstream.bind_port) + " of another one");
+                 std::to_string(upstream.bind_port) + " of another upstream");
   }
 }
 
@@ -107,16 +107,15 @@ void check_connect(const Service& service, const TaskGroup& group, const std::st
   if (asked.gateway) {
     if (asked.native || asked.sidecar)
       faults.add("service " + quoted(service.name) +
-                 " is a gateway, so it is not native and has no sidecar_service");
+                 " is a gateway, so it cannot be native or have a sidecar_service");
     return check_gateway(service, *asked.gateway, group, faults);
   }
   if (asked.native) {
     if (asked.sidecar)
       faults.add("service " + quoted(service.name) +
-                 " speaks Consul Connect by itself (native) or has a sidecar_service, not both");
+                 " cannot be both Connect native and have a sidecar_service");
     if (service.task_name.empty() && own_tasks(group) > 1)
-      faults.add("service " + quoted(service.name) +
-                 " speaks Consul Connect by itself (native) and must say which task does");
+      faults.add("service " + quoted(service.name) + " is Connect native and must set task");
     return;
   }
   if (!asked.sidecar)

@@ -51,7 +51,7 @@ void check_vault(const Task& task, Faults& faults) {
   if (std::find(policies.begin(), policies.end(), "root") != policies.end())
     faults.add("Can not specify \"root\" policy");
   if ((*access)->cluster != "default")
-    faults.add("there is no Vault cluster " + quoted((*access)->cluster) + ": agents know one, \"default\"");
+    faults.add("there is no Vault cluster " + quoted((*access)->cluster) + ": only \"default\" is supported");
   const auto& mode = (*access)->change_mode;
   if (!mode.is(ChangeMode::noop, ChangeMode::restart, ChangeMode::signal))
     faults.add("Unknown change mode " + quoted(mode));

@@ -26,7 +26,7 @@ namespace {
 
 void check_meta(const std::map<std::string, std::string>& meta, Faults& faults) {
   if (const auto key = zero_byte_in(meta); !key.empty())
-    faults.add("Meta." + key + " holds a zero byte, behind which a program would see nothing");
+    faults.add("Meta." + key + " must not contain a zero byte");
 }
 
 void check_identity(const Job& job, Faults& faults) {

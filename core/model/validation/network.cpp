@@ -20,9 +20,9 @@ void check_group_network(const NetworkResource& network, Faults& faults) {
   const auto& mode = network.mode;
   const bool known = network.is_host() || mode == NetworkMode::bridge || mode == NetworkMode::none ||
                      (mode.text().starts_with("cni/") && mode.text().size() > 4);
-  if (!known) faults.add("network mode " + quoted(mode) + " is none of host, bridge, none and cni/<name>");
+  if (!known) faults.add("network mode " + quoted(mode) + " must be host, bridge, none or cni/<name>");
   if (mode == NetworkMode::none && !(network.reserved_ports.empty() && network.dynamic_ports.empty()))
-    faults.add("a network of mode \"none\" has no ports: it cannot be reached");
+    faults.add("a network of mode \"none\" cannot have ports: it is not reachable");
   check_cni_args(network, faults);
   if (const auto dns = dns_of(network); !dns.ok()) faults.add("network dns: " + dns.error().detail);
 }
@@ -33,7 +33,8 @@ void check_networks(const TaskGroup& group, Faults& faults) {
   for (const auto& network : group.networks) check_group_network(network, faults);
   if (group.networks.size() > 1)
     for (const auto& network : group.networks)
-      if (!network.is_host()) return faults.add("a group with a network of its own has one network block");
+      if (!network.is_host())
+        return faults.add("a group with its own network namespace can have only one network block");
 }
 
 }  // namespace core::model

@@ -125,10 +125,9 @@ class ServiceRules {
       faults.add("invalid address_mode " + quoted(c.address_mode));
     if (c.notes.size() > limits::kCheckNotesMax)
       faults.add("notes must not be longer than " + std::to_string(limits::kCheckNotesMax) + " characters");
-    if (c.expose && !sidecar_of(s))
-      faults.add("expose leads around the service's proxy, and it has none (connect)");
+    if (c.expose && !sidecar_of(s)) faults.add("expose needs a service with a Connect sidecar proxy");
     if (c.expose && c.type != CheckType::http && c.type != CheckType::grpc)
-      faults.add("expose is for http and grpc checks");
+      faults.add("expose can be used only with http and grpc checks");
     if (const auto read = check_headers(c); !read.ok()) faults.add(read.error().detail);
     if (c.type == CheckType::script) return check_script(c, s, faults);
     if (!c.type.known())
@@ -168,7 +167,7 @@ class ServiceRules {
     if (!c.task_name.empty() && !has_task(c.task_name))
       faults.add("task " + quoted(c.task_name) + " does not exist");
     if (task_.empty() && c.task_name.empty() && s.task_name.empty() && group_.tasks.size() > 1)
-      faults.add("script type of a group's service must say in which task it runs");
+      faults.add("a script check of a group's service must set task");
   }
 
   static void check_http(const ServiceCheck& c, Faults& faults) {

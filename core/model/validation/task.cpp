@@ -132,7 +132,7 @@ void check_lifecycle(const Task& task, Faults& faults) {
   else if (!hook.known())
     inner.add("invalid hook: " + hook.text());
   else if (hook == LifecycleHook::poststop && task.lifecycle->sidecar)
-    inner.add("a poststop task cannot be a sidecar: nothing runs beside it");
+    inner.add("a poststop task cannot be a sidecar: it starts after the main tasks have stopped");
   faults.add_nested("Lifecycle", inner);
   if (task.leader) faults.add("a task with a lifecycle hook cannot be the leader");
 }
@@ -165,7 +165,7 @@ void check_task(const Task& task, const TaskGroup& group, Faults& faults) {
   if (task.name.find_first_of("/\\") != std::string::npos) faults.add("Task name cannot include slashes");
   if (task.name.find('\0') != std::string::npos) faults.add("Task name cannot include null characters");
   if (const auto place = zero_byte_in(task); !place.empty() && place != "Name")
-    faults.add(place + " holds a zero byte, behind which a program would see nothing");
+    faults.add(place + " must not contain a zero byte");
   if (task.driver.empty()) faults.add("Missing task driver");
   if (task.kill_timeout < Duration::zero()) faults.add("KillTimeout must be a positive value");
   if (task.shutdown_delay < Duration::zero()) faults.add("ShutdownDelay must be a positive value");

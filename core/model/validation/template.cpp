@@ -24,7 +24,7 @@ void check_functions(const Template& wanted, bool vault, Faults& faults) {
   const auto called = parsed->functions();
   for (const std::string name : {"secret", "secrets", "pkiCert"})
     if (!vault && called.contains(name))
-      return faults.add("the function " + name + " asks Vault, and the task has no vault block");
+      return faults.add("the function " + name + " uses Vault, but the task has no vault block");
 }
 
 // Whether the path leads out of the allocation's directory. Paths with ${...} are checked by the client,

@@ -34,11 +34,11 @@ void check_services(const std::vector<Service>& services, const Notes& notes) {
     const auto name = quoted(service.name);
     notes.add(service.provider.empty() && !service.connect.given(),  // the mesh needs Consul
               "service " + name +
-                  " names no provider: it is registered in Consul where its node has that, "
-                  "else natively (nomad service list)");
+                  " names no provider: it is registered in Consul on nodes with Consul, and natively on "
+                  "other nodes (nomad service list)");
     if (const auto& identity = service.identity) {
       const auto prefix = "identity of service " + name;
-      notes.add(service.provider == kNative, prefix + " has no effect: only Consul asks for one");
+      notes.add(service.provider == kNative, prefix + " has no effect: only Consul services use an identity");
       notes.add(identity->is_delivered() || !identity->change_mode.empty(),
                 prefix + ": env, file and change_mode have no effect, because only the node uses it");
     }
@@ -50,7 +50,7 @@ void check_services(const std::vector<Service>& services, const Notes& notes) {
     const auto& checks = service.checks;
     notes.add(std::any_of(checks.begin(), checks.end(),
                           [](const auto& c) { return c.failures_before_warning > 0; }),
-              "failures_before_warning in checks" + no_effect + ": only Consul counts so");
+              "failures_before_warning in checks" + no_effect + ": only Consul supports it");
     notes.add(service.enable_tag_override, "enable_tag_override" + no_effect + ": only Consul knows it");
   }
 }
@@ -65,11 +65,11 @@ void check_update(const UpdateStrategy& update, const Keyword<JobType>& type, co
 
 void check_task_networks(const std::vector<NetworkResource>& networks, const Notes& notes) {
   for (const auto& network : networks) {
-    notes.add(!network.is_host(), "network mode has no effect: it is the group's network that says so");
-    notes.add(network.dns.filled(), "network dns has no effect: it is the group's network that says so");
-    notes.add(network.cni.filled(), "network cni has no effect: it is the group's network that says so");
+    notes.add(!network.is_host(), "network mode has no effect: set it in the group's network block");
+    notes.add(network.dns.filled(), "network dns has no effect: set it in the group's network block");
+    notes.add(network.cni.filled(), "network cni has no effect: set it in the group's network block");
     notes.add(!network.hostname.empty(),
-              "network hostname has no effect: it is the group's network that says so");
+              "network hostname has no effect: set it in the group's network block");
   }
 }
 
@@ -79,7 +79,7 @@ void check_group_network(const TaskGroup& group, const Notes& notes) {
   for (const auto& network : group.networks) {
     const bool own = !network.is_host();
     notes.add((!own || network.mode == NetworkMode::none) && network.cni.filled(),
-              "network cni has no effect: no plugin makes the group's network");
+              "network cni has no effect: the group's network mode uses no CNI plugin");
     notes.add(!own && !network.hostname.empty(),
               "network hostname has no effect: the group has the node's network");
     notes.add(raw && network.dns.filled(),
@@ -163,10 +163,8 @@ void check_group(const TaskGroup& group, const Job& job, const Notes& notes) {
   check_group_network(group, notes);
   check_consul(group.consul, notes);
   for (const auto& words : unfit_settings(group)) notes.add(true, words);
-  notes.add(
-      group.scaling.filled(),
-      "scaling has no effect by itself but for the count it begins with: it is for a program that reads "
-      "/v1/scaling/policies");
+  notes.add(group.scaling.filled(),
+            "scaling only sets the initial count: it is for a program that reads /v1/scaling/policies");
   for (const auto& task : group.tasks) check_task(task, job, notes.inside("Task " + task.name));
 }
 

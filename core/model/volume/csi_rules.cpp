@@ -68,7 +68,8 @@ Status validate(const CsiVolume& volume, bool create) {
   if (volume.ns.empty()) return invalid("missing namespace");
   if (volume.plugin_id.empty()) return invalid("missing plugin ID");
   if (!create && volume.external_id.empty()) return invalid("missing external ID");
-  if (!create && !volume.snapshot_id.empty()) return invalid("snapshot_id is for volumes that are created");
+  if (!create && !volume.snapshot_id.empty())
+    return invalid("snapshot_id can be set only when a volume is created, not when it is registered");
   if (volume.capabilities.empty())
     return invalid("must include at least one capability block with an access and an attachment mode");
   for (const auto& capability : volume.capabilities) TRY(check_capability(capability));

@@ -36,8 +36,8 @@ Status check_volume_name(const std::string& name) {
   }
   if (name.size() > limits::kHostVolumeNameBytesMax || plain.empty() || !has_plain_letters(plain))
     return invalid("invalid name " + quoted(name) +
-                   ": it has up to 128 letters, digits, '-', '_' and '.', and may end with an index like "
-                   "\"[0]\"");
+                   ": a name may have up to 128 letters, digits, '-', '_' and '.', and may end with an index "
+                   "like \"[0]\"");
   return ok_status();
 }
 
@@ -102,7 +102,7 @@ bool is_volume_plugin(std::string_view name) {
 
 Status validate(const MadeVolume& volume, bool registers) {
   TRY(check_volume_name(volume.name));
-  if (volume.ns.empty() || volume.ns == "*") return invalid("a volume is in one namespace");
+  if (volume.ns.empty() || volume.ns == "*") return invalid("a volume needs a specific namespace");
   if (!is_uuid(volume.id)) return invalid("invalid ID " + quoted(volume.id) + ": IDs are given by servers");
   for (const auto& capability : volume.capabilities) TRY(check_host_capability(capability));
   for (const auto& constraint : volume.constraints)
@@ -115,7 +115,7 @@ Status validate(const MadeVolume& volume, bool registers) {
   if (!registers) {
     if (!is_volume_plugin(volume.plugin_id))
       return invalid("invalid plugin ID " + quoted(volume.plugin_id) +
-                     ": it is the name of a file in host_volume_plugin_dir, without a path");
+                     ": it must be the name of a file in host_volume_plugin_dir, without a path");
     return ok_status();
   }
   if (volume.node.empty()) return invalid("cannot register volume: node ID is required");

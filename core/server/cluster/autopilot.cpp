@@ -11,7 +11,7 @@ Status check(const AutopilotSettings& settings) {
   if (settings.stabilization_time < Duration::zero())
     return invalid("ServerStabilizationTime must not be negative");
   if (settings.redundancy_zones)
-    return invalid("EnableRedundancyZones is not supported: every server is equal");
+    return invalid("EnableRedundancyZones is not supported: this release has no redundancy zones");
   if (settings.custom_upgrades)
     return invalid("EnableCustomUpgrades is not supported: upgrades never migrate servers");
   return Unit{};

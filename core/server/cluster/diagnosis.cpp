@@ -34,7 +34,7 @@ void examine_certificate(const AgentFacts& facts, Findings& out) {
   const auto left = end - facts.time.at, life = end - facts.certificate_issued.at;
   if (!end.set() || left > (facts.renews ? life / 3 : kCertificateNotice)) return;
   out.push_back({"certificates", left < life / 50 ? Verdict::failure : Verdict::warning,
-                 fmt::format("{}: its certificate ends at {}", facts.name, format_rfc3339(end)),
+                 fmt::format("{}: its certificate expires at {}", facts.name, format_rfc3339(end)),
                  facts.renews ? "It should have been renewed: the agent's log says why it was not."
                               : "Replace tls.cert_file, and reload the agent."});
 }
@@ -145,7 +145,7 @@ Findings examine_cluster(const ClusterFacts& cluster) {
   if (cluster.voters > 1) passes("ports", "the servers reach each other");
   if (!cluster.agents.empty()) passes("releases", cluster.agents.front().facts.release);
   passes("security", "neither RPC nor HTTP is open to strangers");
-  passes("certificates", "none is near its end");
+  passes("certificates", "no certificate expires soon");
   passes("clocks", "they agree");
   passes("disk", "there is space");
   std::ranges::stable_sort(out, std::ranges::greater(), &Finding::verdict);

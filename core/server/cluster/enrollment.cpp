@@ -49,7 +49,7 @@ Result<JoinTicket> valid_ticket(const model::StateView& view, std::string_view s
   if (ticket->expires.at <= now)
     return Error{Errc::denied, "the ticket expired at " + format_rfc3339(ticket->expires.at)};
   if (ticket->uses_max != 0 && ticket->uses >= ticket->uses_max)
-    return Error{Errc::denied, "the ticket is used up"};
+    return Error{Errc::denied, "the ticket has reached its maximum number of uses"};
   return *ticket;
 }
 
@@ -80,7 +80,7 @@ Result<TicketText> parse_ticket(std::string_view text) {
   TicketText out;
   if (text.starts_with(ticket_prefix(MemberRole::server))) out.role = MemberRole::server;
   if (!text.starts_with(ticket_prefix(out.role)))
-    return invalid("this is not a ticket: one begins with nomad-client- or nomad-server-");
+    return invalid("invalid ticket: a ticket begins with nomad-client- or nomad-server-");
   std::string encoded(text.substr(ticket_prefix(out.role).size()));
   std::ranges::replace(encoded, '-', '+');
   std::ranges::replace(encoded, '_', '/');
@@ -151,7 +151,8 @@ Result<Admitted> admit(const model::StateView& view, std::string_view secret, Cl
   TRY(check_member_name(wish.name));
   TRY(const auto address, parse_host_port(wish.address, 0));
   // Public keys are no secret, so a second request for one may come from anybody.
-  if (view.record(member_key(wish.id))) return Error{Errc::denied, "this key has been admitted before"};
+  if (view.record(member_key(wish.id)))
+    return Error{Errc::denied, "a machine with this key has already joined the cluster"};
   Admitted out{std::move(wish), {}};
   out.member.role = ticket.role;
   std::set<std::string> taken;

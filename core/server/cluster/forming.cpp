@@ -150,7 +150,8 @@ std::string Forming::missing(const Known& known, std::size_t reached) const {
 
 std::string Forming::missing_founders() const {
   if (options_.expect == 0)
-    return "waiting for a cluster to join: bootstrap_expect is not set, so this server begins none";
+    return "waiting for a cluster to join: bootstrap_expect is not set, so this server does not bootstrap "
+           "one";
   std::uint64_t met = 1;
   std::string others;
   for (const auto& [id, greeting] : met_) {

@@ -67,7 +67,7 @@ Status check_tasks(const model::Workload& tasks) {
   if (tasks.group.empty() && !tasks.task.empty()) return bad("policy", "group must be set to set task");
   if (tasks.job.empty() && !tasks.group.empty()) return bad("policy", "job ID must be set to set group");
   if (tasks.ns.empty()) return bad("policy", "namespace must be set to set job ID");
-  if (tasks.ns == "*") return bad("policy", "tasks of one namespace can have a policy, not those of all");
+  if (tasks.ns == "*") return bad("policy", "a policy for tasks needs a specific namespace, not \"*\"");
   return Unit{};
 }
 

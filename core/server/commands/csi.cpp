@@ -34,7 +34,8 @@ Result<model::CsiPlugin> known_plugin(const model::StateView& view, const std::s
 
 Status check_controller(const model::CsiPlugin& plugin) {
   if (plugin.controllers.empty())
-    return Error{Errc::rejected, "CSI plugin " + plugin.id + " has no controller, which alone can do that"};
+    return Error{Errc::rejected,
+                 "CSI plugin " + plugin.id + " has no controller, which this operation needs"};
   if (model::csi_controller(plugin).empty())
     return Error{Errc::rejected, "CSI plugin " + plugin.id + " has no healthy controller"};
   return ok_status();
@@ -168,7 +169,7 @@ Result<CsiVolume> finished(CsiVolume volume, const ReportCsiWork& report, CsiVer
   const bool done = report.error.empty();
   volume.state = done || verb == CsiVerb::remove ? CsiVolumeState::ready : CsiVolumeState::failed;
   if (!done || verb != CsiVerb::create) return volume;
-  if (report.external_id.empty()) return invalid("a volume that was made has an external id");
+  if (report.external_id.empty()) return invalid("the created volume has no external ID");
   volume.external_id = report.external_id;
   volume.capacity = report.capacity;
   volume.context = report.context;
@@ -281,7 +282,7 @@ Result<Prepared> prepare(const UnpublishCsiVolume& command, Setting& s) {
 Result<Prepared> prepare(ReportCsiWork&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
   const auto work = csi_work_name(command.id);
-  if (!work) return invalid("no such work: " + quoted(command.id));
+  if (!work) return invalid("no such pending controller request: " + quoted(command.id));
   const bool list = is_about_storage(work->verb);
   const auto record =
       s.view.record({list ? model::RecordKind::csi_listing : model::RecordKind::csi_volume, work->record});

@@ -96,7 +96,7 @@ Result<model::NodePtr> choose_node(const MadeVolume& volume, Setting& s) {
   for (const auto& [reason, nodes] : reasons)
     why += (why.empty() ? ": " : ", ") + std::to_string(nodes) + " " + reason;
   if (why.empty()) why = volume.node.empty() ? ": there are no nodes" : ": no node " + volume.node.text;
-  return Error{Errc::rejected, "no node can have the volume " + quoted(volume.name) + why};
+  return Error{Errc::rejected, "no node is eligible for the volume " + quoted(volume.name) + why};
 }
 
 void set_default_capability(MadeVolume& volume) {

@@ -5,13 +5,12 @@
 namespace core::server {
 
 Result<Prepared> prepare(const SendSnapshotPiece& command, Setting&) {
-  if (command.piece.restore.empty())
-    return Error{Errc::invalid, "a piece of a snapshot without the restore it is for"};
+  if (command.piece.restore.empty()) return Error{Errc::invalid, "the snapshot chunk has no restore ID"};
   return Prepared(Write{command.piece, {}});
 }
 
 Result<Prepared> prepare(const RestoreSnapshot& command, Setting&) {
-  if (command.snapshot.restore.empty()) return Error{Errc::invalid, "a restore without a name"};
+  if (command.snapshot.restore.empty()) return Error{Errc::invalid, "the restore request has no restore ID"};
   return Prepared(Write{command.snapshot, {}});
 }
 

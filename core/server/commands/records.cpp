@@ -23,8 +23,9 @@ namespace {
 
 using model::RecordKind;
 
-const Error kWrittenWithJobs{Errc::denied, "the history of scaling changes only with its job"};
-const Error kWrittenByServers{Errc::denied, "only servers change the facts about the cluster"};
+const Error kWrittenWithJobs{Errc::denied,
+                             "scaling events cannot be written directly: they change only with their job"};
+const Error kWrittenByServers{Errc::denied, "only servers may change the cluster's internal records"};
 
 Status check_stores_facts(const Setting& s) {
   if (model::cluster_level(s.view) >= kLevel3) return Unit{};
@@ -87,7 +88,7 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::csi_listing:
     case RecordKind::host_volume:  // host_volumes.cpp
     case RecordKind::host_volume_claim:
-      return Error{Errc::denied, "volumes are changed in another way"};
+      return Error{Errc::denied, "volumes cannot be changed as records: use the volume API"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::job_health:
@@ -149,7 +150,7 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::csi_listing:
     case RecordKind::host_volume:
     case RecordKind::host_volume_claim:
-      return Error{Errc::denied, "volumes are changed in another way"};
+      return Error{Errc::denied, "volumes cannot be changed as records: use the volume API"};
     case RecordKind::scheduler_config:
       return Error{Errc::denied, "the scheduler configuration can be changed, not deleted"};
     case RecordKind::scaling_events:

@@ -12,7 +12,7 @@ const Error kServiceNotFound{Errc::not_found, "service registration not found"};
 
 Status check_service(const model::ServiceRegistration& service) {
   if (!service.id.starts_with(model::services_prefix(service.alloc_id)))
-    return invalid("a service's id names its allocation");
+    return invalid("a service registration's ID must contain its allocation's ID");
   if (service.service_name.empty()) return invalid("missing service name");
   const auto& address = service.address;
   if (address.empty() || address == "0.0.0.0" || address == "::")

@@ -9,7 +9,8 @@ namespace core::server {
 
 Result<Prepared> prepare(SetVariable&& command, Setting&) {
   TRY(model::check_variable_path(command.variable.path));
-  if (command.sealed.key_id.empty()) return invalid("the items of a variable must be sealed");
+  if (command.sealed.key_id.empty())
+    return invalid("the items of a variable must be encrypted before they are stored");
   if (command.acquire) {
     TRY(model::check_lock(*command.acquire));
     return Prepared(Write{model::VariableLocked{.variable = std::move(command.variable),

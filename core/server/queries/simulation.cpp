@@ -96,7 +96,8 @@ Result<model::NodePtr> find_node(const StateView& view, const std::string& text)
   if (!named.empty()) found = std::move(named);  // a name such as "db" may also begin another node's id
   if (text.empty() || found.empty()) return Error{Errc::not_found, "there is no node " + quoted(text)};
   if (found.size() > 1)
-    return Error{Errc::conflict, quoted(text) + " may be any of " + std::to_string(found.size()) + " nodes"};
+    return Error{Errc::conflict,
+                 quoted(text) + " is ambiguous: it matches " + std::to_string(found.size()) + " nodes"};
   return found.front();
 }
 
@@ -112,7 +113,7 @@ Result<model::NodePtr> most_frequent(const StateView& view) {
     return a.second.first < b.second.first;
   });
   if (most == kinds.end() || !most->second.second)
-    return Error{Errc::not_found, "there is no node that takes work, which new ones could be like"};
+    return Error{Errc::not_found, "cannot add nodes: there is no eligible node to copy"};
   return most->second.second;
 }
 

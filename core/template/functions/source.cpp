@@ -82,7 +82,7 @@ Result<Value> safe_tree(Args args, Context& context) { return pairs(args, contex
 // ---- others --------------------------------------------------------------------------------------
 
 Result<Value> file(Args args, Context& context) {
-  if (!context.outside.read_file) return invalid("file: no files can be read here");
+  if (!context.outside.read_file) return invalid("file: reading files is not available in this context");
   TRY(auto text, context.outside.read_file(text_at(args, 0)));
   TRY(context.charge(text.size()));
   Value out(std::move(text));
@@ -91,7 +91,7 @@ Result<Value> file(Args args, Context& context) {
 }
 
 Result<Value> timestamp(Args args, Context& context) {
-  if (!context.outside.now) return invalid("timestamp: the time is not known here");
+  if (!context.outside.now) return invalid("timestamp: the current time is not available in this context");
   if (args.size() > 1)
     return invalid("timestamp: wrong number of arguments, expected 0 or 1, but got " +
                    std::to_string(args.size()));
@@ -101,7 +101,8 @@ Result<Value> timestamp(Args args, Context& context) {
 }
 
 Result<Value> sockaddr(Args args, Context& context) {
-  if (!context.outside.addresses) return invalid("sockaddr: the addresses of the host are not known here");
+  if (!context.outside.addresses)
+    return invalid("sockaddr: the host's addresses are not available in this context");
   std::string text;
   for (const auto& arg : args) text += (text.empty() ? "" : " ") + *plain_text(arg);
   TRY(auto out, context.outside.addresses("{{ " + text + " }}"));
@@ -112,7 +113,7 @@ Result<Value> execute_template(Args args, Context& context) {
   if (args.empty() || args.size() > 2)
     return invalid("executeTemplate: wrong number of arguments, expected 1 or 2, but got " +
                    std::to_string(args.size()));
-  if (plain_text(args[0]) == nullptr) return invalid("executeTemplate: the name must be text");
+  if (plain_text(args[0]) == nullptr) return invalid("executeTemplate: the name must be a string");
   TRY(auto text, context.render(text_at(args, 0), args.size() > 1 ? args[1] : Value()));
   return Value(std::move(text));
 }

@@ -93,7 +93,7 @@ TEST_CASE("an agent with a certificate speaks https, and says so to those who do
   CHECK(has(unknown.err, "x509: certificate signed by unknown authority\nName the file"));
   const auto unencrypted = run(nomad({"node", "status", "-address=" + plain}));
   CHECK(unencrypted.code == 1);
-  CHECK(has(unencrypted.err, "the address begins with https://"));
+  CHECK(has(unencrypted.err, "the address must begin with https://"));
   const auto other_name = ask(agent, certificates.ca(), {"node", "status", "-tls-server-name=example.org"});
   CHECK(has(other_name.err,
             "certificate is valid for server.global.nomad, localhost, 127.0.0.1, not example.org"));
@@ -114,7 +114,7 @@ TEST_CASE("an agent that verifies its clients wants a certificate", "[integratio
   REQUIRE(agent.says("agent started!"));
   const auto refused = ask(agent, certificates.ca(), {"node", "status"});
   CHECK(refused.code == 1);
-  CHECK(has(refused.err, "The agent wants to see a certificate"));
+  CHECK(has(refused.err, "The agent requires a client certificate"));
   const auto base = certificates.path("global-cli-nomad");
   const auto taken = ask(agent, certificates.ca(), {"node", "status"},
                          {"NOMAD_CLIENT_CERT=" + base + ".pem", "NOMAD_CLIENT_KEY=" + base + "-key.pem"});

@@ -136,7 +136,8 @@ TEST_CASE("a program signs in with a token of its provider", "[integration][logi
   CHECK(
       says(refusal(TokenSigner("RS256").token("{}")), "no key of the auth method's provider has signed it"));
   CHECK(says(refusal(token(R"(["dev"])", "nomad", -3600)), "it expired at "));
-  CHECK(says(refusal(token(R"(["dev"])", "shop", 60)), R"(it is for "shop", not for this cluster)"));
+  CHECK(says(refusal(token(R"(["dev"])", "shop", 60)),
+             R"(its audience is "shop", which the auth method does not allow)"));
   CHECK(says(refusal(token(R"(["ops"])", "nomad", 60)), "no role or policy bindings matched"));
 
   // Nothing that opens a door is in the state, the operator's log, or the agent's.

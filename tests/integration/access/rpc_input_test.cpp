@@ -77,7 +77,7 @@ TEST_CASE("what is not our protocol is cut off, and said once however often it c
       {"GET /v1/jobs HTTP/1.1\r\nHost: x\r\n\r\n", "peer does not speak our protocol"},
       {std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11),
        "peer speaks TLS, and tls.rpc is not set"},
-      {std::string("NOMD\x63\x00\x00\x00", 8), "peer speaks frame version 99"},
+      {std::string("NOMD\x63\x00\x00\x00", 8), "peer uses the unsupported frame version 99"},
       {std::string("NOMD\x01\x00\x01\x00", 8), "peer has a cluster key, we have none"},
   }));
   CAPTURE(said);
@@ -180,8 +180,8 @@ TEST_CASE("envelopes that break the protocol end the connection", "[integration]
   }
   SECTION("another cluster") {
     socket.send(hello("moon"));
-    socket.read_until("do not talk to each other");
-    CHECK(socket.received().find("do not talk to each other") != std::string::npos);
+    socket.read_until("the peer belongs to another cluster");
+    CHECK(socket.received().find("the peer belongs to another cluster") != std::string::npos);
   }
   CHECK(socket.closes());
   CHECK(target.agent.says("[WARN]  rpc: connection"));
@@ -198,7 +198,7 @@ TEST_CASE("a thousand idle connections are bounded by address and by time, and d
   CHECK(target.resident_kib() < before + 8 * 1024);
   for (auto& socket : sockets) CHECK(socket.closes());
   CHECK(target.agent.said("too many connections from this address") == 1);
-  CHECK(target.agent.said("peer did not introduce itself in time") == 1);
+  CHECK(target.agent.said("the RPC handshake timed out") == 1);
   // New connections are accepted again.
   auto socket = target.connect();
   socket.send(hello());

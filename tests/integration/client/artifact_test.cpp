@@ -189,7 +189,7 @@ TEST_CASE("the limits in the client's artifact block end a fetch", "[integration
   CHECK_THAT(failure(small, "large.tgz"), Contains("is larger than 2500 bytes when unpacked"));
   CHECK_THAT(failure(small, "three.tgz"), Contains("holds more than 2 files"));
   CHECK(fetched(small, "two.tgz", "b") == "b\n");
-  CHECK_THAT(failure(hasty, "http"), Contains("not there within 1s"));
-  CHECK_THAT(failure(hasty, "git"), Contains("not there within 1.1s"));
-  CHECK_THAT(failure(hasty, "s3"), Contains("not there within 1.2s"));
+  CHECK_THAT(failure(hasty, "http"), Contains("the download timed out after 1s"));
+  CHECK_THAT(failure(hasty, "git"), Contains("the download timed out after 1.1s"));
+  CHECK_THAT(failure(hasty, "s3"), Contains("the download timed out after 1.2s"));
 }

@@ -91,7 +91,7 @@ TEST_CASE("a node starts with a warning if the metadata service does not describ
   Metadata metadata;
   {
     const DevNode node(metadata.settings("gce", "/elsewhere"));
-    CHECK(node.agent.says("has no id of an instance in this cloud"));
+    CHECK(node.agent.says("metadata service returned no instance ID"));
     CHECK(cloud_facts(node.agent).empty());
   }
   metadata.process.stop();

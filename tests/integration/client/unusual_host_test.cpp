@@ -163,7 +163,7 @@ TEST_CASE("without a cpu or memory controller exec says why it is unhealthy and 
     return;
   REQUIRE(ready(agent));
   CHECK_THAT(agent.get(node_path(agent)).body,
-             Contains("Tasks cannot be limited: there is no " + controller + " controller"));
+             Contains("Tasks cannot be limited: the " + controller + " cgroup controller is not available"));
   REQUIRE(agent.put("/v1/jobs", api_job("plain", "exit 0")).status == 200);
   CHECK(await([&] { return client_status(agent, "plain") == "complete"; }));
 }

@@ -24,7 +24,8 @@ TEST_CASE("a container gets no directory of the node through a link that another
                                 std::string(first).insert(config, "\nvolumes = [\"..:/all\"]\n") +
                                     shell_task("main", "docker", "cat /local/key")));
   REQUIRE(reaches(node.agent, "look", "failed"));
-  CHECK_THAT(alloc_status(node.agent, "look"), Catch::Contains("a directory of the task was replaced"));
+  CHECK_THAT(alloc_status(node.agent, "look"),
+             Catch::Contains("cannot mount a task directory that was replaced"));
 }
 
 TEST_CASE("an agent leaves the data directory of HashiCorp Nomad as it is", "[integration][data_dir]") {

@@ -248,7 +248,7 @@ TEST_CASE("a pull fails without the node's login unless it may, and when it take
   CHECK_THAT(ends("hasty",
                   soft + "image = \"127.0.0.1:5105/slow:1\"\nforce_pull = true\nimage_pull_timeout = \"1us\"",
                   "failed"),
-             Catch::Contains("it took longer than image_pull_timeout"));
+             Catch::Contains("the pull took longer than image_pull_timeout"));
 }
 
 TEST_CASE("allow_privileged lets a container share the node's processes", "[integration][docker]") {

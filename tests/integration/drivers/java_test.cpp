@@ -53,5 +53,5 @@ TEST_CASE("who runs a java job on a node without Java is told why it finds no pl
     })");
   CHECK(ran.code == 2);
   CHECK_THAT(ran.out, Catch::Contains(R"(Would help: a node with the driver "java" )"
-                                      R"((on node "bare": there is no program "java"))"));
+                                      R"((on node "bare": the program "java" was not found on this node))"));
 }

@@ -101,7 +101,7 @@ TEST_CASE("a raw_exec task of another user reaches its own directories, and no s
   };
   CHECK(output_of("barred").empty());  // the test has made data_dir, with mode 0700
   CHECK_THAT(node.agent.get("/v1/job/barred/allocations").body,
-             Catch::Contains("it may not enter " + node.data.path() + " (chmod o+x"));
+             Catch::Contains("it may not enter " + node.data.path() + " (allow it with chmod o+x"));
   std::filesystem::permissions(node.data.path(), std::filesystem::perms(0711));
   CHECK(output_of("guest") == "horse+\n");
   node.agent.remove("/v1/job/other");

@@ -252,7 +252,8 @@ TEST_CASE("a result that cannot be read is told in an event", "[kinds][chain]") 
   REQUIRE(dev.agent.cli({"job", "run", "-"}, job).code == 0);
   REQUIRE(dev.agent.cli({"job", "dispatch", "-detach", "convert"}).code == 0);
   CHECK(await([&] {
-    return dev.agent.get("/v1/allocations").body.find("local/result.env is not passed on: line 1") !=
+    return dev.agent.get("/v1/allocations")
+               .body.find("local/result.env is not passed to the following jobs: line 1") !=
            std::string::npos;
   }));
 }

@@ -154,7 +154,8 @@ TEST_CASE("plan and status show three launches of a periodic job", "[plan][perio
                "2030-01-02T00:00:00Z.\n") &&
           Contains("periodic time_zone has no effect"));
   CHECK_THAT(at("tomorrow", rare).err, Contains("-at needs a time like"));
-  CHECK_THAT(at("2030-01-01T00:00:00Z", sleeper("web")).err, Contains("-at is for jobs that are periodic"));
+  CHECK_THAT(at("2030-01-01T00:00:00Z", sleeper("web")).err,
+             Contains("-at can be used only with jobs that are periodic"));
 }
 
 TEST_CASE("on a terminal the progress of a deployment is one line that is overwritten", "[deployment]") {

@@ -172,7 +172,7 @@ TEST_CASE("entries that the others have compacted away are made up for by a snap
   for (int i = 0; i < 3; ++i) REQUIRE(compacted(i));
   servers[damaged].start();
   REQUIRE(await([&] { return servers[damaged].get("/v1/agent/self").status == 200; }));
-  CHECK(servers[damaged].said("began the log again behind the snapshot") == 1);
+  CHECK(servers[damaged].said("restarted the log after the snapshot") == 1);
   CHECK(has(servers, damaged, ids));
   CHECK(same_histories(servers));
 }

@@ -131,7 +131,7 @@ TEST_CASE("what a crash left behind the last entry is cut, and what was acknowle
   }
   server.agent.start();
   REQUIRE(elected(server.agent));
-  CHECK(server.agent.says("cut a write that was never finished: " + segment));
+  CHECK(server.agent.says("truncated an incomplete write: " + segment));
   CHECK(server.jobs_there(5) == 5);
   CHECK(server.agent.put("/v1/jobs", api_job("after", "exit 0")).status == 200);
 }
@@ -180,7 +180,7 @@ TEST_CASE("a state database that is damaged, gone, or of another cluster is buil
     sqlite(other.path("state.db"), "pragma wal_checkpoint(truncate)");
     for (const auto* suffix : {"-wal", "-shm"}) fs::remove(state + suffix);
     fs::copy_file(other.path("state.db"), state, fs::copy_options::overwrite_existing);
-    expect_rebuilt("it is not of this log's history");
+    expect_rebuilt("the state database does not match the Raft log");
     CHECK(server.jobs_there(3, "stranger-") == 0);
   }
 }
@@ -264,7 +264,7 @@ TEST_CASE("a damaged snapshot is passed over while an older one and the log do",
     flip(kept.front(), bytes_of(kept.front()).size() / 2);
     const auto log = server.refused();
     CAPTURE(log);
-    CHECK(has(log, "and there is no valid snapshot of what came before"));
+    CHECK(has(log, "and there is no valid snapshot of the earlier entries"));
     CHECK(fs::exists(kept.front()));
     CHECK(fs::exists(kept.back()));
   }

@@ -212,7 +212,7 @@ TEST_CASE("servers of another key or another cluster are not heard", "[integrati
   CHECK(friendly.cli({"server-join", serf_of(keyed.ports())}).code == 0);
   CHECK(becomes(keyed, "friendly.global", "alive"));
   CHECK(status_at(keyed, "stranger.global").empty());
-  CHECK(keyed.said("refused what came to the gossip port") == 1);
+  CHECK(keyed.said("refused a message on the gossip port") == 1);
   CHECK_THAT(keyed.cli({"agent-info"}).out,
              Catch::Contains("encrypted = true") && Catch::Contains("refused = 2"));
 }
@@ -236,7 +236,7 @@ TEST_CASE("nonsense on the gossip port is refused, counted, and told once", "[in
     CHECK(socket.closes());
   }
   CHECK(await([&] { return server.cli({"agent-info"}).out.find("refused = 53") != std::string::npos; }));
-  CHECK(server.said("refused what came to the gossip port") == 1);
+  CHECK(server.said("refused a message on the gossip port") == 1);
   CHECK(writes(server, "two"));
 }
 

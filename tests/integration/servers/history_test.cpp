@@ -119,13 +119,13 @@ TEST_CASE("history: the past cannot be changed, and wrong moments are named", "[
   for (const auto* path : {"/v1/status/leader", "/v1/operator/log", "/v1/event/stream", "/v1/agent/self"})
     CHECK(agent.get(path + ("?at=" + index)).status == 400);
   CHECK_THAT(agent.get("/v1/jobs?at=noon").body, Contains("\"noon\" is neither an index nor a time"));
-  CHECK_THAT(agent.get("/v1/jobs?at=99999").body, Contains("there is no entry 99999 yet"));
+  CHECK_THAT(agent.get("/v1/jobs?at=99999").body, Contains("there is no log entry 99999 yet"));
   CHECK(agent.get("/v1/history/changes/web?per_page=0").status == 400);
   CHECK(agent.get("/v1/history/diff").status == 400);
   CHECK_THAT(agent.cli({"job", "status", "-at", "2026-02-30"}).err, Contains("is not a moment"));
   CHECK_THAT(agent.cli({"state", "at", index, "job", "stop", "web"}).err,
              Contains("is not a command that can read an earlier state"));
-  CHECK_THAT(agent.cli({"history", "nothing"}).err, Contains("The history has nothing of \"nothing\""));
+  CHECK_THAT(agent.cli({"history", "nothing"}).err, Contains("The history has no record of \"nothing\""));
 }
 
 TEST_CASE("history: a token sees of the past what it may see today, and nobody sees secrets",
@@ -208,7 +208,7 @@ TEST_CASE("history: autopilot's settings as they were", "[integration][history]"
   CHECK(member_of(agent.get("/v1/operator/autopilot/configuration?at=" + first).body, "ModifyIndex") ==
         first);
   CHECK_THAT(agent.cli({"operator", "autopilot", "get-config", "-at", before}).err,
-             Contains("no settings were stored then"));
+             Contains("no autopilot configuration was stored at that time"));
 }
 
 TEST_CASE("history: log_retention keeps what Raft is done with, over a crash, until it is turned off",
@@ -309,7 +309,7 @@ TEST_CASE("history: bisect finds the first bad version, also one that the state 
   CHECK_THAT(skipping.out,
              Catch::Matches("[^]*is among:\n[^]*version 2 submitted[^]*version 3 submitted[^]*"));
   CHECK_THAT(agent.cli({"job", "bisect", "-good", "0", "web", "/bin/true"}).err,
-             Contains("The bad end is good"));
+             Contains("The command succeeds for the version or moment given as bad"));
   CHECK_THAT(agent.cli({"job", "bisect", "-good", "77", "web", "/bin/true"}).err,
              Contains("no submission of version 77"));
 }

@@ -96,7 +96,7 @@ TEST_CASE("SQL statements cannot write or read secrets", "[integration][sql]") {
   }
   CHECK_FALSE(std::ifstream(elsewhere).good());
   CHECK_THAT(db.ask("SELECT 1; SELECT 2").err, Contains("only one statement"));
-  CHECK_THAT(db.ask(" /* nothing */ ").err, Contains("there is no statement"));
+  CHECK_THAT(db.ask(" /* nothing */ ").err, Contains("the SQL statement is empty"));
   CHECK_THAT(db.ask("SELECT * FROM dbstat").err, Contains("no such table"));
 
   std::string everything;

@@ -44,15 +44,15 @@ TEST_CASE("a value that no node could start a task with is found, although serve
       GENERATE(table<std::string, std::string, std::string, std::string>(
           {{"raw_exec", R"({"args":["a"]})", "command", "is missing"},
            {"exec", R"({"command":""})", "command", "is missing"},
-           {"exec", R"({"command":["a"]})", "command", "must be text"},
-           {"exec", R"({"command":"a","args":[{"b":1}]})", "args", "must be a list of texts"},
+           {"exec", R"({"command":["a"]})", "command", "must be a string"},
+           {"exec", R"({"command":"a","args":[{"b":1}]})", "args", "must be a list of strings"},
            {"exec", R"({"command":"a","args":"'b"})", "args", "a quote is not closed"},
            {"exec", R"({"command":"a","work_dir":"local"})", "work_dir", "must be an absolute path"},
            {"exec", R"({"command":"a","ipc_mode":"shared"})", "ipc_mode", "must be \"private\" or \"host\""},
            {"exec", R"({"command":"a","cap_drop":["fly"]})", "cap_drop", "unknown capability \"fly\""},
            {"raw_exec", R"({"command":"a","oom_score_adj":1001})", "oom_score_adj", "from 0 to 1000"},
            {"java", R"({"class_path":"a"})", "jar_path", "or \"class\" must be given"},
-           {"java", R"({"class":"a","class_path":["b"]})", "class_path", "must be text"},
+           {"java", R"({"class":"a","class_path":["b"]})", "class_path", "must be a string"},
            {"qemu", R"({})", "image_path", "is missing"},
            {"qemu", R"({"image_path":"a","graceful_shutdown":"yes"})", "graceful_shutdown", "true or false"},
            {"qemu", R"({"image_path":"a","port_map":[{"ssh":"any"}]})", "port_map", "is not a port"}}));

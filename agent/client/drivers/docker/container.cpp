@@ -232,7 +232,7 @@ Result<Texts> binds_of(const Making& making) {
                                  {&dirs.local, ":/local:rw"},
                                  {&dirs.secrets, ":/secrets:rw"}}) {
     auto exact = paths::exact_path(dirs.place(*from));
-    if (!exact.ok()) return core::within("a directory of the task was replaced", exact.error());
+    if (!exact.ok()) return core::within("cannot mount a task directory that was replaced", exact.error());
     out.push_back(making.pins.add(std::move(*exact), {}) + to + label);
   }
   const auto& network = making.spec.network;

@@ -249,7 +249,7 @@ void ContainerTask::begin(CallId call, const life::RecordExit& request) {
 void ContainerTask::begin(CallId call, const life::ReadExit&) {
   const auto recorded = kept_end(spec_);
   recorded ? reply(call, life::Response(*recorded))
-           : reply(call, Error{Errc::not_found, "no exit was recorded"});
+           : reply(call, Error{Errc::not_found, "the container's exit status was not recorded"});
 }
 
 void ContainerTask::follow_logs(const life::Inspection& found) {

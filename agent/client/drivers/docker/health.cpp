@@ -83,7 +83,7 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
     EngineFound out;
     struct stat socket {};
     if (endpoint.is_socket() && ::stat(endpoint.server.host.c_str(), &socket) != 0) {
-      out.info.health_description = "there is no engine at " + endpoint.text;
+      out.info.health_description = "no container engine found at " + endpoint.text;
       return out;
     }
     const auto answer = version();

@@ -89,8 +89,8 @@ void Holders::create(const Group& group, int tries) {
         if (created.error().code != Errc::not_found) return finish(group.alloc, created.error());
         auto image = holder_archive();
         if (image.empty())
-          return finish(group.alloc,
-                        Error{Errc::unsupported, "there is no pause container for this processor"});
+          return finish(group.alloc, Error{Errc::unsupported,
+                                           "no pause container is available for this CPU architecture"});
         net::http::Headers headers;
         headers.set("Content-Type", "application/x-tar");
         engine_.ask({.method = Method::post,

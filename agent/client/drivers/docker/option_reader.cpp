@@ -77,7 +77,7 @@ void OptionReader::read(std::string_view key, std::string& out) {
   if (auto text = text_of(value))
     out = std::move(*text);
   else
-    refuse(key, "must be text");
+    refuse(key, "must be a string");
 }
 
 void OptionReader::read(std::string_view key, bool& out) {
@@ -114,10 +114,10 @@ void OptionReader::read(std::string_view key, std::vector<std::string>& out) {
   Value value(nullptr);
   if (!take(key, value)) return;
   std::vector<std::string> texts;
-  if (value.kind() != Kind::array) return refuse(key, "must be a list of texts");
+  if (value.kind() != Kind::array) return refuse(key, "must be a list of strings");
   for (std::size_t i = 0; i < value.size(); ++i) {
     auto text = text_of(value.element(i));
-    if (!text) return refuse(key, "must be a list of texts");
+    if (!text) return refuse(key, "must be a list of strings");
     texts.push_back(std::move(*text));
   }
   out = std::move(texts);
@@ -127,11 +127,11 @@ void OptionReader::read(std::string_view key, std::map<std::string, std::string>
   Value value(nullptr);
   if (!take(key, value) || is_empty_list(value)) return;
   const auto objects = objects_of(value);
-  if (objects.empty()) return refuse(key, "must be a block of names and texts");
+  if (objects.empty()) return refuse(key, "must be a map of strings");
   for (const auto& object : objects)
     for (std::size_t i = 0; i < object.size(); ++i) {
       auto text = text_of(object.member(i));
-      if (!text) return refuse(key, "must be a block of names and texts");
+      if (!text) return refuse(key, "must be a map of strings");
       out.insert_or_assign(std::string(object.name(i)), std::move(*text));
     }
 }
@@ -141,7 +141,7 @@ void OptionReader::read_words(std::string_view key, std::vector<std::string>& ou
   if (!take(key, value)) return;
   if (value.kind() == Kind::array) return read(key, out);
   const auto line = text_of(value);
-  if (!line) return refuse(key, "must be a list of texts");
+  if (!line) return refuse(key, "must be a list of strings");
   auto words = split_shell_words(*line);
   if (words.ok())
     out = std::move(*words);

@@ -113,7 +113,7 @@ void read_devices(OptionReader& in, Options& out) {
       block.read("cgroup_permissions", device.permissions);
       if (device.host_path.empty()) block.refuse("host_path", "is missing");
       if (device.permissions.empty() || device.permissions.find_first_not_of("rwm") != std::string::npos)
-        block.refuse("cgroup_permissions", "must be made of r, w and m");
+        block.refuse("cgroup_permissions", "must consist of the letters r, w and m");
     });
   }
   for (auto& device : out.devices)
@@ -153,7 +153,7 @@ void read_files(OptionReader& in, Options& out) {
     in.read_blocks(key, [&](OptionReader& mount) { read_mount(mount, out.mounts.emplace_back()); });
   for (const auto& volume : out.volumes)
     if (volume.find(':') == std::string::npos)
-      in.refuse("volumes", "must say \"source:target\", not " + core::quoted(volume));
+      in.refuse("volumes", "must have the form \"source:target\", not " + core::quoted(volume));
 }
 
 void read_port_map(OptionReader& in, Options& out) {

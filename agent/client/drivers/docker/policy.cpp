@@ -88,8 +88,8 @@ Status check_rights(const Options& options, const config::DockerSettings& settin
   if (!options.runtime.empty() && !contains(settings.allow_runtimes, options.runtime))
     return Error{Errc::denied, "requested runtime " + core::quoted(options.runtime) + " is not allowed"};
   if (settings.pids_limit > 0 && options.pids_limit > settings.pids_limit)
-    return Error{Errc::denied,
-                 "pids_limit cannot be greater than the node's, " + std::to_string(settings.pids_limit)};
+    return Error{Errc::denied, "pids_limit cannot be greater than the node's limit of " +
+                                   std::to_string(settings.pids_limit)};
   if (!settings.volumes && !options.volume_driver.empty())
     return Error{Errc::denied,
                  "volumes are not enabled; cannot use volume driver " + core::quoted(options.volume_driver)};
@@ -171,7 +171,7 @@ core::Result<std::string> seccomp_profile(const std::string& path, const TaskDir
     TRY(const auto text, paths::read_all(file.number(), core::limits::kSeccompProfileBytesMax, path));
     TRY(const auto document, core::json::parse(text));
     if (document.root().kind() != core::json::Kind::object || !document.root().find("defaultAction").present)
-      return core::invalid("no profile");
+      return core::invalid("the file is not a seccomp profile");
     return document.root().text();
   }();
   if (profile.ok()) return profile;

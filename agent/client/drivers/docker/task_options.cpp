@@ -71,7 +71,7 @@ core::Result<std::string> extra_hosts_text(const Options& options, const std::st
   for (const auto& host : options.extra_hosts) {
     const auto colon = host.find_first_of(":=");
     if (colon == std::string::npos)
-      return core::invalid("extra_hosts must say \"name:address\", not " + core::quoted(host));
+      return core::invalid("extra_hosts must have the form \"name:address\", not " + core::quoted(host));
     const auto address = host.substr(colon + 1);
     text += (address == "host-gateway" ? gateway : address) + " " + host.substr(0, colon) + "\n";
   }

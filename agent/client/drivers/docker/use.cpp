@@ -69,7 +69,9 @@ struct Stats {
 core::Result<TaskUse> use_by_cgroup(const std::string& container, std::int64_t pid) {
   TRY(const auto groups, posix::read_file("/proc/" + std::to_string(pid) + "/cgroup"));
   const auto path = cgroup_in(groups, container);
-  if (path.empty()) return core::Error{core::Errc::not_found, "the container has no control group here"};
+  if (path.empty())
+    return core::Error{core::Errc::not_found,
+                       "cannot read the container's resource usage: its cgroup was not found"};
   return use_of_cgroup(Cgroup::at(find_cgroup_tree(), path));
 }
 

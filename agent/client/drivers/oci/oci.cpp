@@ -25,7 +25,8 @@ core::model::DriverInfo Oci::fingerprint() {
   info.detected = info.healthy = works.ok();
   info.health_description = works.ok() ? "Healthy" : works.error().detail;
   if (!works.ok() && name_ != core::model::kOciDriver)
-    info.health_description = "there is no engine, and without one: " + info.health_description;
+    info.health_description =
+        "no container engine was found, and containers cannot run without one: " + info.health_description;
   if (!works.ok()) return info;
   const auto& runtime = hub_.runtime();
   const auto driver = "driver." + name_;

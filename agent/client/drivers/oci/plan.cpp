@@ -45,7 +45,7 @@ core::Status plan_devices(Plan& plan) {
     const auto before = plan.devices.size();
     add_devices(asked, true, plan.devices);
     if (plan.devices.size() == before)
-      return core::invalid(core::quoted(asked.on_host) + " is no device on this node");
+      return core::invalid(core::quoted(asked.on_host) + " is not a device on this node");
   }
   return core::ok_status();
 }

@@ -29,10 +29,10 @@ core::Result<Runtime> find_runtime() {
   const bool crun_refuses = beside_v1.ok() && !beside_v1->empty();
   Runtime out{crun_refuses ? find_program({"runc"}) : find_program({"crun", "runc"}), "", ""};
   if (out.program.empty())
-    return core::Error{core::Errc::unsupported,
-                       crun_refuses ? "this node needs the Debian package runc: crun refuses control groups "
-                                      "with controllers in both versions"
-                                    : "this node has no OCI runtime (Debian package crun)"};
+    return core::Error{core::Errc::unsupported, crun_refuses
+                                                    ? "this node needs the Debian package runc: crun refuses "
+                                                      "control groups that mix cgroup v1 and v2 controllers"
+                                                    : "this node has no OCI runtime (Debian package crun)"};
   if (!posix::exists(kSeccompProfile))
     return core::Error{
         core::Errc::unsupported,
@@ -41,7 +41,7 @@ core::Result<Runtime> find_runtime() {
       run_program({out.program, "--version"}, {}, "", {.patience = std::chrono::seconds(10)}));
   const auto words = core::ascii::fields(said.out);  // "crun version 1.8.1"
   if (said.code != 0 || words.size() < 3)
-    return core::Error{core::Errc::unsupported, out.program + " does not tell its version"};
+    return core::Error{core::Errc::unsupported, out.program + " does not report its version"};
   out.name = out.program.substr(out.program.rfind('/') + 1);
   out.version = words[2];
   return out;

@@ -84,9 +84,9 @@ client { network_interface = "{{ GetDefaultInterfaces | attr \"name\" }}" })");
 TEST_CASE("a template that gives no address, or several, is refused with its setting",
           "[agent][config][addresses]") {
   CHECK(fault("bind_addr = \"{{ GetPublicIP }}\"") ==
-        "bind_addr: {{ GetPublicIP }} finds nothing on this host");
+        "bind_addr: {{ GetPublicIP }} matches no address on this host");
   CHECK(fault("advertise { http = \"{{ GetPrivateIPs }}\" }") ==
-        "advertise.http: {{ GetPrivateIPs }} finds 10.0.0.5 10.1.0.5, and one is needed");
+        "advertise.http: {{ GetPrivateIPs }} matches 10.0.0.5 10.1.0.5, but exactly one address is needed");
   CHECK(fault("addresses { rpc = \"{{ GetIP }}\" }") ==
         "addresses.rpc = \"{{ GetIP }}\": function \"GetIP\" not defined");
 }
@@ -104,8 +104,7 @@ TEST_CASE("what is no address is not joined", "[agent][config][addresses]") {
                "server { retry_join = $ }", "server { start_join = $ }", "client { servers = $ }");
   text.replace(text.find('$'), 1, "[\"provider=aws tag_key=role tag_value=server\"]");
   CAPTURE(text);
-  CHECK(refused(text).find("asks a cloud for addresses, which this release does not do") !=
-        std::string::npos);
+  CHECK(refused(text).find("uses cloud auto-join, which this release does not support") != std::string::npos);
   CHECK(refused("client { servers = [\"http://10.0.0.1:4646\"] }").find("client.servers: ") == 0);
   CHECK(refused("client { servers = [\"10.0.0.1:port\"] }")
             .find("client.servers: bad address \"10.0.0.1:port\"") == 0);

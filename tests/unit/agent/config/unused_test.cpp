@@ -410,7 +410,8 @@ TEST_CASE("what has no effect is named with the reason, once for each reason", "
   CHECK(notes("server { non_voting_server = false }").empty());
   CHECK(notes("server { non_voting_server = true }").size() == 1);
   CHECK(notes("reporting { license { enabled = true } }") ==
-        Texts{"reporting has no effect: it came with Nomad 1.7, and this release does not have it yet"});
+        Texts{"reporting has no effect: the setting was added in Nomad 1.7, and this release does not have "
+              "it yet"});
 }
 
 TEST_CASE("a server that is half set up to copy from another region says so", "[agent][config]") {
@@ -423,7 +424,7 @@ TEST_CASE("a server that is half set up to copy from another region says so", "[
     return out;
   };
   CHECK(notes("server { authoritative_region = \"eu\" }") ==
-        Texts{"server.authoritative_region has no effect: regions copy only with acl.enabled"});
+        Texts{"server.authoritative_region has no effect: replication between regions needs acl.enabled"});
   CHECK(notes("acl { enabled = true replication_token = \"x\" }") ==
         Texts{"acl.replication_token has no effect: server.authoritative_region names no other region"});
   CHECK(notes("server { authoritative_region = \"eu\" }\nacl { enabled = true replication_token = \"x\" }")
@@ -436,7 +437,8 @@ TEST_CASE("settings of later releases are told apart from spelling mistakes", "[
     return layer.ok() ? std::string() : layer.error().detail;
   };
   CHECK(refusal("client { node_max_allocs = 5 }")
-            .find("client.node_max_allocs is not supported: it came with Nomad 1.10") != std::string::npos);
+            .find("client.node_max_allocs is not supported: the setting was added in Nomad 1.10") !=
+        std::string::npos);
   CHECK(refusal("keyring \"awskms\" { active = true }").find("keyring \"awskms\" is not supported") !=
         std::string::npos);
   CHECK(refusal("keyring \"aead\" { active = true }").empty());

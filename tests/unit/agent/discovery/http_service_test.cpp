@@ -74,7 +74,7 @@ TEST_CASE("a refusal is an error that names the question and the status", "[disc
   const auto got = rig.get("/v1/agent/self?dc=x");
   REQUIRE_FALSE(got.ok());
   CHECK(got.error().code == Errc::denied);
-  CHECK(got.error().detail == "GET /v1/agent/self is answered with 403: the token is not accepted");
+  CHECK(got.error().detail == "GET /v1/agent/self failed with 403: the token is not accepted");
 }
 
 TEST_CASE("an answer without end is an error", "[discovery][consul]") {

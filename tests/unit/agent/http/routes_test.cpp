@@ -132,7 +132,7 @@ TEST_CASE("a broken filter, a broken number and a broken escape are refused befo
       return answer.body.text();
     };
     CHECK(asked("filter=bad%20%20filter").find("1:6 (5): no match found") != std::string::npos);
-    CHECK(asked("filter=Status%zz") == "a query parameter is not escaped as URLs are: write % as %25");
+    CHECK(asked("filter=Status%zz") == "a query parameter is not correctly URL-encoded: write % as %25");
     CHECK(asked("filter=ID==a&filter=ID==b") == "the query parameter \"filter\" is given twice");
   }
   CHECK(rig.get("/v1/jobs?per_page=x").body.text() ==
@@ -149,7 +149,7 @@ TEST_CASE("the beginning of an id is enough, and a node's name, unless it is mea
   CHECK(rig.gateway.queries.back().filter == R"(Name == "big\x22box")");
   const auto several = rig.put("/v1/allocation/a1/stop");
   CHECK(several.status == 400);
-  CHECK(several.body.text() == "\"a1\" is meant for several: a1-whole, a1-other ...");
+  CHECK(several.body.text() == "\"a1\" matches several objects: a1-whole, a1-other ...");
   rig.gateway.queries.clear();
   rig.get("/v1/node/00000000-0000-4000-8000-000000000001");
   CHECK(rig.gateway.queries.size() == 1);

@@ -36,11 +36,11 @@ TEST_CASE("what a client has stored is printed without its secret", "[agent]") {
 TEST_CASE("a directory without an agent's data is named", "[agent]") {
   test::TempDir dir;
   const auto ignore = [](std::string_view) {};
-  CHECK_THAT(client_state(dir), Catch::Contains(dir.path() + "/client/state.db: no client has"));
+  CHECK_THAT(client_state(dir), Catch::Contains(dir.path() + "/client/state.db: no client state found"));
   for (const auto& tried :
        {agent::print_log(dir.path(), ignore), agent::print_server_state(dir.path(), ignore)}) {
     REQUIRE(!tried.ok());
-    CHECK(tried.error().detail == dir.path() + "/server: no server has its log here");
+    CHECK(tried.error().detail == dir.path() + "/server: the directory contains no Raft log of a server");
   }
   CHECK(agent::summarize_log(dir.path()).error().code == core::Errc::not_found);
 }

@@ -70,7 +70,7 @@ TEST_CASE("keys come from the method, from an address or from discovery", "[sign
   CHECK(login.verified(login.method(discovered, "3"), token) == claims);
   // With discovery, the provider names itself.
   CHECK(has(login.verified(login.method(discovered, "3"), signer.token("{" + login.claims() + "}")),
-            "it does not say who issued it"));
+            "it has no issuer (iss)"));
 }
 
 TEST_CASE("only addresses that the method names are asked", "[sign-in]") {
@@ -107,11 +107,11 @@ TEST_CASE("a provider that cannot be used is named, with the reason", "[sign-in]
         "the provider at " + config.jwks_url + " answered with status 404");
   config.jwks_url = login.provider.url + "/.well-known/openid-configuration";
   CHECK(login.verified(login.method(config, "2"), "a.b.c") ==
-        "the keys at " + config.jwks_url + ": there are no usable keys in it");
+        "the keys at " + config.jwks_url + ": the key set has no usable keys");
   config = {};
   config.discovery_url = "http://localhost:" + std::to_string(login.http.address.port);
-  CHECK(
-      has(login.verified(login.method(config, "3"), "a.b.c"), "calls itself \"" + login.provider.url + "\""));
+  CHECK(has(login.verified(login.method(config, "3"), "a.b.c"),
+            "reports the issuer \"" + login.provider.url + "\""));
 }
 
 TEST_CASE("a browser brings a code, for which the provider says who it is", "[sign-in]") {
@@ -147,9 +147,9 @@ TEST_CASE("a browser brings a code, for which the provider says who it is", "[si
     });
   };
   const std::string state(*back.get("state"));
-  CHECK(has(complete({"work", request.redirect_uri, "nonce-2"}, state), "was not begun here"));
-  CHECK(has(complete(request, state + "x"), "was not begun here"));
-  CHECK(has(complete(request, ""), "was not begun here"));
+  CHECK(has(complete({"work", request.redirect_uri, "nonce-2"}, state), "was not started on this cluster"));
+  CHECK(has(complete(request, state + "x"), "was not started on this cluster"));
+  CHECK(has(complete(request, ""), "was not started on this cluster"));
   const auto claims = complete(request, state);
   CHECK(has(claims, R"("sub":"ada")"));
   CHECK(has(claims, with_user_info ? R"("name":"Ada")" : R"("name":"of the token")"));

@@ -69,20 +69,21 @@ TEST_CASE("a token that is forged, expired or for others is refused in one sente
         "it expired at 2027-01-15T05:13:20Z");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","nbf":1800010000,"exp":1800020000)") ==
         "it is not valid before 2027-01-15T10:46:40Z");
-  CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad")") == "it does not say when it is valid");
+  CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad")") ==
+        "it has none of the claims iat, nbf and exp");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":"never")") ==
         R"(its claim "exp" is not a time)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","exp":-1)") ==
         R"(its claim "exp" is not a time)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","nbf":0,"exp":1e300)").empty());
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":["shop","mail"],"exp":1800000100)") ==
-        R"(it is for "shop", "mail", not for this cluster)");
-  CHECK(v.refusal_of(R"("iss":"https://id.example","exp":1800000100)") == "it does not say for whom it is");
+        R"(its audience is "shop", "mail", which the auth method does not allow)");
+  CHECK(v.refusal_of(R"("iss":"https://id.example","exp":1800000100)") == "it has no audience (aud)");
   CHECK(v.refusal_of(R"("iss":"https://evil.example","aud":"nomad","exp":1800000100)") ==
-        R"(it was issued by "https://evil.example", whom the auth method does not name)");
+        R"(it was issued by "https://evil.example", which is not an issuer that the auth method allows)");
   // Names of claims are exact.
   CHECK(v.refusal_of(R"("ISS":"https://id.example","aud":"nomad","exp":1800000100)") ==
-        "it does not say who issued it");
+        "it has no issuer (iss)");
 }
 
 TEST_CASE("clocks may differ by the leeway of the method", "[sign-in]") {
@@ -121,7 +122,7 @@ TEST_CASE("an ID token needs exp and sub, and no token may repeat a claim", "[si
   v.demands.id_token = true;
   CHECK(v.refusal_of(kValid + R"(,"sub":"ada")").empty());
   for (const auto* subject : {"", R"(,"sub":"")", R"(,"sub":7)"})
-    CHECK(v.refusal_of(kValid + subject) == "it does not say whom it is about");
+    CHECK(v.refusal_of(kValid + subject) == "it has no subject (sub)");
   CHECK(v.refusal_of(R"("iss":"https://id.example","aud":"nomad","iat":1800000000,"sub":"ada")") ==
-        "it does not say when it expires");
+        "it has no expiration time (exp)");
 }

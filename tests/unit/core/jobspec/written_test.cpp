@@ -74,7 +74,7 @@ TEST_CASE("a key that this release has not is told from a spelling mistake", "[j
   CHECK(refusal("job \"j\" {\n group \"g\" {\n task \"t\" {\n schedule {\n cron {\n start = \"0 0 1 * * "
                 "*\"\n}\n}\n}\n}\n}")
             .find("not supported by this release") != std::string::npos);
-  CHECK(refusal("job \"j\" {\n max_run_duration = \"1h\"\n}").find("belongs into a group") !=
+  CHECK(refusal("job \"j\" {\n max_run_duration = \"1h\"\n}").find("belongs in a group") !=
         std::string::npos);
   CHECK(refusal("job \"j\" {\n prioritty = 70\n}").find("Did you mean \"priority\"?") != std::string::npos);
   CHECK(refusal("job \"j\" {\n node_pol = \"gpu\"\n}").find("Did you mean \"node_pool\"?") !=

@@ -156,13 +156,14 @@ TEST_CASE("the time is printed by the example of a layout", "[template]") {
   CHECK(rendered("{{ timestamp \"unix\" }}", {}, outside) == "1772643967");
   CHECK(rendered("{{ timestamp \"Mon Jan _2 2006, 3:04pm .000 MST\" }}", {}, outside) ==
         "Wed Mar  4 2026, 5:06pm .089 UTC");
-  CHECK(rendered("{{ timestamp }}").find("the time is not known here") != std::string::npos);
+  CHECK(rendered("{{ timestamp }}").find("the current time is not available in this context") !=
+        std::string::npos);
 }
 
 TEST_CASE("what programs and files of the agent would be used for is refused", "[template]") {
   CHECK(rendered("{{ plugin \"/bin/sh\" }}").ends_with("function is disabled"));
   CHECK(rendered("{{ writeToFile \"/x\" \"u\" \"g\" \"0644\" \"text\" }}").ends_with("function is disabled"));
-  CHECK(rendered("{{ file \"/etc/hostname\" }}").ends_with("no files can be read here"));
+  CHECK(rendered("{{ file \"/etc/hostname\" }}").ends_with("reading files is not available in this context"));
 }
 
 TEST_CASE("no template takes more work, memory or stack than it may", "[template]") {
@@ -181,9 +182,9 @@ TEST_CASE("no template takes more work, memory or stack than it may", "[template
   CHECK(contains(rendered("{{ $a := sprig_list 1 }}{{ range loop 9000 }}{{ $a = sprig_list $a }}{{ end }}"),
                  "too deeply"));
   CHECK(contains(rendered("{{ define \"t\" }}{{ template \"t\" }}{{ end }}{{ template \"t\" }}"),
-                 "within one another"));
+                 "blocks are nested too deeply"));
   CHECK(contains(rendered("{{ define \"t\" }}{{ executeTemplate \"t\" }}{{ end }}{{ template \"t\" }}"),
-                 "within one another"));
+                 "blocks are nested too deeply"));
   CHECK(contains(rendered("{{ indent 1000000000 \"a\" }}"), "too large"));
   CHECK(contains(rendered(std::string(5000, '(').insert(0, "{{ ") + "}}"), "nested too deeply"));
   std::string many;
@@ -283,7 +284,8 @@ TEST_CASE("sockaddr hands its arguments to the templates of addresses", "[templa
   const tmpl::Outside outside{.addresses = [](const std::string& text) { return "<" + text + ">"; }};
   CHECK(rendered(R"({{ sockaddr "GetInterfaceIP" `"lo"` }})", {}, outside) ==
         R"(<{{ GetInterfaceIP "lo" }}>)");
-  CHECK_THAT(rendered(R"({{ sockaddr "GetPrivateIP" }})"), Catch::EndsWith("are not known here"));
+  CHECK_THAT(rendered(R"({{ sockaddr "GetPrivateIP" }})"),
+             Catch::EndsWith("addresses are not available in this context"));
 }
 
 TEST_CASE("answers are the same only if all of their content is", "[template]") {

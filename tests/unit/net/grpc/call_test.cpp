@@ -73,12 +73,12 @@ TEST_CASE("What a server says of a call that failed is told in one sentence") {
 TEST_CASE("What is no gRPC answer is told as such") {
   Rig rig;
   CHECK(rig.error({.status = "", .http_status = "404"}).detail == "no gRPC answer: HTTP status 404");
-  CHECK(rig.error({.status = ""}).detail == "no gRPC answer: it ends without a status");
+  CHECK(rig.error({.status = ""}).detail == "no gRPC answer: the response ends without a status");
   CHECK(rig.error({.body = ""}).detail == "no gRPC answer: it has no message");
   CHECK(rig.error({.body = core::Bytes("\1\0\0\0\1x", 6)}).detail ==
         "the answer is compressed, which was not asked for");
   CHECK(rig.error({.body = core::Bytes("\0\0\0\0\2x", 6)}).detail ==
-        "no gRPC answer: its message has another size than it says");
+        "no gRPC answer: the message's size does not match its length prefix");
   CHECK(rig.error({.body = core::Bytes("\0\x7F\0\0\2x", 6)}).code == Errc::too_large);
 }
 

@@ -96,11 +96,11 @@ TEST_CASE("A message that is cut anywhere is read as far as whole fields go, or 
 
 TEST_CASE("What is no message is refused with one reason") {
   const auto detail = [](const core::Bytes& text) { return from_protobuf<Everything>(text).error().detail; };
-  CHECK(detail(bytes({0x0A, 9, 'v'})) == "the message ends within a field");
-  CHECK(detail(bytes({0x08, 1})) == "field 1 of the message has another type");
-  CHECK(detail(bytes({0x0B})) == "field 1 of the message has another type");
-  CHECK(detail(bytes({0x12, 1, 1})) == "field 2 of the message has another type");
-  CHECK(detail(bytes({0x00, 1})) == "the message has a field without a number");
-  CHECK(detail(bytes({0x0A, 1, 0xFF})) == "field 1 of the message is not text");
-  CHECK(detail(core::Bytes(11, '\xFF')) == "a number of the message has more than 64 bits");
+  CHECK(detail(bytes({0x0A, 9, 'v'})) == "the protobuf message is truncated within a field");
+  CHECK(detail(bytes({0x08, 1})) == "field 1 of the protobuf message has an unexpected wire type");
+  CHECK(detail(bytes({0x0B})) == "field 1 of the protobuf message has an unexpected wire type");
+  CHECK(detail(bytes({0x12, 1, 1})) == "field 2 of the protobuf message has an unexpected wire type");
+  CHECK(detail(bytes({0x00, 1})) == "the protobuf message has a field without a number");
+  CHECK(detail(bytes({0x0A, 1, 0xFF})) == "field 1 of the protobuf message is not a string");
+  CHECK(detail(core::Bytes(11, '\xFF')) == "a varint in the protobuf message has more than 64 bits");
 }

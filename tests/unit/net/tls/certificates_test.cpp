@@ -47,11 +47,11 @@ TEST_CASE("what cannot be signed is refused with the reason", "[tls][certificate
   CHECK(why({.name = "a", .names = {"a,DNS:b"}, .days = 1}, one.own()) == "\"a,DNS:b\" is not a DNS name");
   CHECK_FALSE(why({.name = "a", .names = {"a"}, .addresses = {"1.2.3"}, .days = 1}, one.own()).empty());
   CHECK(why({.name = "a", .names = {"a"}, .days = 1}, {one.own().certificate, other.own().key}) ==
-        "the CA key is not that of the CA certificate");
+        "the CA key does not match the CA certificate");
   const auto leaf = make_certificate({.name = "a", .names = {"a"}, .days = 1}, one.own());
   REQUIRE(leaf.ok());
   CHECK(why({.name = "b", .names = {"b"}, .days = 1}, *leaf) ==
-        "the CA certificate is not one of an authority");
+        "the certificate given as CA is not a CA certificate");
   CHECK(why({.name = "a", .names = {"a"}, .days = 1}, {"nonsense", ""}).starts_with("CA certificate: "));
   CHECK_FALSE(read_certificate("").ok());
 }

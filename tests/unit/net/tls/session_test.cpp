@@ -203,8 +203,8 @@ TEST_CASE("errors in files name the file and what is wrong with it", "[tls][cont
   CHECK(why(nonsense, files.key).starts_with(nonsense + ": no usable certificate in PEM format"));
   CHECK(why(files.certificate, nonsense).starts_with(nonsense + ": no usable key without a passphrase"));
   CHECK(why(files.certificate, other.key) ==
-        other.key + ": this is not the key of the certificate in " + files.certificate);
-  CHECK(why(files.certificate, files.key, nonsense).starts_with(nonsense + ": no usable certificate"));
+        other.key + ": the key does not match the certificate in " + files.certificate);
+  CHECK(why(files.certificate, files.key, nonsense).starts_with(nonsense + ": no usable CA certificate"));
 }
 
 TEST_CASE("a folder of certificates is trusted as a whole", "[tls][context]") {

@@ -36,7 +36,7 @@ core::Result<ImageName> parse_image_name(std::string_view text) {
   else if (out.tag.empty())
     out.tag = "latest";
   if (text.empty() || text.find_first_of(" \t\n?&#") != std::string_view::npos)
-    return core::invalid("image " + core::quoted(whole) + " is not the name of an image");
+    return core::invalid("image " + core::quoted(whole) + " is not a valid image name");
   return out;
 }
 

@@ -171,12 +171,14 @@ void Images::watch(const std::string& key) {
 void Images::on_pulled(const std::string& key, const Result<core::Bytes>& answer) {
   const auto& pull = pulls_.at(key);
   if (!answer.ok() && answer.error().code == Errc::timeout)
-    return finish(key, Error{Errc::timeout, "it took longer than image_pull_timeout (" +
+    return finish(key, Error{Errc::timeout, "the pull took longer than image_pull_timeout (" +
                                                 core::format_duration(pull.wanted.timeout) + ")"});
   const auto told = answer.ok() ? pull.progress.result()
                                 : core::Status(image_error(answer.error().detail, answer.error().code));
   if (told.ok())
-    return inspect(key, true, Error{Errc::not_found, "the engine fetched it and does not have it"});
+    return inspect(
+        key, true,
+        Error{Errc::not_found, "the container engine reported success, but does not have the image"});
   // The image may have been built on this node and be in no registry.
   if (told.error().code == Errc::not_found && !pull.wanted.force_pull)
     return inspect(key, false, told.error());
@@ -196,7 +198,7 @@ void Images::inspect(const std::string& key, bool fetched, const Error& missing)
                     if (!fetched)
                       for (const auto& waiter : wanted.waiters)
                         waiter.say("Image " + wanted.wanted.name.text() +
-                                   " is in no registry: the one on this node is used");
+                                   " was not found in a registry: using the copy on this node");
                     finish(key, found(image->id, wanted.wanted, fetched));
                   });
 }

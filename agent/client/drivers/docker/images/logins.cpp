@@ -134,7 +134,7 @@ struct Logins::Asking {
                    name + " failed" + (said.empty() ? "" : ": " + said.substr(0, said.find('\n')))};
     }
     const auto answer = core::from_json<HelperAnswer>(said);
-    if (!answer.ok()) return Error{Errc::denied, name + " did not answer with a login"};
+    if (!answer.ok()) return Error{Errc::denied, name + " returned no credentials"};
     if (answer->user == "<token>")
       return std::optional(Login{.user = "", .password = "", .server = "", .identity_token = answer->secret});
     return std::optional(

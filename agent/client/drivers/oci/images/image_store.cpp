@@ -32,7 +32,7 @@ core::Status check_name(const docker::ImageName& name) {
   if (fits(name.registry(), ".-:[]") && fits(repository_of(name), "._-/") && fits(name.tag, "._-") &&
       (name.digest.empty() || core::oci::is_digest(name.digest)))
     return core::ok_status();
-  return core::invalid(core::quoted(name.text()) + " is not the name of an image");
+  return core::invalid(core::quoted(name.text()) + " is not a valid image name");
 }
 
 std::string authorities_of(const std::string& host, const config::DockerSettings& settings) {
@@ -153,7 +153,7 @@ void ImageStore::begin(const std::shared_ptr<Pull>& pull) {
   pull->say((wanted.archive ? "Loading image " : "Downloading image ") + wanted.name.text());
   pull->tell_at = loop_.now() + kFirstProgress;
   pull->timeout.emplace(loop_, [this, weak = std::weak_ptr(pull), time = wanted.timeout] {
-    finish(weak.lock(), Error{Errc::timeout, "it took longer than image_pull_timeout (" +
+    finish(weak.lock(), Error{Errc::timeout, "the pull took longer than image_pull_timeout (" +
                                                  core::format_duration(time) + ")"});
   });
   if (wanted.timeout > core::Duration::zero()) pull->timeout->arm(loop_.now() + wanted.timeout);
@@ -201,7 +201,7 @@ core::Status ImageStore::spawn(const std::shared_ptr<Pull>& pull, const std::opt
         on_report(reading, *report);
   };
   pull->reports.emplace(std::move(out.ours)).read(on_bytes, [this, weak](const core::Status&) {
-    finish(weak.lock(), Error{Errc::unavailable, "the process that fetches it was ended"});
+    finish(weak.lock(), Error{Errc::unavailable, "the process that pulls the image was killed"});
   });
   pull->order.emplace(std::move(in.ours)).write(core::to_compact_json(order), [weak](const core::Status&) {
     if (const auto ordered = weak.lock()) ordered->order.reset();
@@ -218,12 +218,12 @@ void ImageStore::on_report(const std::shared_ptr<Pull>& pull, const Report& repo
                                  report.total >> 20));
   }
   const Error error{core::errc_from(report.code).value_or(Errc::io),
-                    report.error.empty() ? "it is not in the store" : report.error};
+                    report.error.empty() ? "the image is not in this node's image store" : report.error};
   const bool falls_back = error.code == Errc::not_found && !wanted.force_pull && !wanted.archive;
   auto image = files_.find(falls_back ? full_name(wanted.name) : report.record);
   if (!image) return finish(pull, error);
   if (falls_back)
-    pull->say("Image " + wanted.name.text() + " is in no registry: the one on this node is used");
+    pull->say("Image " + wanted.name.text() + " was not found in a registry: using the copy on this node");
   finish(pull, std::move(*image));
 }
 

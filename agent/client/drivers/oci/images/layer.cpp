@@ -41,10 +41,11 @@ core::Result<std::string> entry_path(const char* name) {
   std::string out;
   const auto parts = core::ascii::fields(name == nullptr ? "" : name, "/");
   if (parts.size() > core::limits::kLayerDepthMax)
-    return Error{Errc::too_large, "an entry is nested too deeply"};
+    return Error{Errc::too_large, "an archive entry is nested too deeply"};
   for (const auto part : parts) {
     if (part == ".." || part == ".wh..." || part == ".wh.." || part == ".wh.")
-      return Error{Errc::denied, "its entry " + core::quoted(name) + " leads out of it"};
+      return Error{Errc::denied,
+                   "archive entry " + core::quoted(name) + " escapes the destination directory"};
     if (part != ".") (out += '/') += part;
   }
   return out;
@@ -76,13 +77,13 @@ class Extraction {
     if (code == ARCHIVE_OK || code == ARCHIVE_WARN) return core::ok_status();
     const char* words = archive_error_string(in_.get());
     return Error{Errc::corrupt,
-                 std::string("it is damaged: ") + (words == nullptr ? "not an archive" : words)};
+                 std::string("the archive is damaged: ") + (words == nullptr ? "not an archive" : words)};
   }
 
   Status spend(std::uint64_t bytes) {
     if (bytes > left_)
       return Error{Errc::too_large,
-                   "it is larger than " + std::to_string(bytes_max_) + " bytes when unpacked"};
+                   "the archive is larger than " + std::to_string(bytes_max_) + " bytes when unpacked"};
     left_ -= bytes;
     return core::ok_status();
   }
@@ -92,7 +93,8 @@ class Extraction {
     if (parent.empty() || parent == checked_) return core::ok_status();
     const auto found = paths::find_directory(root_, parent);
     if (!found.ok() && found.error().code != Errc::not_found)
-      return Error{Errc::denied, "its entry " + core::quoted(path) + " leads through a link or a file"};
+      return Error{Errc::denied,
+                   "archive entry " + core::quoted(path) + " has a link or a file as a parent directory"};
     if (!found.ok()) {
       TRY(make_parents(parent));
       TRY(spend(kBytesPerEntry));
@@ -125,7 +127,8 @@ class Extraction {
       TRY(const auto first, entry_path(link));
       if (paths::find(root_, first, paths::Links::last).ok() && ::link(first.c_str(), path.c_str()) == 0)
         return core::ok_status();
-      return Error{Errc::denied, "its entry " + core::quoted(path) + " is a hard link to what is not in it"};
+      return Error{Errc::denied,
+                   "archive entry " + core::quoted(path) + " is a hard link to a file outside the archive"};
     }
     const char* target = archive_entry_symlink(entry);
     if (S_ISREG(type))
@@ -161,7 +164,7 @@ class Extraction {
   Status set_attributes(archive_entry* entry, const std::string& path) {
     const auto uid = archive_entry_uid(entry), gid = archive_entry_gid(entry);
     if (std::min(uid, gid) < 0 || std::max(uid, gid) >= UINT32_MAX)
-      return Error{Errc::corrupt, "its entry " + core::quoted(path) + " has no valid owner"};
+      return Error{Errc::corrupt, "archive entry " + core::quoted(path) + " has no valid owner"};
     if (::lchown(path.c_str(), static_cast<uid_t>(uid), static_cast<gid_t>(gid)) != 0)
       return posix::failure("chown " + path);
     if (archive_entry_symlink(entry) == nullptr && ::chmod(path.c_str(), archive_entry_perm(entry)) != 0)
@@ -201,7 +204,7 @@ Status extract_here(int archive, const std::string& directory, std::uint64_t byt
   ::umask(0);
   TRY(give_up_rights(Identity{kStranger, kStranger, {}}, parent, {}, kOwnerCapabilities));
   const rlimit none{0, 0};  // no process of it may be left when the parent walks the files
-  if (::setrlimit(RLIMIT_NPROC, &none) != 0) return posix::failure("forbid processes");
+  if (::setrlimit(RLIMIT_NPROC, &none) != 0) return posix::failure("set the process limit");
   TRY(const auto root, paths::open_root("/"));
   return Extraction(root.number(), bytes_max).run(archive);
 }

@@ -132,7 +132,8 @@ class Pull {
   // What was left by an earlier attempt may be wrong by itself, after a power failure.
   Status fetch_layer(const oci::Descriptor& layer) const {
     if (layer.size > order_.layer_bytes_max)
-      return Error{Errc::too_large, "it is larger than " + std::to_string(order_.layer_bytes_max) + " bytes"};
+      return Error{Errc::too_large,
+                   "the layer is larger than " + std::to_string(order_.layer_bytes_max) + " bytes"};
     const auto path = files_.work(layer.digest) + ".blob";
     TRY(const auto blob, open_work(path));
     const bool resumed = ::lseek(blob.number(), 0, SEEK_END) > 0;
@@ -143,7 +144,7 @@ class Pull {
     if (done.ok()) done = compare_checksum(blob.number(), "sha256", oci::hex_of(layer.digest));
     if (!done.ok() && done.error().code == Errc::corrupt && resumed) return fetch_layer(layer);
     if (!done.ok() && done.error().code == Errc::corrupt)
-      return Error{Errc::corrupt, "it does not match its digest; " + done.error().detail};
+      return Error{Errc::corrupt, "the layer does not match its digest; " + done.error().detail};
     return done.ok() ? install(blob.number(), layer.digest) : done;
   }
 
@@ -192,7 +193,7 @@ class Pull {
       const timespec second{1, 0};
       if (::sigtimedwait(&ends, nullptr, &second) < 0) send_report(STDOUT_FILENO, progress(layers));
       for (int status = 0; ::waitpid(-1, &status, WNOHANG) > 0; --workers)
-        if (status != 0) return Error{Errc::unavailable, "the process that fetches a layer was ended"};
+        if (status != 0) return Error{Errc::unavailable, "the process that fetches a layer was killed"};
     }
     return core::ok_status();
   }
@@ -313,7 +314,7 @@ int images_main() {
   shed_privileged_treatment();
   leave_keyring();
   ::umask(022);
-  const auto text = paths::read_all(STDIN_FILENO, kMessageMax, "the order");
+  const auto text = paths::read_all(STDIN_FILENO, kMessageMax, "the agent's image request");
   auto order = text.ok() ? core::from_json<Order>(*text) : text.error();
   if (!order.ok()) return std::fputs("nomad images is started by the agent, not by hand\n", stderr), 1;
   const auto record = Pull(std::move(*order)).run();

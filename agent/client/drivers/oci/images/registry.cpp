@@ -51,7 +51,7 @@ std::string Registry::basic() const {
 core::Result<Response> Registry::send(const net::http::Location& where, net::http::Outgoing request,
                                       const net::http::BodySink& sink) const {
   if (!where.url.https && source_.url.starts_with("https") && !source_.insecure)
-    return Error{Errc::denied, "the registry sends to " + where.host + " without TLS"};
+    return Error{Errc::denied, "refused the registry's redirect to " + where.host + " without TLS"};
   request.body_bytes_max = core::limits::kMiB;
   for (auto authorities = source_.authorities;; authorities.clear()) {
     if (where.url.https) {
@@ -92,7 +92,8 @@ core::Status Registry::log_in(core::oci::Challenge challenge) {
   const bool has_login = !source_.user.empty() || !source_.identity_token.empty();
   if (challenge.scheme == "basic" && has_login) return authorization_ = basic(), core::ok_status();
   if (challenge.scheme != "bearer")
-    return Error{Errc::denied, "the registry asks for a login (status 401), and there is none"};
+    return Error{Errc::denied,
+                 "the registry requires a login (status 401), but no credentials are configured"};
   TRY(auto where, net::http::parse_location(challenge.parameters["realm"]));
   const auto form = "service=" + core::percent_encode(challenge.parameters["service"]) +
                     "&scope=" + core::percent_encode("repository:" + repository_ + ":pull");
@@ -112,7 +113,7 @@ core::Status Registry::log_in(core::oci::Challenge challenge) {
   const auto answer = core::from_json<TokenAnswer>(body);
   const auto token = !answer.ok() ? "" : answer->token.empty() ? answer->access_token : answer->token;
   if (token.empty() || std::ranges::any_of(token, [](char c) { return c <= ' ' || c > '~'; }))
-    return Error{Errc::unavailable, where.host + " gives no token"};
+    return Error{Errc::unavailable, where.host + " returned no registry token"};
   authorization_ = "Bearer " + token;
   return core::ok_status();
 }
@@ -150,20 +151,20 @@ core::Status Registry::download(const core::oci::Descriptor& blob, int file) {
     net::http::Headers headers;
     if (size > 0) headers.set("Range", "bytes=" + std::to_string(size) + "-");
     bool begun = false;
-    const auto got = get("/blobs/" + blob.digest, headers,
-                         [&](const Response& head, core::ByteView piece) -> core::Status {
-                           if (!std::exchange(begun, true) && head.status != 206 &&
-                               std::exchange(size, 0) > 0)  // it sends all again
-                             if (::ftruncate(file, 0) != 0 || ::lseek(file, 0, SEEK_SET) != 0)
-                               return posix::failure("truncate a download");
-                           size += piece.size();
-                           if (size > blob.size)
-                             return Error{Errc::corrupt, "it is larger than its manifest says"};
-                           return posix::write_all(file, piece, "a download");
-                         });
+    const auto got = get(
+        "/blobs/" + blob.digest, headers, [&](const Response& head, core::ByteView piece) -> core::Status {
+          if (!std::exchange(begun, true) && head.status != 206 &&
+              std::exchange(size, 0) > 0)  // it sends all again
+            if (::ftruncate(file, 0) != 0 || ::lseek(file, 0, SEEK_SET) != 0)
+              return posix::failure("truncate a download");
+          size += piece.size();
+          if (size > blob.size)
+            return Error{Errc::corrupt, "the download is larger than the image's manifest says"};
+          return posix::write_all(file, piece, "a download");
+        });
     if (!got.ok() && got.error().code != Errc::unavailable) return got;
     if (size < blob.size && (size <= before || resumes == core::limits::kLayerResumesMax))
-      return Error{Errc::unavailable, "it ends after " + std::to_string(size) + " of " +
+      return Error{Errc::unavailable, "the download ended after " + std::to_string(size) + " of " +
                                           std::to_string(blob.size) + " bytes" +
                                           (got.ok() ? "" : ": " + got.error().detail)};
   }

@@ -335,7 +335,7 @@ TEST_CASE("files of the node are copied, but for the agent's own", "[artifacts]"
   }
   SECTION("what is the agent's") {
     rig.want(rig.dir / "secret/key");
-    CHECK(rig.fetch().find("is the agent's own") != std::string::npos);
+    CHECK(rig.fetch().find("belongs to the agent") != std::string::npos);
     CHECK_FALSE(rig.failure.recoverable);
   }
 }

@@ -105,7 +105,7 @@ TEST_CASE("A volume is only as good as the plugin confirms") {
   }
   SECTION("another mode") {
     answer.confirmed = ValidateVolumeCapabilities::Confirmed{};
-    expected = "the plugin does not confirm all that the volume is to be able to do";
+    expected = "the CSI plugin does not confirm all requested capabilities of the volume";
   }
   SECTION("yes") {
     VolumeCapability all;

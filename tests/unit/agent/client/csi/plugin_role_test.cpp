@@ -68,9 +68,7 @@ TEST_CASE("A plugin whose mounts would be hidden from other tasks does not start
   const auto started = start(rig, "exec", R"({"ID":"disks","Type":"node"})");
   REQUIRE(started.failure);
   CHECK(started.failure->error.detail ==
-        "csi_plugin: what tasks of driver \"exec\" mount is hidden from other tasks; docker, podman and "
-        "raw_exec "
-        "can "
-        "run it");
+        "csi_plugin: a CSI plugin cannot use driver \"exec\", whose mounts are hidden from other tasks; use "
+        "docker, podman or raw_exec");
   CHECK_FALSE(start(rig, "exec", R"({"ID":"disks","Type":"controller"})").failure);
 }

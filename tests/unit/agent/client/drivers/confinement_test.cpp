@@ -116,7 +116,7 @@ TEST_CASE("a link in place of a task's directory is not mounted or written to", 
   REQUIRE(::rename((rig.dir / name).c_str(), (rig.dir / "elsewhere").c_str()) == 0);
   REQUIRE(::symlink((rig.dir / "elsewhere").c_str(), (rig.dir / name).c_str()) == 0);
   rig.shell("echo ran");
-  CHECK_THAT(rig.outcome(), Catch::EndsWith("a symbolic link is in the way"));
+  CHECK_THAT(rig.outcome(), Catch::EndsWith("the path contains a symbolic link"));
 }
 
 TEST_CASE("a task cannot redirect a host volume that lies in a writable one", "[driver][confine]") {
@@ -141,7 +141,7 @@ TEST_CASE("a task cannot redirect a host volume that lies in a writable one", "[
   CHECK_FALSE(paths::exact_path(volumes->at(0).place(), paths::Links::follow).ok());
   if (!rig.works()) return;
   rig.shell("cat /data/key");
-  CHECK(rig.outcome(*volumes) == "volume at /data: open inner: it leads out of its directory");
+  CHECK(rig.outcome(*volumes) == "volume at /data: open inner: the path escapes its directory");
 }
 
 TEST_CASE("a task that sees the host's processes cannot look into other tasks", "[driver][confine]") {

@@ -109,7 +109,7 @@ TEST_CASE("a task that cannot be started says why", "[driver][raw_exec]") {
       {R"({"command":"nosuchthing"})", "file nosuchthing not found under path /usr/bin:/bin"},
       {R"({"command":"/bin/true","argz":["a"]})", "failed to decode driver config: unknown option \"argz\""},
       {R"({"command":"/bin/true","args":{"a":1}})",
-       "failed to decode driver config: \"args\" must be a list of texts"},
+       "failed to decode driver config: \"args\" must be a list of strings"},
       {R"({"command":"/bin/true","work_dir":"tmp"})",
        "work_dir must be absolute but got relative path \"tmp\""},
       {R"({"command":"/bin/true","work_dir":"/no/such"})", "chdir /no/such: No such file or directory"},
@@ -128,11 +128,11 @@ TEST_CASE("what has a zero byte in it is not run with half of it", "[driver][raw
   RawRig rig;
   const auto [config, env, why] = GENERATE(table<std::string, std::string, std::string>({
       {R"({"command":"/bin/ec\u0000ho"})", "",
-       "the command has a zero byte in it, which cannot be given to a program"},
+       "the command contains a zero byte, which cannot be passed to a program"},
       {R"({"command":"/bin/echo","args":["a","b\u0000c"]})", "",
-       "argument 2 has a zero byte in it, which cannot be given to a program"},
+       "argument 2 contains a zero byte, which cannot be passed to a program"},
       {R"({"command":"/bin/true"})", std::string("x\0y", 3),
-       "environment variable \"SPLIT\" has a zero byte in it, which cannot be given to a program"},
+       "environment variable \"SPLIT\" contains a zero byte, which cannot be passed to a program"},
   }));
   CAPTURE(config);
   rig.task.config = *core::from_json<std::map<std::string, core::json::Raw>>(config);

@@ -10,14 +10,15 @@ using namespace test;
 
 TEST_CASE("what was tried is read as it was written, and what was cut off counts as not working",
           "[executor][trial]") {
-  const Trial trial{"", "there is no memory controller", "", "unshare: Operation not permitted", ""};
+  const Trial trial{"", "the memory cgroup controller is not available", "",
+                    "unshare: Operation not permitted", ""};
   const auto text = trial_text(trial);
   const auto read = parse_trial(text);
   CHECK(read.gather.empty());
   CHECK(read.limit == trial.limit);
   CHECK(read.isolate == trial.isolate);
   CHECK(read.confine.empty());
-  CHECK(parse_trial(text.substr(0, text.size() - 1)).confine == "it could not be tried");
+  CHECK(parse_trial(text.substr(0, text.size() - 1)).confine == "the isolation check could not be run");
   CHECK(!parse_trial("").gather.empty());
 }
 
@@ -30,6 +31,6 @@ TEST_CASE("a host that is tried is left as it was", "[executor][trial]") {
   const auto mounts = *posix::read_file("/proc/self/mountinfo");
   const auto& host = rig.launcher.host();
   INFO(host.gather << "|" << host.limit << "|" << host.mount << "|" << host.isolate);
-  CHECK(host.gather != "it could not be tried");
+  CHECK(host.gather != "the isolation check could not be run");
   CHECK(*posix::read_file("/proc/self/mountinfo") == mounts);
 }

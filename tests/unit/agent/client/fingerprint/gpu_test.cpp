@@ -87,7 +87,7 @@ TEST_CASE("a card that no driver runs is told, and is not to be had", "[fingerpr
   REQUIRE(found.size() == 1);
   CHECK(found[0].name == "PCI device 0x1eb8");
   CHECK_FALSE(found[0].devices.at(0).healthy);
-  CHECK(found[0].devices.at(0).health_description == "NVIDIA's driver does not run it");
+  CHECK(found[0].devices.at(0).health_description == "the GPU is not bound to NVIDIA's driver");
 }
 
 TEST_CASE("a machine without cards has no devices", "[fingerprint][devices]") {

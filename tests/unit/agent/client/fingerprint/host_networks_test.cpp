@@ -49,7 +49,7 @@ TEST_CASE("a host network that says nothing, or nonsense, is told of", "[client]
   Troubles troubles;
   CHECK(
       find_host_networks({wanted(""), wanted("ten"), wanted("10.0.0.0/33")}, kInterfaces, troubles).empty());
-  CHECK(troubles == Troubles{"host_network \"n\": it says neither cidr nor interface",
+  CHECK(troubles == Troubles{"host_network \"n\": the host_network block needs cidr or interface",
                              "host_network \"n\": \"ten\" is not an address",
                              "host_network \"n\": \"10.0.0.0/33\" is not a network like \"10.0.0.0/8\""});
 }

@@ -106,10 +106,10 @@ TEST_CASE("a program that fails, hangs or answers nonsense gets one sentence", "
   f.write("strays", "echo \"{\\\"path\\\": \\\"$DHV_PLUGIN_DIR/../own\\\"}\"");
   CHECK(f.refused("says") == "host volume plugin \"says\": no space in the group");
   CHECK(f.refused("fails") == "host volume plugin \"fails\" ended with code 127: lvcreate: not found");
-  CHECK_THAT(f.refused("hangs"), Catch::EndsWith("had not ended after 300ms"));
-  CHECK_THAT(f.refused("hides"), Catch::EndsWith("had not ended after 300ms"));
-  CHECK_THAT(f.refused("babbles"), Catch::StartsWith("host volume plugin \"babbles\" answered with no JSON"));
-  CHECK(f.refused("silent") == "host volume plugin \"silent\" told no path of the volume");
+  CHECK_THAT(f.refused("hangs"), Catch::EndsWith("timed out after 300ms"));
+  CHECK_THAT(f.refused("hides"), Catch::EndsWith("timed out after 300ms"));
+  CHECK_THAT(f.refused("babbles"), Catch::StartsWith("host volume plugin \"babbles\" returned invalid JSON"));
+  CHECK(f.refused("silent") == "host volume plugin \"silent\" returned no path for the volume");
   CHECK_THAT(f.refused("strays"), Catch::EndsWith("the agent has its own files there"));
   CHECK(f.refused("missing") == "this node has no host volume plugin \"missing\"");
   CHECK(f.refused("../own/x") == "this node has no host volume plugin \"../own/x\"");

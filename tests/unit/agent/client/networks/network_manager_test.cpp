@@ -53,7 +53,7 @@ TEST_CASE("a node that makes no networks says so", "[networks]") {
   Rig rig;
   NetworkManager manager(rig.t.loop, nullptr, core::Logger());
   manager.begin({});
-  CHECK(rig.connect(manager).error().detail == "this node makes no networks");
+  CHECK(rig.connect(manager).error().detail == "this node cannot create group networks");
   CHECK(manager.find({"a1"}) == nullptr);
 }
 

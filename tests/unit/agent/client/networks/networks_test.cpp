@@ -20,7 +20,8 @@ TEST_CASE("the address of a group is that of its own end", "[networks]") {
   CHECK(found->ip == "172.26.64.7");
   CHECK(found->interface == "eth0");
   CHECK(found->dns == std::vector<std::string>{"10.0.0.2"});
-  CHECK(address_of({R"({"interfaces":[]})"}).error().detail == "no interface with an address");
+  CHECK(address_of({R"({"interfaces":[]})"}).error().detail ==
+        "the CNI result has no interface with an address");
 }
 
 TEST_CASE("lists of the operator are found by their name", "[networks]") {

@@ -57,7 +57,7 @@ TEST_CASE("a link that stays inside is followed only on request", "[client][path
   const Fence fence;
   fence.link("way", "sub");
   CHECK(paths::find(fence.root.number(), "way/file").error().detail ==
-        "open way/file: a symbolic link is in the way");
+        "open way/file: the path contains a symbolic link");
   CHECK(paths::exact_path({fence.dir / "in", "way/file"}, paths::Links::follow)->ends_with("/in/sub/file"));
 }
 

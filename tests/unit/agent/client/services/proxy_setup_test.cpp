@@ -137,7 +137,7 @@ TEST_CASE("a proxy without a configuration does not start, and says why", "[serv
     proxy.consul("echo '{}'\n");
     proxy.set_up();
     REQUIRE(proxy.failure);
-    CHECK(proxy.failure->error.detail.starts_with("Consul does not say which Envoy"));
+    CHECK(proxy.failure->error.detail.starts_with("Consul does not report a supported Envoy version"));
   }
 }
 

@@ -119,7 +119,7 @@ TEST_CASE("what toJSON writes arrives unchanged in the environment", "[client][t
   CHECK(value(R"(OFFICE\robot\\x\)") == R"(OFFICE\robot\\x\)");
   CHECK(value(R"(" a # b "# said)") == " a # b ");
   CHECK(value(R"("C:\Users")") ==
-        "line 1: a backslash between double quotes begins no escape; write two, or use single quotes");
+        "line 1: invalid escape sequence between double quotes; write two backslashes, or use single quotes");
   CHECK(value(R"("\u12")") == "line 1: \\u is not followed by four hexadecimal digits");
   CHECK(value(R"("\ud83d x")") == "line 1: \\u gives half of a surrogate pair");
   CHECK(value(R"("\u0000")") == "line 1: a value holds a zero byte");
@@ -195,7 +195,7 @@ TEST_CASE("a template that fails is named", "[client][template]") {
   CHECK(error_of(writing("local/x", "{{ file \"../other/y\" }}")).find("escapes") != std::string::npos);
   auto env = writing("local/x", "not a variable");
   env.env = true;
-  CHECK(error_of(env) == "local/x: cannot be read as environment: line 1 is not KEY=value");
+  CHECK(error_of(env) == "local/x: cannot be parsed as environment variables: line 1 is not KEY=value");
   CHECK_FALSE(posix::exists(alloc.dirs.local + "/x"));
 }
 

@@ -203,7 +203,7 @@ TEST_CASE("a login by token gives what the binding rules say, for a while", "[ht
 
   CHECK(c.login(of_shop) == "400 no role or policy bindings matched");
   CHECK(c.login(R"("aud":"mail",)" + c.until(60)) ==
-        R"(403 the token is not accepted: it is for "mail", not for this cluster)");
+        R"(403 the token is not accepted: its audience is "mail", which the auth method does not allow)");
   CHECK(c.login(R"("aud":"nomad",)" + c.until(-3600))
             .starts_with("403 the token is not accepted: it expired at "));
 }

@@ -149,7 +149,7 @@ TEST_CASE("an action runs the words that the job has for it", "[http][exec]") {
   rig.talk(path + "leave", {});
   CHECK(rig.end.reason == "task \"web\" has no action \"leave\"");
   rig.talk("/v1/job/db/action?task=web&allocID=a1&action=greet", {});
-  CHECK(rig.end.reason == "the allocation is not one of job \"db\"");
+  CHECK(rig.end.reason == "the allocation does not belong to job \"db\"");
   CHECK(rig.asked.size() == 1);
 }
 

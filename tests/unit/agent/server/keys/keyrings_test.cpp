@@ -189,7 +189,7 @@ TEST_CASE("a server that fails half-way is told of, and the operation can be ask
       if (question_after_list(name, question)) world.start(world.servers[2], 2);
     };
     CHECK(world.refusal(KeyringOp::install, kSecond) == "1/3 nodes reported failure");
-    CHECK(world.lines.all.find("started again") != std::string::npos);
+    CHECK(world.lines.all.find("restarted during the keyring operation") != std::string::npos);
   }
   CHECK(world.servers[0].keys->keys().size() == 2);
   CHECK(world.servers[2].keys->keys().size() == 1);
@@ -221,7 +221,7 @@ TEST_CASE("a question for another server, and what is none, changes nothing", "[
     if (const auto at = question.find("s1.global"); at != core::Bytes::npos) question[at + 1] = '7';
   };
   CHECK(world.refusal(KeyringOp::install, kSecond) == "1/2 nodes reported failure");
-  CHECK(world.lines.all.find("the question is for another server") != std::string::npos);
+  CHECK(world.lines.all.find("the keyring request is addressed to another server") != std::string::npos);
   const auto nonsense = GENERATE(as<std::string>(), "", "[]", "{", "\x01\x02");
   world.on_the_way = [&](const std::string&, core::Bytes& question) { question = nonsense; };
   CHECK(world.refusal(KeyringOp::install, kSecond) != "");

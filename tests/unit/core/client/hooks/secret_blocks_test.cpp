@@ -32,6 +32,6 @@ TEST_CASE("the items of a secret become values to interpolate", "[client][secret
   CHECK(values->at("$secret.db.password") == "a\"b");
   CHECK(values->at("$secret.db.port") == "5432");
   CHECK(secret_values(R"({"db": null})").error().detail ==
-        R"(secret "db" is empty, or its engine is another)");
+        R"(secret "db" is empty, or config.engine does not match its secrets engine)");
   CHECK_THAT(secret_values(R"({"db": "hunter2"})").error().detail, !Catch::Contains("hunter2"));
 }

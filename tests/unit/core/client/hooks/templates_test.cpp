@@ -121,7 +121,7 @@ TEST_CASE("the end of a change script is reported, or fails its task", "[client]
   const auto [exit, text] =
       GENERATE(table<ScriptExit, std::string>({{{0, false}, "was run"},
                                                {{3, false}, "failed: exit code 3"},
-                                               {{137, true}, "failed: it did not end within 5s"}}));
+                                               {{137, true}, "failed: the script timed out after 5s"}}));
   Rig rig(with_file(with_script(false)));
   start(rig);
   change(rig, "81", 6);

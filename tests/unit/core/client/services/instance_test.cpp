@@ -85,7 +85,7 @@ TEST_CASE("a number for a port is one of the node, whose address Consul knows", 
 TEST_CASE("an unknown port is named in the error", "[services]") {
   const auto found = Asked{}(service("nowhere"));
   REQUIRE_FALSE(found.ok());
-  CHECK(found.error().detail == "there is no port \"nowhere\"");
+  CHECK(found.error().detail == "the group and task define no port \"nowhere\"");
 }
 
 TEST_CASE("a task with an address that is advertised is found there, at its port inside", "[services]") {

@@ -46,8 +46,8 @@ TEST_CASE("names in \"${}\" are replaced by their values", "[model][sign-in]") {
   CHECK(filled("${value.user}-${ value.user }") == "ada-ada");
   CHECK(filled("${value.team}${value.user}") == "${x}$ada");  // values are not looked at again
   CHECK(filled("$${value.user}") == "${value.user}");
-  CHECK(filled("${value.age}") == "there is no value \"value.age\"");
-  CHECK(filled("a ${value.user") == "the \"${\" in it has no \"}\"");
+  CHECK(filled("${value.age}") == "the auth method's claim mappings define no value \"value.age\"");
+  CHECK(filled("a ${value.user") == "\"${\" has no closing \"}\"");
   CHECK(filled_in("${value.age} ${", values).error().code == Errc::invalid);
   CHECK(filled_in("${upper(value.user)}", values).error().code == Errc::invalid);
 }
@@ -66,16 +66,16 @@ TEST_CASE("an auth method must say who signs tokens, and for how long its own ar
       {[](AuthMethod& m) { m.token_locality = ""; }, "invalid token locality ''"},
       {[](AuthMethod& m) { m.max_token_ttl.value = 30s; },
        "invalid MaxTokenTTL value '30s' (should be between 1m0s and 24h0m0s)"},
-      {[](AuthMethod& m) { m.token_name_format = "${x"; }, "TokenNameFormat: the \"${\" in it has no \"}\""},
+      {[](AuthMethod& m) { m.token_name_format = "${x"; }, "TokenNameFormat: \"${\" has no closing \"}\""},
       {[](AuthMethod& m) { m.config.reset(); }, "missing auth method Config"},
       {[](AuthMethod& m) { m.config->public_keys = {"key"}; },
-       "exactly one of JWTValidationPubKeys, JWKSURL and OIDCDiscoveryURL must say who signs tokens"},
+       "exactly one of JWTValidationPubKeys, JWKSURL and OIDCDiscoveryURL must be set"},
       {[](AuthMethod& m) { m.config->jwks_url = "file:///etc/keys"; },
        "JWKSURL must begin with https:// or http://, not \"file:///etc/keys\""},
       {[](AuthMethod& m) { m.config->algorithms = {"HS256"}; },
        "unsupported signing algorithm \"HS256\" in SigningAlgs"},
       {[](AuthMethod& m) { m.config->verbose_logging = true; },
-       "VerboseLogging is not supported: this release never logs what a token says"}};
+       "VerboseLogging is not supported: this release never logs a token's claims"}};
   for (const auto& [change, why] : of_token) {
     auto method = by_token();
     change(method);
@@ -84,7 +84,7 @@ TEST_CASE("an auth method must say who signs tokens, and for how long its own ar
   const Case of_browser[] = {
       {[](AuthMethod& m) { m.config->discovery_url = ""; }, "missing OIDCDiscoveryURL"},
       {[](AuthMethod& m) { m.config->client_secret = "", m.config->disable_pkce = true; },
-       "missing OIDCClientSecret: only with PKCE can a client do without one"},
+       "missing OIDCClientSecret: it is required unless PKCE is enabled"},
       {[](AuthMethod& m) { m.config->redirect_uris = {}; }, "missing AllowedRedirectURIs"},
       {[](AuthMethod& m) { m.config->client_assertion.text = "{\"KeySource\":\"nomad\"}"; },
        "OIDCClientAssertion is not supported by this release"}};
@@ -109,7 +109,7 @@ TEST_CASE("a binding rule gives one thing", "[model][sign-in]") {
   CHECK(refused("node", "n") == "unsupported bind type: \"node\"");
   CHECK(refused("policy", "") == "bind name is missing");
   CHECK(refused("management", "all") == "bind name should be empty");
-  CHECK(refused("role", "${") == "bind name: the \"${\" in it has no \"}\"");
+  CHECK(refused("role", "${") == "bind name: \"${\" has no closing \"}\"");
 }
 
 TEST_CASE("durations of auth methods are text, and read as numbers, too", "[model][sign-in]") {

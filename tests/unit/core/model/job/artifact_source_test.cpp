@@ -86,9 +86,9 @@ TEST_CASE("an artifact that cannot be fetched is refused with the reason", "[mod
   const auto one =
       GENERATE(Case{artifact(""), "source must be specified"},
                Case{artifact("hg::https://a.example/x"), "artifacts cannot be fetched by \"hg\""},
-               Case{artifact("tool.tar.gz"), "does not say how to fetch it"},
-               Case{artifact("ftp://a.example/x"), "does not say how to fetch it"},
-               Case{artifact("https://a.example/x//../../y"), "outside of what is fetched"},
+               Case{artifact("tool.tar.gz"), "has no known protocol"},
+               Case{artifact("ftp://a.example/x"), "has no known protocol"},
+               Case{artifact("https://a.example/x//../../y"), "names a subdirectory outside the artifact"},
                Case{artifact("https://a.example/x", "all"),
                     "invalid artifact mode \"all\"; must be one of: any, file, dir"},
                Case{artifact("https://a.example/x", "", "local/../../other"),

@@ -94,11 +94,11 @@ TEST_CASE("a check that could not be made is refused with the reason", "[model][
     CHECK(validate(shop.job).empty());
     shop.job.groups[0].tasks.push_back(core::model::Task(shop.job.groups[0].tasks[0]));
     shop.job.groups[0].tasks[1].name = "other";
-    CHECK(shop.faulty("must say in which task it runs"));
+    CHECK(shop.faulty("must set task"));
   }
   SECTION("header") {
     shop.check.header.text = R"({"X Y":["a"]})";
-    CHECK(shop.faulty("header \"X Y\" is not a name of a header"));
+    CHECK(shop.faulty("header \"X Y\" is not a valid HTTP header name"));
   }
   SECTION("status") {
     shop.check.initial_status = "fine";

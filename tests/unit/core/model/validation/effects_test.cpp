@@ -347,9 +347,8 @@ TEST_CASE("who registers a service that names no provider is told", "[model][job
   service.name = "shop";
   CHECK(validate(job).empty());
   REQUIRE(warnings(job).size() == 1);
-  CHECK(warnings(job)[0].find(
-            "names no provider: it is registered in Consul where its node has that, else natively") !=
-        std::string::npos);
+  CHECK(warnings(job)[0].find("names no provider: it is registered in Consul on nodes with Consul, and "
+                              "natively on other nodes") != std::string::npos);
   service.provider = GENERATE("consul", "nomad");
   CHECK(warnings(job).empty());
 }
@@ -393,7 +392,7 @@ TEST_CASE("a zero byte is refused wherever a program would get it", "[model][job
   SECTION("in the environment") { task.env["A"] = zero; }
   SECTION("in the name of a variable") { task.env[zero] = "a"; }
   SECTION("in metadata") { job.meta["a"] = zero; }
-  CHECK(multi_error(validate(job)).find("holds a zero byte") != std::string::npos);
+  CHECK(multi_error(validate(job)).find("must not contain a zero byte") != std::string::npos);
 }
 
 TEST_CASE("an escaped backslash in front of u0000 is no zero byte", "[model][job]") {

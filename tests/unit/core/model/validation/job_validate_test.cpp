@@ -236,8 +236,8 @@ TEST_CASE("a parameterized job says what it takes, and its tasks where they find
   CHECK(
       complains(job({.meta_required = {"a"}, .meta_optional = {"a"}}, "a"), "Meta key \"a\" can't be both"));
   CHECK(complains(job(Parameterized(), "../a"), "outside the task's directory"));
-  CHECK(complains(job(Parameterized(), "a/"), "needs the name of a file"));
-  CHECK(complains(job(Parameterized(), ""), "needs the name of a file"));
+  CHECK(complains(job(Parameterized(), "a/"), "is not a file name"));
+  CHECK(complains(job(Parameterized(), ""), "is not a file name"));
   CHECK(complains(changed([](Job& j) { j.dispatched = true; }), "'Dispatched' set"));
 }
 
@@ -273,10 +273,10 @@ TEST_CASE("a group's network is of a mode that exists, and that of a task has no
   const auto nothing = [](Job&) {};
   CHECK(validate(of_mode(GENERATE("", "host", "bridge", "cni/mine"), nothing)).empty());
   CHECK(complains(of_mode("weave", nothing),
-                  "network mode \"weave\" is none of host, bridge, none and cni/<name>"));
-  CHECK(complains(of_mode("none", nothing), "has no ports"));
+                  "network mode \"weave\" must be host, bridge, none or cni/<name>"));
+  CHECK(complains(of_mode("none", nothing), "cannot have ports"));
   CHECK(complains(of_mode("bridge", [](Job& j) { j.groups[0].networks.emplace_back(); }),
-                  "has one network block"));
+                  "can have only one network block"));
   CHECK(complains(of_mode("", [](Job& j) { j.groups[0].networks[0].dns.text = "{\"Servers\":1}"; }),
                   "network dns: "));
   const auto of_task = changed([](Job& j) { task(j).resources->networks.emplace_back().mode = "bridge"; });

@@ -77,12 +77,12 @@ TEST_CASE("a template says what becomes of the task when it changes", "[model][t
 
 TEST_CASE("functions that no source could answer are refused by name", "[model][template]") {
   CHECK(complains_of([](Template& t) { t.data = "{{ with secret \"a/b\" }}{{ .Data.x }}{{ end }}"; },
-                     "the function secret asks Vault, and the task has no vault block"));
+                     "the function secret uses Vault, but the task has no vault block"));
   CHECK(complains_of(
       [](Template& t) {
         t.left_delimiter = "[[", t.right_delimiter = "]]", t.data = "[[ (secrets \"a\") ]]";
       },
-      "the function secrets asks Vault"));
+      "the function secrets uses Vault"));
   CHECK(
       faults([](Template& t) {
         t.data =

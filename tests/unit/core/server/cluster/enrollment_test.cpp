@@ -71,7 +71,7 @@ TEST_CASE("a ticket admits with its own role, until it expires or is used up") {
   CHECK_THAT(cluster.join("secret", "k1", "10.0.0.1", kNow + 1h), Catch::Contains("expired"));
   CHECK(cluster.join("secret", "k1") == "host");
   CHECK(members_of(cluster.state).at(0).role == MemberRole::client);
-  CHECK_THAT(cluster.join("secret", "k2"), Catch::Contains("used up"));
+  CHECK_THAT(cluster.join("secret", "k2"), Catch::Contains("maximum number of uses"));
 }
 
 TEST_CASE("two servers cannot both spend the last use of a ticket") {
@@ -89,7 +89,7 @@ TEST_CASE("only the machine itself, with a ticket of its role, replaces a member
   cluster.add_ticket("server", MemberRole::server);
   cluster.add_ticket("client", MemberRole::client);
   REQUIRE(cluster.join("server", "k1") == "host");
-  CHECK_THAT(cluster.join("client", "k1"), Catch::Contains("admitted before"));
+  CHECK_THAT(cluster.join("client", "k1"), Catch::Contains("has already joined"));
   CHECK(cluster.join("client", "k2") == "host-2");
   CHECK(cluster.join("server", "k3", "10.0.0.9") == "host-3");
   CHECK(revoked_names(cluster.state, "eu").empty());

@@ -59,7 +59,7 @@ TEST_CASE("a drained node's work moves, as far as there is room", "[server][simu
   CHECK(s.result({.drain = {"a"}, .add = {{.count = 1, .like = "a"}}}).size() == 2);
   CHECK(s.state().index() == index);
   CHECK(s.result({.drain = {"nowhere"}}) == Texts{"there is no node \"nowhere\""});
-  CHECK(s.result({.drain = {"00000000"}}) == Texts{"\"00000000\" may be any of 2 nodes"});
+  CHECK(s.result({.drain = {"00000000"}}) == Texts{"\"00000000\" is ambiguous: it matches 2 nodes"});
 }
 
 TEST_CASE("what finds no place is told with what would help", "[server][simulation]") {

@@ -130,7 +130,7 @@ TEST_CASE("a volume needs a plugin that is there", "[server][csi]") {
   CHECK(s.refused(s.wish(CsiOperation::enroll, volume)).detail ==
         "no CSI plugin named: tapes could be found");
   CHECK(s.refused(s.wish(CsiOperation::create)).detail ==
-        "CSI plugin disks has no controller, which alone can do that");
+        "CSI plugin disks has no controller, which this operation needs");
   s.done(s.wish(CsiOperation::enroll));
   CHECK(s.volume()->state == CsiVolumeState::ready);
 }

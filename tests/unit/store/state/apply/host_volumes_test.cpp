@@ -157,30 +157,32 @@ TEST_CASE("a volume for which there is no node is refused with all reasons", "[s
   SECTION("no plugin") {
     volume.plugin_id = "lvm";
     CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
-          "no node can have the volume \"data\": 2 without the plugin \"lvm\"");
+          "no node is eligible for the volume \"data\": 2 without the plugin \"lvm\"");
   }
   SECTION("another pool") {
     volume.node_pool = "big";
     CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
-          "no node can have the volume \"data\": 2 not in node pool \"big\"");
+          "no node is eligible for the volume \"data\": 2 not in node pool \"big\"");
   }
   SECTION("constraints") {
     volume.constraints = {{.ltarget = "${node.datacenter}", .rtarget = "dc9", .operand = "="}};
-    CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
-          "no node can have the volume \"data\": 1 not meeting ${node.datacenter} = dc9, 1 without the "
-          "plugin \"mkdir\"");
+    CHECK(
+        s.refused(s.wish(HostVolumeOperation::create, volume)) ==
+        "no node is eligible for the volume \"data\": 1 not meeting ${node.datacenter} = dc9, 1 without the "
+        "plugin \"mkdir\"");
   }
   SECTION("its size") {
     s.add(test::NodeBuilder(1).attribute(kPlugin, "1").attribute("unique.storage.bytesfree", "1000"));
     volume.capacity_min = 1001;
     CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
-          "no node can have the volume \"data\": 1 with too little free disk, 1 without the plugin "
+          "no node is eligible for the volume \"data\": 1 with too little free disk, 1 without the plugin "
           "\"mkdir\"");
   }
   SECTION("its name") {
     s.make(test::made_volume(2));
     CHECK(s.refused(s.wish(HostVolumeOperation::create, volume)) ==
-          "no node can have the volume \"data\": 1 with a host volume of that name, 1 without the plugin "
+          "no node is eligible for the volume \"data\": 1 with a host volume of that name, 1 without the "
+          "plugin "
           "\"mkdir\"");
   }
   SECTION("a path for a plugin") {

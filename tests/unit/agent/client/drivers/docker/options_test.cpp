@@ -52,7 +52,7 @@ TEST_CASE("an option that is unknown or makes no sense is refused by name", "[dr
        "unknown option \"logging.drivr\"; did you mean \"driver\"?"},
       {R"({"image":"a","mount":[{"target":"/x","type":"disk"}]})",
        "\"mount.type\" must be volume, bind or tmpfs"},
-      {R"({"image":"a","volumes":["/x"]})", "\"volumes\" must say \"source:target\", not \"/x\""},
+      {R"({"image":"a","volumes":["/x"]})", "\"volumes\" must have the form \"source:target\", not \"/x\""},
       {R"({"image":"a","command":" run"})", "\"command\" begins with white space"},
   }));
   const auto read = read_options(example.config, false);

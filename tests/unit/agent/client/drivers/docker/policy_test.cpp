@@ -49,7 +49,7 @@ TEST_CASE("no container is created while a link is in place of one of its direct
   const auto body =
       create_body({.spec = rig.spec(), .options = {}, .settings = {}, .image = "a", .pins = pins});
   REQUIRE_FALSE(body.ok());
-  CHECK_THAT(body.error().detail, Catch::StartsWith("a directory of the task was replaced"));
+  CHECK_THAT(body.error().detail, Catch::StartsWith("cannot mount a task directory that was replaced"));
 }
 
 TEST_CASE("an image is loaded only from a file of the task", "[driver][docker][confine]") {

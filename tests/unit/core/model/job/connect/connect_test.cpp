@@ -103,7 +103,7 @@ TEST_CASE("a service may speak Connect by itself, if it is clear which task does
   CHECK(is_native(job.groups[0].tasks[0], job.groups[0]));
   job.groups[0].tasks.push_back(job.groups[0].tasks[0]);
   job.groups[0].tasks[1].name = "beside";
-  CHECK(faulty(job, "must say which task does"));
+  CHECK(faulty(job, "is Connect native and must set task"));
   job.groups[0].services[0].task_name = "beside";
   CHECK(validate(job).empty());
   CHECK_FALSE(is_native(job.groups[0].tasks[0], job.groups[0]));
@@ -141,7 +141,7 @@ TEST_CASE("what cannot be in the mesh is refused with the reason", "[model][conn
   CHECK(faulty(
       mesh_job(
           R"({"SidecarService":{"Proxy":{"Upstreams":[{"DestinationName":"a","LocalBindPort":1},{"DestinationName":"b","LocalBindPort":1}]}}})"),
-      "has the local_bind_port 1 of another one"));
+      "has the local_bind_port 1 of another upstream"));
   auto native = mesh_job(R"({"SidecarService":{}})");
   native.groups[0].services[0].provider = "nomad";
   CHECK(faulty(native, "needs provider \"consul\""));
