@@ -142,7 +142,7 @@ void Call::authorize(Right right, const std::string& where, std::function<void(c
 
 bool Call::permits(std::string_view where) const {
   if (may(asker_, right_, where)) return true;
-  fail(403, "Permission denied");
+  fail(permission_denied(asker_, describe(right_, where)));
   return false;
 }
 

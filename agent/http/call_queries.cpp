@@ -103,7 +103,8 @@ core::Result<core::server::Query> Call::query(cs::QueryRequest kind) const {
     narrow(query);
   } else {
     if (!may(asker_, Right::read_job, query.ns))
-      return Error{Errc::denied, "Permission denied: a filter on more than the list shows needs read-job"};
+      return permission_denied(asker_, describe(Right::read_job, query.ns) +
+                                           ", because its filter uses fields that the list does not show");
     narrow(query);
     known_as(asker_.identity, Right::read_job).narrow(query);
   }

@@ -2,6 +2,7 @@
 #include "agent/http/rights.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "agent/http/streaming/event_hub.h"
 #include "core/model/job/job.h"
@@ -55,6 +56,58 @@ std::string term_for(const char* member, const std::string& text, bool pattern) 
     regex += c;
   }
   return member + (" matches " + filter_value(regex + "$"));
+}
+
+// The capabilities that grant the right, as "a, b or c".
+std::string capability_names(Right right) {
+  constexpr auto kNames = words(Capability{});
+  std::string out;
+  auto left = capabilities_of(right);
+  for (std::size_t i = 0; i < kNames.size(); ++i) {
+    const auto one = bit(static_cast<Capability>(i));
+    if ((left & one) == 0) continue;
+    left &= ~one;
+    if (!out.empty()) out += left == 0 ? " or " : ", ";
+    out += kNames[i];
+  }
+  return out;
+}
+
+std::string describe_in_namespace(Right right, const std::string& place) {
+  if (right == Right::see_namespace) return "any capability in " + place;
+  const bool needs_plugins = right == Right::csi_manage || right == Right::csi_detach;
+  return "the capability " + capability_names(right) + " in " + place +
+         (needs_plugins ? ", and the right plugin:read" : "");
+}
+
+std::string describe_place(const std::string& kind, std::string_view where) {
+  return where == "*" ? "at least one " + kind : kind + " " + core::quoted(where);
+}
+
+// The right that the asker lacks to see any event of the topic; unset: none is missing.
+std::optional<std::string> missing_for_topic(const Asker& asker, std::string_view topic,
+                                             std::string_view ns) {
+  const auto unless = [](bool granted, std::string needed) -> std::optional<std::string> {
+    if (granted) return std::nullopt;
+    return needed;
+  };
+  const auto require = [&](Right right, std::string_view where) {
+    return unless(may(asker, right, where), describe(right, where));
+  };
+  const auto& rights = asker.identity->rights;
+  if (topic == "Job" || topic == "Evaluation" || topic == "Allocation" || topic == "Deployment" ||
+      topic == "Service" || topic == "JobHealth")
+    return require(Right::read_job, ns);
+  if (topic == "Node") return require(Right::node_read, "");
+  if (topic == "Operator") return require(Right::operator_read, "");
+  if (topic == "HostVolume") return require(Right::host_volume_read, ns);
+  if (topic == "CSIPlugin") return require(Right::read_job, "*");
+  if (topic == "CSIVolume")
+    return unless(has_capability(rights, bit(Capability::csi_read_volume), ns),
+                  "the capability csi-read-volume in " + describe_place("namespace", ns));
+  // Which variables somebody may list depends on their paths: sees() looks at each event.
+  if (topic == "Variable") return unless(rights.has_variable_rule(ns), describe(Right::variables_list, ns));
+  return describe(Right::management, "");
 }
 
 }  // namespace
@@ -147,6 +200,43 @@ bool may_mount(const Asker& asker, const core::model::Job& job) {
   return true;
 }
 
+std::string describe(Right right, std::string_view where) {
+  if (capabilities_of(right) != 0) return describe_in_namespace(right, describe_place("namespace", where));
+  const std::string name(words(right)[static_cast<std::size_t>(right)]);
+  switch (right) {
+    case Right::token:
+      return "an ACL token";
+    case Right::management:
+      return "a management token";
+    case Right::history:
+      return describe(Right::read_job, "*") + ", or " + describe(Right::node_read, "");
+    case Right::cluster_key:
+      return describe(Right::agent_write, "");
+    case Right::pool_nodes:
+      return describe(Right::pool_read, where) + ", and " + describe(Right::node_read, "");
+    case Right::pool_read:
+    case Right::pool_write:
+    case Right::pool_delete:
+      return "the right " + name + " in " + describe_place("node pool", where);
+    case Right::variables_list:
+    case Right::variables_read:
+    case Right::variables_write:
+    case Right::variables_destroy:
+      return "the right " + name + " in " + describe_place("namespace", where);
+    default:
+      return "the right " + name;
+  }
+}
+
+std::string describe_for_object(Right right, std::string_view object) {
+  return describe_in_namespace(right, "the " + std::string(object) + "'s namespace");
+}
+
+core::Error permission_denied(const Asker& asker, std::string_view needed) {
+  const std::string anonymous = asker.token.empty() ? "no token was sent, and " : "";
+  return {core::Errc::denied, "Permission denied: " + anonymous + "the request needs " + std::string(needed)};
+}
+
 // Built from the last rule to the first. It is nested only where the rules change from allowing to denying.
 std::string listable_variables_filter(const Asker& asker) {
   const auto rules = asker.identity->rights.listing_rules();
@@ -174,25 +264,13 @@ bool sees(const Asker& asker, const core::server::StreamEvent& event) {
 }
 
 // Refuses topics of which the asker could not see any event.
-bool may_listen(const Asker& asker, const Topics& topics) {
-  if (asker.free()) return true;
-  if (topics.all()) return false;
-  for (const auto& [topic, keys] : topics.keys) {
-    const bool in_namespace = topic == "Job" || topic == "Evaluation" || topic == "Allocation" ||
-                              topic == "Deployment" || topic == "Service" || topic == "JobHealth";
-    if (topic == "CSIVolume" &&
-        has_capability(asker.identity->rights, bit(Capability::csi_read_volume), topics.ns))
-      continue;
-    if (topic == "Operator" && may(asker, Right::operator_read, "")) continue;
-    if (topic == "HostVolume" && may(asker, Right::host_volume_read, topics.ns)) continue;
-    if (topic == "CSIPlugin" && may(asker, Right::read_job, "*")) continue;
-    // Which variables somebody may list depends on their paths: sees() looks at each event.
-    if (topic == "Variable" && asker.identity->rights.has_variable_rule(topics.ns)) continue;
-    if (topic == "Node" ? !may(asker, Right::node_read, "")
-                        : !in_namespace || !may(asker, Right::read_job, topics.ns))
-      return false;
-  }
-  return true;
+core::Status check_topics(const Asker& asker, const Topics& topics) {
+  if (asker.free()) return core::ok_status();
+  if (topics.all()) return permission_denied(asker, "a management token to read all topics");
+  for (const auto& [topic, keys] : topics.keys)
+    if (const auto missing = missing_for_topic(asker, topic, topics.ns))
+      return permission_denied(asker, *missing + " for the topic " + core::quoted(topic));
+  return core::ok_status();
 }
 
 }  // namespace agent::http

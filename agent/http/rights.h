@@ -308,6 +308,14 @@ bool may_list(const Asker& asker, Right right, std::string_view ns);
 // Whether the asker may run the job, beyond submitting jobs: volumes, and tasks that provide storage plugins,
 // need rights of their own.
 bool may_mount(const Asker& asker, const core::model::Job& job);
+// The right as a refusal names it, such as `the capability read-job in namespace "apps"`. `where` is as for
+// may(), and must come from the request: the namespace of a stored object may be unknown to the asker.
+std::string describe(Right right, std::string_view where);
+// The same for the namespace of a stored object, which is not named. `object`: "allocation", for example.
+std::string describe_for_object(Right right, std::string_view object);
+// The error for a 403. It says what the request needs, and whether the request had no token. Nomad's clients
+// look for the words "Permission denied" at its start.
+core::Error permission_denied(const Asker& asker, std::string_view needed);
 // A filter (core/filter) for the variables that the asker may list. REQUIRES: !asker.free().
 std::string listable_variables_filter(const Asker& asker);
 

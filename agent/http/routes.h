@@ -307,6 +307,8 @@ void leave_rendezvous(const Call& call);
 core::Status search(const Call& call);
 // Whether the asker may search the context ("jobs", "vars", ...) in the namespace; true for unknown contexts.
 bool may_search(const Asker& asker, std::string_view context, std::string_view ns);
+// The same as an error that names the missing right.
+core::Status check_search(const Asker& asker, std::string_view context, std::string_view ns);
 void scaling_policies(const Call& call);
 core::Status scaling_policy(const Call& call);
 core::Status search_fuzzy(const Call& call);

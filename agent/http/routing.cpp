@@ -27,6 +27,12 @@ std::optional<ObjectKind> resolved(std::string_view path) {
   return std::nullopt;
 }
 
+const char* noun_of(ObjectKind object) {
+  if (object == ObjectKind::node) return "node";
+  if (object == ObjectKind::alloc) return "allocation";
+  return object == ObjectKind::eval ? "evaluation" : "deployment";
+}
+
 // Answers a request whose path lacks the id.
 void fail_without_id(const Call& call, const Route& route) {
   if (route.path.starts_with("/v1/client/fs/")) return call.fail(400, "must provide a valid alloc id");
@@ -46,13 +52,7 @@ void fail_without_id(const Call& call, const Route& route) {
   if (route.path.ends_with("/:key")) return call.fail(400, "missing key ID");
   if (route.path.ends_with("/:method")) return call.fail(400, "missing ACL auth-method name");
   if (route.path.ends_with("/:rule")) return call.fail(400, "missing ACL binding rule ID");
-  call.fail(500, std::string("missing ") +
-                     (!object                        ? "job"
-                      : *object == ObjectKind::node  ? "node"
-                      : *object == ObjectKind::alloc ? "allocation"
-                      : *object == ObjectKind::eval  ? "evaluation"
-                                                     : "deployment") +
-                     " ID");
+  call.fail(500, std::string("missing ") + (object ? noun_of(*object) : "job") + " ID");
 }
 
 // A single job or volume is in one namespace, so "*" means "default" for it.
@@ -102,19 +102,27 @@ void handle(const Call& call, const Route& route, const std::string& where) {
                [&route](const Call& again) { answer(again, route); });
 }
 
+// Like Call::permits(), but the refusal does not reveal the object's namespace.
+bool permits_object(const Call& call, ObjectKind object, std::string_view ns) {
+  if (may(call.asker(), call.right(), ns)) return true;
+  call.fail(permission_denied(call.asker(), describe_for_object(call.right(), noun_of(object))));
+  return false;
+}
+
 void with_object(const Call& found, const Route& route, ObjectKind object) {
   if (found.asker().free() || !has_own_namespace(route)) return handle(found, route, place_of(found, route));
   // A node may still have an allocation that the servers have forgotten.
   const auto* own = object == ObjectKind::alloc ? found.api().own_node : nullptr;
   if (const auto alloc = own == nullptr ? nullptr : own->node.alloc(core::AllocId{found.id()})) {
-    if (found.permits(alloc->ns)) handle(found, route, alloc->ns);
+    if (permits_object(found, object, alloc->ns)) handle(found, route, alloc->ns);
     return;
   }
-  found.gateway().namespace_of(object, found.id(), [found, &route](const core::Result<std::string>& ns) {
-    if (!ns.ok()) return found.fail(ns.error());
-    if (ns->empty()) return handle(found, route, "*");
-    if (found.permits(*ns)) handle(found, route, *ns);
-  });
+  found.gateway().namespace_of(object, found.id(),
+                               [found, &route, object](const core::Result<std::string>& ns) {
+                                 if (!ns.ok()) return found.fail(ns.error());
+                                 if (ns->empty()) return handle(found, route, "*");
+                                 if (permits_object(found, object, *ns)) handle(found, route, *ns);
+                               });
 }
 
 void unless_action(const Call& call, const Route& route) {
@@ -187,7 +195,7 @@ void answer(const Call& call, const Route& route) {
   const bool names_server = route.parameters.find("server_id") != std::string_view::npos &&
                             !call.request().query.get("server_id").value_or("").empty();
   if (route.answers == For::agent && !direct && !names_server)
-    return call.fail(403, "not through another agent");
+    return call.fail(403, "this request must be sent to the agent directly, not through another agent");
   if (direct && harmful(route.right))
     if (const auto why =
             foreign_page(call.request(), api.extra_headers.find("Access-Control-Allow-Origin").value_or("")))

@@ -37,6 +37,10 @@ const std::array<Context, 12> kContexts{
      {"node_pools", cs::ListRecords{RecordKind::node_pool}, Right::pool_read},
      {"host_volumes", cs::ListHostVolumes{}, Right::host_volume_read}}};
 
+const Context* find_context(std::string_view name) {
+  return std::find_if(kContexts.begin(), kContexts.end(), [&](const Context& c) { return c.name == name; });
+}
+
 struct Body {
   std::string prefix, context;
   template <class Visit>
@@ -146,12 +150,17 @@ std::string unknown_context(const std::string& given) {
 }  // namespace
 
 bool may_search(const Asker& asker, std::string_view context, std::string_view ns) {
-  const auto* known =
-      std::find_if(kContexts.begin(), kContexts.end(), [&](const Context& c) { return c.name == context; });
+  const auto* known = find_context(context);
   if (asker.free() || known == kContexts.end()) return true;
   if (known->request.is<cs::ListVariables>()) return asker.identity->rights.has_variable_rule(ns);
   if (known->right == Right::pool_read) return asker.identity->rights.has_pool_rule();
   return may(asker, known->right, ns);
+}
+
+core::Status check_search(const Asker& asker, std::string_view context, std::string_view ns) {
+  if (may_search(asker, context, ns)) return core::ok_status();
+  const auto right = find_context(context)->right;
+  return permission_denied(asker, describe(right, right == Right::pool_read ? "*" : ns));
 }
 
 core::Status search(const Call& call) {
@@ -161,8 +170,7 @@ core::Status search(const Call& call) {
   std::copy_if(kContexts.begin(), kContexts.end(), std::back_inserter(wanted),
                [&](const Context& c) { return all || c.name == body.context; });
   if (wanted.empty()) return core::Error{core::Errc::rejected, unknown_context(body.context)};
-  if (!may_search(call.asker(), body.context, call.ns()))
-    return core::Error{core::Errc::denied, "Permission denied"};
+  TRY(check_search(call.asker(), body.context, call.ns()));
   auto search = std::make_shared<Search>(Search{.call = call,
                                                 .prefix = std::move(body.prefix),
                                                 .matches = {},

@@ -49,7 +49,7 @@ core::Result<core::server::ListJobStatuses> statuses_request(const Call& call) {
       request.jobs.push_back({std::move(ns), core::JobId{std::move(job.id)}});
   }
   if (request.jobs.empty() && !call.asker().free())
-    return core::Error{core::Errc::denied, "Permission denied"};
+    return permission_denied(call.asker(), describe_for_object(call.right(), "job"));
   // An empty list would mean all jobs, so ask for one that does not exist.
   if (request.jobs.empty()) request.jobs.push_back({});
   return request;
@@ -82,8 +82,7 @@ core::Status search_fuzzy(const Call& call) {
   if (!limits.enabled) return core::Error{core::Errc::rejected, "fuzzy search is not enabled"};
   TRY(auto body, body_as<FuzzyBody>(call));
   if (body.context.empty()) body.context = "all";
-  if (call.ns() != "*" && !may_search(call.asker(), body.context, call.ns()))
-    return core::Error{core::Errc::denied, "Permission denied"};
+  if (call.ns() != "*") TRY(check_search(call.asker(), body.context, call.ns()));
   if (body.text.size() < limits.term_length)
     return core::Error{core::Errc::rejected, "fuzzy search query must be at least " +
                                                  std::to_string(limits.term_length) + " characters, got " +

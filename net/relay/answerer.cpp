@@ -101,7 +101,9 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
     reply.end();
   }
   void upgrade(http::Exchange& exchange, http::Response, http::Responder::TakeOver take_over) override {
-    if (!switching_) return send(exchange, http::Response::text(501, "not through another agent"));
+    if (!switching_)
+      return send(exchange,
+                  http::Response::text(501, "this protocol upgrade is not possible through another agent"));
     auto stream = reply_.tunnel();
     exchange.end();
     if (stream.ok()) take_over(std::move(*stream), {});

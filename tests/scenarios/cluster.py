@@ -157,7 +157,7 @@ def refusals(results: Results) -> None:
 
     # Without a ticket.
     for path in ('jobs', 'cluster/tickets', 'cluster/members', 'agent/diagnosis'):
-        results.equal(f'the answer to /v1/{path}', other.ok(f'curl -sk https://{one.ip}:4646/v1/{path}').strip(), 'Permission denied')
+        results.equal(f'the answer to /v1/{path}', other.ok(f'curl -sk https://{one.ip}:4646/v1/{path}').split(',')[0], 'Permission denied: no token was sent')
     results.check('already done' in other.ok(f'curl -sk -X PUT https://{one.ip}:4646/v1/acl/bootstrap'), 'a stranger bootstraps')
     other.ok('mkdir -p new/server; echo 00 >new/server/acl-bootstrap-digest; echo "ports { http = 8646, rpc = 8647, serf = 8648 }" >new.hcl')
     host.start('new', *other.words(f'exec nomad agent -server -bootstrap-expect 1 -acl-enabled -bind {other.ip} -data-dir $PWD/new -config new.hcl'))

@@ -156,10 +156,11 @@ export default {
       await tab.press('Jobs');
       await tab.press('late');
       await tab.confirm('Stop');
-      await tab.until(`document.querySelector("dialog [role=alert]")?.innerText === "Permission denied"`);
+      const refusal = 'Permission denied: the request needs the capability submit-job';
+      await tab.until(`document.querySelector("dialog [role=alert]")?.innerText.startsWith("${refusal}")`);
       await tab.press('Cancel');
       await tab.press('Overview');
-      await tab.shows('Not shown (nodes): Permission denied.');
+      await tab.shows('Not shown (nodes): Permission denied: the request needs the right node:read.');
     } finally {
       await agent.stop(secret);
     }

@@ -76,12 +76,15 @@ void tell_token(const Call& call, const std::string& accessor, const std::string
                   });
 }
 
+constexpr std::string_view kUnusableOneTimeToken =
+    "Permission denied: the one-time token is unknown, has expired or was already used";
+
 }  // namespace
 
 void make_one_time_token(const Call& call) {
   const auto& asker = call.asker();
   if (asker.identity == nullptr || asker.identity->accessor.empty())
-    return call.fail(403, "Permission denied");
+    return call.fail(permission_denied(call.asker(), describe(Right::token, "")));
   const auto secret = net::secure::random_uuid();
   const AclOneTime token{
       .accessor_id = asker.identity->accessor,
@@ -107,15 +110,15 @@ core::Status exchange_one_time_token(const Call& call) {
     const auto token = found->json ? core::from_json<AclOneTime>(*found->json)
                                    : core::Result<AclOneTime>(core::Error{core::Errc::denied, ""});
     if (!token.ok() || token->expires_at.at < call.api().streams.loop.wall())
-      return call.fail(403, "Permission denied");
+      return call.fail(403, kUnusableOneTimeToken);
     const auto own =
         net::secure::open(opener(secret), kOneTimeContext, core::from_base64(token->sealed).value_or(""));
-    if (!own.ok()) return call.fail(403, "Permission denied");
+    if (!own.ok()) return call.fail(403, kUnusableOneTimeToken);
     call.submit(
         core::server::ChangeRecords{{.only_if = {{key, found->index}}, .records = {}, .removed = {key}}},
         [call, accessor = token->accessor_id, own = *own](const core::Result<core::server::Answer>& removed) {
           if (removed.ok()) return tell_token(call, accessor, own);
-          if (removed.error().code == core::Errc::conflict) return call.fail(403, "Permission denied");
+          if (removed.error().code == core::Errc::conflict) return call.fail(403, kUnusableOneTimeToken);
           call.fail(removed.error());
         });
   });

@@ -36,6 +36,8 @@ bool has_role(const Asker& asker, std::string_view id) {
   return asker.free() || std::count(asker.identity->roles.begin(), asker.identity->roles.end(), id) > 0;
 }
 
+constexpr std::string_view kTokenWithRole = "a management token, or a token that has this role";
+
 }  // namespace
 
 void list_policies(const Call& call) {
@@ -46,7 +48,9 @@ void list_policies(const Call& call) {
 void get_policy(const Call& call) {
   if (!call.asker().free()) {
     const auto& own = call.asker().identity->policies;
-    if (std::find(own.begin(), own.end(), call.id()) == own.end()) return call.fail(403, "Permission denied");
+    if (std::find(own.begin(), own.end(), call.id()) == own.end())
+      return call.fail(
+          permission_denied(call.asker(), "a management token, or a token that has this policy"));
   }
   find_acl_object(call, RecordKind::acl_policy, call.id(), "ACL policy not found",
                   [](const Call& c, const QueryAnswer& found) { c.ok(with_rules(*found.json), found); });
@@ -75,7 +79,7 @@ void list_roles(const Call& call) {
 }
 
 void get_role(const Call& call) {
-  if (!has_role(call.asker(), call.id())) return call.fail(403, "Permission denied");
+  if (!has_role(call.asker(), call.id())) return call.fail(permission_denied(call.asker(), kTokenWithRole));
   find_acl_object(call, RecordKind::acl_role, call.id(), "ACL role not found", answer_with);
 }
 
@@ -87,7 +91,7 @@ core::Status get_role_by_name(const Call& call) {
     const auto document = core::json::parse(found->json ? *found->json : "[]");
     const bool exists = document.ok() && document->root().size() > 0;
     if (!has_role(call.asker(), exists ? document->root().element(0).find("ID").value.string() : ""))
-      return call.fail(403, "Permission denied");
+      return call.fail(permission_denied(call.asker(), kTokenWithRole));
     if (!exists) return call.fail(404, "ACL role not found");
     call.ok(document->root().element(0).text(), *found);
   });

@@ -167,7 +167,8 @@ core::Status list_tokens(const Call& call) {
 
 void get_token(const Call& call) {
   const bool own = !call.asker().free() && call.asker().identity->accessor == call.id();
-  if (!own && !call.asker().free()) return call.fail(403, "Permission denied");
+  if (!own && !call.asker().free())
+    return call.fail(permission_denied(call.asker(), "a management token, or the token that it reads"));
   find_acl_object(call, RecordKind::acl_token, call.id(), "ACL token not found", answer_with_secret);
 }
 

@@ -32,7 +32,8 @@ struct VariableBody {
 // Whether the asker lacks the route's right for this variable. If so, answers 403.
 bool refused(const Call& call, const model::VariableKey& key) {
   if (may_variable(call.asker(), key, call.right())) return false;
-  call.fail(403, "Permission denied");
+  call.fail(permission_denied(call.asker(),
+                              describe(call.right(), key.ns) + " for the path " + core::quoted(key.path)));
   return true;
 }
 

@@ -151,7 +151,7 @@ core::Status count_evaluations(const Call& call) {
   // A count of 0 would hide that the asker may count in no namespace that exists.
   if (!call.asker().free() && call.ns() == "*" &&
       call.names_with(core::model::RecordKind::name_space, call.right()).empty())
-    return core::Error{core::Errc::denied, "Permission denied"};
+    return permission_denied(call.asker(), describe(call.right(), "*"));
   TRY(auto query, call.query(cs::ListEvals{}));
   call.read(std::move(query), "", [](const QueryAnswer& answer) {
     const auto all = core::json::parse(*answer.json, {.bytes = answer.json->size()});

@@ -230,7 +230,12 @@ core::Status register_job(const Call& call) {
 }
 
 void submit_job(const Call& call, core::server::RegisterJob command, std::vector<std::string> warnings) {
-  if (!command.scaling && !may_mount(call.asker(), command.job)) return call.fail(403, "Permission denied");
+  // The refusal names no volume: after a revert, the job is one that the asker may be unable to read.
+  if (!command.scaling && !may_mount(call.asker(), command.job))
+    return call.fail(
+        permission_denied(call.asker(),
+                          "a host_volume rule for each host volume of the job, csi-mount-volume and "
+                          "plugin:read for CSI volumes, and csi-register-plugin for a CSI plugin"));
   command.by_management = call.asker().manages();
   call.write(std::move(command), [warnings = std::move(warnings)](const Answer& answer) {
     return eval_answer_with(answer, warnings);

@@ -77,9 +77,15 @@ Entitled entitled_to(const Call& call, ExecTarget target) {
   };
 }
 
+// The text is the same for both rights, so that it reveals neither the namespace nor the task's driver. It
+// fits into the 123 bytes of a WebSocket's close frame.
+std::string exec_denied(const Asker& asker) {
+  return permission_denied(asker, "alloc-exec, and alloc-node-exec for a task without isolation").detail;
+}
+
 void run_here(const Call& call, OwnNode& own, ExecTalk::Options options) {
   if (auto why = why_not(own.node, options.command)) return refuse(call, std::move(*why));
-  if (!options.entitled(call.asker())) return refuse(call, {403, "Permission denied"});
+  if (!options.entitled(call.asker())) return refuse(call, {403, exec_denied(call.asker())});
   auto accepted = net::http::accept_websocket(call.request());
   if (!accepted.ok()) return call.fail(accepted.error());
   call.responder().upgrade(std::move(*accepted),
@@ -175,7 +181,8 @@ void run_there(const Call& call, const std::string& alloc) {
     const auto found = core::from_json<RemoteAlloc>(*answer->json, {.bytes = answer->json->size()});
     if (!found.ok()) return refuse(call, {500, found.error().detail});
     const auto entitled = entitled_to(call, target_in(*found, call.request().query.get("task").value_or("")));
-    entitled(call.asker()) ? pass_there(call, alloc, entitled) : refuse(call, {403, "Permission denied"});
+    entitled(call.asker()) ? pass_there(call, alloc, entitled)
+                           : refuse(call, {403, exec_denied(call.asker())});
   });
 }
 

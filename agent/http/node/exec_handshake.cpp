@@ -113,7 +113,7 @@ class FirstMessage : public std::enable_shared_from_this<FirstMessage> {
                        "failed to initialize connection: the first message must be a handshake of version 1");
     const auto& token = hello->auth_token;
     if (!std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c <= '~'; }))
-      return call.fail(403, "Permission denied");
+      return call.fail(403, "Permission denied: the token contains invalid characters");
     auto request = with_parameter(call.request(), "ws_handshake", std::nullopt);
     if (!token.empty()) request.headers.set("X-Nomad-Token", token);
     then_(call.with_request(std::move(request)));

@@ -60,7 +60,8 @@ void ExecTalk::on_message(core::ByteView message) {
 
 void ExecTalk::deny() {
   session_.reset();
-  socket_.close(end_of(403, "Permission denied"));
+  socket_.close(end_of(
+      403, "Permission denied: the token has expired, was deleted or has lost the right to this session"));
 }
 
 void ExecTalk::open() {

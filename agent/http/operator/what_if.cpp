@@ -25,16 +25,17 @@ core::Result<core::server::Query> rebalance_query(const Call& call) {
 
 // Jobs and nodes that the request names need the rights of a plan, or of reading them: the answer tells at
 // least whether they exist.
-bool may_simulate(const Asker& asker, const core::server::Simulate& request) {
-  const auto may_in = [&](Right right, const std::string& ns) {
-    return may(asker, right, ns.empty() ? "default" : ns);
+core::Status check_named_objects(const Asker& asker, const core::server::Simulate& request) {
+  const auto require = [&](Right right, const std::string& ns) -> core::Status {
+    const std::string where = ns.empty() ? "default" : ns;
+    if (may(asker, right, where)) return core::ok_status();
+    return permission_denied(asker, describe(right, where));
   };
   const bool names_nodes = !request.drain.empty() || !request.remove.empty() || !request.add.empty();
-  return (!names_nodes || may(asker, Right::node_read, "")) &&
-         std::all_of(request.stop.begin(), request.stop.end(),
-                     [&](const auto& job) { return may_in(Right::read_job, job.ns); }) &&
-         std::all_of(request.jobs.begin(), request.jobs.end(),
-                     [&](const auto& job) { return may_in(Right::plan_job, job.ns); });
+  if (names_nodes) TRY(require(Right::node_read, ""));
+  for (const auto& job : request.stop) TRY(require(Right::read_job, job.ns));
+  for (const auto& job : request.jobs) TRY(require(Right::plan_job, job.ns));
+  return core::ok_status();
 }
 
 // These return how many entries they have left out.
@@ -71,7 +72,7 @@ void read_readable_part(const Call& call, core::server::Query query) {
 
 core::Status simulate(const Call& call) {
   TRY(auto request, body_as<core::server::Simulate>(call));
-  if (!may_simulate(call.asker(), request)) return core::Error{core::Errc::denied, "Permission denied"};
+  TRY(check_named_objects(call.asker(), request));
   request.region = call.region();
   request.now = call.api().streams.loop.wall();
   TRY(auto query, call.query(std::move(request)));

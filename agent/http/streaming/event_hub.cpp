@@ -296,7 +296,7 @@ core::Status event_stream(const Call& call) {
     if (!index) return core::invalid("Unable to parse index: " + std::string(*text) + " is not a number");
     from.value = *index;
   }
-  if (!may_listen(call.asker(), topics)) return core::Error{core::Errc::denied, "Permission denied"};
+  TRY(check_topics(call.asker(), topics));
   if (call.api().events == nullptr)
     return core::Error{core::Errc::unsupported,
                        "the event stream is disabled on this server: server.enable_event_broker is false"};

@@ -31,9 +31,9 @@ struct Topics {
 // Errc::invalid in Nomad's words.
 core::Result<Topics> topics_in(const Request& request);
 
-// Whether the asker may see the event, and whether it may listen to these topics (agent/http/rights.cpp).
+// Whether the asker may see the event, and which right it lacks for these topics (agent/http/rights.cpp).
 bool sees(const Asker& asker, const core::server::StreamEvent& event);
-bool may_listen(const Asker& asker, const Topics& topics);
+core::Status check_topics(const Asker& asker, const Topics& topics);
 
 class EventHub {
  public:

@@ -34,7 +34,9 @@ core::Result<core::acl::IdentityPtr> Identities::living(const core::acl::Identit
 }
 
 core::Result<core::acl::Report> Identities::task_of(std::string_view token) const {
-  const core::Error refused{core::Errc::denied, "Permission denied"};
+  const core::Error refused{
+      core::Errc::denied,
+      "Permission denied: the workload identity is not valid for this cluster, or its allocation has ended"};
   const auto claims = secrets_.claims(token);
   if (!claims.ok()) return refused;
   const auto shown = core::from_json<core::server::TaskClaims>(*claims);

@@ -78,7 +78,9 @@ TEST_CASE("with ACLs each may what the policies of the token allow", "[integrati
 
   agent.ask_with("");
   CHECK(agent.get("/v1/jobs").status == 403);
-  CHECK(agent.get("/v1/jobs").body == "Permission denied");
+  CHECK(
+      agent.get("/v1/jobs").body ==
+      R"(Permission denied: no token was sent, and the request needs the capability list-jobs in namespace "default")");
   CHECK(agent.get("/v1/agent/health").status == 200);
   CHECK(agent.get("/v1/client/fs/logs/" + alloc + "?task=t&type=stdout&plain=true").status == 403);
 

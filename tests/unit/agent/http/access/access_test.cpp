@@ -77,9 +77,44 @@ TEST_CASE("who shows no token is refused by every route that takes a right", "[h
               : R"({"Name":"a1"})");
       CAPTURE(route.path, net::http::to_string(method), answer.body.text());
       CHECK(answer.status == 403);
+      CHECK(answer.body.text().starts_with("Permission denied: no token was sent, and the request needs "));
     }
   }
   CHECK(api.gateway.commands.empty());
+}
+
+TEST_CASE("a refusal names the right that the token lacks", "[http][acl]") {
+  GuardedApi api;
+  const auto needs = [&](const std::string& token, Method method, const std::string& target) {
+    constexpr std::string_view kStart = "Permission denied: the request needs ";
+    const auto answer = api.ask(token, method, target);
+    CHECK(answer.status == 403);
+    REQUIRE(answer.body.text().starts_with(kStart));
+    return std::string(answer.body.text().substr(kStart.size()));
+  };
+  CHECK(needs("reader", Method::get, "/v1/jobs?namespace=apps") ==
+        R"(the capability list-jobs in namespace "apps")");
+  CHECK(needs("ops", Method::get, "/v1/jobs?namespace=*") ==
+        "the capability list-jobs in at least one namespace");
+  CHECK(needs("reader", Method::delete_, "/v1/job/web") ==
+        R"(the capability submit-job, deregister-job or purge-job in namespace "default")");
+  CHECK(needs("reader", Method::get, "/v1/nodes") == "the right node:read");
+  CHECK(needs("reader", Method::get, "/v1/node/pool/gpu") ==
+        R"(the right node-pool:read in node pool "gpu")");
+  CHECK(needs("reader", Method::get, "/v1/acl/tokens") == "a management token");
+  CHECK(needs("ops", Method::get, "/v1/var/db") ==
+        R"(the right variables:read in namespace "default" for the path "db")");
+  CHECK(needs("reader", Method::get, "/v1/event/stream?topic=Node") ==
+        R"(the right node:read for the topic "Node")");
+}
+
+TEST_CASE("a refusal does not reveal the namespace of an object", "[http][acl]") {
+  GuardedApi api;
+  api.gateway.answers[test::kKind<cs::GetDeployment>] = R"({"Namespace":"bank"})";
+  const auto answer = api.ask("reader", Method::get, "/v1/deployment/a1b2c3d4-0000-0000-0000-000000000000");
+  CHECK(answer.status == 403);
+  CHECK(answer.body.text() ==
+        "Permission denied: the request needs the capability read-job in the deployment's namespace");
 }
 
 TEST_CASE("an unknown token is refused on all routes that need a right", "[http][acl]") {
@@ -331,9 +366,11 @@ TEST_CASE("a simulation shows and takes only what the token may read", "[http][a
   };
   CHECK_THAT(simulate(R"({"StopJobs":[{"Namespace":"shop"}]})"),
              Catch::Contains("seen") && !Catch::Contains("secret") && Catch::Contains(R"("Omitted":2)"));
-  CHECK(simulate(R"({"StopJobs":[{"Namespace":"bank"}]})") == "Permission denied");
-  CHECK(simulate(R"({"DrainNodes":["a"]})") == "Permission denied");
-  CHECK(simulate(R"({"Jobs":[{"ID":"a","Namespace":"shop"}]})") == "Permission denied");
+  CHECK(simulate(R"({"StopJobs":[{"Namespace":"bank"}]})") ==
+        R"(Permission denied: the request needs the capability read-job in namespace "bank")");
+  CHECK(simulate(R"({"DrainNodes":["a"]})") == "Permission denied: the request needs the right node:read");
+  CHECK(simulate(R"({"Jobs":[{"ID":"a","Namespace":"shop"}]})") ==
+        R"(Permission denied: the request needs the capability submit-job or plan-job in namespace "shop")");
 }
 
 TEST_CASE("pages of other origins read the files of tasks only with a token or a whole id", "[http][acl]") {

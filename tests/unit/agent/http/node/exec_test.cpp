@@ -67,6 +67,9 @@ struct ExecRig : HttpRig {
   net::http::WebSocketEnd end;
 };
 
+const std::string kExecDenied =
+    "Permission denied: the request needs alloc-exec, and alloc-node-exec for a task without isolation";
+
 }  // namespace
 
 TEST_CASE("a command in a task is talked to over a WebSocket, and its exit code comes last", "[http][exec]") {
@@ -113,7 +116,7 @@ TEST_CASE("a command beside a task that sees the node takes a right of its own, 
   rig.gateway.people["both"] = person(R"("alloc-exec", "alloc-node-exec")");
   const auto page = std::string(kShell) + "&ws_handshake=true";
   rig.talk(page, {R"({"version":1,"auth_token":"one"})"});
-  CHECK(rig.end.reason == "Permission denied");
+  CHECK(rig.end.reason == kExecDenied);
   CHECK(rig.asked.empty());
   rig.talk(page, {R"({"version":1,"auth_token":"both"})", R"({"stdin":{"close":true}})"});
   CHECK(rig.asked.size() == 1);
@@ -135,9 +138,10 @@ TEST_CASE("an agent checks all rights to a command before it looks for the node"
   };
   CHECK(outcome("one", "default", "docker") == "No path to node");
   CHECK(outcome("", "default", "docker") == "ACL token not found");
-  CHECK(outcome("one", "bank", "docker") == "Permission denied");
-  CHECK(outcome("one", "default", "raw_exec") == "Permission denied");
-  CHECK(outcome(R"(one\r\nX: y)", "default", "docker") == "Permission denied");
+  CHECK(outcome("one", "bank", "docker") == kExecDenied);
+  CHECK(outcome("one", "default", "raw_exec") == kExecDenied);
+  CHECK(outcome(R"(one\r\nX: y)", "default", "docker") ==
+        "Permission denied: the token contains invalid characters");
 }
 
 TEST_CASE("an action runs the words that the job has for it", "[http][exec]") {
