@@ -53,9 +53,15 @@ core::Status write_whole(const std::string& path, std::string_view text, mode_t 
                        ::rename(temporary.c_str(), path.c_str()) == 0;
   const core::Error failure{core::Errc::io, "cannot write " + path + ": " + std::strerror(errno)};
   if (file >= 0) ::close(file);
-  if (!written) return ::unlink(temporary.c_str()), failure;
+  if (!written) {
+    ::unlink(temporary.c_str());
+    return failure;
+  }
   const int directory = ::open(std::filesystem::path(path).parent_path().c_str(), O_RDONLY | O_CLOEXEC);
-  if (directory >= 0) ::fsync(directory), ::close(directory);
+  if (directory >= 0) {
+    ::fsync(directory);
+    ::close(directory);
+  }
   return core::ok_status();
 }
 

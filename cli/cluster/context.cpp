@@ -66,7 +66,8 @@ core::Result<int> set_context(Call& call) {
   TRY(Api::direct(context.address, "", {.ca_pem = context.authority}));
   if (contexts.current.empty()) contexts.current = name;
   TRY(write_contexts(path, contexts));
-  return call.out("Stored context " + name), 0;
+  call.out("Stored context " + name);
+  return 0;
 }
 
 core::Result<int> delete_context(Call& call) {
@@ -75,7 +76,8 @@ core::Result<int> delete_context(Call& call) {
   if (contexts.all.erase(call.word(0)) == 0) return no_context(call.word(0));
   if (contexts.current == call.word(0)) contexts.current.clear();
   TRY(write_contexts(path, contexts));
-  return call.out("Deleted context " + call.word(0)), 0;
+  call.out("Deleted context " + call.word(0));
+  return 0;
 }
 
 }  // namespace

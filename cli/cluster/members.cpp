@@ -33,7 +33,8 @@ core::Result<int> cluster_ticket(Call& call) {
         whole.ok() ? core::server::new_ticket(core::hex(whole->secret), {}, {}, 0).id : call.text("revoke");
     if (const auto revoked = call.api.remove("/v1/cluster/ticket/" + path_id(id)); !revoked.ok())
       return core::within("Error revoking ticket", revoked.error());
-    return call.out("Revoked ticket " + id), 0;
+    call.out("Revoked ticket " + id);
+    return 0;
   }
   if (call.number("uses", 1) < 1) return call.misused("-uses must be at least 1");
   const auto made = issue_ticket(
@@ -41,7 +42,9 @@ core::Result<int> cluster_ticket(Call& call) {
       call.text("ttl"), static_cast<std::uint64_t>(call.number("uses", 0)));
   if (!made.ok()) return core::within("Error creating ticket", made.error());
   TRY(const auto json, core::json::parse(core::to_json(*made)));
-  return call.has("json") ? call.show_json(json.root()) : (call.out(made->command()), 0);
+  if (call.has("json")) return call.show_json(json.root());
+  call.out(made->command());
+  return 0;
 }
 
 core::Result<int> list_members(Call& call) {
@@ -83,7 +86,8 @@ core::Result<int> recovery_key(Call& call) {
   const auto key = new_recovery_key(call.api);
   if (!key.ok()) return core::within("Error setting recovery key", key.error());
   call.err("Backups from now on need this key; earlier ones need theirs. It is not shown again.");
-  return call.out(*key), 0;
+  call.out(*key);
+  return 0;
 }
 
 }  // namespace

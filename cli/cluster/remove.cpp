@@ -72,7 +72,10 @@ core::Status ask_another(Call& call, const Traces& traces) {
   TRY(auto contexts, read_contexts(path));
   bool changed = false;
   for (auto& [name, context] : contexts.all)
-    if (leaves(context.address)) context.address = call.api.address(), changed = true;
+    if (leaves(context.address)) {
+      context.address = call.api.address();
+      changed = true;
+    }
   return changed ? write_contexts(path, contexts) : core::ok_status();
 }
 

@@ -32,7 +32,10 @@ void add_log(const Api& api, const Cause& cause, TextLines& out) {
     const auto read = api.stream(
         "/v1/client/fs/logs/" + path_id(cause.alloc.text),
         {{"task", cause.task}, {"type", type}, {"origin", "end"}, {"offset", "4096"}, {"plain", "true"}},
-        [&](std::string_view bytes) { return text += bytes, true; });
+        [&](std::string_view bytes) {
+          text += bytes;
+          return true;
+        });
     if (!read.ok() && read.error().code != core::Errc::not_found)
       return out.push_back("  Its logs cannot be read: " + read.error().detail);
     if (text.empty()) continue;

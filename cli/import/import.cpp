@@ -22,8 +22,10 @@ std::string one_line(const std::string& text) {
 // Returns whether the files would be refused.
 bool print_configuration(const Call& call) {
   const auto notes = agent::check_configuration(call.all("config"));
-  if (!notes.ok())
-    return call.out("\nAn agent would refuse the configuration:\n" + notes.error().detail), true;
+  if (!notes.ok()) {
+    call.out("\nAn agent would refuse the configuration:\n" + notes.error().detail);
+    return true;
+  }
   call.out(notes->empty() ? "\nAn agent would take the configuration as it is."
                           : "\nAn agent would take the configuration, but:");
   for (const auto& note : *notes) call.say("* " + note);

@@ -52,10 +52,15 @@ class BatchWait {
     if (line.event == core::logs::kEnded) ended_.insert(line.alloc);
     if (line.event == core::logs::kNoAnswer)
       call_.err("==> No logs from node " + plain_word(line.node) + ": " + plain_word(line.text));
-    if (!line.event.empty() || line.alloc.empty()) return (status_ = look()).ok() && !is_over();
+    if (!line.event.empty() || line.alloc.empty()) {
+      status_ = look();
+      return status_.ok() && !is_over();
+    }
     const auto text = (marked_ ? instance_of(line, id_) + " | " : "") +
                       (call_.context.columns > 0 ? plain_lines(line.text) : line.text);
-    return line.is_stderr ? (call_.err(text), true) : call_.context.ui.raw(text + "\n");
+    if (!line.is_stderr) return call_.context.ui.raw(text + "\n");
+    call_.err(text);
+    return true;
   }
 
   core::Status look() {
@@ -65,7 +70,10 @@ class BatchWait {
     TRY(decode_shown(reply.body.root(), job));
     if (job.job_modify_index != from_ && !job.stop)
       return core::Error{core::Errc::conflict, "another version has replaced the job"};
-    if (job.status != core::model::JobStatus::dead) return tell_trouble(), core::ok_status();
+    if (job.status != core::model::JobStatus::dead) {
+      tell_trouble();
+      return core::ok_status();
+    }
     TRY(const auto list, api_.get("/v1/job/" + path_id(id_) + "/allocations"));
     TRY(decode_shown(list.body.root(), allocs_));
     std::erase_if(allocs_, [&](const Allocation& alloc) { return alloc.create_index < from_; });
@@ -94,8 +102,10 @@ class BatchWait {
       if (alloc.client_status == core::model::ClientStatus::complete || !alloc.next_allocation->empty())
         continue;
       for (const auto& [name, task] : alloc.task_states.unpack())
-        if (task.failed)
-          return call_.err("==> Task " + name + " failed: " + end_of(task)), exit_code_of(task);
+        if (task.failed) {
+          call_.err("==> Task " + name + " failed: " + end_of(task));
+          return exit_code_of(task);
+        }
       return core::Error{core::Errc::rejected, "Allocation " + call_.id(alloc.id.text) + " is " +
                                                    std::string(core::to_word(alloc.client_status))};
     }

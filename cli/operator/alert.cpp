@@ -47,7 +47,8 @@ core::Result<int> silence_alerts(Call& call) {
       return call.misused("-end takes only the id of a silence");
     if (const auto ended = call.api.remove("/v1/alerts/silence/" + path_id(call.word(0))); !ended.ok())
       return core::within("Error ending the silence", ended.error());
-    return call.out("The silence has ended"), 0;
+    call.out("The silence has ended");
+    return 0;
   }
   constexpr auto kFailing = "Error silencing alerts";
   const std::map<std::string, std::string> body{

@@ -52,8 +52,10 @@ std::optional<Ledger> Alerter::step(const Ledger& stored, const Facts& facts, Rn
   std::erase_if(gone_, [&](const auto& one) { return !open.contains(one.first); });
   for (const auto& key : open) {
     const auto seen = seen_.find(key);
-    seen != seen_.end() && seen->second.last == now ? void(gone_.erase(key))
-                                                    : void(gone_.try_emplace(key, now));
+    if (seen != seen_.end() && seen->second.last == now)
+      gone_.erase(key);
+    else
+      gone_.try_emplace(key, now);
   }
   std::erase_if(seen_, [&](const auto& one) { return now - one.second.last > kPauseIgnored; });
   if (stored.outbox.size() >= limits::kAlertOutboxMax || (pending.empty() && gone_.empty()))

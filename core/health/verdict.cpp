@@ -307,7 +307,10 @@ class Judge {
 
   void judge_deployment() {
     const auto latest = latest_deployment();
-    if (!latest) return outdated_ && pending_since_ ? find(Health::deploying, {}) : void();
+    if (!latest) {
+      if (outdated_ && pending_since_) find(Health::deploying, {});
+      return;
+    }
     changed_ = std::max(changed_, latest->modify_time);
     const auto told = fmt::format("version {}: {}", latest->job_version, latest->status_description);
     if (latest->active())

@@ -61,7 +61,10 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
   for (auto* deadlines : {&timed_, &unconfirmed_})
     for (const auto& job : deadlines->take_due(now)) touch(job.ns, job.id, now);
   if (!due_ || now < *due_) return out;
-  if (model::cluster_level(view) < kLevel3) return due_ = now + kHealthRetry, out;
+  if (model::cluster_level(view) < kLevel3) {
+    due_ = now + kHealthRetry;
+    return out;
+  }
   if (round_.empty()) {
     round_.swap(dirty_);
     last_touched_ = {};
@@ -87,7 +90,10 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
 std::size_t HealthTracker::update(const model::JobKey& key, const model::StateView& view, Instant now,
                                   WallTime wall, model::RecordsChanged& out) {
   // What is stored is about to change, so there is nothing to compare with.
-  if (unconfirmed_.find(key)) return touch(key.ns, key.id, now), 1;
+  if (unconfirmed_.find(key)) {
+    touch(key.ns, key.id, now);
+    return 1;
+  }
   timed_.erase(key);
   const auto job = view.job(key);
   const auto* stored = model::stored_health(view, key);

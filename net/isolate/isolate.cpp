@@ -41,9 +41,11 @@ class Supervisor {
     TRY(interruption());
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return cannot_start(errno);
-    channel_ = uv::Descriptor(ends[0]), their_channel_ = uv::Descriptor(ends[1]);
+    channel_ = uv::Descriptor(ends[0]);
+    their_channel_ = uv::Descriptor(ends[1]);
     if (::pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) return cannot_start(errno);
-    stderr_ = uv::Descriptor(ends[0]), their_stderr_ = uv::Descriptor(ends[1]);
+    stderr_ = uv::Descriptor(ends[0]);
+    their_stderr_ = uv::Descriptor(ends[1]);
     return core::ok_status();
   }
 
@@ -124,7 +126,8 @@ class Supervisor {
     return {Errc::io, "cannot start a process for " + limits_.what + ": " + std::strerror(error)};
   }
   core::Status started(int error) {
-    their_channel_ = uv::Descriptor(-1), their_stderr_ = uv::Descriptor(-1);
+    their_channel_ = uv::Descriptor(-1);
+    their_stderr_ = uv::Descriptor(-1);
     return error == 0 ? core::ok_status() : core::Status(cannot_start(error));
   }
 

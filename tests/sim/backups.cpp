@@ -57,7 +57,11 @@ void Backups::send() {
   if (!active_) return;
   const auto request = ++requests_;
   world_.after(kAnswerWithin, [this, request] {
-    if (requests_ == request) sent_ = 0, ++restores_, send();
+    if (requests_ == request) {
+      sent_ = 0;
+      ++restores_;
+      send();
+    }
   });
   auto* const server = cluster_.any();
   if (server == nullptr) return;

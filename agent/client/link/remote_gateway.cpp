@@ -42,7 +42,10 @@ core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, b
 net::rpc::CallId RemoteGateway::call(std::uint16_t method, core::Bytes body, bool repeatable,
                                      net::uv::Done<core::Bytes> done) {
   auto servers = servers_();
-  if (servers.empty()) return done(core::Error{core::Errc::unavailable, "no servers"}), 0;
+  if (servers.empty()) {
+    done(core::Error{core::Errc::unavailable, "no servers"});
+    return 0;
+  }
   return pool_.request(std::move(servers), method, std::move(body),
                        {.timeout = kTimeout, .repeatable = repeatable}, std::move(done));
 }

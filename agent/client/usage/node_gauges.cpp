@@ -54,7 +54,10 @@ void NodeGauges::ask_servers(const core::model::Node& node) {
       lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) {
         if (!answer.ok() || !answer->json) return;
         const auto known = core::from_json<Standing>(*answer->json, {.bytes = answer->json->size()});
-        if (known.ok()) status_ = known->status, eligibility_ = known->eligibility;
+        if (known.ok()) {
+          status_ = known->status;
+          eligibility_ = known->eligibility;
+        }
       }));
 }
 

@@ -196,7 +196,10 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   void write(std::string bytes) {
     if (closed_ || call_.responder().write(std::move(bytes)) || !std::exchange(room_, false)) return;
     call_.responder().on_drained([weak = weak_from_this()] {
-      if (const auto self = weak.lock()) self->room_ = true, self->flush();
+      if (const auto self = weak.lock()) {
+        self->room_ = true;
+        self->flush();
+      }
     });
   }
 
@@ -207,7 +210,10 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
       while (more && out.size() < kFeedBytesMax) {
         const auto next = merge_.pop();
         more = next.has_value();
-        if (next) out += encode_line(next->second), resume(next->first);
+        if (next) {
+          out += encode_line(next->second);
+          resume(next->first);
+        }
       }
       if (!out.empty()) write(std::move(out));
     }

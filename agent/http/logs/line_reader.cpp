@@ -76,7 +76,10 @@ bool LineReader::seek(const LogRequest& request) {
 
 void LineReader::add_line(const LogRequest& request, Piece& out) {
   auto text = std::exchange(line_, {});
-  if (to_skip_ > 0) return void(--to_skip_);
+  if (to_skip_ > 0) {
+    --to_skip_;
+    return;
+  }
   const auto time = time_at(line_start_);
   if (text.ends_with('\r')) text.pop_back();
   if (time < request.since || (request.grep && !request.grep->search(text))) return;

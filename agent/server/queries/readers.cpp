@@ -63,14 +63,17 @@ void Readers::start(Thread& thread, Lane lane) {
   ++running_[lane];
   last_lane_ = lane;
   last_start_ = loop_.now();
-  const auto submitted =
-      thread.worker.submit([&db = thread.db, work = read.begin()] { return work(db), core::ok_status(); },
-                           [this, &thread, lane, done = std::move(read.done)](const core::Status&) {
-                             thread.busy = false;
-                             --running_[lane];
-                             dispatch();
-                             done();
-                           });
+  const auto submitted = thread.worker.submit(
+      [&db = thread.db, work = read.begin()] {
+        work(db);
+        return core::ok_status();
+      },
+      [this, &thread, lane, done = std::move(read.done)](const core::Status&) {
+        thread.busy = false;
+        --running_[lane];
+        dispatch();
+        done();
+      });
   ASSERT(submitted.ok());
 }
 

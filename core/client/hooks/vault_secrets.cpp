@@ -52,7 +52,10 @@ void VaultSecrets::follow(const TaskId& id, const std::set<tmpl::Need>& needs) {
     if (!is_secret(need) || secrets.contains(need)) continue;
     secrets.emplace(need, need.data.empty() ? Secret{Locating{}} : Secret{Reading{path_of(need)}});
   }
-  secrets.empty() ? void(tasks_.erase(id)) : on_token(id);
+  if (secrets.empty())
+    tasks_.erase(id);
+  else
+    on_token(id);
 }
 
 void VaultSecrets::on_token(const TaskId& id) {

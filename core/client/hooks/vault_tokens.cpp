@@ -161,7 +161,10 @@ void VaultTokens::schedule_renewal(const TaskId& id, const Token& token) {
 
 void VaultTokens::renew(const TaskId& id, const Token& token) {
   const auto& task = tasks_.at(id);
-  if (task.access.allow_token_expiration) return task.released ? void() : enter(id, Signing{});
+  if (task.access.allow_token_expiration) {
+    if (!task.released) enter(id, Signing{});
+    return;
+  }
   if (!token.renewable) return enter(id, Signing{});
   call_vault(id, {Method::post, "auth/token/renew-self", token.text, "{}"});
 }

@@ -138,7 +138,10 @@ void ConsulSyncer::on_registered(const Register& request, const Status& status, 
 void ConsulSyncer::on_deregistered(const Deregister& request, const Status& status, Instant now) {
   const auto attempt = to_deregister_.find(request.id);
   if (attempt == to_deregister_.end()) return;
-  if (status.ok() || status.error().code == Errc::not_found) return void(to_deregister_.erase(attempt));
+  if (status.ok() || status.error().code == Errc::not_found) {
+    to_deregister_.erase(attempt);
+    return;
+  }
   attempt->second.not_before = now + attempt->second.retry.next();
 }
 

@@ -78,7 +78,11 @@ core::Result<Response> transfer(const Url& url, Outgoing request, const BodySink
   const auto moved = [&] { silence.arm(loop.now() + kTransferSilence); };
   request.timeout = core::Duration::zero();
   request.headers.set("Connection", "close");
-  if (request.more) request.more = [&, more = std::move(request.more)] { return moved(), more(); };
+  if (request.more)
+    request.more = [&, more = std::move(request.more)] {
+      moved();
+      return more();
+    };
   const std::string host(request.headers.find("Host").value_or(""));
   TRY(const auto server, is_this_host(url.server.host) ? core::Result<uv::HostPort>(url.server)
                                                        : route_by_proxy(loop, url, request, ::getenv));

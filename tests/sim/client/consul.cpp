@@ -73,7 +73,8 @@ void Consul::wake_watchers() {
 }
 
 void Consul::change_key() {
-  ++version_, ++index_;
+  ++version_;
+  ++index_;
   timers_.world().say("the key becomes " + key());
   wake_watchers();
 }

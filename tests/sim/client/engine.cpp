@@ -37,7 +37,10 @@ void Engine::carry_out(const core::client::StartTask& order, const life::Request
                  },
                  [&](const life::Create&) { done(create(order)); },
                  [&](const life::Start& asked) {
-                   with(asked.id, [&](Container& it) { start(it), done(Response()); });
+                   with(asked.id, [&](Container& it) {
+                     start(it);
+                     done(Response());
+                   });
                  },
                  [&](const life::Inspect& asked) {
                    with(asked.id, [&](Container& it) { done(Response(inspect(it))); });

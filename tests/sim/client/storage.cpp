@@ -26,15 +26,18 @@ void Storage::send(Timers& agent, const Mounts::Request& request, const Done<Res
   agent.soon([=, this] {
     done(std::visit(core::Overloaded{
                         [&](const csi::SaveMountRecord& save) -> core::Result<Response> {
-                          return records_[save.record.alloc] = save.record, Response();
+                          records_[save.record.alloc] = save.record;
+                          return Response();
                         },
                         [&](const csi::RemoveMountRecord& remove) -> core::Result<Response> {
-                          return records_.erase(remove.record.alloc), Response();
+                          records_.erase(remove.record.alloc);
+                          return Response();
                         },
                         [&](const csi::ClaimVolume& asked) { return claim(asked.alloc); },
                         [&](const csi::ReleaseVolume& release) -> core::Result<Response> {
                           if (servers_.away()) return no_server();
-                          return claims_.erase(release.record.alloc), Response();
+                          claims_.erase(release.record.alloc);
+                          return Response();
                         },
                         [](const csi::CallPlugin&) -> core::Result<Response> { UNREACHABLE(); },
                     },

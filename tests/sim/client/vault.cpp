@@ -105,7 +105,10 @@ Vault::Response Vault::answer(const std::string& url, const core::vault::Request
   if (path == "auth/token/lookup-self")
     return {200, fmt::format(R"({{"data":{{"ttl":{},"creation_ttl":{},"renewable":true}}}})",
                              whole_seconds(own.expires - now), whole_seconds(token_ttl_))};
-  if (path == "auth/token/revoke-self") return own.revoked = true, Response{204};
+  if (path == "auth/token/revoke-self") {
+    own.revoked = true;
+    return Response{204};
+  }
   if (path.starts_with("sys/internal/ui/mounts/"))
     return {200, R"({"data":{"path":"db/","type":"database"}})"};
   if (path == kCredentials) return read_credentials(request.token);

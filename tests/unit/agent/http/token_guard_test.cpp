@@ -39,7 +39,10 @@ struct BlockingGateway final : FakeGateway {
 struct LearningAcl final : agent::ClusterAcl {
   bool enforced() const override { return known; }
   bool current() const override { return known; }
-  void refresh(net::uv::Done<core::Unit> done) override { known = true, done(core::Unit{}); }
+  void refresh(net::uv::Done<core::Unit> done) override {
+    known = true;
+    done(core::Unit{});
+  }
   bool known = false;
 };
 

@@ -38,16 +38,24 @@ struct OciWorld {
     REQUIRE_FALSE(std::exchange(supervised, true));
     alive = true;
     made |= attached;
-    if (rng.next() % 4 == 0)
-      return void(pending.emplace_back(OciRun::SupervisorSaid{client::TaskStartFailed{}}));
+    if (rng.next() % 4 == 0) {
+      pending.emplace_back(OciRun::SupervisorSaid{client::TaskStartFailed{}});
+      return;
+    }
     pending.emplace_back(OciRun::SupervisorSaid{client::TaskStarted{}});
     pending.emplace_back(OciRun::SupervisorSaid{client::TaskExited{}});
   }
 
   void turn() {
     const auto choice = rng.next() % 8;
-    if (choice == 0) return aborted |= !supervised, tell(OciRun::AbortStart{});
-    if (choice == 1 && (alive || !supervised)) return kill_asked = true, tell(OciRun::KillAsked{15, {}});
+    if (choice == 0) {
+      aborted |= !supervised;
+      return tell(OciRun::AbortStart{});
+    }
+    if (choice == 1 && (alive || !supervised)) {
+      kill_asked = true;
+      return tell(OciRun::KillAsked{15, {}});
+    }
     const auto input = pending.front();
     pending.erase(pending.begin());
     if (const auto* reply = std::get_if<OciRun::Replied>(&input); reply != nullptr && reply->call == release)

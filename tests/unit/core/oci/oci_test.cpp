@@ -23,7 +23,8 @@ std::string pointer_to(const std::string& document, const std::string& more = ""
 Plan plan_of(const char* request) {
   Plan plan;
   plan.request = from_json<Request>(request).value();
-  plan.image.entrypoint = {"entry"}, plan.image.cmd = {"usual"};
+  plan.image.entrypoint = {"entry"};
+  plan.image.cmd = {"usual"};
   return plan;
 }
 

@@ -22,8 +22,10 @@ JobBuilder needing(const std::string& kind, const std::string& id) {
   if (kind == "volume")
     job.with(test::asking_for(test::host_volume_command("data", "single-node-single-writer")));
   if (kind == "cores")
-    job.with(
-        [](Job& j) { j.groups[0].tasks[0].resources->cpu = 0, j.groups[0].tasks[0].resources->cores = 3; });
+    job.with([](Job& j) {
+      j.groups[0].tasks[0].resources->cpu = 0;
+      j.groups[0].tasks[0].resources->cores = 3;
+    });
   return job;
 }
 

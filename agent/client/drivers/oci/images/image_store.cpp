@@ -64,7 +64,9 @@ std::vector<Source> sources_of(const std::string& registry, const docker::Login&
       add(mirror.substr(0, mirror.find_last_not_of('/') + 1));
   for (const std::string scheme : {"https://", "http://"}) {
     auto& source = add(scheme + (registry == "docker.io" ? "registry-1.docker.io" : registry));
-    source.user = login.user, source.password = login.password, source.identity_token = login.identity_token;
+    source.user = login.user;
+    source.password = login.password;
+    source.identity_token = login.identity_token;
     if (!source.insecure) break;
   }
   return out;
@@ -84,7 +86,9 @@ struct ImageStore::Pull {
 
   void say(const std::string& text);
   void stop() {
-    timeout.reset(), order.reset(), reports.reset();
+    timeout.reset();
+    order.reset();
+    reports.reset();
     if (process) (void)process->kill(SIGKILL);
   }
   ~Pull() { stop(); }
@@ -237,7 +241,10 @@ void ImageStore::finish(const std::shared_ptr<Pull>& pull, core::Result<Image> r
           : core::within((wanted.archive ? "Failed to load " : "Failed to pull ") + wanted.name.text(),
                          result.error());
   std::erase_if(held_, [](const auto& one) { return one.expired(); });
-  if (out.ok()) held_.push_back(*out), files_.touch((*out)->name);
+  if (out.ok()) {
+    held_.push_back(*out);
+    files_.touch((*out)->name);
+  }
   for (auto* waiter : pull->waiters) waiter->end(out);
 }
 

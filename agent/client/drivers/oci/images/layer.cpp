@@ -178,7 +178,10 @@ class Extraction {
       if (::lsetxattr(path.c_str(), name, value, size, 0) != 0 && errno == ENOSPC)
         return posix::failure("set attributes of " + path);
     const timespec time{archive_entry_mtime(entry), archive_entry_mtime_nsec(entry)};
-    S_ISDIR(archive_entry_filetype(entry)) ? void(directory_times_[path] = time) : set_time(path, time);
+    if (S_ISDIR(archive_entry_filetype(entry)))
+      directory_times_[path] = time;
+    else
+      set_time(path, time);
     return core::ok_status();
   }
 

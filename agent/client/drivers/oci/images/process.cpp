@@ -316,7 +316,10 @@ int images_main() {
   ::umask(022);
   const auto text = paths::read_all(STDIN_FILENO, kMessageMax, "the agent's image request");
   auto order = text.ok() ? core::from_json<Order>(*text) : text.error();
-  if (!order.ok()) return std::fputs("nomad images is started by the agent, not by hand\n", stderr), 1;
+  if (!order.ok()) {
+    std::fputs("nomad images is started by the agent, not by hand\n", stderr);
+    return 1;
+  }
   const auto record = Pull(std::move(*order)).run();
   send_report(STDOUT_FILENO, record.ok() ? Report{.record = *record} : report_of(record.error()));
   return 0;

@@ -90,7 +90,10 @@ core::Result<Response> Registry::follow_redirects(const std::string& path, const
 
 core::Status Registry::log_in(core::oci::Challenge challenge) {
   const bool has_login = !source_.user.empty() || !source_.identity_token.empty();
-  if (challenge.scheme == "basic" && has_login) return authorization_ = basic(), core::ok_status();
+  if (challenge.scheme == "basic" && has_login) {
+    authorization_ = basic();
+    return core::ok_status();
+  }
   if (challenge.scheme != "bearer")
     return Error{Errc::denied,
                  "the registry requires a login (status 401), but no credentials are configured"};

@@ -153,7 +153,10 @@ TEST_CASE("a task that sees the host's processes cannot look into other tasks", 
   other.await<cc::TaskStarted>();
   const auto use = victim->use()();
   std::string pids, seen;
-  for (const auto& [pid, bytes] : use->pids) pids += " " + std::to_string(pid), seen += "seen\n";
+  for (const auto& [pid, bytes] : use->pids) {
+    pids += " " + std::to_string(pid);
+    seen += "seen\n";
+  }
   rig.shell("for p in" + pids +
             "; do test -d /proc/$p && echo seen; cat /proc/$p/environ; ls /proc/$p/root/; done; id -un");
   rig.task.config["pid_mode"] = {"\"host\""};
@@ -203,7 +206,10 @@ TEST_CASE("the job's variables reach a command in a task, but not the process th
       .env = {{"LD_DEBUG", "files"}, {"LD_DEBUG_OUTPUT", rig.dir / "control/linker"}, {"WORD", "kept"}},
       .timeout = 20s};
   std::optional<CommandEnd> end;
-  const auto run = task->run_inside(command, [&](CommandEnd ended) { end = std::move(ended), rig.t.stop(); });
+  const auto run = task->run_inside(command, [&](CommandEnd ended) {
+    end = std::move(ended);
+    rig.t.stop();
+  });
   REQUIRE(run.ok());
   while (!end) rig.t.run();
   CHECK(end->output == "kept\nnobody\n0022\n");
@@ -225,8 +231,11 @@ TEST_CASE("a command in a raw_exec task has the job's user, also while the task 
   task = driver.attach(rig.spec(), handle, rig.tell());
   rig.await<cc::TaskAttached>();
   std::optional<CommandEnd> end;
-  const auto run = task->run_inside({.words = {"id", "-un"}, .env = {}, .timeout = 20s},
-                                    [&](CommandEnd ended) { end = std::move(ended), rig.t.stop(); });
+  const auto run =
+      task->run_inside({.words = {"id", "-un"}, .env = {}, .timeout = 20s}, [&](CommandEnd ended) {
+        end = std::move(ended);
+        rig.t.stop();
+      });
   REQUIRE(run.ok());
   while (!end) rig.t.run();
   CHECK(end->output == "nobody\n");

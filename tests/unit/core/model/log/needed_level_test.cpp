@@ -72,11 +72,21 @@ TEST_CASE("a job needs the level of the newest thing that it uses", "[model][lev
   CHECK(of_registration(job).level == kLevel1);
   auto& task = job.groups[0].tasks[0];
   std::string feature;
-  SECTION("a member") { task.templates.emplace_back(), feature = "Templates"; }
-  SECTION("a member that is kept as text") { task.vault = {R"({"Role":"a"})"}, feature = "Vault"; }
-  SECTION("a type") { job.type = "sysbatch", feature = "type \"sysbatch\""; }
+  SECTION("a member") {
+    task.templates.emplace_back();
+    feature = "Templates";
+  }
+  SECTION("a member that is kept as text") {
+    task.vault = {R"({"Role":"a"})"};
+    feature = "Vault";
+  }
+  SECTION("a type") {
+    job.type = "sysbatch";
+    feature = "type \"sysbatch\"";
+  }
   SECTION("a network mode") {
-    job.groups[0].networks.emplace_back().mode = "bridge", feature = "network mode \"bridge\"";
+    job.groups[0].networks.emplace_back().mode = "bridge";
+    feature = "network mode \"bridge\"";
   }
   for (const auto& needed : {of_registration(job), needed_level(job, job.groups[0])}) {
     CHECK(needed.level == kLevel2);

@@ -146,7 +146,8 @@ TEST_CASE("each fault of a cluster is the doctor's first finding") {
   const auto with = [&]<class T>(T& fact, std::type_identity_t<T> value) {
     std::swap(fact, value);
     const auto found = first();
-    return std::swap(fact, value), found;
+    std::swap(fact, value);
+    return found;
   };
   CHECK(first() == "ok");
   CHECK(with(cluster.voters, 2) == "servers warning");

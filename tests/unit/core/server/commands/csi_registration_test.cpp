@@ -22,12 +22,15 @@ Story register_volume(const CsiVolumeBefore& before, Refuser refuser) {
   using Response = std::variant<Unit, CsiVolumeBefore, Index, R::Settled>;
   Story story;
   const auto note = [&](std::string what, R::Input response) {
-    return story.push_back(std::move(what)), response;
+    story.push_back(std::move(what));
+    return response;
   };
   const auto secret = [](const CsiSecrets& secrets) { return secrets.empty() ? "none" : secrets.at("key"); };
   for (R::Output request = R::ReadVolume{};;) {
-    if (const auto* end = std::get_if<R::Finished>(&request))
-      return story.push_back(end->volumes.ok() ? "ok" : end->volumes.error().detail), story;
+    if (const auto* end = std::get_if<R::Finished>(&request)) {
+      story.push_back(end->volumes.ok() ? "ok" : end->volumes.error().detail);
+      return story;
+    }
     request = registration.step(std::visit(
         Overloaded{
             [&](const R::StoreSecrets& asked) { return note("store " + secret(asked.secrets), Response{}); },

@@ -31,7 +31,10 @@ TEST_CASE("gzip streams are read in pieces of any size, one after the other") {
   for (std::size_t at = 0; at < compressed.size(); at += size)
     REQUIRE(stream
                 .add(compressed.substr(at, size),
-                     [&](core::ByteView piece) { return plain.append(piece), core::ok_status(); })
+                     [&](core::ByteView piece) {
+                       plain.append(piece);
+                       return core::ok_status();
+                     })
                 .ok());
   CHECK(stream.finish().ok());
   CHECK(plain == std::string(100'000, 'a') + "b");
