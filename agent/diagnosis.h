@@ -12,15 +12,15 @@
 
 namespace agent {
 
-// Without the time and the ports. Reads files.
+// Returns all facts except the time and the ports. Reads files.
 core::server::AgentFacts facts_of(const config::Config& config);
-// Only those about its certificate.
+// Returns only the facts about the agent's certificate.
 core::server::AgentFacts certificate_facts(const config::Config& config);
 
 struct ServerPort {
   std::string server, address;
 };
-// Connects to all at once, and answers with a text for each that takes no connection.
+// Connects to all ports at once, and answers with a text for each port that refuses the connection.
 void find_closed_ports(net::uv::Loop& loop, const std::vector<ServerPort>& ports,
                        std::function<void(std::vector<std::string>)> done);
 

@@ -12,9 +12,9 @@ class ClusterAcl {
  public:
   virtual ~ClusterAcl() = default;
 
-  // By what this agent has learnt so far.
+  // Whether the cluster enforces ACLs, as far as this agent knows.
   virtual bool enforced() const = 0;
-  // False if the cluster may know better than enforced().
+  // False if enforced() may be out of date.
   virtual bool current() const = 0;
   // Asks the cluster, and answers once, maybe before it returns. After a success, enforced() is what the
   // agent acts on.

@@ -63,7 +63,7 @@ core::Status Renewal::install(const std::string& certificate) {
   return core::ok_status();
 }
 
-// Also after a success there is a pause: by a wrong clock the new certificate may be due at once.
+// A pause follows a success too: with a wrong clock the new certificate may be due at once.
 void Renewal::ended(const core::Status& status) {
   pause_ = status.ok() ? core::Duration{} : std::clamp(2 * pause_, kRenewalFirstPause, pause_max_);
   if (!status.ok() && pause_ >= std::min(kRenewalQuiet, pause_max_))

@@ -20,11 +20,12 @@ class Renewal {
  public:
   struct Hooks {
     std::function<void(const core::server::AskCertificate&, net::uv::Done<std::string>)> issue;
-    // Whether the cluster lists this key. One that it does not list is renewed at once, which lists it.
+    // Whether the cluster lists this key. The certificate of an unlisted key is renewed at once, which lists
+    // the key.
     std::function<bool(const std::string& key_id)> listed;
     std::function<core::Status()> reload;  // makes new connections use the files
   };
-  // `config` outlives it.
+  // `config` must outlive the object.
   Renewal(net::uv::Loop& loop, const config::Config& config, Hooks hooks, core::Logger logger);
 
   // Reads the files again.

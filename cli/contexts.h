@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The clusters that a user has stored: address, authority and token of each, and which one commands ask. The
-// file is nomad/contexts.json in $XDG_CONFIG_HOME or ~/.config.
+// The clusters that a user has stored: address, CA certificate and token of each, and which one commands ask.
+// The file is nomad/contexts.json in $XDG_CONFIG_HOME or ~/.config.
 #pragma once
 
 #include <map>
@@ -37,11 +37,11 @@ struct StoredContexts {
 inline constexpr const char* kContextsInHome = "/.config/nomad/contexts.json";
 // Empty if the user has no home.
 std::string contexts_path(const Context& context);
-// A file that is missing, or is another user's, has none.
+// A file that is missing, or belongs to another user, has no contexts.
 core::Result<StoredContexts> read_contexts(const std::string& path);
 // Only the owner can read the file.
 core::Status write_contexts(const std::string& path, const StoredContexts& contexts);
-// That of $NOMAD_CONTEXT, else the current one.
+// Returns the context that $NOMAD_CONTEXT names, or else the current one.
 core::Result<std::optional<StoredContext>> chosen_context(const Context& context);
 
 // Replaces a file or makes it, durably and with this mode whatever the umask.

@@ -25,7 +25,7 @@ class ScratchDatabase {
   ScratchDatabase& operator=(ScratchDatabase&&) = delete;
   ~ScratchDatabase();
 
-  // It has no journal: a transaction that fails leaves it unusable.
+  // The database has no journal: a transaction that fails leaves it unusable.
   Connection& db() { return *db_; }
 
  private:

@@ -51,7 +51,7 @@ void Prefetcher::on_job(const cc::Prefetch& order, const core::Result<core::mode
 void Prefetcher::advance(const core::AllocId& id) {
   auto& run = runs_.at(id);
   const auto* group = run.alloc->job->group(run.alloc->task_group);
-  // In the next turn of the loop, because the step that calls this is destroyed then.
+  // The callback runs in the next turn of the loop, because the step that calls this is destroyed then.
   const auto done = run.lifetime.guard([this, id](const std::optional<SetupFailure>& failure) {
     loop_.defer(
         runs_.at(id).lifetime.guard([this, id, failure] { failure ? finish(id, failure) : advance(id); }));

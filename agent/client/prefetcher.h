@@ -15,7 +15,8 @@ class Prefetcher {
   struct Parts {
     ReadJob read_job;
     MakeStep fetch_artifacts;
-    // Of a task of this allocation, which has the new job. Null: the node does not have the driver.
+    // Returns the driver of a task of this allocation, which has the new job. Null: the node does not have
+    // the driver.
     std::function<Driver*(const core::model::AllocPtr&, const std::string& task)> driver_of;
     std::function<TaskSpec(const core::model::AllocPtr&, const std::string& task)> spec_of;
     Tell tell;
@@ -41,7 +42,7 @@ class Prefetcher {
   std::map<core::AllocId, Run> runs_;
 };
 
-// Asks as this node. `servers` must outlive the result.
+// Reads jobs with this node's credentials. `servers` must outlive the result.
 Prefetcher::ReadJob job_reader(Gateway& servers, const core::model::Node& node);
 
 }  // namespace agent::client

@@ -58,7 +58,7 @@ class TaskHookDriver::Step final : public SetupStep {
     driver_.starting_[task_] = finish;
     driver_.machine_.tell(hooks::Prestart{task_, spec.run, spec.alloc, stage});
   }
-  // Not at once: the node may be in its destructor.
+  // The cancellation is deferred: the node may be in its destructor.
   ~Step() override {
     if (finished_) return;
     driver_.starting_.erase(task_);
@@ -237,7 +237,7 @@ void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
                   .abandoned = [weak = std::weak_ptr(wanted)] { return weak.expired(); }};
   for (auto& file : job.templates) {
     file.source = env.replace(file.source);
-    // Only `secret` blocks have none.
+    // Only `secret` blocks have no destination.
     if (auto replaced = env.replace(file.destination); !replaced.empty())
       file.destination = std::move(replaced);
   }

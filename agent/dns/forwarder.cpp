@@ -19,7 +19,7 @@ bool is_reply_to(core::ByteView reply, core::ByteView question) {
 }  // namespace
 
 struct Forwarder::Exchange {
-  Servers servers;  // that were not tried yet
+  Servers servers;  // the resolvers that were not tried yet
   core::Bytes question;
   bool over_tcp = false;
   net::uv::Done<core::Bytes> done;  // null once it is over

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Passes questions about other names to the node's resolvers, one after another, over the protocol on which
-// they came. Each gets a socket of its own, so that its port cannot be guessed. Nothing is cached.
+// Passes queries for other names to the node's resolvers, one after another, over the protocol on which they
+// came. Each gets a socket of its own, so that its port cannot be guessed. Nothing is cached.
 #pragma once
 
 #include <map>
@@ -17,7 +17,7 @@ class Forwarder {
   explicit Forwarder(net::uv::Loop& loop);
   ~Forwarder();
 
-  // `done` gets the first reply; an error if no server gives one, or too many questions are under way.
+  // `done` gets the first reply; an error if no server gives one, or too many queries are in progress.
   void ask(Servers servers, core::Bytes question, bool over_tcp, net::uv::Done<core::Bytes> done);
 
  private:

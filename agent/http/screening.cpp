@@ -23,7 +23,7 @@ using net::isolate::Arguments;
 using net::isolate::Output;
 
 constexpr core::Duration kTrialElapsed = std::chrono::minutes(1);
-// Below these, even work that is quadratic in the body takes less time than starting a process.
+// Below these sizes, even work that is quadratic in the body takes less time than starting a process.
 constexpr std::size_t kCheapBodyBytes = 64 * core::limits::kKiB;
 constexpr std::ptrdiff_t kCheapBodyCommas = 1500;
 
@@ -34,7 +34,7 @@ bool is_cheap_job(std::string_view body) {
          !has("\"regexp\"") && !has("\\u006") && !has("\\u007");
 }
 
-// As Call::body() reads it.
+// Parses the body as Call::body() does.
 core::Result<core::json::Document> tried_document(const Arguments& arguments) {
   return core::json::parse(core::utf8::repaired(core::utf8::without_mark(arguments.at(0))),
                            {.bytes = 3 * core::limits::kHttpBodyBytesMax, .allow_trailing = true});
@@ -58,7 +58,7 @@ Output try_job(const Arguments& arguments) {
   return std::string();
 }
 
-// Its jobs are validated by the simulation, which has limits of its own.
+// The jobs in the request are validated by the simulation, which has limits of its own.
 Output try_simulation(const Arguments& arguments) {
   core::server::Simulate request;
   if (const auto document = tried_document(arguments);

@@ -33,7 +33,7 @@ class Guard final : public net::http::Exchange,
   Guard(const Guard&) = delete;
   Guard& operator=(const Guard&) = delete;
 
-  // Passes on what happens to the client.
+  // Forwards the client's disconnect and drain events to the handler.
   void follow_client() {
     const auto weak = weak_from_this();
     const auto& responder = client_->responder();

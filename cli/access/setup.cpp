@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// `setup consul` and `setup vault`: what those need so that tasks can log in with their workload identities.
+// `setup consul` and `setup vault`: configure Consul and Vault so that tasks can log in with their workload
+// identities.
 #include <fmt/format.h>
 
 #include "cli/call.h"

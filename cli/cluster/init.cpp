@@ -16,7 +16,7 @@ namespace {
 
 using core::server::MemberRole;
 
-constexpr int kAuthorityDays = 30 * 365;  // nothing replaces it by itself
+constexpr int kAuthorityDays = 30 * 365;  // the CA is not renewed automatically
 constexpr const char* kOwnPorts = "A firewall may block this machine's own ports.";
 
 core::Status choose_backups(const Call& call, core::server::ServerSecrets& secrets) {
@@ -35,7 +35,7 @@ core::Status choose_backups(const Call& call, core::server::ServerSecrets& secre
   return call.misused("Backups to S3 need $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY");
 }
 
-// A backup of a cluster that was configured by hand has neither an authority nor, perhaps, a key of gossip.
+// A backup of a cluster that was configured by hand has no CA, and may have no gossip key.
 core::Status make_keys(const Call& call, core::server::RecoveryKit kit, Machine& machine) {
   if (kit.secrets.authority_key.empty()) {
     TRY(auto made, net::tls::make_authority({.name = "", .days = kAuthorityDays}));
@@ -105,7 +105,8 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
     TRY(write_whole(installation.server_file("secrets.keyring"), core::to_json(backup->kit.wrapping_keys),
                     0600));
   TRY(installation.start(machine, kOwnPorts));
-  // With an empty disk it would else begin a second cluster, whose first token anybody could take.
+  // With an empty disk the server would otherwise bootstrap a second cluster, whose first token anybody could
+  // take.
   machine.founds = false;
   TRY(installation.write_configuration(machine));
   TRY(make_first_token(machine, installation, token));

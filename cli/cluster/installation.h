@@ -14,7 +14,7 @@ namespace cli::enroll {
 
 class Installation {
  public:
-  // `call` outlives it. Undoes a run that was killed.
+  // `call` must outlive the object. Undoes a run that was killed.
   explicit Installation(const Call& call);
   Installation(const Installation&) = delete;
   ~Installation();
@@ -30,7 +30,8 @@ class Installation {
   core::Status write(const Machine& machine);
   core::Status write_configuration(const Machine& machine) const;
   std::string server_file(const char* name) const { return data_ / "server" / name; }
-  // Starts the agent, and waits until it is ready. `cause`: the likely reason if it runs and is not.
+  // Starts the agent, and waits until it is ready. `cause`: the likely reason if the agent runs but is not
+  // ready.
   core::Status start(const Machine& machine, const std::string& cause);
   core::Status await_ready(const Machine& machine, const std::string& cause);
   core::Status commit();

@@ -68,7 +68,7 @@ class ChildProcess {
   void signal(int number) {
     if (runs()) ::kill(pid_, number);
   }
-  // What it has written since the last call, waiting so long for the first byte.
+  // Returns the child's output since the last call. Waits up to `milliseconds` for the first byte.
   std::string read(int milliseconds) {
     std::string out;
     std::array<char, 4096> piece{};
@@ -195,7 +195,7 @@ class Service final : public Launcher {
   int follow() override { return 0; }
 
  private:
-  // The package's, without the lines about files that only the package has.
+  // The package's systemd unit, without the lines about files that only the package has.
   static std::string unit_text(const std::string& command) {
     std::string out;
     for (const auto line : core::ascii::split(agent::packaged_unit(), '\n')) {

@@ -26,7 +26,7 @@ class Launcher {
   virtual int follow() = 0;
 };
 
-// `call` outlives it.
+// `call` must outlive the object.
 std::unique_ptr<Launcher> make_launcher(const Call& call, const std::string& configuration);
 
 // From now on SIGINT, SIGTERM and SIGHUP do not end this process: they are noted, and follow() passes them

@@ -255,7 +255,7 @@ core::Status store_context(const Call& call, const Machine& machine, const std::
   TRY(add_context(own_contexts(call), name, context));
   const auto* user = ::geteuid() == 0 ? ::getpwnam(call.context.env("SUDO_USER").c_str()) : nullptr;
   if (user == nullptr || user->pw_uid == 0) return core::ok_status();
-  // With the user's own rights, since the user decides where that path leads.
+  // The file is written with the user's own rights, since the user decides where that path leads.
   const auto group = ::getegid();
   auto stored = ::setegid(user->pw_gid) == 0 && ::seteuid(user->pw_uid) == 0
                     ? add_context(user->pw_dir + std::string(kContextsInHome), name, context)

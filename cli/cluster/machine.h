@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What `cluster init` and `cluster join` decide about a machine, and the configuration that says so.
+// The settings that `cluster init` and `cluster join` choose for a machine, and its configuration file.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ struct Machine {
   std::string ip, interface;  // the interface is empty if a NAT holds the address
   std::uint16_t port = 0;     // of HTTP; RPC and gossip have the next two
   bool client = true;
-  bool founds = false;  // it begins a cluster when it starts without data
+  bool founds = false;  // the server bootstraps a cluster when it starts without data
   std::string authority, certificate, key;
   std::optional<core::server::ServerSecrets> server;
   std::vector<std::string> rpc, gossip;  // of the other servers
@@ -35,11 +35,12 @@ core::Result<Machine> choose_machine(const Call& call, bool server, const std::s
 std::string configuration_text(const Machine& machine, const std::string& data_dir,
                                const std::string& tls_dir);
 
-// The name under which the user's context for the cluster of this authority is stored.
+// The name under which the user's context for the cluster of this CA is stored.
 core::Result<std::string> context_name(const std::string& authority);
-// The file in which it is stored.
+// The path of the file in which that context is stored.
 std::string own_contexts(const Call& call);
-// Stores it as the current one, also for the user who called sudo. An empty token keeps a stored one.
+// Stores the context as the current one, also for the user who called sudo. An empty token keeps a stored
+// one.
 core::Status store_context(const Call& call, const Machine& machine, const std::string& address,
                            const std::string& token);
 // A client for the machine's own agent.

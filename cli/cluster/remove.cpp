@@ -14,9 +14,10 @@ namespace cli::enroll {
 namespace {
 
 constexpr core::Duration kRemovalLook = std::chrono::milliseconds(200);
-constexpr core::Duration kRevokedWithin = std::chrono::milliseconds(1500);  // servers look once a second
+constexpr core::Duration kRevokedWithin =
+    std::chrono::milliseconds(1500);  // servers check for revocations once a second
 
-struct Traces {  // of a machine in the cluster
+struct Traces {  // the cluster's records of one machine
   std::vector<core::server::ClusterMember> certificates;
   std::vector<NodeStub> nodes;
   std::vector<ServerHealth> servers, other_voters;  // the latter only if they are healthy

@@ -18,7 +18,7 @@ namespace {
 constexpr core::Duration kHintPatience = std::chrono::seconds(3);
 constexpr std::size_t kHintsAtOnce = 256;
 
-// Returns the names of the clients that did not take it.
+// Returns the names of the clients that did not accept the hint.
 core::Result<std::vector<std::string>> send_hints(const std::vector<core::server::ClusterMember>& clients,
                                                   const Machine& machine) {
   TRY(const auto tls, net::tls::Context::of_client({.any_name = true, .ca_pem = machine.authority}));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Waiting between two looks at something that cannot be watched.
+// A pause between two polls of something that has no blocking query.
 #pragma once
 
 #include "core/base/time.h"

@@ -27,7 +27,7 @@ class Object {
   // `names` are separated by spaces.
   Object only(std::string_view names) const;
   std::string json() const;
-  // Whatever the order of members, and however each side spells an empty value.
+  // The comparison ignores the order of members, and how each side spells an empty value.
   bool says_the_same(const Object& other) const;
 
  private:
@@ -42,15 +42,15 @@ struct Item {
   std::string note = {};
 };
 
-// An object of the source as it is to be here.
+// An object of the source, as it is to be written to the target.
 struct Wanted {
   std::string kind, name;
   Object object;
-  std::optional<Object> present;  // the same members of what is here
+  std::optional<Object> present;  // the same members of the target's object
   std::string path;
   Api::Parameters parameters = {};
   std::string body = {};  // empty: the object
-  std::string note = {};  // what is not carried as it is
+  std::string note = {};  // describes the parts that the import changes or drops
 };
 
 class Carrier {
@@ -63,7 +63,7 @@ class Carrier {
   core::Result<std::vector<Object>> list_there(const std::string& path,
                                                Api::Parameters parameters = {}) const;
   core::Result<std::vector<Object>> list_here(const std::string& path, Api::Parameters parameters = {}) const;
-  // Unset: there is none.
+  // Unset if the object does not exist.
   core::Result<std::optional<Object>> there(const std::string& path, Api::Parameters parameters = {}) const;
   core::Result<std::optional<Object>> here(const std::string& path, Api::Parameters parameters = {}) const;
 
@@ -81,7 +81,7 @@ class Carrier {
   std::vector<Item> items_;
 };
 
-// In the order in which they depend on each other.
+// Call these functions in this order: later objects depend on earlier ones.
 core::Status carry_settings(Carrier& carrier);
 core::Status carry_volumes(Carrier& carrier);
 

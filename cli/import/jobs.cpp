@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries jobs, which arrive stopped, and starts those that the operator names.
+// Imports jobs, which arrive stopped, and starts those that the operator names.
 #include <algorithm>
 
 #include "cli/import/carrier.h"
@@ -9,7 +9,7 @@
 namespace cli::takeover {
 namespace {
 
-// What the servers set, and a region that need not be this cluster's.
+// Removes the members that servers set, and the region, which need not be the target's.
 Object submitted_form(Object job) {
   for (const auto* member :
        {"Region", "Stop", "Status", "StatusDescription", "Stable", "Version", "VersionTag", "SubmitTime",
@@ -64,7 +64,7 @@ class JobImport {
     return core::ok_status();
   }
 
-  // Empty if nothing of it runs in the source, or can begin to.
+  // Empty if no allocation of the job runs in the source, and none can start there.
   core::Result<std::string> still_runs() const {
     if (source_.text("Stop") != "true")
       return std::string("it is not stopped in the source: stop it there, or add -overlap");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries namespaces, node pools, the scheduler's settings, access control and variables.
+// Imports namespaces, node pools, the scheduler's settings, access control and variables.
 #include <algorithm>
 
 #include "cli/import/carrier.h"
@@ -41,7 +41,7 @@ core::Status carry_named(Carrier& carrier, const NamedKind& kind) {
 
 core::Status carry_scheduler(Carrier& carrier) {
   constexpr const char* kPath = "/v1/operator/scheduler/configuration";
-  // Not PauseEvalBroker and RejectJobRegistration: they may be set to freeze the source.
+  // PauseEvalBroker and RejectJobRegistration are not imported: they may be set to freeze the source.
   constexpr std::string_view kMembers = "SchedulerAlgorithm PreemptionConfig MemoryOversubscriptionEnabled";
   TRY(const auto source, carrier.there(kPath));
   TRY(const auto present, carrier.here(kPath));
@@ -50,7 +50,7 @@ core::Status carry_scheduler(Carrier& carrier) {
                         present->object("SchedulerConfig").only(kMembers), kPath});
 }
 
-// Roles get other ids here, so links go by name.
+// Roles get other ids in the target, so links go by name.
 Object linked_by_name(Object object, const std::string& member) {
   std::vector<std::string> links;
   for (const auto& link : object.list(member)) links.push_back(link.only("Name").json());
@@ -141,7 +141,7 @@ core::Status carry_auth_methods(Carrier& carrier) {
   return core::ok_status();
 }
 
-// Rules get other ids here, so one counts as carried if a rule here does the same.
+// Rules get other ids in the target, so a rule counts as imported if the target has an equivalent one.
 core::Status carry_binding_rules(Carrier& carrier) {
   constexpr std::string_view kEffect = "AuthMethod Selector BindType BindName";
   std::vector<Object> rules_here;
@@ -168,7 +168,7 @@ core::Status carry_binding_rules(Carrier& carrier) {
   return core::ok_status();
 }
 
-// Nothing is deleted here, but a right that the source has taken back must not go unnoticed.
+// Nothing is deleted in the target, but a right that the source has taken back must not go unnoticed.
 core::Status note_withdrawn(Carrier& carrier, const char* kind, const std::string& path,
                             const std::string& key) {
   TRY(const auto there, carrier.list_there(path));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Registers the source's volumes here. Their data stays where it is.
+// Registers the source's volumes in the target. Their data stays where it is.
 #include <algorithm>
 
 #include "cli/import/carrier.h"
@@ -7,7 +7,7 @@
 namespace cli::takeover {
 namespace {
 
-// A machine has another node id here, so it is found by its name.
+// A machine has another node id in the target, so it is found by its name.
 core::Status carry_host_volume(Carrier& carrier, const Object& stub, const std::vector<Object>& nodes) {
   const Api::Parameters where{{"namespace", stub.text("Namespace")}};
   TRY(const auto source, carrier.there("/v1/volume/host/" + path_id(stub.text("ID")), where));

@@ -35,7 +35,7 @@ core::Result<Api::Parameters> log_parameters(const Call& call) {
   return out;
 }
 
-// Or an empty answer would look like a task without output.
+// Without this check, a misspelt group or task would look like a task without output.
 core::Status check_names(const Call& call, const std::string& id) {
   const auto job = call.has("group") || call.has("task")
                        ? call.read<core::model::Job>("", "/v1/job/" + path_id(id))

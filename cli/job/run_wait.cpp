@@ -15,7 +15,7 @@ namespace {
 using core::model::Allocation;
 
 constexpr auto kWaitFailing = "Error waiting for the job";
-// After the job's end, for logs that a node has already removed or never had.
+// How long to wait for logs after the job's end: a node may have removed them, or never had them.
 constexpr core::Duration kLastLinesTimeout = std::chrono::seconds(5);
 
 int exit_code_of(const core::model::TaskState& task) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Removes credentials from what goes into a debug bundle, which people pass on.
+// Removes credentials from the files of a debug bundle, which people pass on.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The step function that carries out PrepareAlloc and ReleaseAlloc: what an allocation needs before its tasks
-// start, in this order.
+// The step function that carries out PrepareAlloc and ReleaseAlloc: it prepares an allocation for its tasks,
+// in this order.
 //
 //   Building ─> [Migrating ─> [Clearing]] ─> [Connecting] ─> [Mounting] ─> AllocPrepared
 //

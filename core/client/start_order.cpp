@@ -79,7 +79,7 @@ std::vector<StartOrder::Verdict> StartOrder::take_verdicts(const Runners& runner
   return out;
 }
 
-// A wait without a text is short: the servers have news of an allocation, which is being fetched.
+// A wait without a text is short: the servers have an update of an allocation, which is being fetched.
 std::optional<StartOrder::Wait> StartOrder::wait_of(const AllocRunner& runner, const Wait& before,
                                                     Look& look) const {
   const auto& alloc = *runner.alloc();
@@ -93,7 +93,7 @@ std::optional<StartOrder::Wait> StartOrder::wait_of(const AllocRunner& runner, c
   if (is_leaving(runner)) return runner.hands_data_on() ? on(*alloc.previous_allocation) : std::nullopt;
   if (!look.assignments.contacted()) return Wait{{}, kAwaitsServers};
   if (!look.assignments.confirmed(alloc.id)) return Wait{};
-  // The end of one on this node is known here before the servers know it.
+  // This node knows that a local allocation has ended before the servers do.
   if (const auto told = told_.find(alloc.id);
       told != told_.end() && !look.runners.contains(told->second.alloc))
     return Wait{{}, told->second.text};

@@ -24,7 +24,7 @@ class StartOrder {
   using Runners = std::map<AllocId, AllocRunner>;
   struct Verdict {
     AllocId alloc;
-    std::optional<std::string> waits;  // for what, in words for users; no value: it begins now
+    std::optional<std::string> waits;  // the reason for the wait, for users; no value: it begins now
   };
 
   // The allocation is held back until take_verdicts() releases it.

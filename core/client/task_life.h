@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// The life cycle of a task, as the client tells it to whatever accompanies tasks: tokens, templates, sockets.
+// The life cycle of a task, as the client reports it to the components that accompany tasks: tokens,
+// templates, sockets.
 //
 //   StartTask (prestart) ─> started ─> exited ─┬─> stopped
 //         ^────────────────────────────────────┘

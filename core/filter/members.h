@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Which members of an object a filter looks at. A list shows only some members of its objects, and its filter
-// sees them all, so a filter could reveal the others guess by guess.
+// Finds the members of an object that a filter reads. A list shows only some members of its objects, and its
+// filter sees them all, so a filter could reveal the others guess by guess.
 #pragma once
 
 #include <initializer_list>

@@ -11,7 +11,7 @@
 namespace core::health {
 namespace {
 
-// A trouble that pauses for less than this has not ended, and its hold time goes on.
+// A problem that pauses for less than this has not ended, and its hold time goes on.
 constexpr Duration kPauseIgnored = 3s;
 
 auto alert_key(const Alert& alert) { return std::tuple(alert.kind, alert.ns, alert.name); }

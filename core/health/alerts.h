@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decides when an alert begins and ends. What has been announced, and what is still to be posted, is a ledger
-// in the replicated state: a message is posted only after it is stored and removed only after it was taken.
-// So a new leader loses none, and one that it repeats has the same id.
+// Decides when an alert begins and ends. Announced alerts and unposted messages form a ledger in the
+// replicated state: a message is posted only after it is stored and removed only after the receiver accepted
+// it. So a new leader loses none, and one that it repeats has the same id.
 #pragma once
 
 #include <functional>
@@ -26,7 +26,7 @@ constexpr std::array<std::string_view, 4> words(AlertFormat) {
   return {"json", "slack", "ntfy", "alertmanager"};
 }
 
-// Something that needs attention. It is an alert once it has an id.
+// A problem that needs attention. It is an alert once it has an id.
 struct Alert {
   std::string id = {};
   AlertKind kind = AlertKind::job;
@@ -72,7 +72,7 @@ struct Ledger {
   }
 };
 
-// What it matches is not announced before `until`.
+// Problems that match a silence are not announced before `until`.
 struct Silence {
   std::string id;
   std::string name = "*";  // a pattern
@@ -117,20 +117,20 @@ struct AlertsStatus {
   }
 };
 
-// One `alert` block.
+// The state machine of one `alert` block.
 class Alerter {
  public:
   struct Rule {
     std::vector<std::string> namespaces = {};  // patterns, for jobs; empty: all
     std::vector<AlertKind> kinds = {};         // empty: all
-    Duration hold{};                           // a trouble is announced when it has lasted this long
+    Duration hold{};                           // a problem is announced when it has lasted this long
     // Nodes that fail together are found out one by one, over this time. They are announced together.
     Duration gather{};
   };
   struct Facts {
     const std::vector<Alert>& troubles;
     const std::vector<Silence>& silences;
-    std::function<std::string(const Alert&)> describe;  // gives its text
+    std::function<std::string(const Alert&)> describe;  // returns the text of an alert
     Instant now;
     WallTime wall;
   };
@@ -151,7 +151,7 @@ class Alerter {
 
   Rule rule_;
   std::map<Key, Seen> seen_;
-  std::map<Key, Instant> gone_;  // of open alerts: since when
+  std::map<Key, Instant> gone_;  // for open alerts: since when the problem has been absent
 };
 
 }  // namespace core::health

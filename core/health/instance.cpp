@@ -22,7 +22,7 @@ constexpr Duration kStartTimeout = 5min;
 // Crashes this close together are a loop. It is over when the task has run twice as long as it did before
 // its last crash, within these bounds.
 constexpr Duration kLoopWindow = 15min, kProofMin = 30s, kProofMax = 10min;
-// Events with which a node says what keeps a task from starting.
+// Task events that report why a task cannot start.
 constexpr std::string_view kObstacles[] = {model::kTemplateEvent, "Vault", "Consul", "Identity", "Volumes"};
 
 // A restart that was asked for has no reason, and one after a reboot is not the task's fault.
@@ -148,7 +148,7 @@ class Examination {
                      check.output.empty() ? "" : ": ", check.output));
   }
 
-  // It comes to a job that ran before, and its node will say by healthy_deadline whether it is healthy.
+  // Whether the allocation is a replacement or part of an update, and its node has yet to report its health.
   bool is_on_trial() const {
     if (alloc_.health.healthy || !alloc_.job || alloc_.job->ends()) return false;
     return !alloc_.previous_allocation->empty() || (!alloc_.deployment_id->empty() && alloc_.job_version > 0);

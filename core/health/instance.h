@@ -6,12 +6,12 @@
 
 namespace core::health {
 
-// From the best to the worst.
+// The conditions are ordered from best to worst.
 enum class Condition { ready, starting, waiting, failing, crash_loop };
 
 struct Instance {
   Condition condition = Condition::ready;
-  std::string task;  // that `text` is about; may be empty
+  std::string task;  // the task that `text` is about; may be empty
   std::string text;  // "task web keeps crashing: Exit Code: 1". If it is ready: a template is out of date
   std::int64_t failing_checks = 0;
   bool unproven = false;  // it replaces one that failed, and has not run for long yet

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Why a group has no node, in words for an operator.
+// Explains to an operator why a group cannot be placed.
 #pragma once
 
 #include "core/model/alloc/eval.h"

@@ -21,7 +21,7 @@ using model::Health;
 
 constexpr Duration kEvalTimeout = 1min;
 constexpr Duration kRecheckAwaited = 5s;  // other jobs change without a change of this one
-// A template's change is named as a cause if the trouble begins within this time.
+// A template's change is named as a cause if the problem begins within this time.
 constexpr Duration kChangeWindow = 10min;
 
 struct Finding {
@@ -31,7 +31,7 @@ struct Finding {
 
 struct Tally {
   std::int64_t ready = 0, live = 0;
-  std::vector<std::pair<AllocPtr, Instance>> troubled;  // those that are not ready, or have something to say
+  std::vector<std::pair<AllocPtr, Instance>> troubled;  // instances that are not ready, or have a remark
 };
 
 class Judge {
@@ -187,7 +187,7 @@ class Judge {
     if (instance.condition == Condition::ready) ++tally.ready;
     if (!alloc->terminal() && alloc->job_version != job_.version) outdated_ = true;
     if (alloc->desired_transition.prefetch.value_or(false)) note_prefetch(*alloc);
-    // Or a loop would seem over each time that it is rescheduled.
+    // Without this, a crash loop would seem to end each time that the allocation is rescheduled.
     if (instance.unproven && instance.condition <= Condition::starting && !alloc->terminal() &&
         was(Health::crash_loop) && stored_->job_modify_index == job_.job_modify_index)
       if (const auto previous = view_.alloc(*alloc->previous_allocation))

@@ -8,7 +8,7 @@
 
 namespace core::health {
 
-// One thing that is wrong with a job, or that it waits for.
+// A cause of a job's health: a fault, or something that the job waits for.
 struct Cause {
   std::string text;
   AllocId alloc = {};  // empty: it is about the job
@@ -16,7 +16,7 @@ struct Cause {
   NodeId node = {};
   std::int64_t restarts = 0;
   bool check_fails = false;
-  std::optional<model::TemplateChange> template_change = {};  // that came shortly before
+  std::optional<model::TemplateChange> template_change = {};  // a change shortly before the problem
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Text", &Cause::text);

@@ -9,7 +9,7 @@ namespace core::leader {
 namespace {
 
 constexpr Duration kHealthInterval = 1s, kHealthRetry = 5s;
-// A slice reads about so many objects, and holds up the server's loop for a few milliseconds.
+// A slice reads about this many objects, and holds up the server's loop for a few milliseconds.
 constexpr std::size_t kSliceWork = 2000;
 constexpr Duration kSlicePause = 10ms;
 // Large rounds are followed by longer pauses, so that judging takes a small share of the leader's time.
@@ -89,7 +89,7 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
 
 std::size_t HealthTracker::update(const model::JobKey& key, const model::StateView& view, Instant now,
                                   WallTime wall, model::RecordsChanged& out) {
-  // What is stored is about to change, so there is nothing to compare with.
+  // The stored verdict is about to change, so there is nothing to compare with.
   if (unconfirmed_.find(key)) {
     touch(key.ns, key.id, now);
     return 1;

@@ -34,7 +34,8 @@ std::string StoppingUse::refusal(const Step& step) {
   // A node may be over its capacity while an allocation waits for those that it has preempted. A plan that
   // does not add to that is accepted.
   const auto most = model::larger(occupied(), model::capacity(node_));
-  // The room of what a plan in flight preempts is given away already, also if this plan names it again.
+  // The room of allocations that a plan in flight preempts is given away already, also if this plan names it
+  // again.
   std::vector<AllocId> victims;
   for (const auto* placement : step.placements)
     for (const auto& id : placement->preempted)

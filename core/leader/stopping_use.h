@@ -27,7 +27,7 @@ class StoppingUse {
   };
   // Counts a plan that is accepted and not applied yet.
   void add(const Step& step);
-  // Why the plan does not fit beside what is stopping; empty if it does. May be called once.
+  // Returns why the plan does not fit beside the stopping allocations; empty if it does. May be called once.
   std::string refusal(const Step& step);
 
  private:

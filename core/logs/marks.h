@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// When a task's output was written. Its writer notes the time and the position in the log files whenever it
-// has not done so for kMarkInterval; the marks are thinned out with age. docs/formats/log-times.md.
+// Records when a task's output was written. The writer notes the time and the position in the log files
+// whenever it has not done so for kMarkInterval; the marks are thinned out with age.
+// docs/formats/log-times.md.
 #pragma once
 
 #include <vector>
@@ -27,7 +28,7 @@ struct Mark {
 };
 
 Bytes encode_mark(const Mark& mark);
-// Of a whole file. Stops at what is torn or out of order; nothing if it has another format.
+// Decodes a whole file. Stops at a mark that is torn or out of order. Returns nothing for another format.
 std::vector<Mark> decode_marks(ByteView file);
 // Keeps the time of any byte right to within a 64th of its age. That leaves fewer than kMarksMax / 2.
 std::vector<Mark> thinned(const std::vector<Mark>& marks);

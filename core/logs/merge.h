@@ -11,7 +11,7 @@
 
 namespace core::logs {
 
-// One item of the stream. Without an event it is a line of a task; without anything, a heartbeat.
+// An item of the stream. Without an event it is a line of a task; without anything, a heartbeat.
 struct Line {
   Timestamp time = {};
   std::string alloc = {}, name = {}, task = {};
@@ -44,7 +44,7 @@ class Merge {
   void set_awaited(Source source, bool awaited);
   std::optional<std::pair<Source, Line>> pop();
 
-  std::size_t bytes(Source source) const;  // about so much memory its lines take
+  std::size_t bytes(Source source) const;  // the approximate memory of the source's lines
   bool empty() const { return heads_.empty(); }
 
  private:

@@ -25,8 +25,8 @@ Result<T> decode_record(const Record& record) {
                                   core::quoted(record.name) + " cannot be read: " + decoded.error().detail};
 }
 
-// For volumes, whose records are named "NAMESPACE/ID". One that does not decode has failed, with the error as
-// its reason: no job gets it, and lists show it to the operator.
+// Decodes a volume, whose record is named "NAMESPACE/ID". A volume that does not decode counts as failed,
+// with the error as its reason: no job gets it, and lists show it to the operator.
 template <class Volume>
 Volume volume_or_failed(const Record& record) {
   auto decoded = decode_record<Volume>(record);

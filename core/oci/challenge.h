@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a registry answers instead of the content: a demand to log in, or an error.
+// Parses a registry's refusals: an authentication challenge, or an error.
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@ struct Challenge {
 Challenge parse_challenge(std::string_view header);
 
 // Errc::denied for 401 and 403, not_found for 404, busy for 429, else unavailable. Of the body, only the
-// message of a registry's error is told: a job can name any server as its registry.
+// message of a registry's error is passed on: a job can name any server as its registry.
 Error registry_error(int status, std::string_view body, std::string_view retry_after);
 
 }  // namespace core::oci

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Which images a node removes.
+// Chooses the images that a node removes.
 #pragma once
 
 #include <string>
@@ -25,8 +25,8 @@ struct ListedImage {
   }
 };
 
-// Those that no task has used for `delay`. While the disk is short of room, at least the one that was used
-// longest ago: the caller looks again afterwards.
+// Returns the images that no task has used for `delay`. While the disk is short of space, it returns at least
+// the least recently used image, and the caller checks again afterwards.
 std::vector<ListedImage> images_to_remove(std::vector<ListedImage> all, WallTime now, Duration delay,
                                           bool disk_short);
 

@@ -50,7 +50,7 @@ struct Descriptor {
   }
 };
 
-// With `config` that of an image, otherwise an index.
+// A manifest with `config` describes an image; any other is an index.
 struct Manifest {
   std::optional<Descriptor> config;
   std::vector<Descriptor> layers, manifests;
@@ -62,7 +62,7 @@ struct Manifest {
   }
 };
 
-// All its digests are valid.
+// All digests in the result are valid.
 Result<Manifest> parse_manifest(std::string_view text);
 // Errc::unsupported names the platforms that the index has.
 Result<Descriptor> choose_manifest(const Manifest& index, const std::string& architecture);
@@ -87,7 +87,7 @@ struct ImageConfig {
 Result<ImageConfig> parse_config(std::string_view text, const std::string& architecture);
 
 struct ResolvedImage {
-  std::string digest;  // of what the reference names
+  std::string digest;  // of the manifest or index that the reference names
   std::vector<Descriptor> layers;
   ImageConfig config;
 };

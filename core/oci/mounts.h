@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a container mounts beside the kernel's file systems.
+// The mounts of a container, besides the kernel's file systems.
 #pragma once
 
 #include "core/oci/request.h"
@@ -24,8 +24,8 @@ struct Mount {
   bool has(std::string_view option) const;
 };
 
-// Those of the request and the image's volumes, with parents before their children. Options that would make
-// a mount something else are refused.
+// Returns the mounts of the request and the image's volumes, with parents before their children. Options that
+// would make a mount something else are refused.
 Result<std::vector<Mount>> mounts_of(const HostConfig& request, const ImageConfig& image);
 
 }  // namespace core::oci

@@ -160,7 +160,7 @@ void write_resources(json::Writer& w, const Plan& plan) {
   if (host.pids_limit > 0) JsonMembers(out.under("pids")).add("limit", host.pids_limit);
 }
 
-// Others would change the node.
+// A sysctl outside the container's namespaces would change the node.
 Status check_sysctl(const std::string& name, const HostConfig& host) {
   const bool of_ipc = name.starts_with("kernel.msg") || name.starts_with("kernel.shm") ||
                       name == "kernel.sem" || name.starts_with("fs.mqueue.");

@@ -27,7 +27,7 @@ struct Device {
   }
 };
 
-// All that is known of a container before its root file system exists.
+// The description of a container before its root file system exists.
 struct Plan {
   Request request;
   ImageConfig image;

@@ -14,7 +14,7 @@ struct SeccompContext {
   bool as_docker = false;
 };
 
-// Only what this code knows is passed on, so a job's profile cannot name a listener on the node.
+// Only known members are passed on, so a job's profile cannot name a listener on the node.
 Result<std::string> seccomp_for_runtime(std::string_view profile, const SeccompContext& context);
 
 }  // namespace core::oci

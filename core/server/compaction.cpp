@@ -8,7 +8,7 @@
 namespace core::server {
 namespace {
 
-// On a large disk. More than the default number of ordinary entries take.
+// The budget on a large disk. It is more than the default number of ordinary entries take.
 constexpr std::uint64_t kBudgetUsual = 256 * limits::kMiB;
 constexpr std::uint64_t kBudgetLeast = 2 * limits::kMiB;
 // The budget is at most this part of the space that the log could have.

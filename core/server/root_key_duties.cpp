@@ -64,7 +64,8 @@ void RootKeyDuties::on_reply(const Replied& reply, Now now) {
         "secrets.keyring of the cluster they are from");
 }
 
-// One variable at a time, as there is no hurry. Those that are written meanwhile get the active key anyway.
+// Variables are re-encrypted one at a time, as there is no hurry. Variables that are written meanwhile get
+// the active key anyway.
 void RootKeyDuties::on_reencrypted(const Result<std::variant<Unit>>& result, Now now) {
   const auto variable = to_reencrypt_.front();
   to_reencrypt_.pop_front();
@@ -77,7 +78,7 @@ void RootKeyDuties::on_reencrypted(const Result<std::variant<Unit>>& result, Now
   }
   if (!observe_().leads) to_reencrypt_.clear();
   if (!to_reencrypt_.empty()) return waits_.call(Duty::reencrypt, Reencrypt{to_reencrypt_.front()});
-  // For those that failed, and for keys that were retired during this round.
+  // Reviews again for variables that failed, and for keys that were retired during this round.
   review_within(write_retry_.next(), now);
 }
 

@@ -20,7 +20,7 @@ namespace core::server {
 
 class RootKeyDuties {
  public:
-  // All are answered by Unit.
+  // All requests are answered by Unit.
   struct FetchWrappingKeys {};
   struct Rotate {};
   // Writes the variable with the active key. Errc::corrupt: it cannot be decrypted; conflict: it has changed.

@@ -135,8 +135,8 @@ std::string path_in(const Mount& mount, const std::string& path, bool list) {
   return out;
 }
 
-// How long data without a lease stays as it is: certificates and credentials say that themselves. Reading
-// them earlier would issue others. 0: they do not say.
+// Returns how long data without a lease stays valid; 0 if unknown. Certificates and credentials contain that
+// time, and reading them earlier would issue new ones.
 static Duration stays_for(const json::Value& data, WallTime now) {
   if (data.kind() != json::Kind::object) return {};
   const auto seconds = [&](const char* name) {

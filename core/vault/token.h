@@ -9,7 +9,7 @@
 
 namespace core::vault {
 
-// Also the answer of the RPC Node.DeriveVaultToken.
+// A grant is also the answer of the RPC Node.DeriveVaultToken.
 struct Grant {
   std::string token;
   Duration lease{};  // zero: the token does not expire

@@ -98,7 +98,8 @@ class Supervisor {
     return conclude(std::move(message));
   }
 
-  // Nothing: the child has reported its start. Else it has ended before, with this result.
+  // Returns nothing if the child has reported its start. Otherwise the child has ended early, and this is its
+  // result.
   std::optional<Output> await_start() {
     auto message = channel().receive();
     if (message && message->kind == Message::Kind::start) return std::nullopt;

@@ -38,7 +38,7 @@ class Pool {
   uv::Loop& loop_;
   Options options_;
   std::optional<uv::Worker> worker_;
-  // Last, so that the threads see it expire before the worker waits for them.
+  // This member is last, so that the threads see it expire before the worker waits for them.
   std::shared_ptr<const char> alive_ = std::make_shared<char>();
 };
 

@@ -14,7 +14,7 @@ using Started = std::function<Output()>;
 // outlive the child, which the kernel ends with it.
 core::Result<Started> start_spawned(Limits limits, const std::string& program, std::string_view function,
                                     const Arguments& arguments);
-// In the child.
+// Call in the child, to let start_spawned() return.
 void report_started();
 
 }  // namespace net::isolate

@@ -6,7 +6,8 @@
 namespace net::rpc {
 namespace {
 
-// Only a backstop: servers and pools have their own, shorter limits for the whole introduction.
+// This timeout is only a backstop: servers and pools have their own, shorter limits for the whole
+// introduction.
 constexpr core::Duration kOpeningMost = std::chrono::minutes(5);
 
 }  // namespace

@@ -16,7 +16,7 @@ bool has_name(const std::vector<std::string>& names, const std::string& wanted) 
   });
 }
 
-// In any region.
+// Whether a name has this role, in any region.
 bool names_role(const std::vector<std::string>& names, const std::string& role) {
   return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
     return name.starts_with(role + ".") && name.ends_with(".nomad");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Mutual TLS on RPC connections: an agent's settings, and the roles that a certificate allows.
 //
-// Both sides show a certificate of the cluster's authority. The names in it say what its holder may be:
+// Both sides show a certificate of the cluster's CA. The names in it say what its holder may be:
 // server.REGION.nomad a server of that region or its client, client.REGION.nomad only a client. On such a
 // connection the certificate is the whole proof; cluster keys (net/secure) play no part.
 #pragma once
@@ -18,7 +18,7 @@
 
 namespace net::rpc {
 
-// Why a peer without TLS is refused.
+// The error for a peer without TLS.
 inline constexpr std::string_view kTlsRequired =
     "RPC without TLS is refused: tls.rpc is set, and tls.rpc_upgrade_mode is not";
 
@@ -26,15 +26,15 @@ struct TlsSettings {
   tls::ContextPtr accepting = {}, dialing = {};  // both null: TLS is off
   bool verify_names = false;   // a certificate must have the name of its holder's role and region
   bool upgrading = false;      // peers without TLS are served as if TLS were off
-  std::string authority = {};  // identifies the trusted authorities
+  std::string authority = {};  // identifies the trusted CAs
 
   bool on() const { return dialing != nullptr; }
   bool required() const { return on() && !upgrading; }
 };
 
 // Shared by all connections of an agent, and may be changed while they run. New certificates apply to new
-// connections. A connection that the new settings would not admit, or whose authority has changed, is closed
-// when its peer sends something, or by Server::close_unfit().
+// connections. A connection that the new settings would not admit, or whose CA has changed, is closed when
+// its peer sends something, or by Server::close_unfit().
 struct Tls {
   TlsSettings settings;
   // Whether, although TLS is required, the cluster key still admits a peer of this role that does not speak

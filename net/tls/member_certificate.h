@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The certificates that a cluster's own authority gives to its machines.
+// The certificates that a cluster's own CA gives to its machines.
 #pragma once
 
 #include <string>

@@ -39,7 +39,7 @@ class StepDriver {
     const auto deadline = machine_.next_deadline();
     deadline ? timer_.arm(*deadline) : timer_.disarm();
   }
-  // The same on the next turn of the loop.
+  // Feeds the input on the next turn of the loop.
   void tell_soon(Input input) {
     loop_.defer(lifetime_.guard([this, input = std::move(input)] { tell(input); }));
   }

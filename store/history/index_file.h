@@ -22,7 +22,7 @@ class IndexFile {
   std::size_t bytes() const { return blocks_.size() + postings_.size() * sizeof(std::uint64_t); }
   // Visits the history entries with this key, newest first. False: `visit` has had enough.
   Result<bool> walk(std::string_view key, const Visitor& visit) const;
-  // The content of its file.
+  // Returns the content of the finished file.
   Bytes finish();
 
  private:
@@ -33,7 +33,7 @@ class IndexFile {
   std::vector<HistoryEntry> newest_;     // in no block yet
 };
 
-// Like Index file::walk, for a finished one. Errc::corrupt if what it reads is damaged.
+// Like IndexFile::walk(), for a finished file. Errc::corrupt if what it reads is damaged.
 Result<bool> walk_index_file(File& file, std::string_view key, const Visitor& visit);
 // Has the disk read what walk_index_file() will need of these files, many reads at a time. Damage is left for
 // that to find.

@@ -23,7 +23,7 @@ class Pins {
 
   // Returns the path for the engine. `exact`: the source, without links (paths::exact_path).
   std::string add(std::string exact, const paths::BindRules& rules);
-  // Mounts all that were added. Blocking.
+  // Mounts all sources that were added. Blocking.
   core::Status mount() const;
   // Detaches the task's mounts, also those of an earlier agent. Blocking.
   core::Status release() const;
@@ -39,7 +39,7 @@ class Pins {
   std::vector<Pin> pins_;
 };
 
-// Removes all that the tasks of the allocation have left.
+// Removes the pins that the allocation's tasks have left.
 core::Status remove_pins(const std::string& alloc);
 
 }  // namespace agent::client

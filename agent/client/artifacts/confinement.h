@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a process that fetches for a job does first. Call these in a child; they cannot be undone.
+// Confines a process that downloads artifacts or images for a job. Call these in a child; they cannot be
+// undone.
 #pragma once
 
 #include "agent/client/executor/wire.h"
@@ -13,7 +14,8 @@ inline constexpr std::uint32_t kStranger = 65529;
 // The agent's variables for programs, proxies and certificates; others may contain secrets.
 std::vector<std::string> fetching_environment();
 
-// Makes the empty directory the root, with the system's programs, settings and authorities read-only in it.
+// Makes the empty directory the root, with the system's programs, settings and CA certificates read-only in
+// it.
 core::Status enter_fetching_root(const std::string& directory, const std::vector<Bind>& more);
 
 // Also lets the process end with `parent`, and after `time` unless that is zero.

@@ -16,7 +16,7 @@ using core::Errc;
 using core::Error;
 using core::Status;
 
-// Only what the fetching user owns: tasks can put other files into the work directory.
+// Changes only files that the fetching user owns: tasks can put other files into the work directory.
 Status give_to_owner(int directory, const FetchOrder& order) {
   for (const auto& name : paths::list(directory)) {
     TRY(const auto entry, paths::find(directory, name, paths::Links::last));

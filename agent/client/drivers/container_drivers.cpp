@@ -15,7 +15,7 @@ std::vector<std::unique_ptr<Driver>> container_drivers(oci::Hub& hub, const conf
   const bool docker = oci::has_engine(Docker::docker(), settings.docker),
              podman = oci::has_engine(Docker::podman(), settings.podman);
   std::vector<std::unique_ptr<Driver>> out;
-  // Who has restricted `docker` has restricted containers: a job gains nothing by naming another driver.
+  // A restriction of `docker` applies to all container drivers: a job gains nothing by naming another driver.
   const auto builtin = [&](const std::string& name, const config::DockerSettings& own) {
     const auto denied = settings.denied_users_of("docker");
     return std::make_unique<oci::Oci>(hub, name, own.configured ? own : settings.docker,

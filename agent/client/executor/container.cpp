@@ -62,7 +62,8 @@ core::Result<std::string> user_file(int root, const std::string& path) {
   return paths::read_all(file.number(), core::limits::kImageUserFileBytesMax, path);
 }
 
-// It gets its name only when it is filled and synced, as another container may want it at the same time.
+// A new volume gets its name only when it is filled and synced, as another container may want it at the same
+// time.
 core::Result<std::string> named_volume(const ContainerLaunch& container, const core::oci::Mount& mount,
                                        int root) {
   auto path = container.volumes + "/" + mount.source;

@@ -19,7 +19,7 @@ void LogTimes::note(logs::Position position, core::WallTime now) {
   ++count_;
 }
 
-// Marks beyond the position are of log files that the task has deleted.
+// Marks beyond the position belong to log files that the task has deleted.
 void LogTimes::rewrite(logs::Position position) {
   file_ = posix::Descriptor(-1);
   const auto old = posix::read_file(control_dir_ + "/" + name_);

@@ -113,7 +113,8 @@ Status mount_overlay(const std::vector<std::string>& layers, const std::string& 
   for (auto layer = layers.rbegin(); layer != layers.rend(); ++layer) {
     if (posix::exists(*layer + "/" + kLayerCopyOnly))
       return core::invalid("cannot use overlayfs: a layer was unpacked without whiteout files");
-    if (std::find(layers.rbegin(), layer, *layer) != layer) continue;  // it takes no directory twice
+    if (std::find(layers.rbegin(), layer, *layer) != layer)
+      continue;  // overlayfs refuses a directory that is given twice
     TRY(const auto one, name(*layer + "/" + kLayerTree));
     lower += (lower.empty() ? "" : ":") + one;
     if (is_opaque(*layer + "/" + kLayerTree)) break;
@@ -122,7 +123,7 @@ Status mount_overlay(const std::vector<std::string>& layers, const std::string& 
   TRY(const auto upper, name(scratch + "/upper"));
   TRY(const auto work, name(scratch + "/work"));
   if (::chdir("/proc/self/fd") != 0) return posix::failure("chdir /proc/self/fd");
-  // What a container writes ends with it, so syncing it is no use. `volatile` came with Linux 5.10.
+  // A container's writes are discarded with it, so they need no sync. `volatile` came with Linux 5.10.
   for (const char* more : {",index=off,volatile", ",index=off"})
     if (::mount("overlay", target.c_str(), "overlay", 0,
                 ("lowerdir=" + lower + ",upperdir=" + upper + ",workdir=" + work + more).c_str()) == 0)

@@ -12,12 +12,12 @@ namespace agent::client {
 
 // In a layer's directory: its files; their size, as text; and a mark that overlayfs cannot use it.
 inline constexpr const char *kLayerTree = "fs", *kLayerBytes = "bytes", *kLayerCopyOnly = "copy-only";
-// How a layer deletes what is below it: in its archive, and for overlayfs.
+// The markers with which a layer deletes files of lower layers: in its archive, and for overlayfs.
 inline constexpr std::string_view kWhiteout = ".wh.", kOpaqueMarker = ".wh..wh..opq";
 inline constexpr const char* kOpaqueAttribute = "trusted.overlay.opaque";
 
-// `layers` begin at the bottom. What the container writes goes below `scratch`, which is copied to if
-// overlayfs cannot be used. Changes the working directory.
+// `layers` begin at the bottom. The container's writes go below `scratch`, which is copied to if overlayfs
+// cannot be used. Changes the working directory.
 core::Status mount_rootfs(const std::vector<std::string>& layers, const std::string& scratch,
                           const std::string& target);
 

@@ -19,7 +19,7 @@ namespace {
 
 namespace cs = core::server;
 
-// Longer than the longest blocking query.
+// This timeout is longer than the longest blocking query.
 constexpr core::Duration kTimeout = std::chrono::minutes(6);
 
 core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, bool selects) {
@@ -122,8 +122,8 @@ void RemoteGateway::hand_over(cs::ServerName, net::uv::Done<cs::HandedOver> done
                    "this agent is not a server: send the request to transfer leadership to a server"});
 }
 
-// Sends only the digest of a token's secret to the servers. The identity of a task, which has dots, they
-// verify whole.
+// Sends only the digest of a token's secret to the servers. A workload identity, which contains dots, is sent
+// whole, because the servers verify its signature.
 void RemoteGateway::identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {
   cs::Query asked{cs::ResolveToken{secret.empty() || secret.find('.') != secret.npos
                                        ? std::string(secret)

@@ -31,7 +31,7 @@ class ServerRounds {
   };
   using Ended = std::function<void(const Outcome&)>;
 
-  // `pool` outlives it.
+  // `pool` must outlive the object.
   ServerRounds(net::uv::Loop& loop, net::rpc::ClientPool& pool, core::Rng rng, core::Logger logger);
 
   // Replaces a round that is under way, whose `ended` is then never called. Without servers, `ended` is

@@ -49,7 +49,7 @@ core::Status open_bridge(const BridgeOptions& bridge) {
   return core::ok_status();
 }
 
-// The jump is added last, so one look finds out whether all is there. The operator's rules come first.
+// The jump is added last, so one check shows whether all rules exist. The operator's rules come first.
 core::Status route_subnet(const BridgeOptions& bridge, const std::string& lock) {
   for (const auto& [program, subnet] : subnets_of(bridge)) {
     const std::vector<std::string> jump{

@@ -8,8 +8,9 @@ namespace agent::client {
 
 // Allows traffic to the subnet, because the host's firewall may drop forwarded packets by default.
 core::Status open_bridge(const BridgeOptions& bridge);
-// The same, and forwards and masquerades what comes from it. The plugins would do that for each address, with
-// a dozen runs of iptables. `lock`: a directory, so that two callers do not both add a rule.
+// Like open_bridge(), and also forwards and masquerades traffic from the subnet. The plugins would do that
+// for each address, with a dozen runs of iptables. `lock`: a directory, so that two callers do not both add a
+// rule.
 core::Status route_subnet(const BridgeOptions& bridge, const std::string& lock);
 // A mapped port would silently take the traffic of a program that listens on it.
 core::Status check_port_free(const PortMapping& port);

@@ -13,12 +13,12 @@ namespace agent::client {
 
 inline constexpr const char* kTaskDnsAddress = "169.254.53.53";
 
-// Adds the address, and opens its port in the host's firewall. Both stay when the agent stops: questions
-// are then refused at once, and tasks go on to their next server. Needs root.
+// Adds the address, and opens its port in the host's firewall. Both stay when the agent stops: queries are
+// then refused at once, and tasks go on to their next server. Needs root.
 core::Status add_task_dns_address();
 // The servers of resolv.conf, or those behind its systemd-resolved.
 std::vector<std::string> node_name_servers();
-// For a task's resolv.conf: the agent, then two of the node's servers.
+// The name servers for a task's resolv.conf: the agent, then two of the node's servers.
 std::vector<std::string> task_name_servers();
 // Whether the address is the node's loopback, or on `bridge` or a bridge of a container engine. Others could
 // reach the address over the node's link.

@@ -66,7 +66,7 @@ core::Result<Descriptor> open_found(int found, int access, const std::string& sh
 // Opens a new file for reading and writing. Errc::conflict if the name is taken.
 core::Result<Descriptor> create_file(int root, const std::string& path, unsigned mode);
 core::Result<std::string> read_all(int file, std::size_t bytes_max, const std::string& shown);
-// Writes a new file and renames it to `name`, so what had that name is never opened.
+// Writes a new file and renames it to `name`, so an existing file of that name is never opened.
 core::Status replace_file(int directory, const std::string& name, std::string_view content,
                           const Owner& owner);
 // Names in the directory, sorted; empty if it cannot be read.

@@ -16,8 +16,8 @@ namespace {
 using core::Result;
 using core::Status;
 
-// For Linux before 5.12, which lacks mount_setattr(2). A remount replaces all flags, so the present ones are
-// repeated; those of statvfs(3) have the same values.
+// The fallback for Linux before 5.12, which lacks mount_setattr(2). A remount replaces all flags, so the
+// present ones are repeated; those of statvfs(3) have the same values.
 Status restrict_each_mount(int top, const BindRules& rules, const std::string& shown) {
   if (!rules.propagates) TRY(make_private(top, shown));
   TRY(const auto path, real_path(top));

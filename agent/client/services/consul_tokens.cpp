@@ -66,7 +66,7 @@ void ConsulTokens::of_service(const core::client::TaskId& owner, const std::stri
 void ConsulTokens::of_proxy(const core::client::TaskId& proxy, const std::string& service, Done done) {
   of_service(
       {proxy.alloc, ""}, service, [this, proxy, service, done](const core::Result<std::string>& token) {
-        // Not Errc::denied, after which the proxy would start without a token.
+        // The code must not be Errc::denied, after which the proxy would start without a token.
         if (!token.ok()) return done(core::Error{core::Errc::unavailable, token.error().detail});
         if (!token->empty() || !options_.consul.headers.find(discovery::kConsulTokenHeader))
           return done(token);
@@ -104,10 +104,10 @@ void ConsulTokens::log_in(const Holder& holder, const std::string& method, Done 
   }));
 }
 
-// That there is no identity is recorded too, so that the node needs no server after a restart.
+// A missing identity is recorded too, so that the node needs no server after a restart.
 void ConsulTokens::on_signed(const Holder& holder, const std::string& method,
                              const core::server::SignedIdentity& identity) {
-  // Servers of release 0.2 say the second for the services of a group.
+  // Servers of release 0.2 answer "task not found" for the services of a group.
   if (identity.refused == "identity not found" || identity.refused == "task not found")
     return finish(holder, keep(holder, {}));
   if (!identity.refused.empty()) return finish(holder, core::Error{core::Errc::not_found, identity.refused});
@@ -141,7 +141,8 @@ core::Result<std::string> ConsulTokens::keep(const Holder& holder, Record record
   return record.secret;
 }
 
-// In the next turn of the loop, since the servers may have answered at once. The allocation may have ended.
+// The waiters are answered in the next turn of the loop, since the servers may have answered at once. The
+// allocation may have ended.
 void ConsulTokens::finish(const Holder& holder, const core::Result<std::string>& token) {
   loop_.defer(lifetime_.guard([this, waiting = waiting_.extract(holder).mapped(), token] {
     for (const auto& done : waiting) done(token);

@@ -54,7 +54,7 @@ void ServiceDriver::carry_out(Output& out) {
     std::visit([&](auto& request) { start(call.id, request); }, call.request);
   for (const auto call : out.calls.cancelled) probes_.erase(call);
   if (out.consul_present) on_consul_(*out.consul_present);
-  // In the next turn of the loop: at the start the node's driver has not begun yet.
+  // The inputs arrive in the next turn of the loop: at the start the node's driver has not begun yet.
   for (auto& input : out.to_client) node_.tell_soon(std::move(input));
   if (on_settled_ && machine_.machine().consul_settled()) settle_timer_.arm(loop_.now());
 }

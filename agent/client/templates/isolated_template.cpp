@@ -22,7 +22,7 @@ auto texts_of(AnyNeed& need) {
                     &need.reader[0], &need.reader[1],  &need.reader[2], &need.reader[3]};
 }
 
-// The text, then the needs up to the end. Those that are missing are among them.
+// The text, then the needs up to the end. The missing needs are included.
 std::string encode_rendering(const Rendering& rendering) {
   core::Writer w;
   w.string(rendering.text);

@@ -66,7 +66,7 @@ void read_token_secret(const Call& call, const core::model::AclToken& token,
                        });
 }
 
-// If it stays, it is the secret of a token that no longer exists.
+// A failure is harmless: the secret then belongs to a token that no longer exists.
 void forget_token_secret(const Call& call, const core::model::AclToken& token, std::function<void()> then) {
   call.submit(removal_of(secret_variable(token)),
               [then = std::move(then)](const core::Result<core::server::Answer>&) { then(); });

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/job/:job/logs: opens a stream to each node that has had an allocation of the job, and merges them.
 //
-// A node's lines are awaited until it has caught up, so that older output comes in order. One that is silent
-// is named, and no longer awaited. With `follow` new nodes are looked for, and broken streams opened again.
+// A node's lines are awaited until it has caught up, so that older output comes in order. A silent node is
+// reported, and no longer awaited. With `follow` new nodes are looked for, and broken streams opened again.
 #include "agent/http/logs/log_request.h"
 #include "agent/http/other_node.h"
 #include "agent/http/routes.h"

@@ -66,7 +66,7 @@ bool LineReader::seek(const LogRequest& request) {
   }
   if (!request.since.set()) return true;
   load_marks();
-  // From the last mark that is too old: its lines are dropped, and so a line that it begins is not cut.
+  // Reading starts at the last mark that is too old. Its lines are dropped, so the first line shown is whole.
   const auto wanted =
       std::ranges::find_if(marks_, [&](const logs::Mark& mark) { return mark.time >= request.since; });
   if (wanted != marks_.begin() && is_before(*position_, std::prev(wanted)->from))

@@ -10,13 +10,13 @@ namespace agent::http {
 
 class LineReader {
  public:
-  // `pattern` is what all its lines have in common.
+  // `pattern` has the members that all lines of the stream share.
   LineReader(client::AllocDir dir, core::logs::Line pattern);
   LineReader(const LineReader&) = delete;  // log_ refers to dir_
 
   struct Piece {
     std::vector<core::logs::Line> lines;  // those that the request wants
-    std::size_t bytes = 0;                // that were read for them
+    std::size_t bytes = 0;                // the bytes that were read for these lines
     bool end = false;
   };
   // `last`: nothing more will be read after the end, so a line without a newline is complete.

@@ -12,7 +12,7 @@ struct LogRequest {
   core::model::JobKey job;
   bool follow = false, with_stdout = true, with_stderr = true;
   core::WallTime since;               // not set: from the beginning
-  std::optional<std::uint64_t> tail;  // the last so many lines of each stream of each task
+  std::optional<std::uint64_t> tail;  // the number of last lines of each stream of each task
   std::uint64_t from_index = 0;       // only allocations that were placed since
   std::string group, task;            // empty: all
   std::shared_ptr<const core::sched::Regex> grep;

@@ -12,7 +12,7 @@ namespace {
 
 namespace logs = core::logs;
 
-// One turn on the worker, which all streams share.
+// Limits of one turn on the worker, which all streams share.
 constexpr std::size_t kTurnReadBytes = 1 << 20, kTurnSentBytes = 64 << 10;
 constexpr core::Duration kLogHeartbeat = std::chrono::seconds(2);
 

@@ -125,7 +125,7 @@ class FirstMessage : public std::enable_shared_from_this<FirstMessage> {
   net::http::WebSocketFrames frames_{net::http::WebSocketFrames::Side::server};
   std::size_t taken_ = 0;
   std::optional<core::Bytes> message_;
-  core::Bytes rest_;  // what came after the message
+  core::Bytes rest_;  // the bytes after the message
   bool stopped_ = false;
   net::uv::Timer timeout_;
   net::uv::Stream stream_;

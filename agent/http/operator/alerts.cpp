@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// /v1/alerts: what has been announced, test messages and silences.
+// /v1/alerts: announced alerts, test messages and silences.
 #include "agent/server/alerts/alerts.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"

@@ -81,7 +81,7 @@ core::Status join_cluster(const Call& call) {
   return core::ok_status();
 }
 
-// The client believes nothing: it only tries the sender's own address, where a certificate decides.
+// The client does not trust the hint: it only tries the sender's address, and verifies the certificate there.
 core::Status hint_at_server(const Call& call) {
   TRY(const auto body, body_as<ServerHint>(call));
   const auto& hint = call.api().self.server_hint;
@@ -99,7 +99,7 @@ void list_tickets(const Call& call) { answer_from_state(call, cs::tickets_of); }
 
 core::Status make_ticket(const Call& call) {
   TRY(const auto wish, body_as<TicketWish>(call));
-  // A server's ticket is worth all the keys of the cluster.
+  // A server's ticket gives access to all keys of the cluster.
   const auto ttl = core::parse_duration(!wish.ttl.empty()                     ? wish.ttl
                                         : wish.role == cs::MemberRole::server ? "1h"
                                                                               : "24h");

@@ -38,7 +38,7 @@ core::Status check_named_objects(const Asker& asker, const core::server::Simulat
   return core::ok_status();
 }
 
-// These return how many entries they have left out.
+// These functions return how many entries they have left out.
 std::size_t keep_readable(const Asker& asker, core::server::Simulated& result) {
   const auto hidden = [&](const auto& entry) { return !may(asker, Right::read_job, entry.job.ns); };
   if (!may(asker, Right::node_read, ""))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Carries out the `alert` blocks while this server leads:
 //
-//   troubles ─> Alerter ─> store the ledger ─> post its first message ─> store the ledger without that
+//   problems ─> Alerter ─> store the ledger ─> post its first message ─> store the ledger without that
 //
 // Without a leader nothing can be stored, so each server that has known one announces the lack by itself.
 #pragma once
@@ -19,12 +19,12 @@ core::server::ChangeRecords drop_silence(const std::string& id);
 
 class Alerts {
  public:
-  struct Lent {  // outlive it
+  struct Lent {  // these must outlive the object
     net::uv::Loop& loop;
     ServerDriver& driver;
     Forwarder& forwarder;
     Queries& queries;
-    // Of servers, backups and certificates.
+    // Returns the problems of servers, backups and certificates.
     std::function<std::vector<core::health::Alert>()> other_troubles;
   };
   Alerts(Lent lent, const config::Config& config, core::Rng rng, core::Logger logger);
@@ -34,7 +34,7 @@ class Alerts {
   void status(net::uv::Done<core::health::AlertsStatus> done);
   // Posts a message at once. Errc::not_found: there is no such block.
   void test(const std::string& name, net::uv::Done<core::Unit> done);
-  // With an id and its end.
+  // Returns the silence with an id and an end time.
   core::health::Silence new_silence(core::health::Silence silence, core::Duration duration);
 
  private:

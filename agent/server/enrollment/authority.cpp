@@ -195,7 +195,7 @@ void Authority::renew(const core::server::AskCertificate& ask, MemberRole role,
         });
 }
 
-// Servers sign their own certificates, so whoever asks over RPC gets a client's.
+// Servers sign their own certificates, so a caller over RPC gets a client certificate.
 void Authority::renew_for_peer(const net::rpc::Inbound& inbound) {
   const auto ask = core::from_json<core::server::AskCertificate>(inbound.body);
   const auto id = ask.ok() ? net::tls::key_id(ask->public_key) : ask.error();

@@ -22,7 +22,7 @@ namespace agent::server {
 
 class Authority {
  public:
-  struct Lent {  // outlive it
+  struct Lent {  // these must outlive the object
     net::uv::Loop& loop;
     ServerDriver& driver;
     Forwarder& forwarder;
@@ -35,7 +35,7 @@ class Authority {
 
   bool signs() const { return !own_.key.empty(); }
   const std::string& certificate() const { return own_.certificate; }
-  // What another server needs.
+  // The secrets that a joining server needs.
   core::server::ServerSecrets secrets() const;
   bool knows(const std::string& member) const;
 
@@ -66,7 +66,8 @@ class Authority {
   };
 
   Authority(Lent lent, const config::Config& config, core::Logger logger);
-  // One at a time, so that machines that share a ticket do not overrule each other's count of its uses.
+  // Writes run one at a time, so that machines that share a ticket do not overrule each other's count of its
+  // uses.
   void write(Decide decide, net::uv::Done<core::Unit> done);
   void write_next();
   void written(const core::Status& status);

@@ -33,7 +33,7 @@ class BackupDirectory final : public BackupPlace {
   BackupDirectory(store::Env& env, std::string path) : env_(env), path_(std::move(path)) {}
 
   core::Result<std::string> put(const std::string& name, const SavedState& state) override {
-    // One name for each cluster, so that crashes leave one file at most.
+    // The temporary file has one name for each cluster, so that crashes leave one file at most.
     const auto unfinished = path_ + "/." + name.substr(0, name.rfind('-')) + ".unfinished";
     TRY(env_.make_directories(path_));
     if (const auto copied = copy(state, unfinished); !copied.ok()) {
@@ -107,7 +107,7 @@ class BackupBucket final : public BackupPlace {
     TRY(check_read_back(read, state, where));
     return where;
   }
-  // The first thousand, which are the oldest.
+  // Lists the first thousand objects, which are the oldest.
   core::Result<std::vector<std::string>> list(const std::string& prefix) override {
     std::string xml;
     TRY(send(net::http::Method::get, "?list-type=2&prefix=" + net::http::percent_encode(folder_ + prefix),

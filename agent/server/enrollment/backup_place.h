@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Where backups are kept: a directory, or a prefix in an S3 bucket. All calls block.
+// The storage of backups: a directory, or a prefix in an S3 bucket. All calls block.
 #pragma once
 
 #include <memory>
@@ -15,9 +15,9 @@ namespace agent::server {
 class BackupPlace {
  public:
   virtual ~BackupPlace() = default;
-  // Stores it durably, reads it back and compares. Returns its path or URL.
+  // Stores the backup durably, reads it back and compares. Returns its path or URL.
   virtual core::Result<std::string> put(const std::string& name, const SavedState& state) = 0;
-  // At least the names that begin so.
+  // Returns at least the names that begin with `prefix`.
   virtual core::Result<std::vector<std::string>> list(const std::string& prefix) = 0;
   virtual core::Status remove(const std::string& name) = 0;
 };

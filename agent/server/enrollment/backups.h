@@ -20,7 +20,7 @@ namespace agent::server {
 
 class Backups {
  public:
-  struct Lent {  // outlive it
+  struct Lent {  // these must outlive the object
     net::uv::Loop& loop;
     store::Env& env;
     ServerDriver& driver;
@@ -32,9 +32,9 @@ class Backups {
   };
   Backups(Lent lent, const config::Config& config, core::metrics::Registry& metrics, core::Logger logger);
 
-  // As far as this server has applied the log.
+  // The status of backups, as far as this server has applied the log.
   core::server::BackupStatus status() const;
-  // Errc::busy while one is being made; unsupported without a schedule.
+  // Errc::busy while a backup is in progress; unsupported without a schedule.
   void save(net::uv::Done<core::server::BackupStatus> done);
   // Later backups have the keys, sealed for the holder of this key. `public_key`: in base64.
   void seal_for(const std::string& public_key, net::uv::Done<core::Unit> done);

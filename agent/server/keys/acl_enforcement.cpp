@@ -9,7 +9,7 @@
 namespace agent::server {
 namespace {
 
-// How often the state is looked at: while there is something to do, and afterwards.
+// How often the state is checked: while the record is still to be written, and afterwards.
 constexpr core::Duration kAclLookSoon = std::chrono::milliseconds(100),
                          kAclLookLater = std::chrono::seconds(1);
 

@@ -15,7 +15,7 @@ namespace agent::server {
 
 class AclEnforcement final : public ClusterAcl {
  public:
-  // All outlive this.
+  // All references must outlive the object.
   AclEnforcement(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder, Queries& queries,
                  bool configured, core::Logger logger);
 

@@ -20,10 +20,10 @@ class DryRuns {
 
   explicit DryRuns(net::uv::Loop& loop);
 
-  // For a PlanJob. Errors of limits and of a full queue as in net/isolate/pool.h.
+  // Answers a PlanJob. Errors of limits and of a full queue as in net/isolate/pool.h.
   void plan(View view, const core::server::Query& query, core::model::SchedulerConfig config, core::Rng rng,
             Done done);
-  // For a Simulate or a PlanRebalance.
+  // Answers a Simulate or a PlanRebalance.
   void simulate(View view, const core::server::Query& query, Done done);
 
  private:

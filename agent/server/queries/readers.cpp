@@ -9,7 +9,7 @@
 namespace agent::server {
 namespace {
 
-// If no read could begin for so long, another thread is started.
+// If no read could begin for this time, another thread is started.
 constexpr core::Duration kReaderStall = std::chrono::milliseconds(25);
 
 }  // namespace

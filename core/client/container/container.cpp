@@ -110,7 +110,8 @@ void Container::on(const Replied& in) {
   const auto status = in.result.ok() ? ok_status() : Status(in.result.error());
   std::visit(Overloaded{
                  [&](const FetchingImage& state) {
-                   // It may not be published yet, and proxies answer 404 too: the restart policy decides.
+                   // The image may not be published yet, and proxies answer 404 too: the restart policy
+                   // decides.
                    if (!status.ok() && status.error().code == Errc::not_found)
                      return finish(start_failure({Errc::unavailable, status.error().detail}));
                    if (!status.ok()) return retry_start(state, status.error());

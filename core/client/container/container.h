@@ -24,7 +24,7 @@ namespace core::client::container {
 
 struct Image {
   std::string id, name;
-  bool fetched = false;  // by this node, which may remove it again
+  bool fetched = false;  // this node fetched the image, and may remove it again
 };
 // The handle that an agent saves to find the container again.
 struct Handle {
@@ -83,7 +83,7 @@ class Container {
     bool own_signal = false;  // the task has a kill_signal; otherwise the image's stop signal is used
     bool remove = true;       // containers that have ended
   };
-  // One of these is the first input.
+  // The first input is StartAsked or AttachAsked.
   struct StartAsked {};
   struct AttachAsked {
     json::Raw handle;

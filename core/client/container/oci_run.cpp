@@ -41,7 +41,7 @@ void OciRun::on(const SupervisorSaid& in) {
 
 void OciRun::on(const Replied& in) {
   if (!waits_.take_caller(in.call)) return;
-  if (stage_ == Stage::releasing) {  // what could not be released is tried again without the task
+  if (stage_ == Stage::releasing) {  // a failed release is retried without the task
     stage_ = Stage::finished;
     return out_.to_client.push_back(std::move(*last_));
   }

@@ -4,8 +4,8 @@
 //   start ─> fetching ─> preparing ─> supervised ─> releasing ─> finished
 //   attach ──────────────────────────────^
 //
-// Its supervisor knows whether it runs and how it has ended. No end is reported before the container's
-// network, mounts and files are released, so the next run finds its ports free.
+// The container's supervisor knows whether it runs and how it has ended. No end is reported before the
+// container's network, mounts and files are released, so the next run finds its ports free.
 #pragma once
 
 #include "core/base/calls.h"
@@ -18,7 +18,7 @@ class OciRun {
   // A Release must be carried out after the calls before it, even if those were cancelled.
   enum class Request { fetch_image, prepare, release };
 
-  // One of these two is the first input.
+  // The first input is StartAsked or AttachAsked.
   struct StartAsked {};
   struct AttachAsked {};
   struct KillAsked {

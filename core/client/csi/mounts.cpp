@@ -127,7 +127,7 @@ void Mounts::advance(const Key& key) {
   const auto step =
       volume.steps.next(any_sharing(key, [](const Volume& other) { return other.steps.uses_staging(); }));
   if (step == MountStep::none) return answer_if_mounted(key.first);
-  // It is advanced again when that call ends.
+  // The volume is advanced again when that call ends.
   if (calls_plugin(step) &&
       any_sharing(key, [](const Volume& other) { return calls_plugin(other.in_flight); }))
     return;
@@ -189,7 +189,7 @@ Status Mounts::on_claimed(Volume& volume, server::ClaimedCsiVolume claimed) {
 }
 
 // A claim may have to wait until other allocations release the volume, so the servers are asked without
-// limit. A plugin is not.
+// limit. Calls to a plugin have a limit of attempts.
 void Mounts::on_failure(const Key& key, Volume& volume, MountStep step, const Error& error, bool by_servers) {
   if (!volume.steps.wanted() && !undoes(step)) return advance(key);
   waits_.until(key, now_.at + volume.retry.next());
@@ -211,7 +211,7 @@ void Mounts::on_failure(const Key& key, Volume& volume, MountStep step, const Er
   if (waiting_.erase(key.first) == 0) return;
   LOG(log_, warn, "cannot mount an allocation's volume", {"alloc_id", key.first}, {"volume", id},
       {"step", to_text(step)}, {"error", cause});
-  // Its other volumes are unmounted with Unmount: tasks of an earlier agent may still use them.
+  // The allocation's other volumes are unmounted with Unmount: tasks of an earlier agent may still use them.
   out_.mounted.push_back({key.first, Error{error.code, fmt::format("Volume {}: {}", quoted(id), cause)}});
 }
 

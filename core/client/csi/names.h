@@ -14,7 +14,7 @@ std::string file_name(std::string_view id);
 
 // "rw-file-system-single-node-writer": a volume is staged separately for each use.
 std::string use_of(const model::CsiClaim& claim);
-// Relative to the directory for the plugin's mounts.
+// These paths are relative to the directory for the plugin's mounts.
 std::string staging_path(std::string_view ns, std::string_view volume, std::string_view use);
 std::string target_path(std::string_view alloc, std::string_view volume, std::string_view use);
 

@@ -23,7 +23,7 @@ struct Settings {
   model::TemplateWait wait = {}, wait_bounds = {};
 };
 
-// Why the templates of a task have to be rendered again.
+// The reason why the templates of a task have to be rendered again.
 enum class News {
   none,
   data,   // an item has changed; the templates' `wait` applies
@@ -47,7 +47,8 @@ struct Context {
   void emit(const TaskId& task, std::string type, std::string text) {
     to_client.push_back(TaskRemark{.task = task, .type = std::move(type), .text = std::move(text)});
   }
-  // When to retry. While something is about to expire, at the latest after half of its remaining time.
+  // Returns the time of the next retry. If something is about to expire, that is at the latest after half of
+  // its remaining time.
   Instant retry_at(Backoff& backoff, std::optional<Instant> expires = {}) {
     const auto delay = backoff.next(rng);
     if (!expires || *expires <= now.at) return now.at + delay;

@@ -10,7 +10,7 @@ namespace core::client::hooks {
 namespace {
 
 constexpr const char* kIdentityEvent = "Identity";
-// A follower may not know a new allocation yet, so a refusal is final only after so many.
+// A follower may not know a new allocation yet, so a refusal is final only after this many attempts.
 constexpr unsigned kRefusalsMax = 8;
 constexpr Duration kIdentityRenewalMin = 10s;
 

@@ -10,7 +10,7 @@ namespace {
 
 using Source = tmpl::Need::Source;
 
-// For sources without an index; and while the node has no room for another blocking query.
+// Poll intervals: for sources without an index, and while the node has no room for another blocking query.
 constexpr Duration kPollWithoutIndex = 1min, kPollWhileBusy = 15s;
 // An item that changes all the time, or a source that does not block, is asked at most this often.
 constexpr Duration kQueryInterval = 100ms;
@@ -59,7 +59,7 @@ void TemplateSources::follow(const TaskId& task, const model::AllocPtr& alloc, s
     const auto [watch, added] = watches_.try_emplace(item);
     if (added) query(item, 0);
     watch->second.followers.insert(task);
-    // An item that was watched already is news to a template that begins to need it.
+    // An item that was watched already counts as changed for a template that begins to need it.
     const auto earlier_item = before.find(need);
     const bool is_new = earlier_item == before.end() || earlier_item->second != item;
     if (is_new && (watch->second.value || watch->second.denied)) context_.touch(task, News::data);

@@ -18,7 +18,7 @@ class TemplateSources {
   TemplateSources(Context& context, ConsulLogins& logins)
       : context_(context), logins_(logins), waits_(context.outbox) {}
 
-  // Sets all that the task's templates need. Secrets are ignored.
+  // Sets all items that the task's templates need. Secrets are ignored.
   void follow(const TaskId& task, const model::AllocPtr& alloc, std::set<tmpl::Need> needs);
   void set_consul(bool present);
   // Call when it may have become known which token the task has for Consul.

@@ -13,7 +13,7 @@ constexpr Duration kReportMissingAfter = 3s;
 constexpr std::size_t kMissingShown = 3;
 constexpr Duration kDefaultWaitMin = 5s, kDefaultWaitMax = 4min;
 
-// For users. Only data that has changed is named; if none has, it was a secret of Vault.
+// The names are shown to users. Only data that has changed is named; if none has, it was a secret of Vault.
 std::vector<std::string> source_names(const std::set<tmpl::Need>& changed) {
   using Source = tmpl::Need::Source;
   std::vector<std::string> out;

@@ -20,7 +20,7 @@ namespace core::client::hooks {
 
 class Templates {
  public:
-  // All must outlive the object.
+  // All references must outlive the object.
   Templates(Context& context, TemplateSources& sources, VaultSecrets& secrets, RestartTurns& turns)
       : context_(context), sources_(sources), secrets_(secrets), turns_(turns), renders_(context.outbox) {}
 

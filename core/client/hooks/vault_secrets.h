@@ -29,7 +29,7 @@ class VaultSecrets {
   VaultSecrets(Context& context, VaultTokens& tokens)
       : context_(context), tokens_(tokens), waits_(context.outbox) {}
 
-  // Sets all that the task's templates need. Needs that are no secrets are ignored.
+  // Sets all items that the task's templates need. Needs that are no secrets are ignored.
   void follow(const TaskId& task, const std::set<tmpl::Need>& needs);
   // Call when the task's token may have changed.
   void on_token(const TaskId& task);

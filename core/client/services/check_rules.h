@@ -27,8 +27,9 @@ class Verdict {
   CheckStatus status_ = CheckStatus::pending;
 };
 
-// Decides which status of a check the servers are told, so that one which flaps cannot flood their log. A
-// failure is told at once. A recovery is told when it has lasted, for twice as long after each relapse.
+// Decides which status of a check is reported to the servers, so that a flapping check cannot flood their
+// log. A failure is reported at once. A recovery is reported when it has lasted, for twice as long after each
+// relapse.
 class Damper {
  public:
   explicit Damper(CheckStatus told) : told_(told) {}

@@ -62,7 +62,8 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   entry.result.status = entry.verdict.status();
   entry.result.timestamp = seconds_of(now.wall);
   if (check.as.on_update == model::OnUpdate::ignore) entry.result.mode = "readiness";
-  // A task that ran before this agent, or before it got this check, is as it was until there is a result.
+  // A task that ran before this agent, or before it got this check, keeps the check's reported status until
+  // there is a result.
   const auto told = std::ranges::find_if(state.told_checks, [&](const model::UnpassedCheck& one) {
     return one.service == instance.name && one.check == check.as.name;
   });

@@ -42,7 +42,7 @@ class Checks {
   // Whether the allocation has this many checks, and all required ones are passing.
   bool all_pass(const AllocId& alloc, std::size_t expected) const;
   model::CheckResults results(const AllocId& alloc) const;
-  // What the servers are to know.
+  // The check results to report to the servers.
   ChecksReported report(const AllocId& alloc) const;
   bool any_in_consul() const;
   bool empty() const { return allocs_.empty() && runs_.empty() && due_.empty(); }

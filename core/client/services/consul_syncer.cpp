@@ -122,7 +122,8 @@ void ConsulSyncer::on_read(const Result<AllInConsul>& services, const Result<Che
 // Consul answers some faulty services with status 500, so no error says that Consul itself is away.
 void ConsulSyncer::on_registered(const Register& request, const Status& status, Instant now) {
   const auto entry = wanted_.find(request.id);
-  if (entry == wanted_.end() || entry->second.body != request.body) return;  // it has changed meanwhile
+  if (entry == wanted_.end() || entry->second.body != request.body)
+    return;  // the service has changed meanwhile
   if (status.ok()) {
     to_register_.erase(request.id);
     entry->second.last_error.clear();
@@ -131,7 +132,7 @@ void ConsulSyncer::on_registered(const Register& request, const Status& status, 
   report(entry->second, status.error());
   auto& attempt = to_register_[request.id];
   attempt.not_before = now + attempt.retry.next();
-  // It may have been restarted, and have lost the other services too.
+  // Consul may have been restarted, and have lost the other services too.
   if (attempt.retry.failures() == 1) read_at_ = std::min(read_at_, attempt.not_before);
 }
 

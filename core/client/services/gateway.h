@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What Consul must know of a gateway: how its Envoy listens, and which services it leads to.
+// A gateway's registration in Consul: how its Envoy listens, and which services it leads to.
 #pragma once
 
 #include "core/client/services/instance.h"

@@ -21,7 +21,7 @@ struct MeshPort {
   std::int64_t outside = 0, inside = 0;  // ports on the node and in the group's network
 };
 
-// By its label, or a number.
+// Finds a port of the group by its label or number.
 Result<MeshPort> group_port(const Source& from, const std::string& label);
 // Paths from the job, plus those of checks with `expose`, which are reached without the mesh.
 std::vector<model::ExposedPath> exposed(const model::Service& service, const model::MeshProxy& proxy);

@@ -185,7 +185,7 @@ void Services::on(const Replied& in) {
 
 // ---- Consul --------------------------------------------------------------------------------------
 
-// Empty: not known yet.
+// Empty while it is not known whether the node has Consul.
 std::optional<bool> Services::has_consul() const {
   if (!settings_.consul_error.empty()) return false;
   if (settings_.consul_configured || consul_.found()) return true;

@@ -37,7 +37,7 @@ struct JobHealth {
   Timestamp since;
   std::int64_t ready = 0, wanted = 0;  // instances
   std::int64_t failing_checks = 0;
-  bool node_lost = false;  // it lacks instances because of that
+  bool node_lost = false;  // the job lacks instances because a node was lost
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespace", &JobHealth::ns);

@@ -26,8 +26,8 @@ struct Predecessor {
   friend bool operator==(const Predecessor&, const Predecessor&) = default;
 };
 
-// One allocation that must end before `alloc` starts; one on another node if there is any, because the client
-// knows those on its own. No value if `alloc` may start, has started, or is not to run any more.
+// Returns an allocation that must end before `alloc` starts; one on another node if there is any, because the
+// client knows those on its own. No value if `alloc` may start, has started, or is not to run any more.
 std::optional<Predecessor> awaited_predecessor(const Allocation& alloc, const StateView& view);
 
 // "Waiting for allocation ID to stop", with what it `holds` if that is not empty.

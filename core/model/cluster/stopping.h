@@ -42,10 +42,10 @@ Amount occupied(const std::vector<Occupant>& occupants);
 // The same for the allocations of a node; those that have ended are left out.
 Amount occupied(const std::vector<AllocPtr>& allocs);
 
-// Something that both allocations hold on their node and that only one can use at a time, such as
+// Names a resource that both allocations hold on their node and that only one can use at a time, such as
 // "port 5432". Empty if there is no such port, core, device or volume.
 std::string contested(const Allocation& one, const Allocation& other);
-// The same for single-writer volumes alone.
+// Like contested(), but only for single-writer volumes.
 std::string contested_volume(const Allocation& one, const Allocation& other);
 
 // Whether the request for a volume excludes other writers.

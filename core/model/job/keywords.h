@@ -65,7 +65,7 @@ constexpr std::array<std::string_view, 3> words(Propagation) {
   return {"private", "host-to-task", "bidirectional"};
 }
 
-// A monolith is both.
+// A monolith is both a node plugin and a controller.
 enum class CsiPluginType : std::uint8_t { node, controller, monolith };
 constexpr std::array<std::string_view, 3> words(CsiPluginType) { return {"node", "controller", "monolith"}; }
 

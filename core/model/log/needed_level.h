@@ -19,12 +19,12 @@ struct TaskGroup;
 
 struct NeededLevel {
   FeatureLevel level = kLevel1;
-  std::string feature;  // what needs it: the name of an event or of a member
+  std::string feature;  // the feature that needs the level: the name of an event or of a member
 };
 
-// These walk through the whole object: call them only when there is an agent below kOwnLevel.
+// These functions walk through the whole object: call them only when there is an agent below kOwnLevel.
 NeededLevel needed_level(const OneOf<EventKinds>& event);
-// For the node that runs an allocation of the group.
+// The level that a node needs to run an allocation of the group.
 NeededLevel needed_level(const Job& job, const TaskGroup& group);
 
 }  // namespace core::model

@@ -44,7 +44,7 @@ struct Epochs {
 
   static Epochs of(const StateView& view);
   void begin(Epoch epoch);
-  // Its create_index is current().
+  // The record's create_index is current().
   Record record() const;
 
   // The index at which the current epoch began; 0 before the first restore.

@@ -12,7 +12,7 @@ namespace core::sched {
 
 class LevelNeeds {
  public:
-  // All three outlive the object.
+  // All three references must outlive the object.
   LevelNeeds(const model::StateView& view, const model::Job& job, const model::TaskGroup& group)
       : view_(view), job_(job), group_(group) {}
 

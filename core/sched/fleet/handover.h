@@ -28,7 +28,7 @@ class Handover {
     model::Slot slot;
     std::map<HostIndex, model::Amount> amounts;
   };
-  // On all hosts, or on `only`.
+  // Frees the slot's room on all hosts, or on `only`.
   Loan lend(model::Slot slot, std::optional<HostIndex> only);
   // `chosen`: where the replacement was placed, which has taken `taken` of room there. The slot then needs
   // the larger of the two amounts, and is not lent there again.

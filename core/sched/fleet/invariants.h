@@ -15,7 +15,7 @@ namespace core::sched {
 // is stopped, or one of this job preempted; a port is given twice on one address; or a new allocation has the
 // name of another. `allocs`: those that the job had before, in id order.
 void check(const model::Plan& plan, const model::Job& job, const std::vector<model::AllocPtr>& allocs);
-// The same for a node that the plan fills beyond its capacity. One that was too full before may stay so.
+// Aborts if the plan fills a node beyond its capacity. A node that was too full before may stay so.
 void check(const Occupancy& occupancy, const Fleet& fleet);
 
 }  // namespace core::sched

@@ -8,13 +8,13 @@
 namespace core::sched {
 namespace {
 
-// That of the parent's newest version, so that a queue can be given more room. 0: no limit.
+// Returns the limit of the parent's newest version, so that a queue can be given more room. 0: no limit.
 std::size_t limit_of(const model::JobKey& parent, const model::StateView& view) {
   const auto job = view.job(parent);
   return job && job->parameterized ? static_cast<std::size_t>(job->parameterized->max_running) : 0;
 }
 
-// One that was stopped is dead at once, while its tasks may still run.
+// A stopped child is dead at once, while its tasks may still run.
 bool takes_a_turn(const model::Job& child, const model::StateView& view) {
   if (child.status != model::JobStatus::dead) return true;
   return child.stop && std::ranges::any_of(view.allocs_of(key(child)),

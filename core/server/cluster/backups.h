@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Scheduled backups: what the state remembers of them, when the next is due, and which may be deleted.
+// Scheduled backups: their stored status, when the next is due, and which may be deleted.
 #pragma once
 
 #include <cstdint>
@@ -79,8 +79,8 @@ bool backup_overdue(const BackupStatus& status, WallTime now);
 // Names sort by time. Clusters that share a place do not delete each other's backups.
 std::string backup_prefix(std::string_view cluster_id);
 std::string backup_name(std::string_view cluster_id, WallTime at);
-// Of the files in a place, this cluster's backups beyond the newest `keep`; never `newest`, whatever the
-// clocks have said.
+// Returns this cluster's backups among the files, except the newest `keep`. Never returns `newest`, even if a
+// clock was wrong.
 std::vector<std::string> surplus_backups(std::vector<std::string> names, std::string_view cluster_id,
                                          std::string_view newest, std::int64_t keep);
 

@@ -14,7 +14,8 @@ using Findings = std::vector<Finding>;
 
 constexpr std::uint64_t kDiskMiB = 1 << 20;
 constexpr Duration kCertificateNotice = std::chrono::hours(30 * 24);
-// Locks and schedules feel seconds; tokens and new certificates are refused after a minute or more.
+// A skew of seconds affects locks and schedules; tokens and new certificates are refused after a minute or
+// more.
 constexpr Duration kSkewNoticed = std::chrono::seconds(2), kSkewHarmful = std::chrono::minutes(1);
 
 std::string in_seconds(Duration d) { return format_duration(std::chrono::round<std::chrono::seconds>(d)); }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What `nomad doctor` finds wrong with a cluster and its machines, from the facts that the agents report.
+// The checks of `nomad doctor` for a cluster and its machines, from the facts that the agents report.
 #pragma once
 
 #include <array>
@@ -25,7 +25,7 @@ struct AgentFacts {
   std::string directory;
   std::uint64_t disk_bytes = 0, disk_free_bytes = 0;
   std::string cgroups;                    // why tasks get no limits; empty: they do
-  std::vector<std::string> packages;      // that a client lacks
+  std::vector<std::string> packages;      // the packages that a client lacks
   std::vector<std::string> closed_ports;  // of other servers, each with its error
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -66,7 +66,7 @@ struct Finding {
 
 struct AskedAgent {
   AgentFacts facts;
-  WallTime asked, answered;  // by the clock of the one who asks
+  WallTime asked, answered;  // by the caller's clock
 };
 
 struct ClusterFacts {

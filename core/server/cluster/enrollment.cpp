@@ -158,7 +158,7 @@ Result<Admitted> admit(const model::StateView& view, std::string_view secret, Cl
   std::set<std::string> taken;
   for (auto& other : members_of(view)) {
     if (other.removed) continue;
-    // A machine that is set up again takes the place of its earlier self.
+    // A machine that is set up again replaces its earlier member record.
     other.removed = other.name == out.member.name && other.address == out.member.address &&
                     other.role == ticket.role && address.host == from;
     if (other.removed)

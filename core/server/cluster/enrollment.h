@@ -60,10 +60,10 @@ struct ClusterMember {
   }
 };
 
-// What an operator hands to a machine, as one word.
+// The contents of a ticket, which an operator hands to a machine as one word.
 struct TicketText {
   MemberRole role = MemberRole::client;
-  Bytes fingerprint;  // SHA-256 of the authority's certificate
+  Bytes fingerprint;  // SHA-256 of the CA certificate
   Bytes secret;
   std::vector<std::string> servers;  // HTTP addresses
 };
@@ -72,7 +72,7 @@ std::string format_ticket(const TicketText& ticket);
 // The error does not quote the text.
 Result<TicketText> parse_ticket(std::string_view text);
 
-// What any agent tells anybody, so that a machine can check it before it shows its ticket.
+// The public facts about a cluster, which a joining machine checks before it shows its ticket.
 struct ClusterInfo {
   std::string region;
   std::string authority;  // in PEM; empty unless this agent admits machines
@@ -153,7 +153,7 @@ model::RecordKey member_key(std::string_view id);
 // The name by which a certificate says whose it is, and the id in the first such name; empty if none is one.
 std::string member_name(std::string_view id, std::string_view region);
 std::string member_in(const std::vector<std::string>& names, std::string_view region);
-// The names of the certificates that no server may accept. That of a damaged record is among them.
+// The names of the certificates that no server may accept. The name of a damaged record is included.
 std::set<std::string> revoked_names(const model::StateView& view, std::string_view region);
 
 JoinTicket new_ticket(std::string_view secret, MemberRole role, WallTime expires, std::uint64_t uses_max);
@@ -167,7 +167,8 @@ struct Admitted {
 // `from`: the IP address of the request. Errc::denied says what is wrong with the ticket.
 Result<Admitted> admit(const model::StateView& view, std::string_view secret, ClusterMember wish,
                        std::string_view from, WallTime now);
-// For the holder of a valid certificate, whom a restored state may not know. Errc::denied if it was removed.
+// Records a renewal for the holder of a valid certificate, whom a restored state may not know. Errc::denied
+// if it was removed.
 Result<model::RecordsChanged> renewing(const model::StateView& view, ClusterMember member);
 // Errc::not_found.
 Result<model::RecordsChanged> removing(const model::StateView& view, std::string_view id);

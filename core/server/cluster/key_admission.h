@@ -16,7 +16,7 @@ class KeyAdmission {
  public:
   // `founded`: the state is that of a cluster. An empty one has no level, but no old agents either.
   static bool admits_server(const model::StateView& view, bool founded);
-  // The answer may be a second old: it is wanted for every message, and takes a look at all nodes.
+  // The answer may be a second old: it is wanted for every message, and needs a scan of all nodes.
   bool admits_client(const model::StateView& view, bool founded, Instant now);
 
  private:

@@ -29,7 +29,7 @@ std::vector<health::Alert> cluster_troubles(const model::StateView& view, const 
                        .text = found.text + "\n" + found.advice});
   };
   examine(own);
-  // All that the cluster issues are valid for as long as this server's own.
+  // All certificates that the cluster issues are valid for as long as this server's own.
   const auto life = own.certificate_expires.at - own.certificate_issued.at;
   for (const auto& member : own.renews ? members_of(view) : std::vector<ClusterMember>()) {
     if (member.removed || member.name == own.name) continue;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What needs attention among servers, backups and certificates, for alerts. The limits are those of
-// `nomad doctor`.
+// Finds the problems of servers, backups and certificates, for alerts. The limits are those of `nomad
+// doctor`.
 #pragma once
 
 #include "core/health/alerts.h"

@@ -7,7 +7,7 @@
 namespace core::server {
 
 // In ClusterStatus::cluster_id. Clients of feature level 2 accept every server whose id is empty, and would
-// then join the empty cluster that it begins. This id they refuse like that of any other cluster.
+// then join the empty cluster that it begins. They refuse this id like that of any other cluster.
 inline constexpr std::string_view kNoClusterYet = "(none yet)";
 
 }  // namespace core::server

@@ -20,7 +20,7 @@ const model::Task* task_of(const model::Allocation& alloc, const std::string& na
 
 using TextMap = std::map<std::string, std::string>;
 
-// In one pass: a job's id may itself look like ${job.namespace}.
+// Interpolates in one pass: a job's id may itself look like ${job.namespace}.
 TextMap interpolated(TextMap claims, const TextMap& values) {
   for (auto& [name, text] : claims)
     for (auto at = text.find("${"); at != std::string::npos; at = text.find("${", at)) {

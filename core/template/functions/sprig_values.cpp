@@ -67,7 +67,7 @@ Result<Value> until_step(Args args, Context& context) {
   return steps(to_float(args[0]), to_float(args[1]), to_float(args[2]), context);
 }
 
-// Like the program: `seq last`, `seq first last` or `seq first step last`.
+// Works like the program seq: `seq last`, `seq first last` or `seq first step last`.
 Result<Value> sequence(Args args, Context& context) {
   if (args.empty() || args.size() > 3) return Value(std::string());
   const double first = args.size() == 1 ? 1 : to_float(args[0]), last = to_float(args.back());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Signs requests to S3 and its kin (AWS Signature Version 4).
+// Signs requests to S3 and compatible services (AWS Signature Version 4).
 #pragma once
 
 #include <string>

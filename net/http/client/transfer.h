@@ -20,7 +20,7 @@ struct Location {
 };
 // The error does not quote the URL, which may hold keys.
 core::Result<Location> parse_location(std::string_view text);
-// Where a Location header leads from `from`.
+// Resolves a Location header relative to `from`.
 core::Result<Location> follow(const Location& from, std::string_view reference);
 
 // A request for that place, without TLS settings.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What follows from a container task's options in the same way with an engine and without.
+// Interprets a container task's options, for drivers with and without an engine.
 #pragma once
 
 #include <optional>
@@ -25,11 +25,11 @@ core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& o
 std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::DockerSettings& settings);
 SetupFailure prefetch_failure(const core::Error& error);
 
-// Like an engine's default, it is 12 hexadecimal digits unless the group has one.
+// Like an engine's default, the hostname is 12 hexadecimal digits unless the group has one.
 std::string group_hostname(const TaskSpec& spec);
 // Lines for /etc/hosts.
 core::Result<std::string> extra_hosts_text(const Options& options, const std::string& gateway);
-// For a container that is not in its group's network. The task's own options take precedence.
+// The DNS settings of a container that is not in its group's network. The task's own options take precedence.
 core::model::Dns dns_of(const TaskSpec& spec, const Options& options);
 // Set if the task has options that its group's network overrides.
 std::optional<core::client::TaskRemark> overridden_options(const TaskSpec& spec, const Options& options);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What a container has on this node beside its processes: files, a network, and its runtime's state.
+// A container's resources on this node besides its processes: files, a network, and its runtime's state.
 // Blocking. Calls for one container must not overlap.
 //
 //   <state_dir>/containers/<id>/  record, etc/, and what the container writes
@@ -49,11 +49,11 @@ class Containers {
   // Removes the directory in /run if no container is left.
   ~Containers();
 
-  // The same for all runs of a task.
+  // The container's id is the same for all runs of a task.
   static std::string id_of(const core::client::TaskId& task);
   std::string name_space(const std::string& id) const { return networks_.container_name_space(id); }
   std::string bundle(const std::string& id) const { return run_dir_ + "/bundles/" + id; }
-  // How every command of that runtime begins.
+  // The first arguments of every command of that runtime.
   std::vector<std::string> command(const std::string& runtime) const;
 
   // Releases an earlier run first. After an error, release() removes what was made.

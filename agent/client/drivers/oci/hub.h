@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// What all containers without an engine share, whichever driver their tasks name: the runtime, the images,
-// and the threads that prepare and release them. Removes containers that belong to no task.
+// The shared state of all containers without an engine, whichever driver their tasks name: the runtime, the
+// images, and the threads that prepare and release them. Removes containers that belong to no task.
 #pragma once
 
 #include <array>
@@ -32,14 +32,15 @@ class Hub {
   const Containers& containers() const { return containers_; }
   images::ImageStore& images() { return images_; }
 
-  // Why this node cannot run containers, or with what. A missing package is looked for again.
+  // Returns the OCI runtime, or the reason why this node cannot run containers. A missing package is looked
+  // for again.
   const core::Result<Runtime>& runtime();
   void on_change(std::function<void()> changed) { followers_.push_back(std::move(changed)); }
 
   // Runs the work of one container in order, and that of several side by side.
   net::uv::Worker& worker(const std::string& id);
   void release(const std::string& id, std::function<void()> done);
-  // Between these two, a task answers for the container.
+  // A task owns the container from claim() until give_up(), so the hub does not remove it.
   void claim(const std::string& id) { claimed_.insert(id); }
   void give_up(const std::string& id) { claimed_.erase(claimed_.find(id)); }
 

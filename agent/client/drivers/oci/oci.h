@@ -30,7 +30,7 @@ class Oci final : public Driver {
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 
-  // From now on it starts no task, and says why.
+  // From now on the driver starts no task, and reports `reason`.
   void withdraw(std::string reason);
 
  private:

@@ -85,7 +85,7 @@ Tell OciTask::to_machine() {
   return [this](core::client::Input report) { machine_.tell(Run::SupervisorSaid{std::move(report)}); };
 }
 
-// In the next turn of the loop: the client may destroy this object.
+// Delivers the input in the next turn of the loop: the client may destroy this object.
 void OciTask::tell_client(core::client::Input input) {
   hub_.loop().defer(lifetime_.guard([tell = tell_, input = std::move(input)] { tell(input); }));
 }
@@ -177,13 +177,13 @@ void OciTask::launch() {
   supervised_ = Supervised::start(hub_.loop(), hub_.launcher(), spec_.id, std::move(order), to_machine());
 }
 
-// What cannot be released now is released with the allocation's directory.
+// Pins that cannot be released now are released with the allocation's directory.
 void OciTask::release_pins() {
   (void)hub_.worker(id_).submit([pins = Pins(spec_.dirs.alloc(), spec_.id.task)] { return pins.release(); },
                                 {});
 }
 
-// The image's time without a user begins now.
+// The image counts as unused from now on.
 void OciTask::release(core::CallId call) {
   release_pins();
   if (record_) hub_.images().files().touch(record_->image.name);

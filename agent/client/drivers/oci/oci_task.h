@@ -15,7 +15,7 @@ namespace agent::client::oci {
 
 class OciTask final : public RunningTask {
  public:
-  // `settings` must outlive the task. One of the next two must follow.
+  // `settings` must outlive the task. Call start() or attach() next.
   OciTask(Hub& hub, const config::DockerSettings& settings, TaskSpec spec, docker::Options options,
           Tell tell);
   // REQUIRES: the options have passed docker::check_task(), and the hub has a runtime.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Adds what this machine has to the request for a container: capabilities, devices and seccomp.
+// Adds this machine's properties to the request for a container: capabilities, devices and seccomp.
 #pragma once
 
 #include <string>

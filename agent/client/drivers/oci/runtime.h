@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Finds what containers without an engine need on this machine.
+// Finds the programs that containers without an engine need on this machine.
 #pragma once
 
 #include <initializer_list>

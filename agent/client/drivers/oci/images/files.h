@@ -33,11 +33,11 @@ class Files {
     return directory_ + "/layers/" + core::oci::hex_of(digest);
   }
   bool has_layer(const std::string& digest) const;
-  // Where a layer's lock, download and unfinished tree are, with their endings.
+  // The common path prefix of a layer's lock, download and unfinished tree.
   std::string work(const std::string& digest) const {
     return directory_ + "/work/" + core::oci::hex_of(digest);
   }
-  // Makes the directory that layer.h has filled the layer.
+  // Turns the directory that layer.h has filled into the stored layer.
   core::Status commit_layer(const std::string& unpacked, const std::string& digest) const;
 
   // Unset if there is no record, or a layer is missing.

@@ -22,7 +22,7 @@ using core::Error;
 constexpr core::Duration kFirstProgress = 5s, kNextProgress = 2min;
 constexpr core::Duration kCollectEvery = 30s, kDownloadKept = 1h;
 
-// They become parts of a URL.
+// The parts of an image name become parts of a URL, so they are checked.
 core::Status check_name(const docker::ImageName& name) {
   const auto fits = [](std::string_view text, std::string_view more) {
     return text.find("..") == text.npos && std::ranges::all_of(text, [&](char c) {
@@ -94,7 +94,7 @@ struct ImageStore::Pull {
   ~Pull() { stop(); }
 };
 
-// Its callbacks run in turns of their own, so they may destroy it, or any other.
+// A waiter's callbacks run in loop turns of their own, so they may destroy any waiter.
 class ImageStore::Waiter final : public SetupStep {
  public:
   Waiter(net::uv::Loop& loop, std::shared_ptr<Pull> pull, docker::Images::Say say, net::uv::Done<Held> done)

@@ -28,7 +28,7 @@ class ImageStore {
   ImageStore(net::uv::Loop& loop, Options options, core::Logger logger);
   ~ImageStore();
 
-  // Destroying the result gives the wait up, and ends a pull that no other waits for. The callbacks are not
+  // Destroying the result cancels the wait, and ends a pull that has no other waiter. The callbacks are not
   // called before this returns.
   std::unique_ptr<SetupStep> get(Wanted wanted, docker::Images::Say say, net::uv::Done<Held> done);
   const Files& files() const { return files_; }

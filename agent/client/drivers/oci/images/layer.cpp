@@ -51,7 +51,7 @@ core::Result<std::string> entry_path(const char* name) {
   return out;
 }
 
-// Runs with the target as its root, and alone: nothing changes between a check and its use.
+// The extraction runs alone, with the target as its root: nothing changes between a check and its use.
 class Extraction {
  public:
   Extraction(int root, std::uint64_t bytes_max) : root_(root), left_(bytes_max), bytes_max_(bytes_max) {}
@@ -172,7 +172,7 @@ class Extraction {
     const char* name = nullptr;
     const void* value = nullptr;
     std::size_t size = 0;
-    // The kernel refuses those that would steer overlayfs; some file systems take none.
+    // The kernel refuses attributes that would control overlayfs; some file systems support no attributes.
     for (archive_entry_xattr_reset(entry);
          archive_entry_xattr_next(entry, &name, &value, &size) == ARCHIVE_OK;)
       if (::lsetxattr(path.c_str(), name, value, size, 0) != 0 && errno == ENOSPC)

@@ -42,7 +42,7 @@ struct Order {
   }
 };
 
-// One a line. The last has `record` or `error`.
+// The child writes one report a line. The last report has `record` or `error`.
 struct Report {
   std::uint64_t bytes = 0, total = 0;
   std::string record = {};  // the name under which the image is stored

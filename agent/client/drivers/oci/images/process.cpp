@@ -68,7 +68,7 @@ class Pull {
   }
 
  private:
-  // Another pull may be at the same layer. Without `wait`, that is no error and nothing is done.
+  // Another pull may hold the lock of the same layer. Without `wait`, that is no error and nothing is done.
   Status with_layer_lock(const std::string& digest, bool wait, const std::function<Status()>& make) const {
     if (files_.has_layer(digest)) return core::ok_status();
     TRY(const auto lock, open_work(files_.work(digest) + ".lock"));
@@ -129,7 +129,7 @@ class Pull {
     return image;
   }
 
-  // What was left by an earlier attempt may be wrong by itself, after a power failure.
+  // A partial download of an earlier attempt may be corrupt after a power failure.
   Status fetch_layer(const oci::Descriptor& layer) const {
     if (layer.size > order_.layer_bytes_max)
       return Error{Errc::too_large,
@@ -254,7 +254,8 @@ class Pull {
     return image;
   }
 
-  // The record's name has what the archive really holds, so a job cannot pass its image off as another's.
+  // The record's name contains the digest of the archive's content, so a job cannot pass its image off as
+  // another's.
   Result<Image> load_from(const std::string& directory) const {
     TRY(unpack_confined(kArchiveDescriptor, directory, order_.layer_bytes_max));
     const auto manifest = read_member(directory, "manifest.json");
@@ -282,7 +283,7 @@ class Pull {
 
   Order order_;
   Files files_;
-  Source source_;  // that has the manifest
+  Source source_;  // the source that has the manifest
   std::string authorization_;
 };
 

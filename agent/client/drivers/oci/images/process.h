@@ -10,7 +10,7 @@ namespace agent::client::images {
 
 int images_main();
 
-// This machine's, as images name it: "amd64".
+// This machine's architecture, as images name it: "amd64".
 std::string architecture();
 // The name in its registry: "library/nginx".
 std::string repository_of(const docker::ImageName& name);

@@ -157,7 +157,7 @@ core::Status Registry::download(const core::oci::Descriptor& blob, int file) {
     const auto got = get(
         "/blobs/" + blob.digest, headers, [&](const Response& head, core::ByteView piece) -> core::Status {
           if (!std::exchange(begun, true) && head.status != 206 &&
-              std::exchange(size, 0) > 0)  // it sends all again
+              std::exchange(size, 0) > 0)  // the registry sends the whole blob again
             if (::ftruncate(file, 0) != 0 || ::lseek(file, 0, SEEK_SET) != 0)
               return posix::failure("truncate a download");
           size += piece.size();
