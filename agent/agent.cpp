@@ -205,7 +205,7 @@ core::Status Agent::use_tls(const config::Config& fresh) {
 core::Status Agent::reload(const config::Config& fresh) {
   TRY(use_tls(fresh));
   warn_of(fresh.tls);
-  renewal_->look();
+  renewal_->check_certificate();
   if (server_) server_->reload(fresh);
   if (client_) client_->reload(fresh);
   return core::ok_status();

@@ -22,7 +22,7 @@
 namespace agent {
 namespace {
 
-constexpr core::Duration kPortPatience = std::chrono::seconds(2);
+constexpr core::Duration kPortTimeout = std::chrono::seconds(2);
 
 bool has_program(const std::string& directories, const char* name) {
   return std::ranges::any_of(core::ascii::fields(directories, ":"), [&](std::string_view directory) {
@@ -108,13 +108,12 @@ void find_closed_ports(net::uv::Loop& loop, const std::vector<ServerPort>& ports
     const auto address = core::parse_host_port(port.address, 0);
     if (!address.ok()) continue;
     ++round->open_dials;
-    round->dials.emplace_back(
-        loop, *address, kPortPatience, [=, &loop](core::Result<net::uv::Stream> stream) {
-          if (!stream.ok())
-            round->closed.push_back(port.server + " at " + port.address + ": " + stream.error().detail);
-          one_less();
-          if (round->open_dials == 0) loop.defer([round] { round->dials.clear(); });
-        });
+    round->dials.emplace_back(loop, *address, kPortTimeout, [=, &loop](core::Result<net::uv::Stream> stream) {
+      if (!stream.ok())
+        round->closed.push_back(port.server + " at " + port.address + ": " + stream.error().detail);
+      one_less();
+      if (round->open_dials == 0) loop.defer([round] { round->dials.clear(); });
+    });
   }
   one_less();
 }

@@ -15,18 +15,18 @@ constexpr core::Duration kRenewalFirstPause = std::chrono::milliseconds(20);
 // Shorter failures are usual while a cluster starts.
 constexpr core::Duration kRenewalQuiet = std::chrono::seconds(2);
 // The wall clock may jump, and the files may be replaced.
-constexpr core::Duration kRenewalLook = std::chrono::hours(1);
+constexpr core::Duration kRenewalCheckInterval = std::chrono::hours(1);
 
 }  // namespace
 
 Renewal::Renewal(net::uv::Loop& loop, const config::Config& config, Hooks hooks, core::Logger logger)
     : loop_(loop), config_(config), hooks_(std::move(hooks)), log_(std::move(logger)), timer_(loop, [this] {
-        look();
+        check_certificate();
       }) {
   timer_.arm(loop_.now());
 }
 
-void Renewal::look() {
+void Renewal::check_certificate() {
   if (asking_ || !config_.tls.auto_renew) return;
   if (const auto begun = renew_if_due(); !begun.ok()) ended(begun);
 }
@@ -41,7 +41,7 @@ core::Status Renewal::renew_if_due() {
                                           std::chrono::minutes(10));
   const auto left = core::server::renewal_time(facts.issued, facts.not_after) - loop_.wall();
   if (left.count() > 0 && listed()) {
-    timer_.arm(loop_.now() + std::min(left, kRenewalLook));
+    timer_.arm(loop_.now() + std::min(left, kRenewalCheckInterval));
     return core::ok_status();
   }
   asking_ = true;

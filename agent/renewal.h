@@ -29,7 +29,7 @@ class Renewal {
   Renewal(net::uv::Loop& loop, const config::Config& config, Hooks hooks, core::Logger logger);
 
   // Reads the files again.
-  void look();
+  void check_certificate();
   bool listed() const { return !key_id_.empty() && hooks_.listed(key_id_); }
 
  private:

@@ -41,7 +41,7 @@ class Guard final : public net::http::Exchange,
       const auto self = weak.lock();
       if (!self) return;
       self->gone = true;
-      if (const auto tell = std::exchange(self->on_gone, nullptr)) tell();
+      if (const auto callback = std::exchange(self->on_gone, nullptr)) callback();
     });
     // The client's exchange destroys this callback when it is over. Then the handler's callbacks have to go
     // too, since they may own the handler.
@@ -50,7 +50,7 @@ class Guard final : public net::http::Exchange,
     });
     responder.on_drained([weak, until_over] {
       const auto self = weak.lock();
-      if (const auto tell = self ? self->on_drained : nullptr) tell();
+      if (const auto callback = self ? self->on_drained : nullptr) callback();
     });
   }
 

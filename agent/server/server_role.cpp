@@ -102,17 +102,17 @@ core::Status ServerRole::start_enrollment(const config::Config& config, core::me
                                           const core::Logger& logger) {
   TRY(authority_, Authority::open({loop_, *driver_, *forwarder_, *queries_, *gossip_}, config,
                                   logger.named("authority")));
-  backups_ = std::make_unique<Backups>(
-      Backups::Lent{loop_, env_, *driver_, *forwarder_, *queries_, *archives_, *wrapping_, *authority_},
-      config, metrics, logger.named("backup"));
+  backups_ = std::make_unique<Backups>(Backups::Dependencies{loop_, env_, *driver_, *forwarder_, *queries_,
+                                                             *archives_, *wrapping_, *authority_},
+                                       config, metrics, logger.named("backup"));
   const auto troubles = [this] {
     auto own = own_certificate_ ? own_certificate_() : core::server::AgentFacts{};
     own.time = {loop_.wall()};
     return core::server::cluster_troubles(*driver_->view(), autopilot_->report().health, backups_->status(),
                                           own);
   };
-  alerts_ = std::make_unique<Alerts>(Alerts::Lent{loop_, *driver_, *forwarder_, *queries_, troubles}, config,
-                                     core::Rng(net::secure::random_seed()), logger.named("alerts"));
+  alerts_ = std::make_unique<Alerts>(Alerts::Dependencies{loop_, *driver_, *forwarder_, *queries_, troubles},
+                                     config, core::Rng(net::secure::random_seed()), logger.named("alerts"));
   follow_revocations();
   return core::ok_status();
 }

@@ -61,15 +61,15 @@ core::Result<Contact> contact(const Call& call, const TicketText& ticket, const 
   TRY(check_port(out.server.host, out.server.port, "HTTP"));
   TRY(auto unverified, Api::direct("https://" + address, "", {.skip_verify = true}));
   unverified.use_timeout(kAnswerPatience);
-  TRY(const auto said, decoded<ClusterInfo>(unverified.get("/v1/cluster")));
-  if (!has_fingerprint(said.authority, ticket))
+  TRY(const auto reported, decoded<ClusterInfo>(unverified.get("/v1/cluster")));
+  if (!has_fingerprint(reported.authority, ticket))
     return core::Error{core::Errc::denied,
                        address + " is not a server of the cluster that issued the ticket"};
-  TRY(check_clock(call, address, said.time.at));
+  TRY(check_clock(call, address, reported.time.at));
   // Only the certificate that has the fingerprint is trusted, not whatever follows it in the text.
-  TRY(const auto authority, net::tls::read_certificate(said.authority));
+  TRY(const auto authority, net::tls::read_certificate(reported.authority));
   TRY(out.api, Api::direct("https://" + address, "",
-                           {.names = {"server." + said.region + ".nomad"}, .ca_pem = authority.pem}));
+                           {.names = {"server." + reported.region + ".nomad"}, .ca_pem = authority.pem}));
   out.api.use_timeout(kAnswerPatience);
   TRY(out.info, decoded<ClusterInfo>(out.api.get("/v1/cluster")));
   TRY(check_port(out.server.host, out.info.rpc_port, "RPC"));

@@ -93,9 +93,9 @@ class ChildProcess {
 
 core::Result<std::string> run_program(const std::vector<std::string>& command) {
   ChildProcess child(command);
-  std::string said(core::ascii::trim(child.wait()));
-  if (child.code() == 0) return said;
-  return core::Error{core::Errc::io, command[0] + " " + command[1] + ": " + said};
+  std::string reported(core::ascii::trim(child.wait()));
+  if (child.code() == 0) return reported;
+  return core::Error{core::Errc::io, command[0] + " " + command[1] + ": " + reported};
 }
 
 class Foreground final : public Launcher {

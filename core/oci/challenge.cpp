@@ -48,9 +48,9 @@ Challenge parse_challenge(std::string_view header) {
 
 Error registry_error(int status, std::string_view body, std::string_view retry_after) {
   auto text = "the registry answers with status " + std::to_string(status);
-  if (const auto said = from_json<ErrorBody>(body);
-      said.ok() && !said->errors.empty() && !said->errors[0].code.empty())
-    text += ": " + quoted(said->errors[0].message.substr(0, 200));
+  if (const auto reported = from_json<ErrorBody>(body);
+      reported.ok() && !reported->errors.empty() && !reported->errors[0].code.empty())
+    text += ": " + quoted(reported->errors[0].message.substr(0, 200));
   if (const auto seconds = parse_integer<std::uint32_t>(retry_after))
     text += "; it asks to wait for " + std::to_string(*seconds) + " seconds";
   const auto code = status == 401 || status == 403 ? Errc::denied

@@ -163,14 +163,15 @@ class Supervisor {
     if (signal == SIGXFSZ) return exceeded("2 GiB for a temporary file");
     char buffer[512];
     const auto size = ::read(stderr_.number(), buffer, sizeof buffer);
-    const std::string_view said(buffer, size > 0 ? static_cast<std::size_t>(size) : 0);
+    const std::string_view reported(buffer, size > 0 ? static_cast<std::size_t>(size) : 0);
     for (const auto words : {"out of memory", "failed to allocate"})
-      if (said.find(words) != said.npos)
+      if (reported.find(words) != reported.npos)
         return exceeded(std::to_string(limits_.memory_bytes >> 20) + " MiB of memory");
     const auto how = signal != 0 ? "signal " + std::to_string(signal)
                                  : "exit status " + std::to_string(WEXITSTATUS(status));
-    return {Errc::io, "the process for " + limits_.what + " ended with " + how +
-                          (said.empty() ? "" : ": " + std::string(said.substr(0, said.find('\n'))))};
+    return {Errc::io,
+            "the process for " + limits_.what + " ended with " + how +
+                (reported.empty() ? "" : ": " + std::string(reported.substr(0, reported.find('\n'))))};
   }
 
   const Limits limits_;

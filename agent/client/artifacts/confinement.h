@@ -9,7 +9,7 @@
 namespace agent::client {
 
 // A user that owns nothing. Debian reserves the number.
-inline constexpr std::uint32_t kStranger = 65529;
+inline constexpr std::uint32_t kUnprivilegedId = 65529;
 
 // The agent's variables for programs, proxies and certificates; others may contain secrets.
 std::vector<std::string> fetching_environment();

@@ -44,7 +44,7 @@ core::model::Artifact replaced(const core::model::Artifact& artifact, const core
 // Files of the node are read by a user that owns nothing: as nobody, the process could read what other tasks
 // have written. Downloads need a user with an entry, for ssh.
 Result<Identity> fetcher_of(const core::model::ArtifactSource& source) {
-  if (is_on_node(source)) return Identity{kStranger, kStranger, {}};
+  if (is_on_node(source)) return Identity{kUnprivilegedId, kUnprivilegedId, {}};
   return find_user("nobody");
 }
 

@@ -133,7 +133,7 @@ void ControllerWork::report(Job& job) {
 
 void ControllerWork::reported(const std::string& id, const core::Status& heard) {
   auto& job = *jobs_.at(id);
-  if (!heard.ok() && may_pass(heard.error().code)) return job.again.arm(loop_.now() + job.retry.next());
+  if (!heard.ok() && is_transient(heard.error().code)) return job.again.arm(loop_.now() + job.retry.next());
   if (!heard.ok())
     LOG(log_, warn, "cannot report a controller plugin's result to the servers", {"error", heard.error()});
   job.to_report = false;

@@ -22,7 +22,7 @@ class Servers {
   virtual void report(core::server::ReportCsiWork report, net::uv::Done<core::Unit> done) = 0;
 };
 
-using core::client::csi::may_pass;
+using core::client::csi::is_transient;
 using core::client::csi::without_secrets;
 
 }  // namespace agent::client::csi

@@ -127,8 +127,9 @@ core::Error runtime_failure(const ContainerLaunch& container) {
   const auto log = posix::read_file(container.bundle + "/log");
   const auto text = log.ok() ? *log : "";
   for (const auto line : core::ascii::fields(text, "\n"))
-    if (const auto said = core::from_json<RuntimeLogLine>(line); said.ok() && said->level != "warning")
-      why = said->text;
+    if (const auto reported = core::from_json<RuntimeLogLine>(line);
+        reported.ok() && reported->level != "warning")
+      why = reported->text;
   const bool of_program =
       why.find("exec: \"") != std::string::npos || why.find("executable") != std::string::npos;
   return {of_program ? core::Errc::invalid : core::Errc::io,

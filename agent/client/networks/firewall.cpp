@@ -54,9 +54,9 @@ core::Status route_subnet(const BridgeOptions& bridge, const std::string& lock) 
   for (const auto& [program, subnet] : subnets_of(bridge)) {
     const std::vector<std::string> jump{
         "FORWARD", "-m", "comment", "--comment", bridge.name + " " + subnet, "-j", kContainersChain};
-    auto look = jump;
-    look.insert(look.begin(), "-C");
-    if (const auto there = iptables(program, look); there.ok() && there->code == 0) continue;
+    auto check = jump;
+    check.insert(check.begin(), "-C");
+    if (const auto there = iptables(program, check); there.ok() && there->code == 0) continue;
     TRY(const auto turn, posix::open_directory(lock));
     if (::flock(turn.number(), LOCK_EX) != 0) return posix::failure("lock " + lock);
     TRY(open_bridge(bridge));

@@ -44,7 +44,7 @@ ConsulTokens::ConsulTokens(net::uv::Loop& loop, Options options, core::Logger lo
       log_(std::move(logger)),
       again_(loop, [this] {
         revoking_.clear();
-        sweep(goes_on_);
+        sweep(is_live_);
       }) {
   for (auto* method : {&options_.task_method, &options_.service_method})
     if (method->empty()) *method = "nomad-workloads";
@@ -146,7 +146,7 @@ core::Result<std::string> ConsulTokens::keep(const Holder& holder, Record record
 void ConsulTokens::finish(const Holder& holder, const core::Result<std::string>& token) {
   loop_.defer(lifetime_.guard([this, waiting = waiting_.extract(holder).mapped(), token] {
     for (const auto& done : waiting) done(token);
-    if (goes_on_) sweep(goes_on_);
+    if (is_live_) sweep(is_live_);
   }));
 }
 
@@ -156,10 +156,10 @@ void ConsulTokens::lost(const std::string& token) {
     if (!token.empty() && record.secret == token) record.lost = true;
 }
 
-void ConsulTokens::sweep(std::function<bool(const core::AllocId&)> goes_on) {
-  goes_on_ = std::move(goes_on);
+void ConsulTokens::sweep(std::function<bool(const core::AllocId&)> is_live) {
+  is_live_ = std::move(is_live);
   for (const auto& [name, record] : records_)
-    if (!goes_on_(core::AllocId{record.alloc}) && revoking_.insert(name).second) revoke(name);
+    if (!is_live_(core::AllocId{record.alloc}) && revoking_.insert(name).second) revoke(name);
 }
 
 void ConsulTokens::revoke(const std::string& name) {

@@ -44,9 +44,9 @@ class ConsulTokens {
   void of_proxy(const core::client::TaskId& proxy, const std::string& service, Done done);
   // Consul does not know this token: its holder logs in again at its next use.
   void lost(const std::string& token);
-  // Deletes the tokens of allocations for which `goes_on` is false, and retries until Consul has answered.
+  // Deletes the tokens of allocations for which `is_live` is false, and retries until Consul has answered.
   // The function must stay valid.
-  void sweep(std::function<bool(const core::AllocId&)> goes_on);
+  void sweep(std::function<bool(const core::AllocId&)> is_live);
 
  private:
   struct Record {
@@ -79,7 +79,7 @@ class ConsulTokens {
   std::map<std::string, Record> records_;  // by the name of their file
   std::map<Holder, std::vector<Done>> waiting_;
   std::set<std::string> revoking_;
-  std::function<bool(const core::AllocId&)> goes_on_;
+  std::function<bool(const core::AllocId&)> is_live_;
   net::uv::Timer again_;
   net::uv::Lifetime lifetime_;
 };

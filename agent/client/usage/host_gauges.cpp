@@ -4,14 +4,14 @@
 namespace agent::client {
 
 void HostGauges::set(core::metrics::Labels labels) {
-  if (looking_) return;
+  if (reading_) return;
   const auto submitted =
       worker_.submit([host = host_, root = alloc_root_] { return host->look(root); },
                      lifetime_.guard([this, labels = std::move(labels)](const core::Result<HostUseNow>& now) {
-                       looking_ = false;
+                       reading_ = false;
                        if (now.ok()) set(*now, labels);
                      }));
-  looking_ = submitted.ok();
+  reading_ = submitted.ok();
 }
 
 void HostGauges::set(const HostUseNow& now, const core::metrics::Labels& node) {

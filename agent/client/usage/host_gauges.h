@@ -33,7 +33,7 @@ class HostGauges {
   std::string alloc_root_;
   std::shared_ptr<HostUse> host_ =
       std::make_shared<HostUse>();  // shared with the job that runs on the worker
-  bool looking_ = false;
+  bool reading_ = false;
   net::uv::Lifetime lifetime_;
 };
 

@@ -10,13 +10,13 @@ struct Counts {
   double running = 0, pending = 0, terminal = 0, blocked = 0, migrating = 0;
 };
 
-struct Standing {
+struct NodeStatusFields {
   core::model::NodeStatus status{};
   core::model::Eligibility eligibility{};
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Status", &Standing::status);
-    visit("SchedulingEligibility", &Standing::eligibility);
+    visit("Status", &NodeStatusFields::status);
+    visit("SchedulingEligibility", &NodeStatusFields::eligibility);
   }
 };
 
@@ -53,7 +53,7 @@ void NodeGauges::ask_servers(const core::model::Node& node) {
       {.request = core::server::GetNode{node.id.text}, .stale = true, .sender = {node.id, node.secret_id}},
       lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) {
         if (!answer.ok() || !answer->json) return;
-        const auto known = core::from_json<Standing>(*answer->json, {.bytes = answer->json->size()});
+        const auto known = core::from_json<NodeStatusFields>(*answer->json, {.bytes = answer->json->size()});
         if (known.ok()) {
           status_ = known->status;
           eligibility_ = known->eligibility;

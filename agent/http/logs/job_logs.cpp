@@ -44,7 +44,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     enum class State { opening, open, closed } state = State::closed;
     net::http::Client::CallId call = 0;
     std::string unread = {};
-    core::Instant heard_at = {};
+    core::Instant received_at = {};
     core::WallTime newest = {};  // of its lines
     bool paused = false, named = false;
     std::uint64_t attempt = 0;
@@ -106,7 +106,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   void open(std::size_t i) {
     auto& feed = feeds_[i];
     feed.state = Feed::State::opening;
-    feed.heard_at = loop_.now();
+    feed.received_at = loop_.now();
     find_agent(call_, cs::ObjectKind::node, feed.node,
                lifetime_.guard([this, i, attempt = ++feed.attempt](const core::Result<OtherAgent>& agent) {
                  if (feeds_[i].attempt != attempt || feeds_[i].state != Feed::State::opening) return;
@@ -135,7 +135,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
 
   void on_bytes(std::size_t i, core::ByteView bytes) {
     auto& feed = feeds_[i];
-    feed.heard_at = loop_.now();
+    feed.received_at = loop_.now();
     feed.named = false;
     feed.unread += bytes;
     std::string_view rest = feed.unread;
@@ -157,7 +157,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     auto& feed = feeds_[i];
     if (feed.call != 0) client_.cancel(std::exchange(feed.call, 0));
     feed.state = Feed::State::closed;
-    feed.heard_at = loop_.now();
+    feed.received_at = loop_.now();
     feed.paused = false;
     feed.unread.clear();
     merge_.set_awaited(i, false);
@@ -175,7 +175,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     const auto now = loop_.now();
     timer_.arm(now + kFeedTick);
     for (std::size_t i = 0; i < feeds_.size() && !closed_; ++i) {
-      const auto silence = feeds_[i].paused ? core::Duration::zero() : now - feeds_[i].heard_at;
+      const auto silence = feeds_[i].paused ? core::Duration::zero() : now - feeds_[i].received_at;
       if (feeds_[i].state == Feed::State::closed) {
         if (request_.follow && silence >= kFeedRetry) open(i);
       } else if (silence >= kFeedDead) {
@@ -225,7 +225,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
 
   void resume(std::size_t i) {
     if (merge_.bytes(i) > kFeedBytesMax / 2 || !std::exchange(feeds_[i].paused, false)) return;
-    feeds_[i].heard_at = loop_.now();
+    feeds_[i].received_at = loop_.now();
     client_.resume(feeds_[i].call);
   }
 

@@ -42,16 +42,16 @@ class NodeLogs final : public FileSource {
     if (!std::exchange(in_round_, true))
       for (const auto& [source, reader] : readers_) {
         merge_.set_awaited(source, true);
-        hungry_.push_back(source);
+        starved_.push_back(source);
       }
     std::string out;
     for (std::size_t bytes = 0; bytes < kTurnReadBytes && out.size() < kTurnSentBytes && in_round_;) {
-      if (!hungry_.empty()) {
-        bytes += fill(hungry_.back());
+      if (!starved_.empty()) {
+        bytes += fill(starved_.back());
       } else if (auto next = merge_.pop()) {
         out += encode_line(next->second);
         if (merge_.bytes(next->first) == 0 && !readers_.at(next->first).at_end)
-          hungry_.push_back(next->first);
+          starved_.push_back(next->first);
       } else {
         end_round(out);
       }
@@ -93,7 +93,7 @@ class NodeLogs final : public FileSource {
   std::size_t fill(logs::Merge::Source source) {
     auto& reader = readers_.at(source);
     auto piece = reader.lines->read(request_, reader.alloc->over || !request_.follow);
-    if (piece.end || !piece.lines.empty()) hungry_.pop_back();
+    if (piece.end || !piece.lines.empty()) starved_.pop_back();
     for (auto& line : piece.lines) merge_.push(source, std::move(line));
     reader.at_end = piece.end;
     merge_.set_awaited(source, !piece.end);
@@ -117,7 +117,7 @@ class NodeLogs final : public FileSource {
   std::map<logs::Merge::Source, Reader> readers_;
   logs::Merge::Source last_source_ = 0;
   logs::Merge merge_;
-  std::vector<logs::Merge::Source> hungry_;  // awaited, and without a line
+  std::vector<logs::Merge::Source> starved_;  // awaited, and without a line
   bool in_round_ = false, caught_up_ = false;
   core::Instant now_, sent_at_;
 };

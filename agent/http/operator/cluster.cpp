@@ -12,15 +12,15 @@
 namespace agent::http {
 namespace {
 
-struct TicketWish {
+struct TicketRequest {
   cs::MemberRole role = cs::MemberRole::client;
   std::string ttl;
   std::uint64_t uses_max = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Role", &TicketWish::role);
-    visit("TTL", &TicketWish::ttl);
-    visit("MaxUses", &TicketWish::uses_max);
+    visit("Role", &TicketRequest::role);
+    visit("TTL", &TicketRequest::ttl);
+    visit("MaxUses", &TicketRequest::uses_max);
   }
 };
 
@@ -98,14 +98,14 @@ core::Status hint_at_server(const Call& call) {
 void list_tickets(const Call& call) { answer_from_state(call, cs::tickets_of); }
 
 core::Status make_ticket(const Call& call) {
-  TRY(const auto wish, body_as<TicketWish>(call));
+  TRY(const auto requested, body_as<TicketRequest>(call));
   // A server's ticket gives access to all keys of the cluster.
-  const auto ttl = core::parse_duration(!wish.ttl.empty()                     ? wish.ttl
-                                        : wish.role == cs::MemberRole::server ? "1h"
-                                                                              : "24h");
+  const auto ttl = core::parse_duration(!requested.ttl.empty()                     ? requested.ttl
+                                        : requested.role == cs::MemberRole::server ? "1h"
+                                                                                   : "24h");
   if (!ttl.ok() || *ttl < std::chrono::seconds(1) || *ttl > core::limits::kTicketLifeMax)
     return core::invalid("TTL must be a duration from 1s to ten years, like \"24h\"");
-  call.api().authority->make_ticket(wish.role, *ttl, wish.uses_max, [call](const auto& made) {
+  call.api().authority->make_ticket(requested.role, *ttl, requested.uses_max, [call](const auto& made) {
     made.ok() ? call.ok(core::to_json(TicketAnswer{made->ticket, made->text})) : call.fail(made.error());
   });
   return core::ok_status();

@@ -62,8 +62,8 @@ struct Alerts::Channel {
   net::uv::Lifetime lifetime;
 };
 
-Alerts::Alerts(Lent lent, const config::Config& config, core::Rng rng, core::Logger logger)
-    : lent_(std::move(lent)), rng_(rng), log_(std::move(logger)), timer_(lent_.loop, [this] { tick(); }) {
+Alerts::Alerts(Dependencies deps, const config::Config& config, core::Rng rng, core::Logger logger)
+    : deps_(std::move(deps)), rng_(rng), log_(std::move(logger)), timer_(deps_.loop, [this] { tick(); }) {
   reload(config);
 }
 
@@ -75,34 +75,34 @@ void Alerts::reload(const config::Config& config) {
     const auto same =
         std::ranges::find_if(before, [&](const auto& one) { return one && one->block == block; });
     channels_.push_back(same != before.end() ? std::move(*same)
-                                             : std::make_unique<Channel>(lent_.loop, block, config));
+                                             : std::make_unique<Channel>(deps_.loop, block, config));
   }
-  if (!channels_.empty()) timer_.arm(lent_.loop.now() + kAlertTick);
+  if (!channels_.empty()) timer_.arm(deps_.loop.now() + kAlertTick);
 }
 
 void Alerts::tick() {
   if (channels_.empty()) return;
-  timer_.arm(lent_.loop.now() + kAlertTick);
+  timer_.arm(deps_.loop.now() + kAlertTick);
   for (const auto& channel : channels_) watch_leader(*channel);
-  const auto view = lent_.driver.view();
-  if (!lent_.driver.leads() || core::model::cluster_level(*view) < core::kLevel3) {
+  const auto view = deps_.driver.view();
+  if (!deps_.driver.leads() || core::model::cluster_level(*view) < core::kLevel3) {
     for (const auto& channel : channels_) channel->alerter.reset();
     return;
   }
-  auto troubles = lent_.other_troubles();
+  auto troubles = deps_.other_troubles();
   for (auto& trouble : core::health::troubles_in(*view)) troubles.push_back(std::move(trouble));
   const auto silences = core::health::silences_in(*view);
-  const auto wall = lent_.loop.wall();
+  const auto wall = deps_.loop.wall();
   const Alerter::Facts facts{troubles, silences,
                              [&](const Alert& alert) { return core::health::describe(alert, *view, wall); },
-                             lent_.loop.now(), wall};
+                             deps_.loop.now(), wall};
   for (const auto& channel : channels_) lead(*channel, facts);
   remove_obsolete(silences);
 }
 
 void Alerts::lead(Channel& channel, const Alerter::Facts& facts) {
   if (!channel.alerter) channel.alerter.emplace(channel.rule);
-  const auto [ledger, index] = ledger_in(*lent_.driver.view(), channel.block.name);
+  const auto [ledger, index] = ledger_in(*deps_.driver.view(), channel.block.name);
   const auto next = channel.alerter->step(ledger, facts, rng_);
   if (channel.busy) return;
   if (next) return store(channel, *next, index);
@@ -112,7 +112,7 @@ void Alerts::lead(Channel& channel, const Alerter::Facts& facts) {
 
 // All servers that have the same log give the message the same id.
 void Alerts::watch_leader(Channel& channel) {
-  const auto status = lent_.driver.status();
+  const auto status = deps_.driver.status();
   had_leader_ = had_leader_ || status.leader.has_value();
   std::vector<Alert> troubles;
   if (had_leader_ && !status.leader)
@@ -122,13 +122,13 @@ void Alerts::watch_leader(Channel& channel) {
          .summary = "the servers have no leader",
          .text = "Tasks run on, but nothing is scheduled until a majority of the servers is in contact."});
   const auto silences = troubles.empty() ? std::vector<core::health::Silence>()
-                                         : core::health::silences_in(*lent_.driver.view());
-  const auto seed = channel.own.open.empty() ? lent_.driver.cluster_id() + to_string(status.last.index)
+                                         : core::health::silences_in(*deps_.driver.view());
+  const auto seed = channel.own.open.empty() ? deps_.driver.cluster_id() + to_string(status.last.index)
                                              : channel.own.open.front().id;
   core::Rng same_everywhere(core::checksum(seed));
   auto next = channel.leaderless.step(channel.own,
                                       {troubles, silences, [](const Alert& alert) { return alert.text; },
-                                       lent_.loop.now(), lent_.loop.wall()},
+                                       deps_.loop.now(), deps_.loop.wall()},
                                       same_everywhere);
   if (channel.busy) return;
   if (next) channel.own = std::move(*next);
@@ -136,7 +136,7 @@ void Alerts::watch_leader(Channel& channel) {
 }
 
 void Alerts::post(Channel& channel, const Ledger& ledger, std::function<void(Ledger)> keep) {
-  if (ledger.outbox.empty() || lent_.loop.now() < channel.post_at) return;
+  if (ledger.outbox.empty() || deps_.loop.now() < channel.post_at) return;
   channel.busy = true;
   channel.webhook.post(ledger.outbox.front(), [this, &channel, after = ledger,
                                                keep = std::move(keep)](const core::Status& posted) mutable {
@@ -147,7 +147,7 @@ void Alerts::post(Channel& channel, const Ledger& ledger, std::function<void(Led
       after.error.clear();
       return keep(std::move(after));
     }
-    channel.post_at = lent_.loop.now() + channel.retry.next();
+    channel.post_at = deps_.loop.now() + channel.retry.next();
     LOG(log_, warn, "cannot post an alert; retrying", {"alert", channel.block.name},
         {"error", posted.error()});
     if (std::exchange(after.error, posted.error().detail) != posted.error().detail) keep(std::move(after));
@@ -161,27 +161,27 @@ void Alerts::store(Channel& channel, const Ledger& ledger, core::Index only_if) 
   command.change.only_if.push_back({key, only_if});
   command.change.records.push_back(core::server::cluster_record(key, core::to_compact_json(ledger)));
   channel.busy = true;
-  lent_.forwarder.submit(std::move(command), channel.lifetime.guard([this, &channel](const auto& stored) {
+  deps_.forwarder.submit(std::move(command), channel.lifetime.guard([this, &channel](const auto& stored) {
     channel.busy = false;
-    if (stored.ok()) return timer_.arm(lent_.loop.now());
+    if (stored.ok()) return timer_.arm(deps_.loop.now());
     // With a full disk the same message would otherwise be posted every second.
-    channel.post_at = lent_.loop.now() + 30s;
+    channel.post_at = deps_.loop.now() + 30s;
   }));
 }
 
 void Alerts::remove_obsolete(const std::vector<core::health::Silence>& silences) {
   const auto over =
-      std::ranges::find_if(silences, [&](const auto& one) { return one.until.at <= lent_.loop.wall(); });
+      std::ranges::find_if(silences, [&](const auto& one) { return one.until.at <= deps_.loop.wall(); });
   if (over == silences.end() || std::exchange(removing_, true)) return;
-  lent_.forwarder.submit(drop_silence(over->id), lifetime_.guard([this](const auto&) { removing_ = false; }));
+  deps_.forwarder.submit(drop_silence(over->id), lifetime_.guard([this](const auto&) { removing_ = false; }));
 }
 
 void Alerts::status(net::uv::Done<core::health::AlertsStatus> done) {
-  lent_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& current) {
+  deps_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& current) {
     if (!current.ok()) return done(current.error());
-    const auto& view = *lent_.driver.view();
+    const auto& view = *deps_.driver.view();
     core::health::AlertsStatus out{{}, core::health::silences_in(view)};
-    std::erase_if(out.silences, [&](const auto& one) { return one.until.at <= lent_.loop.wall(); });
+    std::erase_if(out.silences, [&](const auto& one) { return one.until.at <= deps_.loop.wall(); });
     for (const auto& channel : channels_) {
       auto ledger = ledger_in(view, channel->block.name).first;
       if (core::model::cluster_level(view) < core::kLevel3)
@@ -204,14 +204,14 @@ void Alerts::test(const std::string& name, net::uv::Done<core::Unit> done) {
                     .name = "test",
                     .summary = "a test of alert " + core::quoted(name),
                     .text = "Sent by `nomad alert test`. Nothing is wrong.",
-                    .since = {lent_.loop.wall()},
-                    .until = {lent_.loop.wall() + 5min}};
+                    .since = {deps_.loop.wall()},
+                    .until = {deps_.loop.wall() + 5min}};
   (*channel)->webhook.post({alert.id, false, {alert}}, std::move(done));
 }
 
 core::health::Silence Alerts::new_silence(core::health::Silence silence, core::Duration duration) {
   silence.id = core::make_uuid(rng_).substr(0, 8);
-  silence.until = {lent_.loop.wall() + duration};
+  silence.until = {deps_.loop.wall() + duration};
   return silence;
 }
 

@@ -19,7 +19,7 @@ core::server::ChangeRecords drop_silence(const std::string& id);
 
 class Alerts {
  public:
-  struct Lent {  // these must outlive the object
+  struct Dependencies {  // these must outlive the object
     net::uv::Loop& loop;
     ServerDriver& driver;
     Forwarder& forwarder;
@@ -27,7 +27,7 @@ class Alerts {
     // Returns the problems of servers, backups and certificates.
     std::function<std::vector<core::health::Alert>()> other_troubles;
   };
-  Alerts(Lent lent, const config::Config& config, core::Rng rng, core::Logger logger);
+  Alerts(Dependencies deps, const config::Config& config, core::Rng rng, core::Logger logger);
   ~Alerts();
 
   void reload(const config::Config& config);
@@ -48,7 +48,7 @@ class Alerts {
   void store(Channel& channel, const core::health::Ledger& ledger, core::Index only_if);
   void remove_obsolete(const std::vector<core::health::Silence>& silences);
 
-  Lent lent_;
+  Dependencies deps_;
   core::Rng rng_;
   core::Logger log_;
   std::vector<std::unique_ptr<Channel>> channels_;

@@ -24,8 +24,8 @@ const core::Error kNoAuthority{core::Errc::unsupported,
 
 }  // namespace
 
-Authority::Authority(Lent lent, const config::Config& config, core::Logger logger)
-    : lent_(lent),
+Authority::Authority(Dependencies deps, const config::Config& config, core::Logger logger)
+    : deps_(deps),
       region_(config.region),
       address_(config.advertise.http),
       life_(config.tls.certificate_ttl.count() > 0 ? config.tls.certificate_ttl
@@ -33,9 +33,9 @@ Authority::Authority(Lent lent, const config::Config& config, core::Logger logge
       backups_(config::backup_plan(config)),
       log_(std::move(logger)) {}
 
-core::Result<std::unique_ptr<Authority>> Authority::open(Lent lent, const config::Config& config,
+core::Result<std::unique_ptr<Authority>> Authority::open(Dependencies deps, const config::Config& config,
                                                          core::Logger logger) {
-  std::unique_ptr<Authority> out(new Authority(lent, config, std::move(logger)));
+  std::unique_ptr<Authority> out(new Authority(deps, config, std::move(logger)));
   if (config.tls.ca_key_file.empty()) return out;
   TRY(out->own_.certificate, net::tls::read_pem(config.tls.ca_file));
   TRY(out->own_.key, net::tls::read_pem(config.tls.ca_key_file));
@@ -49,18 +49,18 @@ core::Result<std::unique_ptr<Authority>> Authority::open(Lent lent, const config
 
 core::server::ServerSecrets Authority::secrets() const {
   core::server::ServerSecrets out{.authority_key = own_.key, .gossip_keys = {}, .backups = backups_};
-  if (const auto* keyring = lent_.gossip.keys())
+  if (const auto* keyring = deps_.gossip.keys())
     for (const auto& key : keyring->keys()) out.gossip_keys.push_back(format_key(key));
   return out;
 }
 
 bool Authority::knows(const std::string& member) const {
-  return lent_.driver.view()->record(core::server::member_key(member)) != nullptr;
+  return deps_.driver.view()->record(core::server::member_key(member)) != nullptr;
 }
 
 void Authority::current(net::uv::Done<CurrentState> done) {
-  lent_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& confirmed) {
-    confirmed.ok() ? done(lent_.driver.view()) : done(confirmed.error());
+  deps_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& confirmed) {
+    confirmed.ok() ? done(deps_.driver.view()) : done(confirmed.error());
   }));
 }
 
@@ -75,7 +75,7 @@ void Authority::write_next() {
   current([this](const core::Result<CurrentState>& state) {
     auto change = state.ok() ? writes_.front().decide(**state) : state.error();
     if (!change.ok()) return written(change.error());
-    lent_.forwarder.submit(core::server::ChangeRecords{std::move(*change)},
+    deps_.forwarder.submit(core::server::ChangeRecords{std::move(*change)},
                            lifetime_.guard([this](const core::Result<core::server::Answer>& answer) {
                              written(answer.ok() ? core::ok_status() : answer.error());
                            }));
@@ -88,7 +88,7 @@ void Authority::written(const core::Status& status) {
     return write_next();
   const auto done = std::move(writes_.front().done);
   writes_.pop_front();
-  if (!writes_.empty()) lent_.loop.defer(lifetime_.guard([this] { write_next(); }));
+  if (!writes_.empty()) deps_.loop.defer(lifetime_.guard([this] { write_next(); }));
   done(status);
 }
 
@@ -97,11 +97,11 @@ void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t u
   if (!signs()) return done(kNoAuthority);
   core::server::TicketText text{
       role, fingerprint_, net::secure::random_bytes(core::server::kTicketSecretBytes), {address_}};
-  for (const auto& member : core::server::members_of(*lent_.driver.view()))
+  for (const auto& member : core::server::members_of(*deps_.driver.view()))
     if (member.role == MemberRole::server && !member.removed && member.address != address_ &&
         text.servers.size() < core::limits::kTicketServersMax)
       text.servers.push_back(member.address);
-  const auto now = lent_.loop.wall();
+  const auto now = deps_.loop.wall();
   const auto expires = now + ttl;
   const NewTicket made{core::server::new_ticket(core::hex(text.secret), role,
                                                 {expires.ns - expires.ns % std::nano::den}, uses),
@@ -128,7 +128,7 @@ void Authority::remove(const std::string& member, net::uv::Done<core::Unit> done
 core::Result<ClusterMember> Authority::member_for(const core::server::AskCertificate& ask) const {
   if (!signs()) return kNoAuthority;
   ClusterMember out{
-      .id = {}, .name = ask.name, .address = ask.address, .expires = {lent_.loop.wall() + life_}};
+      .id = {}, .name = ask.name, .address = ask.address, .expires = {deps_.loop.wall() + life_}};
   TRY(out.id, net::tls::key_id(ask.public_key));
   TRY(const auto address, core::parse_host_port(ask.address, 0));
   if (!net::uv::is_ip(address.host)) TRY(core::server::check_member_name(address.host));
@@ -152,7 +152,7 @@ core::Result<core::server::Admission> Authority::admission(const ClusterMember& 
   out.name = member.name;
   TRY(out.certificate, certify(member, key));
   if (member.role == MemberRole::server) out.secrets = secrets();
-  lent_.gossip.members().for_each([&](const core::gossip::Member& other) {
+  deps_.gossip.members().for_each([&](const core::gossip::Member& other) {
     const auto server = server_in(other);
     if (!server || server->region != region_ || !other.lives()) return;
     out.rpc.push_back(server->rpc_address());
@@ -166,12 +166,12 @@ core::Result<core::server::Admission> Authority::admission(const ClusterMember& 
 // Anybody can ask, so only a request with a good ticket gets a place among the writes.
 void Authority::admit(const core::server::AskCertificate& ask, const std::string& from,
                       net::uv::Done<core::server::Admission> done) {
-  const auto wish = member_for(ask);
-  if (!wish.ok()) return done(wish.error());
+  const auto requested = member_for(ask);
+  if (!requested.ok()) return done(requested.error());
   const auto member = std::make_shared<ClusterMember>();
-  const auto decide = [this, member, wish = *wish, from, secret = ask.secret](
+  const auto decide = [this, member, requested = *requested, from, secret = ask.secret](
                           const core::model::StateView& view) -> core::Result<core::model::RecordsChanged> {
-    TRY(auto admitted, core::server::admit(view, secret, wish, from, lent_.loop.wall()));
+    TRY(auto admitted, core::server::admit(view, secret, requested, from, deps_.loop.wall()));
     *member = std::move(admitted.member);
     return std::move(admitted.change);
   };

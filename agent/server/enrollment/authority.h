@@ -22,7 +22,7 @@ namespace agent::server {
 
 class Authority {
  public:
-  struct Lent {  // these must outlive the object
+  struct Dependencies {  // these must outlive the object
     net::uv::Loop& loop;
     ServerDriver& driver;
     Forwarder& forwarder;
@@ -30,7 +30,7 @@ class Authority {
     GossipHost& gossip;
   };
   // Errors name the file. Without `tls.ca_key_file` it only lists and removes.
-  static core::Result<std::unique_ptr<Authority>> open(Lent lent, const config::Config& config,
+  static core::Result<std::unique_ptr<Authority>> open(Dependencies deps, const config::Config& config,
                                                        core::Logger logger);
 
   bool signs() const { return !own_.key.empty(); }
@@ -65,7 +65,7 @@ class Authority {
     int conflicts = 0;
   };
 
-  Authority(Lent lent, const config::Config& config, core::Logger logger);
+  Authority(Dependencies deps, const config::Config& config, core::Logger logger);
   // Writes run one at a time, so that machines that share a ticket do not overrule each other's count of its
   // uses.
   void write(Decide decide, net::uv::Done<core::Unit> done);
@@ -76,7 +76,7 @@ class Authority {
   core::Result<core::server::Admission> admission(const core::server::ClusterMember& member,
                                                   const std::string& key) const;
 
-  Lent lent_;
+  Dependencies deps_;
   std::string region_, address_;
   core::Duration life_;
   std::optional<core::server::BackupPlan> backups_;

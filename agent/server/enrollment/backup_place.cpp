@@ -154,9 +154,10 @@ class BackupBucket final : public BackupPlace {
         });
     if (!response.ok()) return core::within(url_, response.error());
     if (response->status / 100 == 2) return core::ok_status();
-    const auto said = xml_elements(response->body.text(), "Message");
-    return core::Error{core::Errc::rejected, url_ + " answers " + std::to_string(response->status) +
-                                                 (said.empty() ? "" : ": " + said.front().substr(0, 200))};
+    const auto reported = xml_elements(response->body.text(), "Message");
+    return core::Error{core::Errc::rejected,
+                       url_ + " answers " + std::to_string(response->status) +
+                           (reported.empty() ? "" : ": " + reported.front().substr(0, 200))};
   }
 
   net::http::S3Keys keys_;

@@ -20,7 +20,7 @@ namespace agent::server {
 
 class Backups {
  public:
-  struct Lent {  // these must outlive the object
+  struct Dependencies {  // these must outlive the object
     net::uv::Loop& loop;
     store::Env& env;
     ServerDriver& driver;
@@ -30,7 +30,8 @@ class Backups {
     WrappingKeys& wrapping;
     Authority& authority;
   };
-  Backups(Lent lent, const config::Config& config, core::metrics::Registry& metrics, core::Logger logger);
+  Backups(Dependencies deps, const config::Config& config, core::metrics::Registry& metrics,
+          core::Logger logger);
 
   // The status of backups, as far as this server has applied the log.
   core::server::BackupStatus status() const;
@@ -41,7 +42,7 @@ class Backups {
   void set_gauges();
 
  private:
-  void look();
+  void save_if_due();
   void seal_keys(net::uv::Done<core::Unit> done);
   void write_kit(const std::string& public_key, std::optional<core::Index> only_if,
                  net::uv::Done<core::Unit> done);
@@ -49,7 +50,7 @@ class Backups {
   void note(core::server::BackupStatus outcome);
   void failed(const core::Error& error);
 
-  Lent lent_;
+  Dependencies deps_;
   std::optional<core::server::BackupPlan> plan_;
   std::string name_;
   core::Logger log_;

@@ -10,8 +10,8 @@ namespace agent::server {
 namespace {
 
 // How often the state is checked: while the record is still to be written, and afterwards.
-constexpr core::Duration kAclLookSoon = std::chrono::milliseconds(100),
-                         kAclLookLater = std::chrono::seconds(1);
+constexpr core::Duration kAclCheckSoon = std::chrono::milliseconds(100),
+                         kAclCheckLater = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -44,10 +44,10 @@ void AclEnforcement::refresh(net::uv::Done<core::Unit> done) {
 
 void AclEnforcement::reconcile() {
   if (!configured_ && caught_up_) return;
-  if (!driver_.has_leader()) return timer_.arm(loop_.now() + kAclLookSoon);
-  if (!configured_) return refresh([this](const core::Status&) { timer_.arm(loop_.now() + kAclLookSoon); });
+  if (!driver_.has_leader()) return timer_.arm(loop_.now() + kAclCheckSoon);
+  if (!configured_) return refresh([this](const core::Status&) { timer_.arm(loop_.now() + kAclCheckSoon); });
   if (!recorded() && core::model::cluster_level(*driver_.view()) >= core::kLevel3) return record();
-  timer_.arm(loop_.now() + kAclLookLater);
+  timer_.arm(loop_.now() + kAclCheckLater);
 }
 
 // Fails if another server was faster. Other failures are tried again.
@@ -58,7 +58,7 @@ void AclEnforcement::record() {
   forwarder_.submit(std::move(command),
                     lifetime_.guard([this](const core::Result<core::server::Answer>& written) {
                       if (written.ok()) LOG(log_, info, "ACLs are enforced by all agents of the cluster");
-                      timer_.arm(loop_.now() + kAclLookLater);
+                      timer_.arm(loop_.now() + kAclCheckLater);
                     }));
 }
 

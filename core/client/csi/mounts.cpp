@@ -33,7 +33,9 @@ std::vector<std::string> csi_volume_names(const model::Allocation& alloc) {
 
 bool asks_for_volumes(const model::Allocation& alloc) { return !csi_volume_names(alloc).empty(); }
 
-bool may_pass(Errc code) { return server::unanswered(code) || code == Errc::no_leader || code == Errc::busy; }
+bool is_transient(Errc code) {
+  return server::unanswered(code) || code == Errc::no_leader || code == Errc::busy;
+}
 
 Error without_secrets(Error error, const std::map<std::string, std::string>& secrets) {
   for (const auto& [name, secret] : secrets) {
@@ -202,7 +204,7 @@ void Mounts::on_failure(const Key& key, Volume& volume, MountStep step, const Er
           {"step", to_text(step)}, {"error", cause});
     return;
   }
-  if (may_pass(error.code) && (by_servers || failures < kMountAttemptsMax)) {
+  if (is_transient(error.code) && (by_servers || failures < kMountAttemptsMax)) {
     if (failures == 2)
       out_.remarks.push_back(
           {{key.first, ""}, "Volumes", fmt::format("Waiting for volume {}: {}", quoted(id), cause)});

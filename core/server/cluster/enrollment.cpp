@@ -145,15 +145,15 @@ model::RecordsChanged adding(const model::StateView& view, const JoinTicket& tic
   return change;
 }
 
-Result<Admitted> admit(const model::StateView& view, std::string_view secret, ClusterMember wish,
+Result<Admitted> admit(const model::StateView& view, std::string_view secret, ClusterMember requested,
                        std::string_view from, WallTime now) {
   TRY(auto ticket, valid_ticket(view, secret, now));
-  TRY(check_member_name(wish.name));
-  TRY(const auto address, parse_host_port(wish.address, 0));
+  TRY(check_member_name(requested.name));
+  TRY(const auto address, parse_host_port(requested.address, 0));
   // Public keys are no secret, so a second request for one may come from anybody.
-  if (view.record(member_key(wish.id)))
+  if (view.record(member_key(requested.id)))
     return Error{Errc::denied, "a machine with this key has already joined the cluster"};
-  Admitted out{std::move(wish), {}};
+  Admitted out{std::move(requested), {}};
   out.member.role = ticket.role;
   std::set<std::string> taken;
   for (auto& other : members_of(view)) {

@@ -165,7 +165,7 @@ struct Admitted {
   model::RecordsChanged change;
 };
 // `from`: the IP address of the request. Errc::denied says what is wrong with the ticket.
-Result<Admitted> admit(const model::StateView& view, std::string_view secret, ClusterMember wish,
+Result<Admitted> admit(const model::StateView& view, std::string_view secret, ClusterMember requested,
                        std::string_view from, WallTime now);
 // Records a renewal for the holder of a valid certificate, whom a restored state may not know. Errc::denied
 // if it was removed.

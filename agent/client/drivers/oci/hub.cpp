@@ -19,7 +19,7 @@ Hub::Hub(net::uv::Loop& loop, Launcher& launcher, Options options, core::Logger 
       log_(logger.named("oci")),
       containers_(options.state_dir, options.networks),
       images_(loop, with_users(std::move(options.images)), log_),
-      timer_(loop, [this] { look(); }) {
+      timer_(loop, [this] { on_timer(); }) {
   timer_.arm(loop_.now() + kSweepEvery);
 }
 
@@ -33,7 +33,7 @@ images::ImageStore::Options Hub::with_users(images::ImageStore::Options options)
   return options;
 }
 
-core::Result<Runtime> Hub::look_for_runtime() {
+core::Result<Runtime> Hub::detect_runtime() {
   if (::geteuid() != 0) return core::Error{core::Errc::unsupported, "Driver must run as root"};
   const auto& host = launcher_.host();
   if (!host.limit.empty())
@@ -44,7 +44,7 @@ core::Result<Runtime> Hub::look_for_runtime() {
 }
 
 const core::Result<Runtime>& Hub::runtime() {
-  if (!runtime_) runtime_.emplace(look_for_runtime());
+  if (!runtime_) runtime_.emplace(detect_runtime());
   return *runtime_;
 }
 
@@ -65,13 +65,13 @@ void Hub::release(const std::string& id, std::function<void()> done) {
 }
 
 // A container that runs without a task is ended with the other orphans, at the agent's start.
-void Hub::look() {
+void Hub::on_timer() {
   timer_.arm(loop_.now() + kSweepEvery);
   for (const auto& id : containers_.ids())
     if (!claimed_.contains(id) && !containers_.is_running(id)) release(id, [] {});
   if (!runtime_ || runtime_->ok()) return;
   const auto before = runtime_->error().detail;
-  if (const auto& now = runtime_.emplace(look_for_runtime()); now.ok() || now.error().detail != before)
+  if (const auto& now = runtime_.emplace(detect_runtime()); now.ok() || now.error().detail != before)
     for (const auto& changed : followers_) changed();
 }
 

@@ -45,9 +45,9 @@ class Hub {
   void give_up(const std::string& id) { claimed_.erase(claimed_.find(id)); }
 
  private:
-  core::Result<Runtime> look_for_runtime();
+  core::Result<Runtime> detect_runtime();
   images::ImageStore::Options with_users(images::ImageStore::Options options) const;
-  void look();
+  void on_timer();
 
   net::uv::Loop& loop_;
   Launcher& launcher_;

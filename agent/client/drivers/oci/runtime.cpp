@@ -37,10 +37,10 @@ core::Result<Runtime> find_runtime() {
     return core::Error{
         core::Errc::unsupported,
         "this node has no seccomp profile for containers (Debian package golang-github-containers-common)"};
-  TRY(const auto said,
+  TRY(const auto output,
       run_program({out.program, "--version"}, {}, "", {.patience = std::chrono::seconds(10)}));
-  const auto words = core::ascii::fields(said.out);  // "crun version 1.8.1"
-  if (said.code != 0 || words.size() < 3)
+  const auto words = core::ascii::fields(output.out);  // "crun version 1.8.1"
+  if (output.code != 0 || words.size() < 3)
     return core::Error{core::Errc::unsupported, out.program + " does not report its version"};
   out.name = out.program.substr(out.program.rfind('/') + 1);
   out.version = words[2];

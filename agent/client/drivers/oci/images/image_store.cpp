@@ -79,12 +79,12 @@ struct ImageStore::Pull {
   std::string key;
   std::vector<Waiter*> waiters = {};
   std::string said = {}, unread = {};
-  core::Instant tell_at = {};
+  core::Instant progress_at = {};
   std::optional<net::uv::Timer> timeout = {};
   std::optional<net::uv::Process> process = {};
   std::optional<net::uv::Stream> order = {}, reports = {};
 
-  void say(const std::string& text);
+  void on_progress(const std::string& text);
   void stop() {
     timeout.reset();
     order.reset();
@@ -97,13 +97,14 @@ struct ImageStore::Pull {
 // A waiter's callbacks run in loop turns of their own, so they may destroy any waiter.
 class ImageStore::Waiter final : public SetupStep {
  public:
-  Waiter(net::uv::Loop& loop, std::shared_ptr<Pull> pull, docker::Images::Say say, net::uv::Done<Held> done)
-      : loop_(loop), pull_(std::move(pull)), say_(std::move(say)), done_(std::move(done)) {
+  Waiter(net::uv::Loop& loop, std::shared_ptr<Pull> pull, docker::Images::Say on_progress,
+         net::uv::Done<Held> done)
+      : loop_(loop), pull_(std::move(pull)), on_progress_(std::move(on_progress)), done_(std::move(done)) {
     pull_->waiters.push_back(this);
   }
   ~Waiter() override { std::erase(pull_->waiters, this); }
-  void say(const std::string& text) {
-    loop_.defer(lifetime_.guard([say = say_, text] { say(text); }));
+  void on_progress(const std::string& text) {
+    loop_.defer(lifetime_.guard([on_progress = on_progress_, text] { on_progress(text); }));
   }
   void end(const core::Result<Held>& result) {
     loop_.defer(lifetime_.guard([done = done_, result] { done(result); }));
@@ -112,14 +113,14 @@ class ImageStore::Waiter final : public SetupStep {
  private:
   net::uv::Loop& loop_;
   std::shared_ptr<Pull> pull_;
-  docker::Images::Say say_;
+  docker::Images::Say on_progress_;
   net::uv::Done<Held> done_;
   net::uv::Lifetime lifetime_;
 };
 
-void ImageStore::Pull::say(const std::string& text) {
+void ImageStore::Pull::on_progress(const std::string& text) {
   said = text;
-  for (auto* waiter : waiters) waiter->say(text);
+  for (auto* waiter : waiters) waiter->on_progress(text);
 }
 
 ImageStore::ImageStore(net::uv::Loop& loop, Options options, core::Logger logger)
@@ -128,12 +129,13 @@ ImageStore::ImageStore(net::uv::Loop& loop, Options options, core::Logger logger
       log_(std::move(logger)),
       files_(options_.directory),
       logins_(loop, options_.settings),
-      timer_(loop, [this] { look(); }) {
-  if (posix::exists(files_.directory())) look_later();
+      timer_(loop, [this] { on_timer(); }) {
+  if (posix::exists(files_.directory())) schedule_collection();
 }
 ImageStore::~ImageStore() = default;
 
-std::unique_ptr<SetupStep> ImageStore::get(Wanted wanted, docker::Images::Say say, net::uv::Done<Held> done) {
+std::unique_ptr<SetupStep> ImageStore::get(Wanted wanted, docker::Images::Say on_progress,
+                                           net::uv::Done<Held> done) {
   const auto login = wanted.login.value_or(docker::Login{});
   const auto key = core::to_json(std::vector<std::string>{
       full_name(wanted.name), login.user, login.password,
@@ -142,8 +144,8 @@ std::unique_ptr<SetupStep> ImageStore::get(Wanted wanted, docker::Images::Say sa
   auto pull = pulls_[key].lock();
   const bool first = !pull;
   if (first) pulls_[key] = pull = std::shared_ptr<Pull>(new Pull{std::move(wanted), key});
-  auto waiter = std::make_unique<Waiter>(loop_, pull, std::move(say), std::move(done));
-  if (!pull->said.empty()) waiter->say(pull->said);
+  auto waiter = std::make_unique<Waiter>(loop_, pull, std::move(on_progress), std::move(done));
+  if (!pull->said.empty()) waiter->on_progress(pull->said);
   if (first) begin(pull);
   return waiter;
 }
@@ -153,9 +155,9 @@ void ImageStore::begin(const std::shared_ptr<Pull>& pull) {
   if (const auto valid = check_name(wanted.name); !valid.ok()) return finish(pull, valid.error());
   if (!wanted.archive && !wanted.force_pull && wanted.name.tag != "latest")
     if (auto image = files_.find(full_name(wanted.name))) return finish(pull, std::move(*image));
-  if (!timer_.armed()) look_later();
-  pull->say((wanted.archive ? "Loading image " : "Downloading image ") + wanted.name.text());
-  pull->tell_at = loop_.now() + kFirstProgress;
+  if (!timer_.armed()) schedule_collection();
+  pull->on_progress((wanted.archive ? "Loading image " : "Downloading image ") + wanted.name.text());
+  pull->progress_at = loop_.now() + kFirstProgress;
   pull->timeout.emplace(loop_, [this, weak = std::weak_ptr(pull), time = wanted.timeout] {
     finish(weak.lock(), Error{Errc::timeout, "the pull took longer than image_pull_timeout (" +
                                                  core::format_duration(time) + ")"});
@@ -178,13 +180,14 @@ void ImageStore::begin(const std::shared_ptr<Pull>& pull) {
 core::Status ImageStore::spawn(const std::shared_ptr<Pull>& pull, const std::optional<docker::Login>& login) {
   const auto& name = pull->wanted.name;
   const auto& archive = pull->wanted.archive;
-  const Order order{files_.directory(),
-                    full_name(name),
-                    archive ? std::vector<Source>()
-                            : sources_of(name.registry(), login.value_or(docker::Login{}), options_.settings),
-                    repository_of(name),
-                    name.digest.empty() ? name.tag : name.digest,
-                    options_.layer_bytes_max};
+  const PullRequest order{
+      files_.directory(),
+      full_name(name),
+      archive ? std::vector<Source>()
+              : sources_of(name.registry(), login.value_or(docker::Login{}), options_.settings),
+      repository_of(name),
+      name.digest.empty() ? name.tag : name.digest,
+      options_.layer_bytes_max};
   TRY(auto in, net::uv::pipe_to_child(loop_));
   TRY(auto out, net::uv::pipe_from_child(loop_));
   const net::uv::ProcessOptions options{
@@ -216,10 +219,10 @@ core::Status ImageStore::spawn(const std::shared_ptr<Pull>& pull, const std::opt
 void ImageStore::on_report(const std::shared_ptr<Pull>& pull, const Report& report) {
   const auto& wanted = pull->wanted;
   if (report.record.empty() && report.error.empty()) {
-    if (loop_.now() < pull->tell_at) return;
-    pull->tell_at = loop_.now() + kNextProgress;
-    return pull->say(fmt::format("Pulling image {}: {} of {} MiB", wanted.name.text(), report.bytes >> 20,
-                                 report.total >> 20));
+    if (loop_.now() < pull->progress_at) return;
+    pull->progress_at = loop_.now() + kNextProgress;
+    return pull->on_progress(fmt::format("Pulling image {}: {} of {} MiB", wanted.name.text(),
+                                         report.bytes >> 20, report.total >> 20));
   }
   const Error error{core::errc_from(report.code).value_or(Errc::io),
                     report.error.empty() ? "the image is not in this node's image store" : report.error};
@@ -227,7 +230,8 @@ void ImageStore::on_report(const std::shared_ptr<Pull>& pull, const Report& repo
   auto image = files_.find(falls_back ? full_name(wanted.name) : report.record);
   if (!image) return finish(pull, error);
   if (falls_back)
-    pull->say("Image " + wanted.name.text() + " was not found in a registry: using the copy on this node");
+    pull->on_progress("Image " + wanted.name.text() +
+                      " was not found in a registry: using the copy on this node");
   finish(pull, std::move(*image));
 }
 
@@ -284,12 +288,12 @@ core::Result<ImageStore::Listing> ImageStore::collect(core::Duration delay, bool
 
 core::Result<ImageStore::Listing> ImageStore::prune() { return collect({}, false); }
 
-void ImageStore::look_later() {
+void ImageStore::schedule_collection() {
   timer_.arm(loop_.now() + std::clamp<core::Duration>(options_.settings.image_delay, 1s, kCollectEvery));
 }
 
-void ImageStore::look() {
-  look_later();
+void ImageStore::on_timer() {
+  schedule_collection();
   const bool removes = options_.settings.remove_images;
   const auto done = collect(removes ? options_.settings.image_delay : core::Duration::max(),
                             removes && files_.is_fuller_than(options_.disk_used_percent));

@@ -30,7 +30,7 @@ class ImageStore {
 
   // Destroying the result cancels the wait, and ends a pull that has no other waiter. The callbacks are not
   // called before this returns.
-  std::unique_ptr<SetupStep> get(Wanted wanted, docker::Images::Say say, net::uv::Done<Held> done);
+  std::unique_ptr<SetupStep> get(Wanted wanted, docker::Images::Say on_progress, net::uv::Done<Held> done);
   const Files& files() const { return files_; }
 
   Listing list() const;
@@ -47,8 +47,8 @@ class ImageStore {
   void finish(const std::shared_ptr<Pull>& pull, core::Result<Image> result);
   std::vector<Image> in_use() const;
   core::Result<Listing> collect(core::Duration delay, bool disk_short);
-  void look();
-  void look_later();
+  void on_timer();
+  void schedule_collection();
 
   net::uv::Loop& loop_;
   Options options_;

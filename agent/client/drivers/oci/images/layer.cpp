@@ -205,7 +205,7 @@ Status extract_here(int archive, const std::string& directory, std::uint64_t byt
   ::close(STDIN_FILENO);
   ::close(STDOUT_FILENO);
   ::umask(0);
-  TRY(give_up_rights(Identity{kStranger, kStranger, {}}, parent, {}, kOwnerCapabilities));
+  TRY(give_up_rights(Identity{kUnprivilegedId, kUnprivilegedId, {}}, parent, {}, kOwnerCapabilities));
   const rlimit none{0, 0};  // no process of it may be left when the parent walks the files
   if (::setrlimit(RLIMIT_NPROC, &none) != 0) return posix::failure("set the process limit");
   TRY(const auto root, paths::open_root("/"));

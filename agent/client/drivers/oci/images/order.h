@@ -25,7 +25,7 @@ struct Source {
   }
 };
 
-struct Order {
+struct PullRequest {
   std::string store;
   std::string name;             // "docker.io/library/nginx:1.25"
   std::vector<Source> sources;  // in the order of trying; none: the image is in an archive
@@ -33,12 +33,12 @@ struct Order {
   std::uint64_t layer_bytes_max = 0;  // unpacked
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit("Store", &Order::store);
-    visit("Name", &Order::name);
-    visit("Sources", &Order::sources);
-    visit("Repository", &Order::repository);
-    visit("Reference", &Order::reference);
-    visit("LayerBytesMax", &Order::layer_bytes_max);
+    visit("Store", &PullRequest::store);
+    visit("Name", &PullRequest::name);
+    visit("Sources", &PullRequest::sources);
+    visit("Repository", &PullRequest::repository);
+    visit("Reference", &PullRequest::reference);
+    visit("LayerBytesMax", &PullRequest::layer_bytes_max);
   }
 };
 

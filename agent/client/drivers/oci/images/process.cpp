@@ -58,11 +58,11 @@ Result<Descriptor> open_work(const std::string& path) {
 
 class Pull {
  public:
-  explicit Pull(Order order) : order_(std::move(order)), files_(order_.store) {}
+  explicit Pull(PullRequest request) : request_(std::move(request)), files_(request_.store) {}
 
   Result<std::string> run() {
     TRY(files_.create());
-    TRY(const auto image, order_.sources.empty() ? load() : fetch());
+    TRY(const auto image, request_.sources.empty() ? load() : fetch());
     TRY(files_.record(image));
     return image.name;
   }
@@ -81,7 +81,7 @@ class Pull {
   Status install(int blob, const std::string& digest) const {
     const auto unpacked = files_.work(digest) + ".layer";
     TRY(paths::remove_tree(unpacked));
-    auto done = unpack_layer(blob, unpacked, order_.layer_bytes_max);
+    auto done = unpack_layer(blob, unpacked, request_.layer_bytes_max);
     if (done.ok()) done = files_.commit_layer(unpacked, digest);
     (void)paths::remove_tree(unpacked);
     return done;
@@ -91,9 +91,9 @@ class Pull {
 
   Status without_rights(const std::function<Status()>& step) const {
     return in_child([&, parent = ::getpid()]() -> Status {
-      TRY(enter_fetching_root(order_.store + "/root", {}));
+      TRY(enter_fetching_root(request_.store + "/root", {}));
       for (const int talk : {STDIN_FILENO, STDOUT_FILENO}) ::dup2(STDERR_FILENO, talk);
-      TRY(give_up_rights(Identity{kStranger, kStranger, {}}, parent, {}));
+      TRY(give_up_rights(Identity{kUnprivilegedId, kUnprivilegedId, {}}, parent, {}));
       return step();
     });
   }
@@ -105,13 +105,13 @@ class Pull {
       return posix::write_all(notes.number(), '\0' + text, "a manifest");
     };
     const auto fetch_documents = [&]() -> Status {
-      Registry registry(source_, order_.repository, "");
+      Registry registry(source_, request_.repository, "");
       const auto get = [&](bool is_blob, const std::string& reference) -> Result<std::string> {
         TRY(auto text, registry.document(is_blob, reference));
         TRY(note(text));
         return text;
       };
-      TRY(oci::resolve_image(order_.reference, architecture(), get));
+      TRY(oci::resolve_image(request_.reference, architecture(), get));
       return note(registry.authorization());
     };
     TRY(without_rights(fetch_documents));
@@ -123,7 +123,7 @@ class Pull {
       rest.remove_prefix(piece.size());
       return std::string(piece);
     };
-    auto image = oci::resolve_image(order_.reference, architecture(),
+    auto image = oci::resolve_image(request_.reference, architecture(),
                                     [&](bool, const std::string&) { return Result<std::string>(next()); });
     authorization_ = next();
     return image;
@@ -131,14 +131,15 @@ class Pull {
 
   // A partial download of an earlier attempt may be corrupt after a power failure.
   Status fetch_layer(const oci::Descriptor& layer) const {
-    if (layer.size > order_.layer_bytes_max)
+    if (layer.size > request_.layer_bytes_max)
       return Error{Errc::too_large,
-                   "the layer is larger than " + std::to_string(order_.layer_bytes_max) + " bytes"};
+                   "the layer is larger than " + std::to_string(request_.layer_bytes_max) + " bytes"};
     const auto path = files_.work(layer.digest) + ".blob";
     TRY(const auto blob, open_work(path));
     const bool resumed = ::lseek(blob.number(), 0, SEEK_END) > 0;
-    auto done = without_rights(
-        [&] { return Registry(source_, order_.repository, authorization_).download(layer, blob.number()); });
+    auto done = without_rights([&] {
+      return Registry(source_, request_.repository, authorization_).download(layer, blob.number());
+    });
     if (!done.ok() && done.error().code != Errc::corrupt && done.error().code != Errc::no_space) return done;
     ::unlink(path.c_str());
     if (done.ok()) done = compare_checksum(blob.number(), "sha256", oci::hex_of(layer.digest));
@@ -202,7 +203,7 @@ class Pull {
   // TLS.
   Result<Image> fetch() {
     Result<oci::ResolvedImage> found = Error{};
-    for (const auto& source : order_.sources) {
+    for (const auto& source : request_.sources) {
       const bool same_host = !source_.url.empty() && source_.url.substr(source_.url.find(':')) ==
                                                          source.url.substr(source.url.find(':'));
       if (found.ok() || (same_host && found.error().code != Errc::unavailable)) break;
@@ -211,7 +212,7 @@ class Pull {
     }
     if (!found.ok()) return found.error();
     TRY(fetch_layers(found->layers));
-    Image image{order_.name, found->digest, {}, found->config};
+    Image image{request_.name, found->digest, {}, found->config};
     for (const auto& layer : found->layers) image.layers.push_back(layer.digest);
     return image;
   }
@@ -232,7 +233,7 @@ class Pull {
     TRY(const auto all, core::from_json<std::vector<oci::SavedImage>>(manifest));
     const auto is_wanted = [&](const std::string& tag) {
       const auto name = docker::parse_image_name(tag);
-      return name.ok() && full_name(*name) == order_.name;
+      return name.ok() && full_name(*name) == request_.name;
     };
     for (const auto& saved : all) {
       if (std::ranges::none_of(saved.tags, is_wanted) || saved.layers.size() > core::limits::kImageLayersMax)
@@ -257,7 +258,7 @@ class Pull {
   // The record's name contains the digest of the archive's content, so a job cannot pass its image off as
   // another's.
   Result<Image> load_from(const std::string& directory) const {
-    TRY(unpack_confined(kArchiveDescriptor, directory, order_.layer_bytes_max));
+    TRY(unpack_confined(kArchiveDescriptor, directory, request_.layer_bytes_max));
     const auto manifest = read_member(directory, "manifest.json");
     if (!manifest.ok() && !read_member(directory, "index.json").ok())
       return core::invalid("the archive holds no image");
@@ -269,19 +270,19 @@ class Pull {
       TRY(with_layer_lock(layer, true, [&] { return install(blob.number(), layer); }));
     }
     image.name =
-        order_.name + " (archive " + oci::hex_of(oci::digest_of(core::to_json(image))).substr(0, 32) + ")";
+        request_.name + " (archive " + oci::hex_of(oci::digest_of(core::to_json(image))).substr(0, 32) + ")";
     return image;
   }
 
   Result<Image> load() const {
-    const auto directory = order_.store + "/work/archive-" + std::to_string(::getpid());
+    const auto directory = request_.store + "/work/archive-" + std::to_string(::getpid());
     TRY(paths::remove_tree(directory));
     auto image = load_from(directory);
     (void)paths::remove_tree(directory);
     return image;
   }
 
-  Order order_;
+  PullRequest request_;
   Files files_;
   Source source_;  // the source that has the manifest
   std::string authorization_;
@@ -316,12 +317,12 @@ int images_main() {
   leave_keyring();
   ::umask(022);
   const auto text = paths::read_all(STDIN_FILENO, kMessageMax, "the agent's image request");
-  auto order = text.ok() ? core::from_json<Order>(*text) : text.error();
-  if (!order.ok()) {
+  auto request = text.ok() ? core::from_json<PullRequest>(*text) : text.error();
+  if (!request.ok()) {
     std::fputs("nomad images is started by the agent, not by hand\n", stderr);
     return 1;
   }
-  const auto record = Pull(std::move(*order)).run();
+  const auto record = Pull(std::move(*request)).run();
   send_report(STDOUT_FILENO, record.ok() ? Report{.record = *record} : report_of(record.error()));
   return 0;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// `nomad images`: reads an Order from standard input, puts the image into the store, and writes Reports.
+// `nomad images`: reads an PullRequest from standard input, puts the image into the store, and writes
+// Reports.
 #pragma once
 
 #include <string>
