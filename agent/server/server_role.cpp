@@ -12,7 +12,7 @@
 #include "agent/server/server_options.h"
 #include "core/base/limits.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/server/cluster/troubles.h"
+#include "core/server/cluster/problems.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
@@ -105,13 +105,13 @@ core::Status ServerRole::start_enrollment(const config::Config& config, core::me
   backups_ = std::make_unique<Backups>(Backups::Dependencies{loop_, env_, *driver_, *forwarder_, *queries_,
                                                              *archives_, *wrapping_, *authority_},
                                        config, metrics, logger.named("backup"));
-  const auto troubles = [this] {
+  const auto problems = [this] {
     auto own = own_certificate_ ? own_certificate_() : core::server::AgentFacts{};
     own.time = {loop_.wall()};
-    return core::server::cluster_troubles(*driver_->view(), autopilot_->report().health, backups_->status(),
+    return core::server::cluster_problems(*driver_->view(), autopilot_->report().health, backups_->status(),
                                           own);
   };
-  alerts_ = std::make_unique<Alerts>(Alerts::Dependencies{loop_, *driver_, *forwarder_, *queries_, troubles},
+  alerts_ = std::make_unique<Alerts>(Alerts::Dependencies{loop_, *driver_, *forwarder_, *queries_, problems},
                                      config, core::Rng(net::secure::random_seed()), logger.named("alerts"));
   follow_revocations();
   return core::ok_status();

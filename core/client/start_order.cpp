@@ -19,7 +19,7 @@ bool was_placed_before(const model::Allocation& a, const model::Allocation& b) {
 
 }  // namespace
 
-struct StartOrder::Look {
+struct StartOrder::Pass {
   const Runners& runners;
   const Assignments& assignments;
   std::optional<std::vector<const AllocRunner*>> found = {};
@@ -55,7 +55,7 @@ void StartOrder::add(const AllocId& alloc) {
 }
 
 void StartOrder::on_assigned(std::map<AllocId, model::Predecessor> waits) {
-  told_ = std::move(waits);
+  predecessors_ = std::move(waits);
   due_ = true;
 }
 
@@ -63,9 +63,9 @@ std::vector<StartOrder::Verdict> StartOrder::take_verdicts(const Runners& runner
                                                            const Assignments& assignments) {
   std::vector<Verdict> out;
   if (!std::exchange(due_, false)) return out;
-  Look look{runners, assignments};
+  Pass pass{runners, assignments};
   for (auto& [id, before] : waiting_) {
-    auto wait = wait_of(runners.at(id), before, look);
+    auto wait = wait_of(runners.at(id), before, pass);
     if (!wait) {
       out.push_back({id, std::nullopt});
       continue;
@@ -81,44 +81,44 @@ std::vector<StartOrder::Verdict> StartOrder::take_verdicts(const Runners& runner
 
 // A wait without a text is short: the servers have an update of an allocation, which is being fetched.
 std::optional<StartOrder::Wait> StartOrder::wait_of(const AllocRunner& runner, const Wait& before,
-                                                    Look& look) const {
+                                                    Pass& pass) const {
   const auto& alloc = *runner.alloc();
   const auto on = [&](const AllocId& id) -> std::optional<Wait> {
-    const auto* other = look.running(id);
+    const auto* other = pass.running(id);
     return other == nullptr
                ? std::nullopt
                : std::optional(Wait{
                      id, model::waiting_text(*other->alloc(), model::contested(alloc, *other->alloc()))});
   };
   if (is_leaving(runner)) return runner.hands_data_on() ? on(*alloc.previous_allocation) : std::nullopt;
-  if (!look.assignments.contacted()) return Wait{{}, kAwaitsServers};
-  if (!look.assignments.confirmed(alloc.id)) return Wait{};
+  if (!pass.assignments.contacted()) return Wait{{}, kAwaitsServers};
+  if (!pass.assignments.confirmed(alloc.id)) return Wait{};
   // This node knows that a local allocation has ended before the servers do.
-  if (const auto told = told_.find(alloc.id);
-      told != told_.end() && !look.runners.contains(told->second.alloc))
-    return Wait{{}, told->second.text};
+  if (const auto named = predecessors_.find(alloc.id);
+      named != predecessors_.end() && !pass.runners.contains(named->second.alloc))
+    return Wait{{}, named->second.text};
   if (auto wait = on(*alloc.previous_allocation);
-      wait && (runner.inherits() || is_leaving(*look.running(wait->blocker))))
+      wait && (runner.inherits() || is_leaving(*pass.running(wait->blocker))))
     return wait;
   for (const auto& id : alloc.preempted_allocations)
     if (auto wait = on(id)) return wait;
-  if (const auto* other = look.running(before.blocker))
-    if (auto wait = wait_for(*other, runner, look)) return wait;
-  for (const auto* other : look.suspects())
-    if (auto wait = wait_for(*other, runner, look)) return wait;
+  if (const auto* other = pass.running(before.blocker))
+    if (auto wait = wait_for(*other, runner, pass)) return wait;
+  for (const auto* other : pass.suspects())
+    if (auto wait = wait_for(*other, runner, pass)) return wait;
   return std::nullopt;
 }
 
 std::optional<StartOrder::Wait> StartOrder::wait_for(const AllocRunner& other, const AllocRunner& runner,
-                                                     const Look& look) const {
+                                                     const Pass& pass) const {
   const auto &alloc = *runner.alloc(), &theirs = *other.alloc();
   // If two allocations both wait, only the later one waits for the other. So there is no cycle.
   if (holds(theirs.id) && !was_placed_before(theirs, alloc)) return std::nullopt;
   const bool leaving = is_leaving(other);
-  if (!leaving && !look.assignments.confirmed(theirs.id)) return Wait{theirs.id, ""};
+  if (!leaving && !pass.assignments.confirmed(theirs.id)) return Wait{theirs.id, ""};
   const auto held = leaving ? model::contested(alloc, theirs) : model::contested_volume(alloc, theirs);
   const bool same_name = alloc.ns == theirs.ns && alloc.name == theirs.name;
-  if (held.empty() && !(leaving && (same_name || look.gave_room(other, alloc)))) return std::nullopt;
+  if (held.empty() && !(leaving && (same_name || pass.gave_room(other, alloc)))) return std::nullopt;
   return Wait{theirs.id, model::waiting_text(theirs, held)};
 }
 

@@ -43,13 +43,13 @@ class StartOrder {
     AllocId blocker;  // on this node; looked at first, so that a check need not visit all allocations
     std::string text;
   };
-  struct Look;
+  struct Pass;
 
-  std::optional<Wait> wait_of(const AllocRunner& runner, const Wait& before, Look& look) const;
-  std::optional<Wait> wait_for(const AllocRunner& other, const AllocRunner& runner, const Look& look) const;
+  std::optional<Wait> wait_of(const AllocRunner& runner, const Wait& before, Pass& pass) const;
+  std::optional<Wait> wait_for(const AllocRunner& other, const AllocRunner& runner, const Pass& pass) const;
 
   std::map<AllocId, Wait> waiting_;
-  std::map<AllocId, model::Predecessor> told_;  // by the servers
+  std::map<AllocId, model::Predecessor> predecessors_;  // by the servers
   bool due_ = false;
 };
 

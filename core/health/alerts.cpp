@@ -25,16 +25,16 @@ bool are_gathered(const std::vector<Instant>& times, Duration hold, Duration gat
 
 }  // namespace
 
-bool Silence::covers(const Alert& trouble, WallTime now) const {
-  return now < until.at && sched::glob_match(name, trouble.name) && (ns.empty() || ns == trouble.ns) &&
-         (kind.empty() || kind == to_word(trouble.kind));
+bool Silence::covers(const Alert& problem, WallTime now) const {
+  return now < until.at && sched::glob_match(name, problem.name) && (ns.empty() || ns == problem.ns) &&
+         (kind.empty() || kind == to_word(problem.kind));
 }
 
-bool Alerter::wants(const Alert& trouble) const {
-  if (!rule_.kinds.empty() && std::ranges::find(rule_.kinds, trouble.kind) == rule_.kinds.end()) return false;
-  return trouble.kind != AlertKind::job || rule_.namespaces.empty() ||
+bool Alerter::wants(const Alert& problem) const {
+  if (!rule_.kinds.empty() && std::ranges::find(rule_.kinds, problem.kind) == rule_.kinds.end()) return false;
+  return problem.kind != AlertKind::job || rule_.namespaces.empty() ||
          std::ranges::any_of(rule_.namespaces,
-                             [&](const auto& pattern) { return sched::glob_match(pattern, trouble.ns); });
+                             [&](const auto& pattern) { return sched::glob_match(pattern, problem.ns); });
 }
 
 std::optional<Ledger> Alerter::step(const Ledger& stored, const Facts& facts, Rng& rng) {
@@ -42,12 +42,12 @@ std::optional<Ledger> Alerter::step(const Ledger& stored, const Facts& facts, Rn
   std::set<Key> open;
   for (const auto& alert : stored.open) open.insert(alert_key(alert));
   std::vector<const Alert*> pending;
-  for (const auto& trouble : facts.troubles) {
-    if (!wants(trouble)) continue;
-    const auto key = alert_key(trouble);
+  for (const auto& problem : facts.problems) {
+    if (!wants(problem)) continue;
+    const auto key = alert_key(problem);
     seen_.try_emplace(key, Seen{now, now}).first->second.last = now;
-    const auto covers = [&](const Silence& silence) { return silence.covers(trouble, facts.wall); };
-    if (!open.contains(key) && std::ranges::none_of(facts.silences, covers)) pending.push_back(&trouble);
+    const auto covers = [&](const Silence& silence) { return silence.covers(problem, facts.wall); };
+    if (!open.contains(key) && std::ranges::none_of(facts.silences, covers)) pending.push_back(&problem);
   }
   std::erase_if(gone_, [&](const auto& one) { return !open.contains(one.first); });
   for (const auto& key : open) {
@@ -81,15 +81,15 @@ std::optional<Ledger> Alerter::step(const Ledger& stored, const Facts& facts, Rn
 }
 
 std::vector<Alert> Alerter::begun(const std::vector<const Alert*>& pending, Instant now) const {
-  const auto first_seen = [&](const Alert* trouble) { return seen_.at(alert_key(*trouble)).first; };
+  const auto first_seen = [&](const Alert* problem) { return seen_.at(alert_key(*problem)).first; };
   std::vector<Instant> nodes;
-  for (const auto* trouble : pending)
-    if (trouble->kind == AlertKind::node) nodes.push_back(first_seen(trouble));
+  for (const auto* problem : pending)
+    if (problem->kind == AlertKind::node) nodes.push_back(first_seen(problem));
   const bool nodes_due = are_gathered(nodes, rule_.hold, rule_.gather, now);
   std::vector<Alert> out;
-  for (const auto* trouble : pending) {
-    const bool with_nodes = trouble->kind == AlertKind::node || (trouble->follows_node && !nodes.empty());
-    if (with_nodes ? nodes_due : now - first_seen(trouble) >= rule_.hold) out.push_back(*trouble);
+  for (const auto* problem : pending) {
+    const bool with_nodes = problem->kind == AlertKind::node || (problem->follows_node && !nodes.empty());
+    if (with_nodes ? nodes_due : now - first_seen(problem) >= rule_.hold) out.push_back(*problem);
   }
   std::stable_partition(out.begin(), out.end(),
                         [](const Alert& alert) { return alert.kind != AlertKind::job; });

@@ -88,7 +88,7 @@ struct Silence {
     visit("Until", &Silence::until);
     visit("Comment", &Silence::comment);
   }
-  bool covers(const Alert& trouble, WallTime now) const;
+  bool covers(const Alert& problem, WallTime now) const;
 };
 
 // The answer of /v1/alerts.
@@ -128,7 +128,7 @@ class Alerter {
     Duration gather{};
   };
   struct Facts {
-    const std::vector<Alert>& troubles;
+    const std::vector<Alert>& problems;
     const std::vector<Silence>& silences;
     std::function<std::string(const Alert&)> describe;  // returns the text of an alert
     Instant now;
@@ -145,7 +145,7 @@ class Alerter {
   struct Seen {
     Instant first, last;
   };
-  bool wants(const Alert& trouble) const;
+  bool wants(const Alert& problem) const;
   std::vector<Alert> begun(const std::vector<const Alert*>& pending, Instant now) const;
   std::vector<Alert> take_ended(std::vector<Alert>& open, Instant now);
 

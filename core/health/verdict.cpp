@@ -31,7 +31,7 @@ struct Finding {
 
 struct Tally {
   std::int64_t ready = 0, live = 0;
-  std::vector<std::pair<AllocPtr, Instance>> troubled;  // instances that are not ready, or have a remark
+  std::vector<std::pair<AllocPtr, Instance>> affected;  // instances that are not ready, or have a remark
 };
 
 class Judge {
@@ -194,7 +194,7 @@ class Judge {
         if (auto before = examine(*previous, now_); before.condition >= Condition::failing)
           find(Health::crash_loop, cause_of(*previous, before));
     if (instance.condition != Condition::ready || !instance.text.empty())
-      tally.troubled.emplace_back(alloc, std::move(instance));
+      tally.affected.emplace_back(alloc, std::move(instance));
   }
 
   void note_prefetch(const model::Allocation& alloc) {
@@ -229,7 +229,7 @@ class Judge {
     out_.wanted += wanted;
     out_.ready += ready;
     const auto lacking = ready > 0 ? Health::degraded : Health::down;
-    for (const auto& [alloc, instance] : tally.troubled) {
+    for (const auto& [alloc, instance] : tally.affected) {
       const bool surplus = ready == wanted && has_ended_badly(*alloc) && !alloc->is_canary();
       if (surplus || wanted == 0) continue;
       out_.node_lost = out_.node_lost || instance.node_lost;
@@ -312,15 +312,15 @@ class Judge {
       return;
     }
     changed_ = std::max(changed_, latest->modify_time);
-    const auto told = fmt::format("version {}: {}", latest->job_version, latest->status_description);
+    const auto summary = fmt::format("version {}: {}", latest->job_version, latest->status_description);
     if (latest->active())
       find(
           Health::deploying,
           {.text = prefetching_ ? fmt::format("fetching the images and artifacts of version {}", job_.version)
                    : latest->status_description == model::deployment::kRunning ? ""
-                                                                               : told});
+                                                                               : summary});
     else if (latest->status == model::DeploymentStatus::failed && outdated_)
-      find(Health::degraded, {.text = "an older version still runs, instead of " + told});
+      find(Health::degraded, {.text = "an older version still runs, instead of " + summary});
   }
 
   const model::StateView& view_;

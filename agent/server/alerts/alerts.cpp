@@ -3,7 +3,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
-#include "core/health/troubles.h"
+#include "core/health/problems.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/backups.h"
@@ -89,11 +89,11 @@ void Alerts::tick() {
     for (const auto& channel : channels_) channel->alerter.reset();
     return;
   }
-  auto troubles = deps_.other_troubles();
-  for (auto& trouble : core::health::troubles_in(*view)) troubles.push_back(std::move(trouble));
+  auto problems = deps_.other_problems();
+  for (auto& problem : core::health::problems_in(*view)) problems.push_back(std::move(problem));
   const auto silences = core::health::silences_in(*view);
   const auto wall = deps_.loop.wall();
-  const Alerter::Facts facts{troubles, silences,
+  const Alerter::Facts facts{problems, silences,
                              [&](const Alert& alert) { return core::health::describe(alert, *view, wall); },
                              deps_.loop.now(), wall};
   for (const auto& channel : channels_) lead(*channel, facts);
@@ -114,20 +114,20 @@ void Alerts::lead(Channel& channel, const Alerter::Facts& facts) {
 void Alerts::watch_leader(Channel& channel) {
   const auto status = deps_.driver.status();
   had_leader_ = had_leader_ || status.leader.has_value();
-  std::vector<Alert> troubles;
+  std::vector<Alert> problems;
   if (had_leader_ && !status.leader)
-    troubles.push_back(
+    problems.push_back(
         {.kind = AlertKind::server,
          .name = "leader",
          .summary = "the servers have no leader",
          .text = "Tasks run on, but nothing is scheduled until a majority of the servers is in contact."});
-  const auto silences = troubles.empty() ? std::vector<core::health::Silence>()
+  const auto silences = problems.empty() ? std::vector<core::health::Silence>()
                                          : core::health::silences_in(*deps_.driver.view());
   const auto seed = channel.own.open.empty() ? deps_.driver.cluster_id() + to_string(status.last.index)
                                              : channel.own.open.front().id;
   core::Rng same_everywhere(core::checksum(seed));
   auto next = channel.leaderless.step(channel.own,
-                                      {troubles, silences, [](const Alert& alert) { return alert.text; },
+                                      {problems, silences, [](const Alert& alert) { return alert.text; },
                                        deps_.loop.now(), deps_.loop.wall()},
                                       same_everywhere);
   if (channel.busy) return;

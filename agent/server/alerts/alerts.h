@@ -25,7 +25,7 @@ class Alerts {
     Forwarder& forwarder;
     Queries& queries;
     // Returns the problems of servers, backups and certificates.
-    std::function<std::vector<core::health::Alert>()> other_troubles;
+    std::function<std::vector<core::health::Alert>()> other_problems;
   };
   Alerts(Dependencies deps, const config::Config& config, core::Rng rng, core::Logger logger);
   ~Alerts();

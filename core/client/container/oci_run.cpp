@@ -31,7 +31,7 @@ void OciRun::on(const AbortStart&) {
     fail({Errc::unavailable, "the start was cancelled"}, false);
 }
 
-void OciRun::on(const SupervisorSaid& in) {
+void OciRun::on(const SupervisorEvent& in) {
   if (stage_ != Stage::supervised) return;
   if (!std::holds_alternative<TaskStarted>(in.report) && !std::holds_alternative<TaskAttached>(in.report))
     return end(in.report);

@@ -26,16 +26,16 @@ class OciRun {
     Duration grace{};
   };
   struct AbortStart {};
-  struct SupervisorSaid {
+  struct SupervisorEvent {
     client::Input report;
   };
   using Replied = Reply<Unit>;
-  using Input = std::variant<StartAsked, AttachAsked, KillAsked, AbortStart, SupervisorSaid, Replied, Woke>;
+  using Input = std::variant<StartAsked, AttachAsked, KillAsked, AbortStart, SupervisorEvent, Replied, Woke>;
   using Wake = Woke;
 
   struct Output {
     Calls<Request> calls;
-    bool launch = false, attach = false;  // the supervisor; SupervisorSaid follows
+    bool launch = false, attach = false;  // the supervisor; SupervisorEvent follows
     std::optional<KillAsked> kill;        // after these
     bool began_to_run = false;
     std::vector<client::Input> to_client;
@@ -56,7 +56,7 @@ class OciRun {
   void on(const AttachAsked& in);
   void on(const KillAsked& in);
   void on(const AbortStart& in);
-  void on(const SupervisorSaid& in);
+  void on(const SupervisorEvent& in);
   void on(const Replied& in);
   void on(const Woke&) {}
   void call(Stage stage, Request request);

@@ -24,7 +24,7 @@ struct Settings {
 };
 
 // The reason why the templates of a task have to be rendered again.
-enum class News {
+enum class RenderCause {
   none,
   data,   // an item has changed; the templates' `wait` applies
   urgent  // a lease is ending or has ended
@@ -37,11 +37,11 @@ struct Context {
   Now now = {};  // of this step
   Outbox<Request> outbox = {};
   std::vector<client::Input> to_client = {};
-  std::map<TaskId, News> touched = {};  // tasks that TaskHooks looks at before the step ends
+  std::map<TaskId, RenderCause> touched = {};  // tasks that TaskHooks looks at before the step ends
 
-  void touch(const TaskId& task, News news = News::none) {
+  void touch(const TaskId& task, RenderCause cause = RenderCause::none) {
     auto& known = touched[task];
-    known = std::max(known, news);
+    known = std::max(known, cause);
   }
   // Adds an event to the task's state.
   void emit(const TaskId& task, std::string type, std::string text) {

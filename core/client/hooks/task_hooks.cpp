@@ -122,7 +122,7 @@ void TaskHooks::on(const Replied& in) {
 void TaskHooks::settle(const TaskId& task, Output& out) {
   secrets_.on_token(task);
   sources_.on_login(task);
-  templates_.on_news(task, context_.touched.extract(task).mapped());
+  templates_.request_render(task, context_.touched.extract(task).mapped());
   const auto starting = starting_.find(task);
   auto result = starting == starting_.end() ? std::nullopt : readiness(task, starting->second);
   if (!result) return;

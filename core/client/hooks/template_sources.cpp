@@ -62,7 +62,7 @@ void TemplateSources::follow(const TaskId& task, const model::AllocPtr& alloc, s
     // An item that was watched already counts as changed for a template that begins to need it.
     const auto earlier_item = before.find(need);
     const bool is_new = earlier_item == before.end() || earlier_item->second != item;
-    if (is_new && (watch->second.value || watch->second.denied)) context_.touch(task, News::data);
+    if (is_new && (watch->second.value || watch->second.denied)) context_.touch(task, RenderCause::data);
   }
   for (const auto& [need, item] : before) {
     const auto watch = watches_.find(item);
@@ -157,7 +157,7 @@ std::set<tmpl::Need> TemplateSources::take_changed(const TaskId& task) {
 }
 
 void TemplateSources::announce(const Watch& watch) {
-  for (const auto& task : watch.followers) context_.touch(task, News::data);
+  for (const auto& task : watch.followers) context_.touch(task, RenderCause::data);
 }
 
 }  // namespace core::client::hooks

@@ -69,7 +69,7 @@ void Templates::prestart(const Prestart& in, const model::Task& spec) {
   task.running_since.reset();
   task.reported.clear();
   if (!task.missing.empty()) task.report_at = context_.now.at + kReportMissingAfter;
-  if (!task.env || task.debounce.next_deadline()) on_news(in.task, News::urgent);
+  if (!task.env || task.debounce.next_deadline()) request_render(in.task, RenderCause::urgent);
   schedule(in.task, task);
 }
 
@@ -130,13 +130,13 @@ void Templates::forget(const TaskId& id) {
 
 // ---- rendering -----------------------------------------------------------------------------------
 
-void Templates::on_news(const TaskId& id, News news) {
+void Templates::request_render(const TaskId& id, RenderCause cause) {
   const auto found = tasks_.find(id);
-  if (found == tasks_.end() || news == News::none) return;
+  if (found == tasks_.end() || cause == RenderCause::none) return;
   auto& task = found->second;
   if (renders_.in_call(id))
-    task.during_render = std::max(task.during_render, news);
-  else if (news == News::urgent || !task.env ||
+    task.during_render = std::max(task.during_render, cause);
+  else if (cause == RenderCause::urgent || !task.env ||
            (task.phase == Phase::awaiting_files && !task.missing.empty()))
     render(id, task);
   else
@@ -161,13 +161,13 @@ void Templates::on_reply(const Replied& reply) {
   auto& task = tasks_.at(*id);
   auto files = reply.as<RenderedFiles>();
   files.ok() ? on_rendered(*id, task, std::move(*files)) : on_failure(*id, task, files.error());
-  context_.touch(*id, std::exchange(task.during_render, News::none));
+  context_.touch(*id, std::exchange(task.during_render, RenderCause::none));
   schedule(*id, task);
 }
 
 void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
   ASSERT(files.written.size() == task.files->size() && files.changed.size() == task.files->size());
-  const auto news = sources_.take_changed(id);
+  const auto changed_sources = sources_.take_changed(id);
   sources_.follow(id, task.alloc, files.needs);
   secrets_.follow(id, files.needs);
   std::vector<const model::Template*> changed;
@@ -178,7 +178,7 @@ void Templates::on_rendered(const TaskId& id, Task& task, RenderedFiles files) {
   task.reactions.changed(changed, context_.now.at);
   if (task.env && std::ranges::any_of(
                       changed, [](const auto* file) { return file->change_mode != model::ChangeMode::noop; }))
-    context_.to_client.push_back(TemplateChanged{id, source_names(news)});
+    context_.to_client.push_back(TemplateChanged{id, source_names(changed_sources)});
   if (task.failure && task.env && files.missing.empty())
     context_.emit(id, kTemplateEvent, "Template renders again");
   task.missing = std::move(files.missing);

@@ -32,7 +32,7 @@ class Templates {
   void started(const TaskTransition& in, const model::Task& spec);
   void exited(const TaskId& task);
   void forget(const TaskId& task);
-  void on_news(const TaskId& task, News news);
+  void request_render(const TaskId& task, RenderCause cause);
 
   void on_reply(const Replied& reply);
   void wake();
@@ -47,7 +47,7 @@ class Templates {
     Debounce debounce;
     Reactions reactions;
     Phase phase = Phase::down;
-    News during_render = News::none;
+    RenderCause during_render = RenderCause::none;
     std::optional<Env> env = {};        // set once all files were written
     std::optional<Error> failure = {};  // of the last rendering
     std::vector<bool> final = {};

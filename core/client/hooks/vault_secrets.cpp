@@ -115,7 +115,7 @@ void VaultSecrets::withdraw(const Key& key) {
   expiries_.erase(key);
   at(key).value.reset();
   read_again(key);
-  context_.touch(key.first, News::urgent);
+  context_.touch(key.first, RenderCause::urgent);
 }
 
 void VaultSecrets::wake() {
@@ -195,7 +195,7 @@ void VaultSecrets::set_value(const Key& key, tmpl::Value value, Duration refresh
   auto& secret = at(key);
   const bool replaces_lease = !secret.value || expiries_.find(key);
   if (!secret.value || !tmpl::same_answer(*secret.value, value))
-    context_.touch(key.first, replaces_lease ? News::urgent : News::data);
+    context_.touch(key.first, replaces_lease ? RenderCause::urgent : RenderCause::data);
   secret.value = std::move(value);
   secret.retry.reset();
   expiries_.erase(key);

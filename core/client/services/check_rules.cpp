@@ -13,7 +13,7 @@ Verdict::Verdict(const model::ServiceCheck& check)
   if (check.initial_status == "critical") status_ = CheckStatus::failure;
 }
 
-CheckStatus Verdict::hear(CheckStatus result) {
+CheckStatus Verdict::on_result(CheckStatus result) {
   const bool bad = result == CheckStatus::failure;
   successes_ = bad ? 0 : successes_ + 1;
   failures_ = bad ? failures_ + 1 : 0;
@@ -21,22 +21,22 @@ CheckStatus Verdict::hear(CheckStatus result) {
   return status_;
 }
 
-bool Damper::hear(CheckStatus status, Instant now) {
+bool Damper::on_result(CheckStatus status, Instant now) {
   constexpr Duration kHoldMin = 5s, kHoldMax = 5min, kForgivenAfter = 10min;
   if (status == CheckStatus::pending) return false;
   if (status == CheckStatus::failure) {
     passing_since_.reset();
-    if (told_ == CheckStatus::failure) return false;
+    if (reported_ == CheckStatus::failure) return false;
     const bool relapse = recovered_at_ && now - *recovered_at_ < kForgivenAfter;
     hold_ = relapse ? std::clamp(2 * hold_, kHoldMin, kHoldMax) : Duration::zero();
-    told_ = CheckStatus::failure;
+    reported_ = CheckStatus::failure;
     return true;
   }
-  if (told_ == CheckStatus::success) return false;
+  if (reported_ == CheckStatus::success) return false;
   passing_since_ = passing_since_.value_or(now);
   if (now - *passing_since_ < hold_) return false;
-  if (told_ == CheckStatus::failure) recovered_at_ = now;
-  told_ = CheckStatus::success;
+  if (reported_ == CheckStatus::failure) recovered_at_ = now;
+  reported_ = CheckStatus::success;
   return true;
 }
 
@@ -45,7 +45,7 @@ RestartClock::RestartClock(model::CheckRestart rules, Duration interval, Instant
       tolerated_(interval * std::max<std::int64_t>(rules.limit - 1, 0)),
       counts_from_(now + rules.grace) {}
 
-bool RestartClock::hear(CheckStatus status, Instant now) {
+bool RestartClock::on_result(CheckStatus status, Instant now) {
   if (now < counts_from_) return false;
   const bool good =
       status == CheckStatus::success || (status == CheckStatus::warning && rules_.ignore_warnings);

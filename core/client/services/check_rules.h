@@ -18,7 +18,7 @@ class Verdict {
  public:
   explicit Verdict(const model::ServiceCheck& check);
 
-  CheckStatus hear(CheckStatus result);
+  CheckStatus on_result(CheckStatus result);
   CheckStatus status() const { return status_; }
 
  private:
@@ -32,13 +32,13 @@ class Verdict {
 // relapse.
 class Damper {
  public:
-  explicit Damper(CheckStatus told) : told_(told) {}
-  // Returns true if told() has changed.
-  bool hear(CheckStatus status, Instant now);
-  CheckStatus told() const { return told_; }  // never `warning`
+  explicit Damper(CheckStatus reported) : reported_(reported) {}
+  // Returns true if reported() has changed.
+  bool on_result(CheckStatus status, Instant now);
+  CheckStatus reported() const { return reported_; }  // never `warning`
 
  private:
-  CheckStatus told_;
+  CheckStatus reported_;
   Duration hold_{};
   std::optional<Instant> passing_since_, recovered_at_;
 };
@@ -49,7 +49,7 @@ class RestartClock {
   RestartClock(model::CheckRestart rules, Duration interval, Instant now);
 
   // Returns true if the task must be restarted now.
-  bool hear(CheckStatus status, Instant now);
+  bool on_result(CheckStatus status, Instant now);
   // Call when the task starts: earlier results no longer count.
   void begin(Instant now);
 

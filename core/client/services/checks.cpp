@@ -9,11 +9,11 @@
 namespace core::client::services {
 namespace {
 
-constexpr std::size_t kToldOutputBytes = 160;
+constexpr std::size_t kReportedOutputBytes = 160;
 
 std::string first_line(std::string_view output) {
   output.remove_prefix(std::min(output.find_first_not_of(" \t\r\n"), output.size()));
-  return utf8::repaired(output.substr(0, std::min(output.find_first_of("\r\n"), kToldOutputBytes)));
+  return utf8::repaired(output.substr(0, std::min(output.find_first_of("\r\n"), kReportedOutputBytes)));
 }
 
 std::int64_t seconds_of(WallTime time) { return time.ns / 1'000'000'000; }
@@ -64,13 +64,13 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   if (check.as.on_update == model::OnUpdate::ignore) entry.result.mode = "readiness";
   // A task that ran before this agent, or before it got this check, keeps the check's reported status until
   // there is a result.
-  const auto told = std::ranges::find_if(state.told_checks, [&](const model::UnpassedCheck& one) {
+  const auto reported = std::ranges::find_if(state.reported_checks, [&](const model::UnpassedCheck& one) {
     return one.service == instance.name && one.check == check.as.name;
   });
   const bool adopted = state.started_at.set() && now.wall - state.started_at > 2s;
-  if (adopted && told != state.told_checks.end()) {
-    entry.damper = Damper(told->pending ? CheckStatus::pending : CheckStatus::failure);
-    entry.told_output = told->output;
+  if (adopted && reported != state.reported_checks.end()) {
+    entry.damper = Damper(reported->pending ? CheckStatus::pending : CheckStatus::failure);
+    entry.reported_output = reported->output;
   } else if (adopted || entry.result.status == CheckStatus::success) {
     entry.damper = Damper(CheckStatus::success);
   }
@@ -108,7 +108,7 @@ void Checks::on_reply(const Replied& reply, Now now) {
   if (entry.runner == Runner::agent_for_consul) report_to_consul(entry.check.id, outcome);
   entry.result.status_code = outcome.status_code;
   entry.result.output = std::move(outcome.output);
-  update_status(key->first, entry, entry.verdict.hear(outcome.status), now);
+  update_status(key->first, entry, entry.verdict.on_result(outcome.status), now);
 }
 
 void Checks::report_to_consul(const std::string& check, const CheckOutcome& outcome) {
@@ -141,18 +141,18 @@ void Checks::update_status(const AllocId& alloc, Entry& entry, CheckStatus statu
   // Consul calls a check critical, without an output, until it has run.
   const bool unknown =
       entry.runner == Runner::consul && status == CheckStatus::failure && entry.result.output.empty();
-  if (!unknown && entry.damper.hear(status, now.at)) {
+  if (!unknown && entry.damper.on_result(status, now.at)) {
     findings_.changed.insert(alloc);
-    entry.told_output =
+    entry.reported_output =
         entry.check.as.type == model::CheckType::script ? "" : first_line(entry.result.output);
     if (entry.result.status_code != 0)
-      entry.told_output.insert(
-          0, "status " + std::to_string(entry.result.status_code) + (entry.told_output.empty() ? "" : ": "));
+      entry.reported_output.insert(0, "status " + std::to_string(entry.result.status_code) +
+                                          (entry.reported_output.empty() ? "" : ": "));
   }
   if (!entry.restart) return;
   const auto& task = entry.check.as.task_name;
   if (!allocs_.at(alloc).running.contains(task)) return entry.restart->begin(now.at);
-  if (entry.restart->hear(status, now.at))
+  if (entry.restart->on_result(status, now.at))
     findings_.restarts.push_back(
         {.task = {alloc, task},
          .reason = "healthcheck: check " + quoted(entry.check.as.name) + " unhealthy"});
@@ -186,12 +186,12 @@ ChecksReported Checks::report(const AllocId& id) const {
   const auto alloc = allocs_.find(id);
   if (alloc == allocs_.end()) return out;
   for (const auto& [check, entry] : alloc->second.checks) {
-    const auto told = entry.damper.told();
-    if (told != CheckStatus::success)
+    const auto reported = entry.damper.reported();
+    if (reported != CheckStatus::success)
       out.checks[entry.result.task].push_back({.service = entry.result.service,
                                                .check = entry.result.check,
-                                               .pending = told == CheckStatus::pending,
-                                               .output = entry.told_output});
+                                               .pending = reported == CheckStatus::pending,
+                                               .output = entry.reported_output});
   }
   return out;
 }

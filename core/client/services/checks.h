@@ -55,7 +55,7 @@ class Checks {
     model::CheckResult result;
     Verdict verdict;
     Damper damper = Damper(CheckStatus::pending);
-    std::string told_output = {};
+    std::string reported_output = {};
     std::optional<RestartClock> restart = {};
   };
   struct Alloc {

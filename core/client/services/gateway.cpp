@@ -44,9 +44,10 @@ std::vector<ConsulObject> without_empty_members(std::vector<ConsulObject> object
 Status add_gateway(const model::Service& service, const model::Gateway& gateway, const Source& from,
                    Instance& out) {
   auto proxy = gateway.proxy;
-  const bool says_where =
+  const bool has_bind_option =
       proxy.no_default_bind || proxy.bind_tagged_addresses || !proxy.bind_addresses.empty();
-  if (!says_where && !from.alloc.shared->networks.empty() && !from.alloc.shared->networks.front().is_host()) {
+  if (!has_bind_option && !from.alloc.shared->networks.empty() &&
+      !from.alloc.shared->networks.front().is_host()) {
     proxy.no_default_bind = true;
     proxy.bind_addresses = default_addresses(gateway);
   }

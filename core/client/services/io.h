@@ -49,7 +49,7 @@ struct AllocState {
   bool health_awaited = false;    // by its deployment
   std::string node_address;
   WallTime started_at = {};  // of the last of its tasks; not set while one is starting
-  std::vector<model::UnpassedCheck> told_checks = {};
+  std::vector<model::UnpassedCheck> reported_checks = {};
   bool attaching = false;  // a task of an earlier agent is being looked for
 };
 // Empty for an allocation without services. `runner` may be null.

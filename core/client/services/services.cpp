@@ -38,7 +38,7 @@ std::optional<AllocState> observe(const AllocRunner* runner, const Surroundings&
   runner->each_task([&](const std::string& name, const model::TaskState& task) {
     const auto phase = runner->task(name)->phase();
     state.started_at = std::max(state.started_at, task.started_at.at);
-    state.told_checks.insert(state.told_checks.end(), task.checks.begin(), task.checks.end());
+    state.reported_checks.insert(state.reported_checks.end(), task.checks.begin(), task.checks.end());
     state.attaching |= phase == Phase::attaching;
     starting |= phase == Phase::starting;
     if (phase == Phase::running) state.running.insert(name);
@@ -162,7 +162,7 @@ void Services::report_checks(const AllocId& id) {
   if (consul_.refuses(id)) unregistered("", "Consul does not register a service: see the task's events");
   // At first the tasks may still have the checks that an earlier agent has reported.
   const bool same = alloc.reported_checks ? *alloc.reported_checks == report.checks
-                                          : report.checks.empty() && alloc.state.told_checks.empty();
+                                          : report.checks.empty() && alloc.state.reported_checks.empty();
   alloc.reported_checks = report.checks;
   if (!same) out_.to_client.push_back(std::move(report));
 }

@@ -45,8 +45,8 @@ Wanted wanted(const AllocRunner& runner, const Surroundings& node) {
   const auto& alloc = *runner.alloc();
   const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
   if (group == nullptr) return out;
-  const auto look = [&](const std::vector<model::Service>& services, Presence presence,
-                        const std::string& task) {
+  const auto add_services = [&](const std::vector<model::Service>& services, Presence presence,
+                                const std::string& task) {
     if (services.empty() || presence == Presence::down) return;
     const auto env = node.env(task);
     add(services, presence,
@@ -60,8 +60,9 @@ Wanted wanted(const AllocRunner& runner, const Surroundings& node) {
          .canary = alloc.is_canary()},
         out);
   };
-  look(group->services, presence_of_group(runner), "");
-  for (const auto& task : group->tasks) look(task.services, presence_of_task(runner, task.name), task.name);
+  add_services(group->services, presence_of_group(runner), "");
+  for (const auto& task : group->tasks)
+    add_services(task.services, presence_of_task(runner, task.name), task.name);
   return out;
 }
 

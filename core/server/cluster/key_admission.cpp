@@ -11,8 +11,8 @@ bool KeyAdmission::admits_server(const model::StateView& view, bool founded) {
 
 bool KeyAdmission::admits_client(const model::StateView& view, bool founded, Instant now) {
   if (admits_server(view, founded)) return true;
-  if (now < look_at_) return old_nodes_;
-  look_at_ = now + std::chrono::seconds(1);
+  if (now < next_scan_) return old_nodes_;
+  next_scan_ = now + std::chrono::seconds(1);
   old_nodes_ = false;
   view.each_node(
       [&](const model::NodePtr& node) { old_nodes_ = old_nodes_ || model::node_level(*node) < kLevel3; });

@@ -20,7 +20,7 @@ class KeyAdmission {
   bool admits_client(const model::StateView& view, bool founded, Instant now);
 
  private:
-  Instant look_at_ = Instant::min();
+  Instant next_scan_ = Instant::min();
   bool old_nodes_ = false;
 };
 

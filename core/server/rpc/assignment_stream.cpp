@@ -24,18 +24,18 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
                                                  const std::string& host_volumes) {
   const auto allocs = view.allocs_on(node_);
   const auto is_new = [this](const model::Allocation& alloc) {
-    return !told_ || alloc.create_index > told_->index;
+    return !sent_ || alloc.create_index > sent_->index;
   };
   std::uint64_t of_old = 0, of_new = 0;
   for (const auto& alloc : allocs) (is_new(*alloc) ? of_new : of_old) += digest_of(*alloc);
   const auto epochs = view.record(model::kEpochsRecord);
   const auto epoch = epochs ? epochs->create_index : Index{};
-  const bool only_added = told_ && told_->digest == of_old && epoch <= told_->index;
+  const bool only_added = sent_ && sent_->digest == of_old && epoch <= sent_->index;
   std::map<AllocId, model::Predecessor> waits;
   for (const auto& alloc : allocs)
     if (auto predecessor = model::awaited_predecessor(*alloc, view))
       waits.emplace(alloc->id, std::move(*predecessor));
-  if (only_added && of_new == 0 && waits == waits_ && told_->host_volumes == host_volumes)
+  if (only_added && of_new == 0 && waits == waits_ && sent_->host_volumes == host_volumes)
     return std::nullopt;
   Assignment out{
       .index = view.index(), .allocs = {}, .host_volumes = host_volumes, .added = only_added && additions_};
@@ -45,7 +45,7 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
   out.waits = waits;
   out.epoch = epoch;
   waits_ = std::move(waits);
-  told_ = {view.index(), of_old + of_new, host_volumes};
+  sent_ = {view.index(), of_old + of_new, host_volumes};
   return out;
 }
 

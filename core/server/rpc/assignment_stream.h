@@ -27,14 +27,14 @@ class AssignmentStream {
   static constexpr Duration kWaitsPoll = std::chrono::milliseconds(200);
 
  private:
-  struct Told {
+  struct Sent {
     Index index;
     std::uint64_t digest = 0;  // of its allocations: far smaller than a copy of their ids
     std::string host_volumes;
   };
   NodeId node_;
   bool additions_;
-  std::optional<Told> told_;
+  std::optional<Sent> sent_;
   std::map<AllocId, model::Predecessor> waits_;  // of the last item
 };
 

@@ -82,7 +82,7 @@ void OciTask::carry_out(Run::Output& out) {
 }
 
 Tell OciTask::to_machine() {
-  return [this](core::client::Input report) { machine_.tell(Run::SupervisorSaid{std::move(report)}); };
+  return [this](core::client::Input report) { machine_.tell(Run::SupervisorEvent{std::move(report)}); };
 }
 
 // Delivers the input in the next turn of the loop: the client may destroy this object.

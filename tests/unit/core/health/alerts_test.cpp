@@ -23,7 +23,7 @@ struct Pager {
   explicit Pager(Alerter::Rule given) : rule(std::move(given)), alerter(rule) {}
   void run(std::chrono::seconds time) {
     for (const auto end = elapsed + time; elapsed < end; elapsed += 1s) {
-      const Alerter::Facts facts{troubles, silences, [](const Alert& one) { return "why " + one.name; },
+      const Alerter::Facts facts{problems, silences, [](const Alert& one) { return "why " + one.name; },
                                  core::Instant(1h) + elapsed, kMidnight + elapsed};
       if (auto next = alerter.step(ledger, facts, rng)) ledger = std::move(*next);
     }
@@ -33,7 +33,7 @@ struct Pager {
   Alerter::Rule rule;
   Alerter alerter;
   Ledger ledger;
-  std::vector<Alert> troubles;
+  std::vector<Alert> problems;
   std::vector<Silence> silences;
   std::chrono::seconds elapsed{};
   core::Rng rng{1};
@@ -43,19 +43,19 @@ struct Pager {
 
 TEST_CASE("a trouble is announced once after the hold time, and once when it is over", "[alerts]") {
   Pager pager({.hold = 30s});
-  pager.troubles = {of_job("web")};
+  pager.problems = {of_job("web")};
   pager.run(29s);
   CHECK(pager.take().empty());
   pager.run(10min);
   const auto begun = pager.take();
   REQUIRE(begun.size() == 1);
   CHECK(begun[0].alerts.at(0).text == "why web");
-  pager.troubles.clear();
+  pager.problems.clear();
   pager.run(10s);  // a short recovery ends nothing
-  pager.troubles = {of_job("web")};
+  pager.problems = {of_job("web")};
   pager.run(1min);
   CHECK(pager.take().empty());
-  pager.troubles.clear();
+  pager.problems.clear();
   pager.run(10min);
   const auto ended = pager.take();
   REQUIRE(ended.size() == 1);
@@ -66,11 +66,11 @@ TEST_CASE("a trouble is announced once after the hold time, and once when it is 
 
 TEST_CASE("a new leader repeats no alert, and ends those of its predecessor", "[alerts]") {
   Pager pager({});
-  pager.troubles = {of_job("web"), of_job("api")};
+  pager.problems = {of_job("web"), of_job("api")};
   pager.run(1s);
   REQUIRE(pager.take().size() == 1);
   pager.alerter = Alerter(pager.rule);
-  pager.troubles.pop_back();
+  pager.problems.pop_back();
   pager.run(1min);
   const auto sent = pager.take();
   REQUIRE(sent.size() == 1);
@@ -82,9 +82,9 @@ TEST_CASE("a new leader repeats no alert, and ends those of its predecessor", "[
 TEST_CASE("nodes that fail one after the other are one message, with the jobs that lost them", "[alerts]") {
   Pager pager({.gather = 21s});
   for (int n = 0; n < 20; ++n) {
-    pager.troubles.push_back(of_node("n" + std::to_string(n)));
-    pager.troubles.push_back(of_job("job" + std::to_string(n)));
-    pager.troubles.back().follows_node = true;
+    pager.problems.push_back(of_node("n" + std::to_string(n)));
+    pager.problems.push_back(of_job("job" + std::to_string(n)));
+    pager.problems.back().follows_node = true;
     pager.run(1s);
   }
   pager.run(2min);
@@ -96,7 +96,7 @@ TEST_CASE("nodes that fail one after the other are one message, with the jobs th
 
 TEST_CASE("a rule takes only its namespaces and kinds", "[alerts]") {
   Pager pager({.namespaces = {"prod-*"}, .kinds = {AlertKind::job}});
-  pager.troubles = {of_job("a", "prod-eu"), of_job("b", "test"), of_node("n")};
+  pager.problems = {of_job("a", "prod-eu"), of_job("b", "test"), of_node("n")};
   pager.run(1min);
   REQUIRE(pager.ledger.open.size() == 1);
   CHECK(pager.ledger.open[0].name == "a");
@@ -106,7 +106,7 @@ TEST_CASE("what outlasts a silence is announced then", "[alerts]") {
   Pager pager({});
   pager.silences.emplace_back().until = {kMidnight + 1min};
   pager.silences[0].name = "we*";
-  pager.troubles = {of_job("web"), of_job("api")};
+  pager.problems = {of_job("web"), of_job("api")};
   pager.run(59s);
   CHECK(pager.ledger.open.size() == 1);
   pager.run(2s);
@@ -116,7 +116,7 @@ TEST_CASE("what outlasts a silence is announced then", "[alerts]") {
 TEST_CASE("while the receiver is away the outbox is bounded, and no lasting trouble is lost", "[alerts]") {
   Pager pager({});
   for (int n = 0; n < 200; ++n) {
-    pager.troubles.push_back(of_job("job" + std::to_string(n)));
+    pager.problems.push_back(of_job("job" + std::to_string(n)));
     pager.run(1s);
   }
   CHECK(pager.take().size() == 50);

@@ -39,11 +39,11 @@ struct OciWorld {
     alive = true;
     made |= attached;
     if (rng.next() % 4 == 0) {
-      pending.emplace_back(OciRun::SupervisorSaid{client::TaskStartFailed{}});
+      pending.emplace_back(OciRun::SupervisorEvent{client::TaskStartFailed{}});
       return;
     }
-    pending.emplace_back(OciRun::SupervisorSaid{client::TaskStarted{}});
-    pending.emplace_back(OciRun::SupervisorSaid{client::TaskExited{}});
+    pending.emplace_back(OciRun::SupervisorEvent{client::TaskStarted{}});
+    pending.emplace_back(OciRun::SupervisorEvent{client::TaskExited{}});
   }
 
   void turn() {
@@ -60,7 +60,7 @@ struct OciWorld {
     pending.erase(pending.begin());
     if (const auto* reply = std::get_if<OciRun::Replied>(&input); reply != nullptr && reply->call == release)
       made = false;
-    if (const auto* said = std::get_if<OciRun::SupervisorSaid>(&input))
+    if (const auto* said = std::get_if<OciRun::SupervisorEvent>(&input))
       alive = std::holds_alternative<client::TaskStarted>(said->report);
     tell(input);
   }

@@ -11,7 +11,7 @@
 namespace core::server {
 
 // `own`: of the server that asks. The state knows the certificates of machines that joined with a ticket.
-std::vector<health::Alert> cluster_troubles(const model::StateView& view, const ClusterHealth& servers,
+std::vector<health::Alert> cluster_problems(const model::StateView& view, const ClusterHealth& servers,
                                             const BackupStatus& backup, const AgentFacts& own);
 
 }  // namespace core::server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/health/troubles.h"
+#include "core/health/problems.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,7 +11,7 @@
 
 namespace core::health {
 
-std::vector<Alert> troubles_in(const model::StateView& view) {
+std::vector<Alert> problems_in(const model::StateView& view) {
   std::vector<Alert> out;
   std::map<std::string, model::NodePtr> away;
   view.each_node([&](const model::NodePtr& node) {
@@ -40,9 +40,9 @@ std::vector<Alert> troubles_in(const model::StateView& view) {
   return out;
 }
 
-std::string describe(const Alert& trouble, const model::StateView& view, WallTime now) {
-  const auto job = trouble.kind == AlertKind::job ? view.job({trouble.ns, {trouble.name}}) : nullptr;
-  if (!job) return trouble.text;
+std::string describe(const Alert& problem, const model::StateView& view, WallTime now) {
+  const auto job = problem.kind == AlertKind::job ? view.job({problem.ns, {problem.name}}) : nullptr;
+  if (!job) return problem.text;
   std::vector<std::string> lines;
   for (const auto& cause : judge(view, *job, now).causes) {
     lines.push_back(utf8::repaired(cause_text(cause).substr(0, limits::kAlertCauseBytesMax)));

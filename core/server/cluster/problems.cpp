@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/cluster/troubles.h"
+#include "core/server/cluster/problems.h"
 
 #include "core/server/cluster/enrollment.h"
 
 namespace core::server {
 
-std::vector<health::Alert> cluster_troubles(const model::StateView& view, const ClusterHealth& servers,
+std::vector<health::Alert> cluster_problems(const model::StateView& view, const ClusterHealth& servers,
                                             const BackupStatus& backup, const AgentFacts& own) {
   using health::AlertKind;
   std::vector<health::Alert> out;
