@@ -28,8 +28,8 @@ core::Result<StoredContexts> read_contexts(const std::string& path) {
 
 core::Status write_contexts(const std::string& path, const StoredContexts& contexts) {
   if (path.empty()) return core::invalid("cannot locate the contexts file: $HOME is not set");
-  std::error_code told_below;
-  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), told_below);
+  std::error_code ignored;
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
   TRY(const auto text, core::json::pretty(core::to_json(contexts)));
   return write_whole(path, text, 0600);
 }

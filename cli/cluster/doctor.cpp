@@ -16,7 +16,7 @@ namespace {
 using core::server::Finding;
 using core::server::Verdict;
 
-constexpr core::Duration kDoctorPatience = std::chrono::seconds(10);
+constexpr core::Duration kDoctorTimeout = std::chrono::seconds(10);
 constexpr std::int64_t kNodesAsked = 100;
 
 struct Report {
@@ -31,7 +31,7 @@ struct Report {
 
 class Examination {
  public:
-  explicit Examination(const Call& call) : call_(call), api_(call.api) { api_.use_timeout(kDoctorPatience); }
+  explicit Examination(const Call& call) : call_(call), api_(call.api) { api_.use_timeout(kDoctorTimeout); }
 
   std::vector<Finding> run() {
     if (const auto asked = ask({}); !asked.ok()) {

@@ -98,7 +98,7 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
                            const Backup* backup) {
   const auto token = net::secure::random_uuid();
   const auto reserved = installation.server_file("acl-bootstrap-digest");
-  machine.founds = true;
+  machine.bootstraps = true;
   TRY(installation.write(machine));
   TRY(write_whole(reserved, net::secure::secret_digest(token), 0600));
   if (backup != nullptr && !backup->kit.wrapping_keys.empty())
@@ -107,7 +107,7 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
   TRY(installation.start(machine, kOwnPorts));
   // With an empty disk the server would otherwise bootstrap a second cluster, whose first token anybody could
   // take.
-  machine.founds = false;
+  machine.bootstraps = false;
   TRY(installation.write_configuration(machine));
   TRY(make_first_token(machine, installation, token));
   TRY(const auto api, own_api(machine, token));

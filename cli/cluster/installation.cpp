@@ -20,7 +20,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr core::Duration kReadyWithin = std::chrono::seconds(40), kReadyLook = std::chrono::milliseconds(25);
+constexpr core::Duration kReadyWithin = std::chrono::seconds(40),
+                         kReadyPollInterval = std::chrono::milliseconds(25);
 
 bool is_there(const fs::path& path) { return ::access(path.c_str(), F_OK) == 0; }
 
@@ -154,7 +155,7 @@ core::Status Installation::write(const Machine& machine) {
 }
 
 core::Error Installation::with_log(const std::string& text) {
-  return {core::Errc::unavailable, text + "\n\nThe end of the agent's log:\n" + launcher_->last_words()};
+  return {core::Errc::unavailable, text + "\n\nThe end of the agent's log:\n" + launcher_->log_tail()};
 }
 
 core::Status Installation::start(const Machine& machine, const std::string& cause) {
@@ -166,7 +167,7 @@ core::Status Installation::start(const Machine& machine, const std::string& caus
 core::Status Installation::await_ready(const Machine& machine, const std::string& cause) {
   TRY(const auto api, own_api(machine, ""));
   const auto end = call_.context.now() + kReadyWithin;
-  return poll_progress(kReadyLook, [&]() -> core::Result<bool> {
+  return poll_progress(kReadyPollInterval, [&]() -> core::Result<bool> {
     if (call_.context.now() >= end)
       return with_log("The agent is not ready after " + core::format_duration(kReadyWithin) + ". " + cause);
     if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};

@@ -16,7 +16,7 @@ namespace {
 using core::server::ClusterInfo;
 using core::server::TicketText;
 
-constexpr core::Duration kDialPatience = std::chrono::seconds(3), kAnswerPatience = std::chrono::seconds(30);
+constexpr core::Duration kDialTimeout = std::chrono::seconds(3), kAnswerTimeout = std::chrono::seconds(30);
 constexpr core::Duration kClocksMayDiffer = std::chrono::minutes(1);
 
 struct Contact {
@@ -29,7 +29,7 @@ core::Status check_port(const std::string& host, std::uint64_t port, const char*
   const core::HostPort server{host, static_cast<std::uint16_t>(port)};
   net::uv::Loop loop;
   auto status = core::ok_status();
-  const net::uv::Dial dial(loop, server, kDialPatience, [&](const core::Result<net::uv::Stream>& stream) {
+  const net::uv::Dial dial(loop, server, kDialTimeout, [&](const core::Result<net::uv::Stream>& stream) {
     if (!stream.ok()) status = stream.error();
     loop.stop();
   });
@@ -60,7 +60,7 @@ core::Result<Contact> contact(const Call& call, const TicketText& ticket, const 
   TRY(out.server, core::parse_host_port(address, 0));
   TRY(check_port(out.server.host, out.server.port, "HTTP"));
   TRY(auto unverified, Api::direct("https://" + address, "", {.skip_verify = true}));
-  unverified.use_timeout(kAnswerPatience);
+  unverified.use_timeout(kAnswerTimeout);
   TRY(const auto reported, decoded<ClusterInfo>(unverified.get("/v1/cluster")));
   if (!has_fingerprint(reported.authority, ticket))
     return core::Error{core::Errc::denied,
@@ -70,7 +70,7 @@ core::Result<Contact> contact(const Call& call, const TicketText& ticket, const 
   TRY(const auto authority, net::tls::read_certificate(reported.authority));
   TRY(out.api, Api::direct("https://" + address, "",
                            {.names = {"server." + reported.region + ".nomad"}, .ca_pem = authority.pem}));
-  out.api.use_timeout(kAnswerPatience);
+  out.api.use_timeout(kAnswerTimeout);
   TRY(out.info, decoded<ClusterInfo>(out.api.get("/v1/cluster")));
   TRY(check_port(out.server.host, out.info.rpc_port, "RPC"));
   if (ticket.role == core::server::MemberRole::server)
@@ -88,7 +88,7 @@ core::Result<Contact> contact_any(const Call& call, const TicketText& ticket) {
   return core::Error{core::Errc::unavailable, causes};
 }
 
-core::Status be_admitted(const Contact& server, const TicketText& ticket, Machine& machine) {
+core::Status request_admission(const Contact& server, const TicketText& ticket, Machine& machine) {
   machine.key = net::tls::make_key();
   TRY(const auto public_key, net::tls::public_key_of(machine.key));
   const core::server::AskCertificate ask{core::hex(ticket.secret), machine.name, machine.address(),
@@ -129,7 +129,7 @@ core::Result<int> join_cluster(Call& call) {
   TRY(installation.begin());
   TRY(const auto found, contact_any(call, ticket));
   TRY(auto machine, choose_machine(call, server, found.server.host));
-  TRY(be_admitted(found, ticket, machine));
+  TRY(request_admission(found, ticket, machine));
   TRY(installation.write(machine));
   TRY(installation.start(
       machine, server ? fmt::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",

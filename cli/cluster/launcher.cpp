@@ -20,7 +20,7 @@
 namespace cli::enroll {
 namespace {
 
-constexpr int kLogPipeBytes = 1 << 20, kChildLookMs = 100;
+constexpr int kLogPipeBytes = 1 << 20, kChildPollMs = 100;
 constexpr std::size_t kLastLines = 8;
 constexpr std::string_view kOwnUnitMark = "# Written by `nomad cluster`.\n";
 constexpr const char* kUnitPath = "/etc/systemd/system/nomad.service";
@@ -81,7 +81,7 @@ class ChildProcess {
   }
   std::string wait() {
     std::string out;
-    while (runs()) out += read(kChildLookMs);
+    while (runs()) out += read(kChildPollMs);
     return out + read(0);
   }
   int code() const { return code_; }
@@ -109,7 +109,7 @@ class Foreground final : public Launcher {
     return core::ok_status();
   }
   bool runs() override { return agent_ && agent_->runs(); }
-  std::string last_words() override {
+  std::string log_tail() override {
     const auto log = agent_ ? agent_->read(0) : "";
     const auto lines = core::ascii::fields(log, "\n");
     std::string out;
@@ -131,7 +131,7 @@ class Foreground final : public Launcher {
         caught_signal = 0;
         agent_->signal(number);
       }
-      call_.context.ui.raw_err(agent_->read(more ? kChildLookMs : 0));
+      call_.context.ui.raw_err(agent_->read(more ? kChildPollMs : 0));
     }
     return agent_->code();
   }
@@ -164,8 +164,8 @@ class Service final : public Launcher {
     if (unit.find("LoadState=not-found") != std::string::npos) {
       TRY(write_whole(kUnitPath, std::string(kOwnUnitMark) + unit_text(command), 0644));
     } else if (unit.find("argv[]=" + command + " ;") == std::string::npos) {
-      std::error_code told_below;
-      std::filesystem::create_directories(std::filesystem::path(kDropInPath).parent_path(), told_below);
+      std::error_code ignored;
+      std::filesystem::create_directories(std::filesystem::path(kDropInPath).parent_path(), ignored);
       TRY(write_whole(kDropInPath,
                       std::string(kOwnUnitMark) + "[Service]\nExecStart=\nExecStart=" + command + "\n",
                       0644));
@@ -175,7 +175,7 @@ class Service final : public Launcher {
     return core::ok_status();
   }
   bool runs() override { return run_program({"systemctl", "is-active", "nomad"}).ok(); }
-  std::string last_words() override {
+  std::string log_tail() override {
     const auto log =
         run_program({"journalctl", "-u", "nomad", "-o", "cat", "-n", std::to_string(2 * kLastLines)});
     return log.ok() ? *log : "";

@@ -17,7 +17,7 @@ class Launcher {
   virtual core::Status start() = 0;
   virtual bool runs() = 0;
   // The end of the agent's log.
-  virtual std::string last_words() = 0;
+  virtual std::string log_tail() = 0;
   // Stops the agent, and removes what start() has written.
   virtual void undo() = 0;
   // Makes the start permanent.

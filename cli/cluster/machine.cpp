@@ -104,7 +104,7 @@ std::string server_block(const Machine& machine) {
   std::string out =
       "\n# Keeps the cluster's state, and places jobs. The key of gossip is in server/serf.keyring.\n"
       "server {\n  enabled            = true\n  require_encryption = true\n";
-  if (machine.founds) out += "  bootstrap_expect   = 1\n";
+  if (machine.bootstraps) out += "  bootstrap_expect   = 1\n";
   if (!machine.gossip.empty())
     out += "\n  server_join {\n    retry_join     = " + core::to_json(machine.gossip) +
            "\n    retry_interval = \"2s\"\n  }\n";

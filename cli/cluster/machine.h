@@ -16,7 +16,7 @@ struct Machine {
   std::string ip, interface;  // the interface is empty if a NAT holds the address
   std::uint16_t port = 0;     // of HTTP; RPC and gossip have the next two
   bool client = true;
-  bool founds = false;  // the server bootstraps a cluster when it starts without data
+  bool bootstraps = false;  // the server bootstraps a cluster when it starts without data
   std::string authority, certificate, key;
   std::optional<core::server::ServerSecrets> server;
   std::vector<std::string> rpc, gossip;  // of the other servers

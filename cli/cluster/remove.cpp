@@ -13,11 +13,11 @@
 namespace cli::enroll {
 namespace {
 
-constexpr core::Duration kRemovalLook = std::chrono::milliseconds(200);
+constexpr core::Duration kRemovalPollInterval = std::chrono::milliseconds(200);
 constexpr core::Duration kRevokedWithin =
     std::chrono::milliseconds(1500);  // servers check for revocations once a second
 
-struct Traces {  // the cluster's records of one machine
+struct MachineRecords {  // the cluster's records of one machine
   std::vector<core::server::ClusterMember> certificates;
   std::vector<NodeStub> nodes;
   std::vector<ServerHealth> servers, other_voters;  // the latter only if they are healthy
@@ -25,8 +25,8 @@ struct Traces {  // the cluster's records of one machine
   std::string other_server;  // HTTP address
 };
 
-core::Result<Traces> traces_of(const Api& api, const std::string& name) {
-  Traces out;
+core::Result<MachineRecords> find_machine(const Api& api, const std::string& name) {
+  MachineRecords out;
   TRY(const auto servers, server_health(api));
   for (const auto& server : servers) {
     if (server.name == name) out.servers.push_back(server);
@@ -52,7 +52,7 @@ core::Status drain_node(const Call& call, const NodeStub& node, core::Duration d
   call.say("Draining " + node.name + "...");
   TRY(call.api.put(path + "/drain", fmt::format(R"({{"DrainSpec":{{"Deadline":{}}}}})",
                                                 deadline.count() > 0 ? deadline.count() : -1)));
-  return poll_progress(kRemovalLook, [&]() -> core::Result<bool> {
+  return poll_progress(kRemovalPollInterval, [&]() -> core::Result<bool> {
     TRY(const auto now, decoded<NodeStub>(call.api.get(path)));
     TRY(const auto running,
         call.api.get(path + "/allocations",
@@ -62,13 +62,13 @@ core::Status drain_node(const Call& call, const NodeStub& node, core::Duration d
 }
 
 // The rest of this command, and later ones, ask a server that stays.
-core::Status ask_another(Call& call, const Traces& traces) {
+core::Status ask_another(Call& call, const MachineRecords& records) {
   const auto leaves = [&](const std::string& address) {
-    return std::ranges::any_of(traces.certificates,
+    return std::ranges::any_of(records.certificates,
                                [&](const auto& member) { return address == "https://" + member.address; });
   };
-  if (traces.other_server.empty() || !leaves(call.api.address())) return core::ok_status();
-  call.api = call.api.at("https://" + traces.other_server);
+  if (records.other_server.empty() || !leaves(call.api.address())) return core::ok_status();
+  call.api = call.api.at("https://" + records.other_server);
   const auto path = contexts_path(call.context);
   TRY(auto contexts, read_contexts(path));
   bool changed = false;
@@ -80,38 +80,38 @@ core::Status ask_another(Call& call, const Traces& traces) {
   return changed ? write_contexts(path, contexts) : core::ok_status();
 }
 
-core::Status take_vote(const Call& call, const ServerHealth& server, const Traces& traces) {
+core::Status take_vote(const Call& call, const ServerHealth& server, const MachineRecords& records) {
   if (server.leader)
-    TRY(call.api.put("/v1/operator/raft/transfer-leadership", "", {{"id", traces.other_voters.front().id}}));
+    TRY(call.api.put("/v1/operator/raft/transfer-leadership", "", {{"id", records.other_voters.front().id}}));
   TRY(call.api.remove("/v1/operator/raft/peer", {{"id", server.id}}));
   return core::ok_status();
 }
 
-core::Status remove_traces(Call& call, const std::string& name, core::Duration deadline) {
-  TRY(const auto traces, traces_of(call.api, name));
-  if (traces.certificates.empty() && traces.nodes.empty() && traces.servers.empty())
+core::Status remove_records(Call& call, const std::string& name, core::Duration deadline) {
+  TRY(const auto records, find_machine(call.api, name));
+  if (records.certificates.empty() && records.nodes.empty() && records.servers.empty())
     return core::Error{core::Errc::not_found, "no machine has this name"};
-  if (!traces.servers.empty() && traces.other_voters.size() * 2 <= traces.voters)
+  if (!records.servers.empty() && records.other_voters.size() * 2 <= records.voters)
     return core::Error{core::Errc::rejected, "no majority of healthy servers would be left"};
-  TRY(ask_another(call, traces));
-  for (const auto& node : traces.nodes)
+  TRY(ask_another(call, records));
+  for (const auto& node : records.nodes)
     if (node.status == "ready") TRY(drain_node(call, node, deadline));
   // The vote goes first: without its certificate, one of two voters could not commit its own removal.
-  for (const auto& server : traces.servers) TRY(take_vote(call, server, traces));
-  for (const auto& member : traces.certificates) TRY(call.api.remove("/v1/cluster/member/" + member.id));
+  for (const auto& server : records.servers) TRY(take_vote(call, server, records));
+  for (const auto& member : records.certificates) TRY(call.api.remove("/v1/cluster/member/" + member.id));
   // A server that runs asks to be added again until it is refused.
-  if (!traces.servers.empty()) {
+  if (!records.servers.empty()) {
     pause_for(kRevokedWithin);
-    TRY(const auto later, traces_of(call.api, name));
+    TRY(const auto later, find_machine(call.api, name));
     for (const auto& server : later.servers) (void)take_vote(call, server, later);
   }
-  for (const auto& node : traces.nodes) TRY(call.api.put("/v1/node/" + node.id + "/purge", ""));
+  for (const auto& node : records.nodes) TRY(call.api.put("/v1/node/" + node.id + "/purge", ""));
   call.say(
-      traces.certificates.empty()
+      records.certificates.empty()
           ? name + " is removed. It did not join with a ticket, so it comes back unless its agent is stopped."
           : name +
                 " is removed, and its certificate is refused. Stop its agent: systemctl disable --now nomad");
-  if (std::ranges::count(traces.certificates, core::server::MemberRole::server,
+  if (std::ranges::count(records.certificates, core::server::MemberRole::server,
                          &core::server::ClusterMember::role) != 0)
     call.say("As a server it has held all keys of the cluster: wipe its disk.");
   return core::ok_status();
@@ -120,7 +120,7 @@ core::Status remove_traces(Call& call, const std::string& name, core::Duration d
 core::Result<int> remove_machine(Call& call) {
   const auto deadline = core::parse_duration(call.has("deadline") ? call.text("deadline") : "1h");
   if (!deadline.ok()) return call.misused("-deadline must be a duration, like 10m");
-  const auto removed = remove_traces(call, call.word(0), *deadline);
+  const auto removed = remove_records(call, call.word(0), *deadline);
   if (!removed.ok()) return core::within("Error removing " + call.word(0), removed.error());
   return 0;
 }

@@ -15,7 +15,7 @@
 namespace cli::enroll {
 namespace {
 
-constexpr core::Duration kHintPatience = std::chrono::seconds(3);
+constexpr core::Duration kHintTimeout = std::chrono::seconds(3);
 constexpr std::size_t kHintsAtOnce = 256;
 
 // Returns the names of the clients that did not accept the hint.
@@ -36,7 +36,7 @@ core::Result<std::vector<std::string>> send_hints(const std::vector<core::server
                  .target = "/v1/cluster/server-hint",
                  .body = fmt::format(R"({{"RPCPort":{}}})", machine.port + 1),
                  .tls = tls,
-                 .timeout = kHintPatience},
+                 .timeout = kHintTimeout},
                 [&, name = clients[next].name](const core::Result<net::http::Response>& answer) {
                   if (!answer.ok() || answer->status != 200) missed.push_back(name);
                   --open;

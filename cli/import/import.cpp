@@ -8,7 +8,7 @@
 
 #include "agent/run.h"
 #include "cli/call.h"
-#include "cli/import/carrier.h"
+#include "cli/import/importer.h"
 #include "cli/text/plain_text.h"
 #include "core/base/text/ascii.h"
 
@@ -33,16 +33,16 @@ bool print_configuration(const Call& call) {
 }
 
 // Returns whether something was refused.
-bool print_items(const Call& call, const Carrier& carrier) {
-  const std::array<std::string, 6> words{carrier.dry() ? "to carry" : "carried",
-                                         carrier.dry() ? "to update" : "updated",
+bool print_items(const Call& call, const Importer& importer) {
+  const std::array<std::string, 6> words{importer.dry() ? "to carry" : "carried",
+                                         importer.dry() ? "to update" : "updated",
                                          "same",
                                          "left out",
                                          "waits",
                                          "refused"};
   std::array<std::size_t, 6> counts{};
   std::vector<Row> rows{{"Kind", "Name", "Outcome", "Note"}};
-  for (const auto& item : carrier.items()) {
+  for (const auto& item : importer.items()) {
     const auto outcome = static_cast<std::size_t>(item.outcome);
     ++counts[outcome];
     if (item.outcome != Outcome::same || call.has("verbose"))
@@ -81,15 +81,15 @@ core::Result<int> import_cluster(Call& call) {
   TRY(auto source, source_api(call));
   auto target = call.api;
   target.use_namespace("");
-  Carrier carrier(std::move(source), std::move(target), call.has("plan"));
+  Importer importer(std::move(source), std::move(target), call.has("plan"));
   const auto carry_all = [&]() -> core::Status {
-    TRY(carry_settings(carrier));
-    TRY(carry_volumes(carrier));
-    return carry_jobs(carrier, {call.api.name_space(), call.all("start"), call.has("overlap")});
+    TRY(import_settings(importer));
+    TRY(import_volumes(importer));
+    return import_jobs(importer, {call.api.name_space(), call.all("start"), call.has("overlap")});
   };
-  const auto carried = carry_all();
-  bool refused = print_items(call, carrier);
-  if (!carried.ok()) return core::within("The import is incomplete, and can be repeated", carried.error());
+  const auto imported = carry_all();
+  bool refused = print_items(call, importer);
+  if (!imported.ok()) return core::within("The import is incomplete, and can be repeated", imported.error());
   if (call.has("config")) refused = print_configuration(call) || refused;
   return refused ? 2 : 0;
 }

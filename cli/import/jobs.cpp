@@ -2,7 +2,7 @@
 // Imports jobs, which arrive stopped, and starts those that the operator names.
 #include <algorithm>
 
-#include "cli/import/carrier.h"
+#include "cli/import/importer.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
 
@@ -32,20 +32,20 @@ bool same_job(const Object& a, const Object& b) {
 
 class JobImport {
  public:
-  JobImport(Carrier& carrier, Object source, bool starts, bool overlap)
-      : carrier_(carrier), source_(std::move(source)), starts_(starts), overlap_(overlap) {}
+  JobImport(Importer& importer, Object source, bool starts, bool overlap)
+      : importer_(importer), source_(std::move(source)), starts_(starts), overlap_(overlap) {}
 
   core::Status run() {
     if (has_finished())
-      return tell(starts_ ? Outcome::refused : Outcome::left_out, "it is a batch job that has finished");
-    TRY(const auto present, carrier_.here(path(), where()));
+      return record(starts_ ? Outcome::refused : Outcome::left_out, "it is a batch job that has finished");
+    TRY(const auto present, importer_.find_in_target(path(), where()));
     // Stopping makes a version, so only a job that has never run here is stopped at version 0.
     if (present && (present->text("Stop") != "true" || (present->text("Version") != "0" && !starts_)))
-      return tell(same_job(source_, *present) ? Outcome::same : Outcome::left_out,
-                  "it has been started in the target");
+      return record(same_job(source_, *present) ? Outcome::same : Outcome::left_out,
+                    "it has been started in the target");
     TRY(const auto obstacle, starts_ && !overlap_ ? still_runs() : std::string());
-    if (!obstacle.empty()) return tell(Outcome::refused, obstacle);
-    if (present && !starts_ && same_job(source_, *present)) return tell(Outcome::same, "");
+    if (!obstacle.empty()) return record(Outcome::refused, obstacle);
+    if (present && !starts_ && same_job(source_, *present)) return record(Outcome::same, "");
     return write(present);
   }
 
@@ -59,8 +59,8 @@ class JobImport {
   bool has_finished() const {
     return source_.text("Type").ends_with("batch") && source_.text("Status") == "dead" && !starts_others();
   }
-  core::Status tell(Outcome outcome, std::string note) {
-    carrier_.note({"job", name(), outcome, std::move(note)});
+  core::Status record(Outcome outcome, std::string note) {
+    importer_.note({"job", name(), outcome, std::move(note)});
     return core::ok_status();
   }
 
@@ -68,14 +68,14 @@ class JobImport {
   core::Result<std::string> still_runs() const {
     if (source_.text("Stop") != "true")
       return std::string("it is not stopped in the source: stop it there, or add -overlap");
-    TRY(const auto allocs, carrier_.list_there(path() + "/allocations", where()));
+    TRY(const auto allocs, importer_.list_in_source(path() + "/allocations", where()));
     for (const auto& alloc : allocs)
       if (const auto status = alloc.text("ClientStatus"); status != "complete" && status != "failed")
         return "its allocation " + alloc.text("ID").substr(0, kShortId) + " is " + status +
                " in the source: wait, or add -overlap";
     if (!starts_others()) return std::string();
     TRY(const auto jobs,
-        carrier_.list_there("/v1/jobs", {where().front(), {"prefix", source_.text("ID") + "/"}}));
+        importer_.list_in_source("/v1/jobs", {where().front(), {"prefix", source_.text("ID") + "/"}}));
     for (const auto& child : jobs)
       if (child.text("ParentID") == source_.text("ID") && child.text("Status") != "dead")
         return child.text("ID") + " still runs in the source: wait, or add -overlap";
@@ -85,59 +85,60 @@ class JobImport {
   // Stopping a job makes a version without a text; the one before has it.
   core::Result<std::optional<Object>> submission() const {
     auto version = core::parse_integer<std::uint64_t>(source_.text("Version")).value_or(0);
-    TRY(auto text,
-        carrier_.there(path() + "/submission", {where().front(), {"version", std::to_string(version)}}));
+    TRY(auto text, importer_.find_in_source(path() + "/submission",
+                                            {where().front(), {"version", std::to_string(version)}}));
     if (text || version == 0 || source_.text("Stop") != "true") return text;
-    return carrier_.there(path() + "/submission",
-                          {where().front(), {"version", std::to_string(version - 1)}});
+    return importer_.find_in_source(path() + "/submission",
+                                    {where().front(), {"version", std::to_string(version - 1)}});
   }
 
   core::Status write(const std::optional<Object>& present) {
     Object body;
     body.set("Job", submitted_form(source_).json());
-    const auto checked = carrier_.target().put("/v1/validate/job", body.json(), where());
+    const auto checked = importer_.target().put("/v1/validate/job", body.json(), where());
     if (!checked.ok())
-      return checked.error().code == core::Errc::unavailable ? checked.error()
-                                                             : tell(Outcome::refused, checked.error().detail);
+      return checked.error().code == core::Errc::unavailable
+                 ? checked.error()
+                 : record(Outcome::refused, checked.error().detail);
     const Object verdict(checked->body.root());
-    if (!verdict.text("Error").empty()) return tell(Outcome::refused, verdict.text("Error"));
+    if (!verdict.text("Error").empty()) return record(Outcome::refused, verdict.text("Error"));
     TRY(const auto text, submission());
     if (text) body.set("Submission", text->only("Source Format VariableFlags Variables").json());
     if (!starts_) body.set("Stopped", "true");
-    if (present && !starts_ && !carrier_.dry())
-      TRY(carrier_.target().remove(path(), {where().front(), {"purge", "true"}}));
+    if (present && !starts_ && !importer_.dry())
+      TRY(importer_.target().remove(path(), {where().front(), {"purge", "true"}}));
     std::string note = starts_ ? "started" : "stopped";
     if (!text) note += "; without source text";
     if (!verdict.text("Warnings").empty()) note += "; " + verdict.text("Warnings");
-    return carrier_.carry({"job",
-                           name(),
-                           body,
-                           present ? std::optional(Object()) : std::nullopt,
-                           "/v1/jobs",
-                           where(),
-                           {},
-                           note});
+    return importer_.import_object({"job",
+                                    name(),
+                                    body,
+                                    present ? std::optional(Object()) : std::nullopt,
+                                    "/v1/jobs",
+                                    where(),
+                                    {},
+                                    note});
   }
 
-  Carrier& carrier_;
+  Importer& importer_;
   Object source_;
   bool starts_, overlap_;
 };
 
 }  // namespace
 
-core::Status carry_jobs(Carrier& carrier, const JobChoice& choice) {
+core::Status import_jobs(Importer& importer, const JobChoice& choice) {
   auto unknown = choice.start;
-  TRY(const auto all, carrier.list_there("/v1/jobs", {{"namespace", "*"}}));
+  TRY(const auto all, importer.list_in_source("/v1/jobs", {{"namespace", "*"}}));
   for (const auto& stub : all) {
     if (!stub.text("ParentID").empty()) continue;  // a run of a periodic or parameterized job
     const bool starts = stub.text("Namespace") == choice.ns && std::erase(unknown, stub.text("ID")) != 0;
-    TRY(auto job,
-        carrier.there("/v1/job/" + path_id(stub.text("ID")), {{"namespace", stub.text("Namespace")}}));
-    if (job) TRY(JobImport(carrier, std::move(*job), starts, choice.overlap).run());
+    TRY(auto job, importer.find_in_source("/v1/job/" + path_id(stub.text("ID")),
+                                          {{"namespace", stub.text("Namespace")}}));
+    if (job) TRY(JobImport(importer, std::move(*job), starts, choice.overlap).run());
   }
   for (const auto& id : unknown)
-    carrier.note(
+    importer.note(
         {"job", choice.ns + "/" + id, Outcome::refused,
          "the source has no such job; `nomad job start` starts a job that is already in the target"});
   return core::ok_status();

@@ -2,7 +2,7 @@
 // Imports namespaces, node pools, the scheduler's settings, access control and variables.
 #include <algorithm>
 
-#include "cli/import/carrier.h"
+#include "cli/import/importer.h"
 #include "core/base/id.h"
 #include "core/base/text/integer.h"
 #include "net/uv/loop.h"
@@ -19,35 +19,36 @@ struct NamedKind {
   const char *kind, *list, *one, *members;
 };
 
-core::Status carry_named(Carrier& carrier, const NamedKind& kind) {
-  TRY(const auto all, carrier.list_there(kind.list));
+core::Status import_named(Importer& importer, const NamedKind& kind) {
+  TRY(const auto all, importer.list_in_source(kind.list));
   for (const auto& stub : all) {
     const auto name = stub.text("Name"), path = kind.one + path_id(name);
     if (std::string_view(kind.kind) == "node pool" && (name == "all" || name == "default")) continue;
-    TRY(const auto source, carrier.there(path));
-    TRY(const auto present, carrier.here(path));
+    TRY(const auto source, importer.find_in_source(path));
+    TRY(const auto present, importer.find_in_target(path));
     if (source)
-      TRY(carrier.carry({kind.kind,
-                         name,
-                         source->only(kind.members),
-                         members_of(present, kind.members),
-                         path,
-                         {},
-                         {},
-                         source->text("Quota").empty() ? "" : "without its quota"}));
+      TRY(importer.import_object({kind.kind,
+                                  name,
+                                  source->only(kind.members),
+                                  members_of(present, kind.members),
+                                  path,
+                                  {},
+                                  {},
+                                  source->text("Quota").empty() ? "" : "without its quota"}));
   }
   return core::ok_status();
 }
 
-core::Status carry_scheduler(Carrier& carrier) {
+core::Status import_scheduler(Importer& importer) {
   constexpr const char* kPath = "/v1/operator/scheduler/configuration";
   // PauseEvalBroker and RejectJobRegistration are not imported: they may be set to freeze the source.
   constexpr std::string_view kMembers = "SchedulerAlgorithm PreemptionConfig MemoryOversubscriptionEnabled";
-  TRY(const auto source, carrier.there(kPath));
-  TRY(const auto present, carrier.here(kPath));
+  TRY(const auto source, importer.find_in_source(kPath));
+  TRY(const auto present, importer.find_in_target(kPath));
   if (!source || !present) return core::ok_status();
-  return carrier.carry({"scheduler", "configuration", source->object("SchedulerConfig").only(kMembers),
-                        present->object("SchedulerConfig").only(kMembers), kPath});
+  return importer.import_object({"scheduler", "configuration",
+                                 source->object("SchedulerConfig").only(kMembers),
+                                 present->object("SchedulerConfig").only(kMembers), kPath});
 }
 
 // Roles get other ids in the target, so links go by name.
@@ -61,98 +62,98 @@ Object linked_by_name(Object object, const std::string& member) {
   return object;
 }
 
-core::Status carry_roles(Carrier& carrier) {
+core::Status import_roles(Importer& importer) {
   const auto essential = [](const Object& role) {
     return linked_by_name(role.only("Name Description Policies"), "Policies");
   };
-  TRY(const auto all, carrier.list_there("/v1/acl/roles"));
+  TRY(const auto all, importer.list_in_source("/v1/acl/roles"));
   for (const auto& role : all) {
-    TRY(const auto present, carrier.here("/v1/acl/role/name/" + path_id(role.text("Name"))));
+    TRY(const auto present, importer.find_in_target("/v1/acl/role/name/" + path_id(role.text("Name"))));
     auto body = essential(role);
     if (present) body.set("ID", core::to_json(present->text("ID")));
-    TRY(carrier.carry({"role",
-                       role.text("Name"),
-                       essential(role),
-                       present ? std::optional(essential(*present)) : std::nullopt,
-                       present ? "/v1/acl/role/" + present->text("ID") : "/v1/acl/role",
-                       {},
-                       body.json()}));
+    TRY(importer.import_object({"role",
+                                role.text("Name"),
+                                essential(role),
+                                present ? std::optional(essential(*present)) : std::nullopt,
+                                present ? "/v1/acl/role/" + present->text("ID") : "/v1/acl/role",
+                                {},
+                                body.json()}));
   }
   return core::ok_status();
 }
 
-core::Status carry_tokens(Carrier& carrier) {
+core::Status import_tokens(Importer& importer) {
   const auto essential = [](const Object& token) {
     return linked_by_name(token.only("AccessorID Name Type Policies Roles Global"), "Roles");
   };
-  TRY(const auto all, carrier.list_there("/v1/acl/tokens"));
+  TRY(const auto all, importer.list_in_source("/v1/acl/tokens"));
   for (const auto& stub : all) {
     const auto id = stub.text("AccessorID"), path = "/v1/acl/token/" + path_id(id);
     const auto name = id.substr(0, kShortId) + " " + stub.text("Name");
     if (const auto end = core::parse_rfc3339(stub.text("ExpirationTime"));
         end.ok() && *end <= net::uv::Loop().wall()) {
-      carrier.note({"token", name, Outcome::left_out, "it has expired"});
+      importer.note({"token", name, Outcome::left_out, "it has expired"});
       continue;
     }
-    TRY(const auto source, carrier.there(path));
-    TRY(const auto present, carrier.here(path));
+    TRY(const auto source, importer.find_in_source(path));
+    TRY(const auto present, importer.find_in_target(path));
     if (!source) continue;
     if (!present && !core::is_uuid(source->text("SecretID"))) {
-      carrier.note({"token", name, Outcome::left_out, "the source does not show its secret"});
+      importer.note({"token", name, Outcome::left_out, "the source does not show its secret"});
       continue;
     }
     auto body = essential(*source);
     if (!present)
       for (const auto* member : {"SecretID", "ExpirationTime"})
         if (!source->text(member).empty()) body.set(member, core::to_json(source->text(member)));
-    TRY(carrier.carry({"token",
-                       name,
-                       essential(*source),
-                       present ? std::optional(essential(*present)) : std::nullopt,
-                       present ? path : "/v1/acl/token",
-                       {},
-                       body.json()}));
+    TRY(importer.import_object({"token",
+                                name,
+                                essential(*source),
+                                present ? std::optional(essential(*present)) : std::nullopt,
+                                present ? path : "/v1/acl/token",
+                                {},
+                                body.json()}));
   }
   return core::ok_status();
 }
 
-core::Status carry_auth_methods(Carrier& carrier) {
+core::Status import_auth_methods(Importer& importer) {
   constexpr std::string_view kMembers = "Name Type TokenLocality TokenNameFormat MaxTokenTTL Default Config";
-  TRY(const auto all, carrier.list_there("/v1/acl/auth-methods"));
+  TRY(const auto all, importer.list_in_source("/v1/acl/auth-methods"));
   for (const auto& stub : all) {
     const auto name = stub.text("Name"), path = "/v1/acl/auth-method/" + path_id(name);
-    TRY(const auto source, carrier.there(path));
-    TRY(const auto present, carrier.here(path));
+    TRY(const auto source, importer.find_in_source(path));
+    TRY(const auto present, importer.find_in_target(path));
     if (!source) continue;
     Wanted wanted{"auth method", name, source->only(kMembers), members_of(present, kMembers),
                   present ? path : "/v1/acl/auth-method"};
     if (auto config = source->object("Config"); config.text("OIDCClientSecret") == "redacted") {
       if (present) {
-        carrier.note({wanted.kind, name, Outcome::left_out,
-                      "it already exists in the target; an update would lose its client secret"});
+        importer.note({wanted.kind, name, Outcome::left_out,
+                       "it already exists in the target; an update would lose its client secret"});
         continue;
       }
       config.set("OIDCClientSecret", "\"not-imported\"");
       wanted.object.set("Config", config.json());
       wanted.note = "Nomad hides its OIDCClientSecret: set that with `nomad acl auth-method update`";
     }
-    TRY(carrier.carry(wanted));
+    TRY(importer.import_object(wanted));
   }
   return core::ok_status();
 }
 
 // Rules get other ids in the target, so a rule counts as imported if the target has an equivalent one.
-core::Status carry_binding_rules(Carrier& carrier) {
+core::Status import_binding_rules(Importer& importer) {
   constexpr std::string_view kEffect = "AuthMethod Selector BindType BindName";
   std::vector<Object> rules_here;
-  TRY(const auto stubs_here, carrier.list_here("/v1/acl/binding-rules"));
+  TRY(const auto stubs_here, importer.list_in_target("/v1/acl/binding-rules"));
   for (const auto& stub : stubs_here) {
-    TRY(const auto rule, carrier.here("/v1/acl/binding-rule/" + path_id(stub.text("ID"))));
+    TRY(const auto rule, importer.find_in_target("/v1/acl/binding-rule/" + path_id(stub.text("ID"))));
     if (rule) rules_here.push_back(rule->only(kEffect));
   }
-  TRY(const auto all, carrier.list_there("/v1/acl/binding-rules"));
+  TRY(const auto all, importer.list_in_source("/v1/acl/binding-rules"));
   for (const auto& stub : all) {
-    TRY(const auto rule, carrier.there("/v1/acl/binding-rule/" + path_id(stub.text("ID"))));
+    TRY(const auto rule, importer.find_in_source("/v1/acl/binding-rule/" + path_id(stub.text("ID"))));
     if (!rule) continue;
     Wanted wanted{"binding rule",
                   rule->text("AuthMethod") + " to " + rule->text("BindType") + " " + rule->text("BindName"),
@@ -162,47 +163,47 @@ core::Status carry_binding_rules(Carrier& carrier) {
                   {},
                   rule->only("Description " + std::string(kEffect)).json()};
     for (const auto& other : rules_here)
-      if (other.says_the_same(wanted.object)) wanted.present = other;
-    TRY(carrier.carry(wanted));
+      if (other.is_equivalent(wanted.object)) wanted.present = other;
+    TRY(importer.import_object(wanted));
   }
   return core::ok_status();
 }
 
 // Nothing is deleted in the target, but a right that the source has taken back must not go unnoticed.
-core::Status note_withdrawn(Carrier& carrier, const char* kind, const std::string& path,
+core::Status note_withdrawn(Importer& importer, const char* kind, const std::string& path,
                             const std::string& key) {
-  TRY(const auto there, carrier.list_there(path));
-  TRY(const auto here, carrier.list_here(path));
+  TRY(const auto there, importer.list_in_source(path));
+  TRY(const auto here, importer.list_in_target(path));
   for (const auto& object : here)
     if (std::ranges::none_of(there, [&](const Object& other) { return other.text(key) == object.text(key); }))
-      carrier.note({kind,
-                    key == "Name" ? object.text(key)
-                                  : object.text(key).substr(0, kShortId) + " " + object.text("Name"),
-                    Outcome::left_out, "only in the target: delete it if the source has withdrawn it"});
+      importer.note({kind,
+                     key == "Name" ? object.text(key)
+                                   : object.text(key).substr(0, kShortId) + " " + object.text("Name"),
+                     Outcome::left_out, "only in the target: delete it if the source has withdrawn it"});
   return core::ok_status();
 }
 
-core::Status carry_variables(Carrier& carrier) {
+core::Status import_variables(Importer& importer) {
   constexpr std::string_view kMembers = "Namespace Path Items";
   const auto modified = [](const Object& variable) {
     return core::parse_integer<std::int64_t>(variable.text("ModifyTime"));
   };
-  TRY(const auto all, carrier.list_there("/v1/vars", {{"namespace", "*"}}));
+  TRY(const auto all, importer.list_in_source("/v1/vars", {{"namespace", "*"}}));
   for (const auto& stub : all) {
     const auto name = stub.text("Namespace") + "/" + stub.text("Path"), path = "/v1/var/" + stub.text("Path");
     Api::Parameters where{{"namespace", stub.text("Namespace")}};
-    TRY(const auto source, carrier.there(path, where));
-    TRY(const auto present, carrier.here(path, where));
+    TRY(const auto source, importer.find_in_source(path, where));
+    TRY(const auto present, importer.find_in_target(path, where));
     if (!source) continue;
     if (!source->text("Lock").empty()) {
-      carrier.note({"variable", name, Outcome::left_out, "it is a lock that is held"});
+      importer.note({"variable", name, Outcome::left_out, "it is a lock that is held"});
     } else if (present && modified(*present) > modified(*source) &&
-               !present->only(kMembers).says_the_same(source->only(kMembers))) {
-      carrier.note(
+               !present->only(kMembers).is_equivalent(source->only(kMembers))) {
+      importer.note(
           {"variable", name, Outcome::left_out, "it was changed in the target later than in the source"});
     } else {
       where.emplace_back("cas", present ? present->text("ModifyIndex") : "0");
-      TRY(carrier.carry(
+      TRY(importer.import_object(
           {"variable", name, source->only(kMembers), members_of(present, kMembers), path, where}));
     }
   }
@@ -211,21 +212,21 @@ core::Status carry_variables(Carrier& carrier) {
 
 }  // namespace
 
-core::Status carry_settings(Carrier& carrier) {
-  TRY(carry_named(carrier, {"node pool", "/v1/node/pools", "/v1/node/pool/",
-                            "Name Description Meta SchedulerConfiguration"}));
-  TRY(carry_named(carrier, {"namespace", "/v1/namespaces", "/v1/namespace/",
-                            "Name Description Meta Capabilities NodePoolConfiguration"}));
-  TRY(carry_scheduler(carrier));
-  TRY(carry_named(carrier,
-                  {"policy", "/v1/acl/policies", "/v1/acl/policy/", "Name Description Rules JobACL"}));
-  TRY(carry_roles(carrier));
-  TRY(carry_tokens(carrier));
-  TRY(carry_auth_methods(carrier));
-  TRY(carry_binding_rules(carrier));
-  TRY(note_withdrawn(carrier, "policy", "/v1/acl/policies", "Name"));
-  TRY(note_withdrawn(carrier, "token", "/v1/acl/tokens", "AccessorID"));
-  return carry_variables(carrier);
+core::Status import_settings(Importer& importer) {
+  TRY(import_named(importer, {"node pool", "/v1/node/pools", "/v1/node/pool/",
+                              "Name Description Meta SchedulerConfiguration"}));
+  TRY(import_named(importer, {"namespace", "/v1/namespaces", "/v1/namespace/",
+                              "Name Description Meta Capabilities NodePoolConfiguration"}));
+  TRY(import_scheduler(importer));
+  TRY(import_named(importer,
+                   {"policy", "/v1/acl/policies", "/v1/acl/policy/", "Name Description Rules JobACL"}));
+  TRY(import_roles(importer));
+  TRY(import_tokens(importer));
+  TRY(import_auth_methods(importer));
+  TRY(import_binding_rules(importer));
+  TRY(note_withdrawn(importer, "policy", "/v1/acl/policies", "Name"));
+  TRY(note_withdrawn(importer, "token", "/v1/acl/tokens", "AccessorID"));
+  return import_variables(importer);
 }
 
 }  // namespace cli::takeover

@@ -53,7 +53,7 @@ class BatchWait {
     if (line.event == core::logs::kNoAnswer)
       call_.err("==> No logs from node " + plain_word(line.node) + ": " + plain_word(line.text));
     if (!line.event.empty() || line.alloc.empty()) {
-      status_ = look();
+      status_ = poll_job();
       return status_.ok() && !is_over();
     }
     const auto text = (marked_ ? instance_of(line, id_) + " | " : "") +
@@ -63,7 +63,7 @@ class BatchWait {
     return true;
   }
 
-  core::Status look() {
+  core::Status poll_job() {
     if (dead_at_) return core::ok_status();
     core::model::Job job;
     TRY(const auto reply, api_.get("/v1/job/" + path_id(id_)));
@@ -71,7 +71,7 @@ class BatchWait {
     if (job.job_modify_index != from_ && !job.stop)
       return core::Error{core::Errc::conflict, "another version has replaced the job"};
     if (job.status != core::model::JobStatus::dead) {
-      tell_trouble();
+      report_problem();
       return core::ok_status();
     }
     TRY(const auto list, api_.get("/v1/job/" + path_id(id_) + "/allocations"));
@@ -82,10 +82,10 @@ class BatchWait {
     return core::ok_status();
   }
 
-  void tell_trouble() {
+  void report_problem() {
     const auto health = health_of(api_, {api_.name_space(), {id_}});
     if (health && health->health == core::model::Health::blocked &&
-        std::exchange(told_, health->reason) != health->reason)
+        std::exchange(reported_, health->reason) != health->reason)
       call_.err("==> " + health->reason);
   }
 
@@ -114,7 +114,7 @@ class BatchWait {
 
   const Call& call_;
   Api api_;
-  std::string id_, told_;
+  std::string id_, reported_;
   core::Index from_;
   bool marked_ = false, stopped_ = false;
   core::Status status_ = core::ok_status();

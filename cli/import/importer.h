@@ -28,17 +28,17 @@ class Object {
   Object only(std::string_view names) const;
   std::string json() const;
   // The comparison ignores the order of members, and how each side spells an empty value.
-  bool says_the_same(const Object& other) const;
+  bool is_equivalent(const Object& other) const;
 
  private:
   std::map<std::string, std::string> members_;
 };
 
-enum class Outcome { carried, updated, same, left_out, waits, refused };
+enum class Outcome { imported, updated, same, left_out, waits, refused };
 
 struct Item {
   std::string kind, name;
-  Outcome outcome = Outcome::carried;
+  Outcome outcome = Outcome::imported;
   std::string note = {};
 };
 
@@ -53,22 +53,25 @@ struct Wanted {
   std::string note = {};  // describes the parts that the import changes or drops
 };
 
-class Carrier {
+class Importer {
  public:
   // With `dry`, nothing is written.
-  Carrier(Api source, Api target, bool dry)
+  Importer(Api source, Api target, bool dry)
       : source_(std::move(source)), target_(std::move(target)), dry_(dry) {}
 
   // All pages of a list; empty if the source has no such route, or has ACLs turned off.
-  core::Result<std::vector<Object>> list_there(const std::string& path,
-                                               Api::Parameters parameters = {}) const;
-  core::Result<std::vector<Object>> list_here(const std::string& path, Api::Parameters parameters = {}) const;
+  core::Result<std::vector<Object>> list_in_source(const std::string& path,
+                                                   Api::Parameters parameters = {}) const;
+  core::Result<std::vector<Object>> list_in_target(const std::string& path,
+                                                   Api::Parameters parameters = {}) const;
   // Unset if the object does not exist.
-  core::Result<std::optional<Object>> there(const std::string& path, Api::Parameters parameters = {}) const;
-  core::Result<std::optional<Object>> here(const std::string& path, Api::Parameters parameters = {}) const;
+  core::Result<std::optional<Object>> find_in_source(const std::string& path,
+                                                     Api::Parameters parameters = {}) const;
+  core::Result<std::optional<Object>> find_in_target(const std::string& path,
+                                                     Api::Parameters parameters = {}) const;
 
   // A refusal becomes an item. Only a cluster that does not answer is an error.
-  core::Status carry(const Wanted& wanted);
+  core::Status import_object(const Wanted& wanted);
   void note(Item item) { items_.push_back(std::move(item)); }
 
   const Api& target() const { return target_; }
@@ -82,14 +85,14 @@ class Carrier {
 };
 
 // Call these functions in this order: later objects depend on earlier ones.
-core::Status carry_settings(Carrier& carrier);
-core::Status carry_volumes(Carrier& carrier);
+core::Status import_settings(Importer& importer);
+core::Status import_volumes(Importer& importer);
 
 struct JobChoice {
   std::string ns;
   std::vector<std::string> start;  // ids
   bool overlap = false;            // they may start while they run in the source
 };
-core::Status carry_jobs(Carrier& carrier, const JobChoice& choice);
+core::Status import_jobs(Importer& importer, const JobChoice& choice);
 
 }  // namespace cli::takeover

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "cli/import/carrier.h"
+#include "cli/import/importer.h"
 
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
@@ -21,15 +21,15 @@ std::vector<Object> objects_in(core::json::Value array) {
 }
 
 // Members are sorted, and empty values are left out. In a map of strings an empty one counts.
-std::string essence(core::json::Value value, bool keeps_empty = false) {
+std::string canonical_json(core::json::Value value, bool keeps_empty = false) {
   std::string out;
   if (value.kind() == Kind::array) {
-    for (std::size_t i = 0; i < value.size(); ++i) out += "[" + essence(value.element(i)) + "]";
+    for (std::size_t i = 0; i < value.size(); ++i) out += "[" + canonical_json(value.element(i)) + "]";
   } else if (value.kind() == Kind::object) {
     std::map<std::string, std::string> sorted;
     for (std::size_t i = 0; i < value.size(); ++i)
       sorted[std::string(value.name(i))] =
-          essence(value.member(i), value.name(i) == "Items" || value.name(i) == "Meta");
+          canonical_json(value.member(i), value.name(i) == "Items" || value.name(i) == "Meta");
     for (const auto& [name, text] : sorted)
       if (keeps_empty || !text.empty()) out += "{" + core::to_json(name) + text + "}";
   } else {
@@ -103,33 +103,34 @@ std::string Object::json() const {
   return "{" + out + "}";
 }
 
-bool Object::says_the_same(const Object& other) const {
+bool Object::is_equivalent(const Object& other) const {
   const auto a = parsed(json()), b = parsed(other.json());
-  return a.ok() && b.ok() && essence(a->root()) == essence(b->root());
+  return a.ok() && b.ok() && canonical_json(a->root()) == canonical_json(b->root());
 }
 
-core::Result<std::vector<Object>> Carrier::list_there(const std::string& path,
-                                                      Api::Parameters parameters) const {
+core::Result<std::vector<Object>> Importer::list_in_source(const std::string& path,
+                                                           Api::Parameters parameters) const {
   return all_pages(source_, path, std::move(parameters));
 }
 
-core::Result<std::vector<Object>> Carrier::list_here(const std::string& path,
-                                                     Api::Parameters parameters) const {
+core::Result<std::vector<Object>> Importer::list_in_target(const std::string& path,
+                                                           Api::Parameters parameters) const {
   return all_pages(target_, path, std::move(parameters));
 }
 
-core::Result<std::optional<Object>> Carrier::there(const std::string& path,
-                                                   Api::Parameters parameters) const {
+core::Result<std::optional<Object>> Importer::find_in_source(const std::string& path,
+                                                             Api::Parameters parameters) const {
   return one_object(source_, path, std::move(parameters));
 }
 
-core::Result<std::optional<Object>> Carrier::here(const std::string& path, Api::Parameters parameters) const {
+core::Result<std::optional<Object>> Importer::find_in_target(const std::string& path,
+                                                             Api::Parameters parameters) const {
   return one_object(target_, path, std::move(parameters));
 }
 
-core::Status Carrier::carry(const Wanted& wanted) {
-  Item item{wanted.kind, wanted.name, wanted.present ? Outcome::updated : Outcome::carried, wanted.note};
-  if (wanted.present && wanted.present->says_the_same(wanted.object)) item.outcome = Outcome::same;
+core::Status Importer::import_object(const Wanted& wanted) {
+  Item item{wanted.kind, wanted.name, wanted.present ? Outcome::updated : Outcome::imported, wanted.note};
+  if (wanted.present && wanted.present->is_equivalent(wanted.object)) item.outcome = Outcome::same;
   if (item.outcome != Outcome::same && !dry_) {
     const auto written =
         target_.put(wanted.path, wanted.body.empty() ? wanted.object.json() : wanted.body, wanted.parameters);
