@@ -296,11 +296,12 @@ NodeTunnels::Hooks ServerRole::tunnel_hooks() {
 }
 
 void ServerRole::serve_passed(net::rpc::Dispatcher& dispatcher) {
-  dispatcher.on_request(core::server::kHttpRequest, net::rpc::kClients | net::rpc::kNeighbours,
-                        [this](net::rpc::Inbound inbound) {
-                          if (on_passed_) return on_passed_(std::move(inbound));
-                          inbound.reply.fail({Errc::unavailable, "no requests are answered here yet"});
-                        });
+  dispatcher.on_request(
+      core::server::kHttpRequest, net::rpc::kClients | net::rpc::kNeighbours,
+      [this](net::rpc::Inbound inbound) {
+        if (on_passed_) return on_passed_(std::move(inbound));
+        inbound.reply.fail({Errc::unavailable, "this server does not accept forwarded requests yet"});
+      });
 }
 
 }  // namespace agent::server

@@ -196,7 +196,7 @@ core::Status import_variables(Importer& importer) {
     TRY(const auto present, importer.find_in_target(path, where));
     if (!source) continue;
     if (!source->text("Lock").empty()) {
-      importer.note({"variable", name, Outcome::left_out, "it is a lock that is held"});
+      importer.note({"variable", name, Outcome::left_out, "it is a locked variable"});
     } else if (present && modified(*present) > modified(*source) &&
                !present->only(kMembers).is_equivalent(source->only(kMembers))) {
       importer.note(

@@ -129,7 +129,8 @@ core::Result<int> show_difference(Call& call) {
     if (std::exchange(heading, own) != own) call.out(own);
     call.say("  " + (one.kind == ObjectKind::job ? "" : object_of(call, one) + " ") + one.what);
   }
-  if (page.truncated) call.err("More differs than is shown: compare moments that are closer together");
+  if (page.truncated)
+    call.err("There are more differences than are shown: compare moments that are closer together");
   return page.truncated ? 2 : 0;
 }
 

@@ -79,7 +79,7 @@ struct Exchange::State {
     if (received.size() >= kPrefixBytes && size_in(received) > core::limits::kGrpcMessageBytesMax)
       end(Error{Errc::too_large, "the gRPC response exceeds 4 MiB"});
     else if (received.size() > kPrefixBytes + core::limits::kGrpcMessageBytesMax)
-      fail("more than one message");
+      fail("the response has more than one message");
   }
   void on_close(std::uint32_t error) {
     if (status && complete) return end(whole_answer());

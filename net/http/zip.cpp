@@ -44,7 +44,7 @@ Gzip::~Gzip() {
 
 core::Result<core::Bytes> Gzip::add(core::ByteView plain, bool last) {
   constexpr std::size_t kPieceMax = std::numeric_limits<uInt>::max();
-  if (!state_) return core::Error{core::Errc::io, "no memory to compress with"};
+  if (!state_) return core::Error{core::Errc::io, "not enough memory for gzip compression"};
   auto& stream = *state_;
   core::Bytes out;
   for (int result = Z_OK; last ? result != Z_STREAM_END : !plain.empty();) {
@@ -55,7 +55,8 @@ core::Result<core::Bytes> Gzip::add(core::ByteView plain, bool last) {
     stream.next_out = reinterpret_cast<Bytef*>(piece.data());
     stream.avail_out = piece.size();
     result = deflate(&stream, last && in == plain.size() ? Z_FINISH : Z_NO_FLUSH);
-    if (result != Z_OK && result != Z_STREAM_END) return core::Error{core::Errc::io, "compressing failed"};
+    if (result != Z_OK && result != Z_STREAM_END)
+      return core::Error{core::Errc::io, "gzip compression failed"};
     plain.remove_prefix(in - stream.avail_in);
     out.append(piece.data(), piece.size() - stream.avail_out);
   }

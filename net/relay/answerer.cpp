@@ -109,7 +109,8 @@ class Answerer::Relayed final : public http::Carrier, public std::enable_shared_
     if (stream.ok()) take_over(std::move(*stream), {});
   }
   void abandon(http::Exchange& exchange) override {
-    if (!exchange.streaming) return send(exchange, http::Response::text(500, "no answer"));
+    if (!exchange.streaming)
+      return send(exchange, http::Response::text(500, "the forwarded request got no response"));
     exchange.carrier = nullptr;
     reply_.fail({core::Errc::unavailable, "the forwarded response was interrupted"});
   }

@@ -85,7 +85,7 @@ bool Connection::State::send_item(Exchange& exchange, core::ByteView piece) {
     answer(exchange, {.kind = Kind::error,
                       .id = exchange.id,
                       .code = core::Errc::busy,
-                      .body = "stream is not read fast enough"});
+                      .body = "peer does not read the RPC stream fast enough"});
     return false;
   }
   if (exchange.queued.empty() && exchange.credit > 0 &&

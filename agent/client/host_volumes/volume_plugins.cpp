@@ -226,7 +226,7 @@ core::Result<VolumePlugins::Made> VolumePlugins::make(const MadeVolume& volume) 
   if (auto usable = check_directory(made.path); !usable.ok())
     return core::within(who, std::move(usable).error());
   if (made.capacity > 0 && made.capacity < volume.capacity_min)
-    return Error{Errc::rejected, who + " made a volume of " + std::to_string(made.capacity) +
+    return Error{Errc::rejected, who + " created a volume of " + std::to_string(made.capacity) +
                                      " bytes, less than capacity_min"};
   return made;
 }

@@ -66,7 +66,7 @@ void Backups::save(net::uv::Done<BackupStatus> done) {
   if (saving_) return done(core::Error{core::Errc::busy, "another backup is in progress"});
   saving_ = std::move(done);
   seal_keys([this](const core::Status& sealed) {
-    if (!sealed.ok()) return failed(core::within("sealing the keys", sealed.error()));
+    if (!sealed.ok()) return failed(core::within("encrypting the keys for the backup", sealed.error()));
     deps_.archives.save(false, lifetime_.guard([this](core::Result<SavedState> state) {
       state.ok() ? store(std::move(*state)) : failed(state.error());
     }));

@@ -127,7 +127,7 @@ void check_task(const Task& task, const Job& job, const Notes& notes) {
   notes.add(task.dispatch_payload && !job.parameterized,
             "dispatch_payload has no effect: the job is not parameterized");
   notes.add(task.scaling_policies.filled(),
-            "scaling has no effect by itself: it is for a program that reads /v1/scaling/policies");
+            "scaling has no effect by itself: an autoscaler must read /v1/scaling/policies");
   notes.add(!task.kind.empty() && !task.kind.starts_with("connect-"), "kind has no effect");
   for (const auto& wanted : task.templates) {
     notes.add((std::strtoul(wanted.perms.c_str(), nullptr, 8) & 06000) != 0,
@@ -164,7 +164,7 @@ void check_group(const TaskGroup& group, const Job& job, const Notes& notes) {
   check_consul(group.consul, notes);
   for (const auto& words : unfit_settings(group)) notes.add(true, words);
   notes.add(group.scaling.filled(),
-            "scaling only sets the initial count: it is for a program that reads /v1/scaling/policies");
+            "scaling only sets the initial count: an autoscaler must read /v1/scaling/policies");
   for (const auto& task : group.tasks) check_task(task, job, notes.inside("Task " + task.name));
 }
 

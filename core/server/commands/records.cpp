@@ -30,7 +30,7 @@ const Error kWrittenByServers{Errc::denied, "only servers may change the cluster
 Status check_stores_facts(const Setting& s) {
   if (model::cluster_level(s.view) >= kLevel3) return Unit{};
   return Error{Errc::conflict,
-               "until all servers are upgraded, each one's acl.enabled decides whether it enforces ACLs"};
+               "until all servers are upgraded, each server's acl.enabled decides whether it enforces ACLs"};
 }
 
 // Servers make these records themselves, from what they have checked.

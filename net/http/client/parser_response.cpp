@@ -108,7 +108,7 @@ ResponseParser::ResponseParser(Options options, OnBody on_body) : native_(std::m
 ResponseParser::~ResponseParser() = default;
 
 core::Status ResponseParser::feed(core::ByteView bytes) {
-  if (native_->complete) return core::Error{core::Errc::corrupt, "bytes after the response"};
+  if (native_->complete) return core::Error{core::Errc::corrupt, "unexpected bytes after the HTTP response"};
   const auto problem = llhttp_execute(&native_->grammar, bytes.data(), bytes.size());
   if (problem == HPE_OK) return core::ok_status();
   if (native_->complete) {

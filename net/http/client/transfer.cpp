@@ -74,7 +74,9 @@ core::Result<Response> transfer(const Url& url, Outgoing request, const BodySink
     if (!outcome) outcome.emplace(std::move(result));
     loop.stop();
   };
-  uv::Timer silence(loop, [&] { end(core::Error{core::Errc::timeout, "nothing has arrived for a minute"}); });
+  uv::Timer silence(loop, [&] {
+    end(core::Error{core::Errc::timeout, "the transfer timed out: no data for one minute"});
+  });
   const auto moved = [&] { silence.arm(loop.now() + kTransferSilence); };
   request.timeout = core::Duration::zero();
   request.headers.set("Connection", "close");

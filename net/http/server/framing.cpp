@@ -67,14 +67,15 @@ core::Result<BodyFraming> body_framing(const Headers& headers, bool http_1_0) {
   const auto refused = [](const char* why) { return core::Error{core::Errc::invalid, why}; };
   const auto encoding = fields(headers, "Transfer-Encoding"), length = fields(headers, "Content-Length");
   if (encoding.count > 0) {
-    if (length.count > 0) return refused("both Content-Length and Transfer-Encoding");
+    if (length.count > 0)
+      return refused("the message must not have both Content-Length and Transfer-Encoding");
     if (http_1_0 || encoding.count > 1 || !same_name(encoding.value, "chunked"))
-      return refused("the only Transfer-Encoding understood is chunked");
+      return refused("unsupported Transfer-Encoding: only chunked is supported");
     return BodyFraming{.chunked = true, .length = 0};
   }
   if (length.count == 0) return BodyFraming{};
   const auto bytes = core::parse_integer<std::uint64_t>(length.value);
-  if (length.count > 1 || !bytes) return refused("Content-Length is not a length");
+  if (length.count > 1 || !bytes) return refused("Content-Length is not a valid number");
   return BodyFraming{.chunked = false, .length = *bytes};
 }
 

@@ -98,7 +98,7 @@ struct RequestParser::Native {
     return count_header(4);  // counts 4 bytes, so that many empty fields exceed the limit, too
   }
   int on_headers_end() {
-    if (grammar.http_major != 1) return refuse(505, "only HTTP/1.x is spoken here");
+    if (grammar.http_major != 1) return refuse(505, "unsupported HTTP version: only HTTP/1.x is supported");
     request.http_1_0 = grammar.http_minor == 0;
     request.method = method_of(grammar.method);
     request.keep_alive = llhttp_should_keep_alive(&grammar) != 0;
@@ -108,7 +108,7 @@ struct RequestParser::Native {
     request.path = std::move(target->path);
     if (!target->raw_query.empty()) request.query = Query(target->raw_query);
     const auto body = body_framing(request.headers, request.http_1_0);
-    if (!body.ok()) return refuse(400, "the body's length is not clear");
+    if (!body.ok()) return refuse(400, "the length of the request body is ambiguous");
     framing = *body;
     body_bytes_max = limits->body_bytes_for ? limits->body_bytes_for(request.method, request.path)
                                             : limits->body_bytes_max;
@@ -127,7 +127,7 @@ struct RequestParser::Native {
     const auto problem = llhttp_execute(&grammar, bytes.data(), used);
     if (refusal == 0 && !in_body && problem != HPE_OK)
       refuse(problem == HPE_INVALID_VERSION ? 505 : 400, llhttp_get_error_reason(&grammar));
-    if (refusal == 0 && lines.bad()) refuse(400, "a line of the head does not end in CR LF");
+    if (refusal == 0 && lines.bad()) refuse(400, "a request or header line does not end in CR LF");
     if (refusal == 0 && lines.complete() && !in_body) refuse(400, "malformed request");
     return used;
   }

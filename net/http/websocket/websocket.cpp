@@ -27,9 +27,9 @@ core::Result<Response> accept_websocket(const Request& request) {
   const auto key = request.headers.find("Sec-WebSocket-Key");
   if (request.method != Method::get || !key || !request.headers.has_token("Upgrade", "websocket") ||
       !request.headers.has_token("Connection", "upgrade"))
-    return core::Error{core::Errc::invalid, "this takes a WebSocket: a request to upgrade to one is missing"};
+    return core::Error{core::Errc::invalid, "this route needs a WebSocket upgrade request"};
   if (request.headers.find("Sec-WebSocket-Version") != "13")
-    return core::Error{core::Errc::invalid, "the version of WebSocket spoken here is 13"};
+    return core::Error{core::Errc::invalid, "unsupported WebSocket version: only version 13 is supported"};
   auto answer = Response::empty(101);
   answer.headers.set("Upgrade", "websocket");
   answer.headers.set("Connection", "Upgrade");
@@ -51,7 +51,7 @@ core::Status check_websocket(const Outgoing& request, const Response& head) {
   if (head.headers.find("Sec-WebSocket-Accept") ==
       proof_of(request.headers.find("Sec-WebSocket-Key").value_or("")))
     return core::ok_status();
-  return core::Error{core::Errc::corrupt, "the answer does not belong to the request for a WebSocket"};
+  return core::Error{core::Errc::corrupt, "the WebSocket handshake response does not match the request"};
 }
 
 WebSocket::WebSocket(uv::Loop& loop, uv::Stream stream, core::Bytes leftover, Side side, Callbacks callbacks)
@@ -60,7 +60,11 @@ WebSocket::WebSocket(uv::Loop& loop, uv::Stream stream, core::Bytes leftover, Si
       frames_(side),
       leftover_(std::move(leftover)),
       begin_(loop, [this] { on_bytes(std::exchange(leftover_, {})); }),
-      timeout_(loop, [this] { end({.code = WebSocketEnd::kBroken, .reason = "no answer to the goodbye"}); }),
+      timeout_(loop,
+               [this] {
+                 end({.code = WebSocketEnd::kBroken,
+                      .reason = "the peer did not answer the WebSocket close frame"});
+               }),
       stream_(std::move(stream)) {
   stream_.on_drained([this] { on_sent(); });
   stream_.read([this](core::ByteView bytes) { on_bytes(bytes); },

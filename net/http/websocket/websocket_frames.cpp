@@ -109,7 +109,7 @@ void WebSocketFrames::feed(core::ByteView bytes, const std::function<void(core::
   state_->unread = {};
   if (!state_->ended && (read != 0 || wslay_event_get_read_enabled(state_->frames) == 0))
     state_->ended = {.code = WebSocketEnd::kBroken,
-                     .reason = "what came is not a WebSocket message, or a too large one"};
+                     .reason = "received an invalid or oversized WebSocket message"};
 }
 
 // Written at once: wslay sends control frames first, so a close frame would overtake a queued message.
