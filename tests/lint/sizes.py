@@ -10,6 +10,7 @@ from collections.abc import Iterator
 import design
 
 LINES_MAX = 500
+DOCUMENTS = ('.md', '.1', '.8')  # not sources
 FILES_MAX = 40
 
 
@@ -17,7 +18,7 @@ def faults() -> Iterator[str]:
     files = sorted(path for part in design.PARTS for path in pathlib.Path(part).rglob('*') if path.is_file())
     for path in files:
         content = path.read_bytes()
-        if path.suffix != '.md' and b'\0' not in content and (lines := len(content.splitlines())) > LINES_MAX:
+        if path.suffix not in DOCUMENTS and b'\0' not in content and (lines := len(content.splitlines())) > LINES_MAX:
             yield f'{path}:{LINES_MAX + 1}: the file has {lines} lines, more than {LINES_MAX}. Split it by its jobs.'
     for folder, count in collections.Counter(path.parent for path in files).items():
         if count > FILES_MAX:
