@@ -32,7 +32,10 @@ core::Status FrameReader::check_preamble(core::ByteView preamble) const {
   TRY(const auto magic, in.raw(kFrameMagic.size()));
   if (magic.starts_with("\x16\x03"))
     return core::Error{core::Errc::corrupt, "peer speaks TLS, and tls.rpc is not set here"};
-  if (magic != kFrameMagic) return core::Error{core::Errc::corrupt, "peer does not speak our protocol"};
+  if (magic != kFrameMagic)
+    return core::Error{core::Errc::corrupt,
+                       "peer does not speak our protocol: check that the address is the RPC or gossip port "
+                       "of an agent of this cluster"};
   TRY(const auto version, in.u16());
   if (version != kFrameVersion)
     return core::Error{core::Errc::unsupported,
@@ -40,9 +43,9 @@ core::Status FrameReader::check_preamble(core::ByteView preamble) const {
   TRY(const auto flags, in.u16());
   if (flags == static_cast<std::uint16_t>(expected_)) return core::ok_status();
   if (expected_ == FrameFlags::gossip)
-    return core::Error{core::Errc::corrupt, "peer speaks RPC there, not gossip"};
+    return core::Error{core::Errc::corrupt, "peer speaks RPC there, not gossip: use its serf port"};
   if (flags == static_cast<std::uint16_t>(FrameFlags::gossip))
-    return core::Error{core::Errc::corrupt, "peer speaks gossip, not RPC"};
+    return core::Error{core::Errc::corrupt, "peer speaks gossip, not RPC: use its rpc port"};
   return core::Error{core::Errc::denied, expected_ == FrameFlags::sealed
                                              ? "peer has no cluster key, we have one"
                                              : "peer has a cluster key, we have none"};

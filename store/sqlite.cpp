@@ -274,7 +274,8 @@ Status set_journal(Connection& db, const SqliteOptions& options) {
       db.get_text(options.wal ? "PRAGMA journal_mode = WAL" : "PRAGMA journal_mode = DELETE"));
   const std::string_view wanted = options.wal ? "wal" : "delete";
   if (mode != wanted && mode != "memory")  // a database in memory supports no other mode
-    return Error{Errc::io, db.path() + ": the journal stays " + mode.value_or("unknown")};
+    return Error{Errc::io, db.path() + ": cannot change the SQLite journal mode, which remains " +
+                               mode.value_or("unknown")};
   const bool normal = options.wal && !options.sync_every_commit;
   TRY(db.execute(normal ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = FULL"));
   TRY(db.execute("PRAGMA wal_autocheckpoint = " + std::to_string(options.checkpoint_pages)));
@@ -322,7 +323,8 @@ Result<Connection> Connection::open(const std::string& path, const SqliteOptions
 Result<Connection> Connection::from_bytes(ByteView bytes, const SqliteOptions& options) {
   // The header says whether the database uses a write-ahead log (2) or not (1). In memory there can be none.
   constexpr std::size_t kHeaderBytes = 100, kWriteFormat = 18, kReadFormat = 19;
-  if (bytes.size() < kHeaderBytes) return Error{Errc::corrupt, "too short for a database"};
+  if (bytes.size() < kHeaderBytes)
+    return Error{Errc::corrupt, "the data is too short to be an SQLite database"};
   TRY(auto db, open(":memory:", {.cache_kib = options.cache_kib}));
   auto* const copy = static_cast<unsigned char*>(sqlite3_malloc64(bytes.size()));
   if (copy == nullptr)
@@ -467,7 +469,7 @@ Status Connection::copy_from(Connection& source) {
 Status Connection::quick_check() {
   TRY(const auto verdict, get_text("PRAGMA quick_check(1)"));
   if (verdict == "ok") return core::ok_status();
-  return Error{Errc::corrupt, path() + ": " + verdict.value_or("no verdict")};
+  return Error{Errc::corrupt, path() + ": " + verdict.value_or("the integrity check returned no result")};
 }
 
 }  // namespace store

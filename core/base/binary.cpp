@@ -70,8 +70,8 @@ Result<ByteView> Reader::string(std::size_t limit) {
 
 Status Reader::end() const {
   if (remaining() == 0) return Unit{};
-  return Error{Errc::corrupt,
-               "offset " + std::to_string(offset_) + ": " + std::to_string(remaining()) + " bytes left over"};
+  return Error{Errc::corrupt, "offset " + std::to_string(offset_) + ": " + std::to_string(remaining()) +
+                                  " unexpected bytes after the end of the data"};
 }
 
 }  // namespace core

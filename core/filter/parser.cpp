@@ -47,7 +47,8 @@ class Parser {
     if (error_) return *error_;
     if (out && at_ == text_.size()) return std::move(*out);
     if (out) miss({.text = "EOF", .literal = false});
-    return Error{Errc::invalid, place(farthest_) + "no match found, expected: " + expected()};
+    return Error{Errc::invalid, place(farthest_) + "no match found, expected: " + expected() +
+                                    "; the filter has a syntax error at this line and column"};
   }
 
  private:
@@ -137,7 +138,9 @@ class Parser {
   std::optional<Expression> all_of() { return several(Expression::Kind::all, "and", &Parser::one); }
 
   std::optional<Expression> one() {
-    if (depth_ == limits::kFilterDepthMax) return refuse(at_, "grouping", "Nested too deeply");
+    if (depth_ == limits::kFilterDepthMax)
+      return refuse(at_, "grouping",
+                    "Nested too deeply: the filter has too many levels of parentheses and \"not\"");
     ++depth_;
     auto out = negation();
     if (!out) out = group();
@@ -161,7 +164,7 @@ class Parser {
     if (!out) return back_to(before);
     take_all(kSpace);
     if (take(")")) return out;
-    refuse(at_, "grouping", "Unmatched parentheses");
+    refuse(at_, "grouping", "Unmatched parentheses: the filter needs a \")\" here");
     return back_to(before);
   }
 
@@ -206,7 +209,9 @@ class Parser {
     if (!negated && !take_words({"in"})) return std::nullopt;
     const auto before = at_;
     auto right = term();
-    if (!right || right->path.empty()) return refuse(before, "match", "Invalid selector");
+    if (!right || right->path.empty())
+      return refuse(before, "match",
+                    "Invalid selector: in a filter, \"in\" must be followed by the name of a field");
     return Match{.op = Operator::in,
                  .negated = negated,
                  .path = std::move(right->path),
@@ -244,9 +249,11 @@ class Parser {
     if (!take("[")) return std::nullopt;
     take_all(kSpace);
     auto key = string();
-    if (!key) return refuse(at_, "index", "Invalid index");
+    if (!key)
+      return refuse(at_, "index",
+                    "Invalid index: in a filter, a key in brackets must be quoted, as in Meta[\"team\"]");
     take_all(kSpace);
-    if (!take("]")) return refuse(at_, "index", "Unclosed index expression");
+    if (!take("]")) return refuse(at_, "index", "Unclosed index expression: the filter needs a \"]\" here");
     return key;
   }
 
@@ -256,17 +263,23 @@ class Parser {
     if (!take("0") && !(take(kFirstDigit) && (take_all(kDigit), true))) return at_ = before, false;
     if (const auto whole = at_; !take(".") || !take_all(kDigit)) at_ = whole;
     if (at_ < text_.size() && !kSpace.has(text_[at_]) && text_[at_] != ')')
-      refuse(at_, "number", "Invalid number literal");
+      refuse(at_, "number",
+             "Invalid number literal: in a filter, quote a value that starts with a digit and is not a "
+             "decimal number");
     return true;
   }
   std::optional<std::string> string() {
     const auto from = at_;
     if (!take("`") && !take("\"")) return std::nullopt;
     const auto end = text_.find(text_[from], at_);
-    if (end == std::string_view::npos) return refuse(text_.size(), "string", "Unterminated string literal");
+    if (end == std::string_view::npos)
+      return refuse(text_.size(), "string",
+                    "Unterminated string literal: a string in the filter has no closing quote");
     at_ = end + 1;
     auto out = unquoted(text_.substr(from + 1, end - from - 1), text_[from]);
-    if (!out) return refuse(from, "string", "invalid syntax");
+    if (!out)
+      return refuse(from, "string",
+                    "invalid syntax: a string in the filter has an invalid escape; write it in backticks");
     return out;
   }
 

@@ -168,7 +168,8 @@ Status check_sysctl(const std::string& name, const HostConfig& host) {
                    (name.starts_with("net.") && host.network_mode != "host") ||
                    (name == "kernel.domainname" && host.uts_mode != "host");
   if (own && name.find("..") == std::string::npos) return ok_status();
-  return invalid("sysctl " + quoted(name) + " is not in a namespace of the container");
+  return invalid("sysctl " + quoted(name) +
+                 " cannot be set: it is not in a namespace of the container, so it would change the host");
 }
 
 Status write_linux(json::Writer& w, const Plan& plan, const SecurityOptions& security) {

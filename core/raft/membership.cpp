@@ -51,7 +51,12 @@ void propose(State& s, Configuration configuration, PendingChange change, Output
 
 void start_catch_up(State& s, const ServerId& id, std::uint64_t ticket, Output& out) {
   auto& all = s.lead->catching_up;
-  if (all.contains(id)) return done(ticket, Error{Errc::busy, "the server is catching up already"}, out);
+  if (all.contains(id))
+    return done(
+        ticket,
+        Error{Errc::busy,
+              "the server is already being added to the Raft configuration, and is catching up with the log"},
+        out);
   all[id] = {ticket, s.log.last().index, s.now, s.now + s.config.catch_up_timeout, false};
   check_catch_up(s, id, out);
 }
@@ -187,7 +192,8 @@ void drive_catch_ups(State& s, Output& out) {
     const auto it = s.lead->catching_up.find(id);
     if (it == s.lead->catching_up.end() || s.now < it->second.deadline) continue;
     LOG(s.logger, warn, "a new voter did not catch up; it stays a non-voter", {"peer", id});
-    done(it->second.ticket, Error{Errc::timeout, "the server did not catch up in time"}, out);
+    done(it->second.ticket, Error{Errc::timeout, "the new server did not catch up with the Raft log in time"},
+         out);
     s.lead->catching_up.erase(it);
   }
 }

@@ -106,7 +106,8 @@ static void put(Out& w, const std::vector<Entry>& entries) {
 }
 static Status get(In& r, std::vector<Entry>& out) {
   TRY(const auto count, r.u32());
-  if (count > limits::kAppendBatchEntries) return Error{Errc::corrupt, "too many entries in one append"};
+  if (count > limits::kAppendBatchEntries)
+    return Error{Errc::corrupt, "Raft append message has too many entries"};
   for (std::uint32_t i = 0; i < count; ++i) {
     TRY(get(r, out.emplace_back()));
   }

@@ -22,7 +22,7 @@ std::vector<ConfigurationAt> configurations_of(const Recovered& recovered) {
   for (const auto& entry : recovered.tail) {
     if (entry.kind != EntryKind::configuration) continue;
     auto configuration = decode_configuration(*entry.payload);
-    if (!configuration.ok()) PANIC("a configuration in our own log does not decode");
+    if (!configuration.ok()) PANIC("cannot decode a Raft configuration in this server's log");
     if (entry.id.index <= recovered.applied) all.clear();
     all.push_back({entry.id.index, std::move(*configuration)});
   }

@@ -85,7 +85,8 @@ void add_nodes(const Fleet& fleet, const model::Job& job, std::size_t group, con
     lacks = missing;
   }
   if (nearest != nullptr) out.push_back(text_of(lacks) + " more on node " + quoted(nearest->node->name));
-  if (barred != nullptr) out.push_back("node " + quoted(barred->node->name) + ", if it took work");
+  if (barred != nullptr)
+    out.push_back("node " + quoted(barred->node->name) + ", if it were ready and eligible");
 }
 
 // Drivers that no node in reach has, with what a node says about them.

@@ -91,8 +91,11 @@ struct Exchange::State {
   }
   core::Result<core::Bytes> whole_answer() {
     TRY(status_from(*status, message));
-    if (received.size() < kPrefixBytes) return Error{Errc::corrupt, "no gRPC answer: it has no message"};
-    if (received[0] != 0) return Error{Errc::corrupt, "the answer is compressed, which was not asked for"};
+    if (received.size() < kPrefixBytes)
+      return Error{Errc::corrupt, "no gRPC answer: the response has no message"};
+    if (received[0] != 0)
+      return Error{Errc::corrupt,
+                   "the gRPC response is compressed, but this client does not support compression"};
     if (received.size() != kPrefixBytes + size_in(received))
       return Error{Errc::corrupt, "no gRPC answer: the message's size does not match its length prefix"};
     return received.substr(kPrefixBytes);
@@ -154,7 +157,8 @@ void Exchange::State::submit(const Request& request) {
   };
   const auto stream =
       nghttp2_submit_request(session, nullptr, headers.data(), headers.size(), &body, nullptr);
-  if (stream < 0) end(core::invalid(std::string("no HTTP/2 request: ") + nghttp2_strerror(stream)));
+  if (stream < 0)
+    end(core::invalid(std::string("cannot send the gRPC request: ") + nghttp2_strerror(stream)));
 }
 
 Exchange::Exchange(Request request) : state_(new State) {
@@ -173,7 +177,9 @@ void Exchange::feed(core::ByteView bytes) {
   if (over()) return;
   const auto read = nghttp2_session_mem_recv(
       state_->session, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
-  if (read < 0) state_->fail(std::string("no HTTP/2: ") + nghttp2_strerror(static_cast<int>(read)));
+  if (read < 0)
+    state_->fail(std::string("the server does not speak valid HTTP/2: ") +
+                 nghttp2_strerror(static_cast<int>(read)));
 }
 
 void Exchange::feed_end() {
@@ -189,7 +195,7 @@ core::Bytes Exchange::take_output() {
     out += text(bytes, static_cast<std::size_t>(size));
   }
   // nghttp2 stops reading after a protocol error; the GOAWAY frame that reports it is in `out`.
-  if (nghttp2_session_want_read(state_->session) == 0) state_->fail("no HTTP/2");
+  if (nghttp2_session_want_read(state_->session) == 0) state_->fail("the server does not speak valid HTTP/2");
   return out;
 }
 

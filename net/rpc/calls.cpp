@@ -34,7 +34,10 @@ CallId Connection::State::add_call(Method method, core::ByteView body, core::Dur
   const bool reserved = is_reserved(method);
   const auto withheld = reserved || options.reserved.empty() ? 0 : core::limits::kRpcReservedInFlight;
   if (calls.size() + withheld >= core::limits::kRpcInFlightMax)
-    return fail_later(std::move(call), {core::Errc::busy, "too many requests in flight"}), id;
+    return fail_later(std::move(call),
+                      {core::Errc::busy,
+                       "too many requests in flight on the RPC connection to the peer; try again later"}),
+           id;
   if (!reserved && link->queued_bytes() > core::limits::kRpcQueuedBytesMax)
     return fail_later(std::move(call),
                       {core::Errc::busy, "the send queue is full: the peer reads too slowly"}),
@@ -73,8 +76,9 @@ void Connection::State::on_item(const Envelope& envelope) {
   if (found == calls.end()) return;
   if (!found->second.on_item) {
     send({.kind = Kind::cancel, .id = envelope.id});
-    return finish_call(envelope.id,
-                       core::Error{core::Errc::corrupt, "peer answered a request with a stream"});
+    return finish_call(
+        envelope.id,
+        core::Error{core::Errc::corrupt, "peer sent a stream where a single RPC response was expected"});
   }
   found->second.ungranted += static_cast<std::uint32_t>(envelope.body.size());
   // The callback may cancel its own call, which destroys the entry in `calls`: run it from a local copy.

@@ -82,7 +82,9 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
   void on_ended(const core::Status& how) {
     if (const auto tell = std::exchange(opened, nullptr)) {
       close();
-      return tell(how.ok() ? core::Error{core::Errc::unsupported, "the peer opened no tunnel"} : how.error());
+      return tell(how.ok() ? core::Error{core::Errc::unsupported,
+                                         "the peer ended the RPC request without opening a tunnel"}
+                           : how.error());
     }
     if (!how.ok()) return break_off({core::Errc::unavailable, how.error().detail});
     finished = true;
@@ -235,7 +237,8 @@ void Connection::State::on_way_back(core::ByteView body, const Reply& reply) {
   const auto id = core::Reader(body).u64();
   const auto found = id.ok() ? calls.find(*id) : calls.end();
   if (found == calls.end() || !found->second.on_way_back)
-    return reply.fail({core::Errc::unavailable, "no such tunnel is being opened"});
+    return reply.fail({core::Errc::unavailable,
+                       "cannot open the RPC tunnel: its request is unknown, timed out or was cancelled"});
   found->second.deadline = core::Instant::max();
   std::exchange(found->second.on_way_back, nullptr)(reply);
 }

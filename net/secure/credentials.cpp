@@ -18,7 +18,8 @@ core::Result<Rank> Credentials::rank_of(const Key& key) const {
     return std::find(keys.begin(), keys.end(), key) != keys.end();
   };
   if (!among(keys_.keys()))
-    return core::Error{core::Errc::denied, "the key that the peer proved to hold is no longer one of ours"};
+    return core::Error{core::Errc::denied,
+                       "the peer authenticated with a key that has been removed from the keyring"};
   return among(clients_) ? Rank::client : Rank::server;
 }
 

@@ -51,7 +51,8 @@ Result<ArchivedSegment> Archive::describe(Index first, bool retired) {
   TRY(out.bytes, file->size());
   TRY(const auto head,
       file->read_exactly(0, std::min<std::uint64_t>(out.bytes, log::kHeaderBytes + log::kRecordBytes)));
-  if (head.size() < log::kHeaderBytes) return Error{Errc::corrupt, file->path() + ": has no header"};
+  if (head.size() < log::kHeaderBytes)
+    return Error{Errc::corrupt, file->path() + ": the history file has no header"};
   TRY(out.header, log::decode_segment_header(ByteView(head).substr(0, log::kHeaderBytes)));
   if (const auto record =
           log::parse_record(ByteView(head).substr(log::kHeaderBytes), log::salt_of(out.header)))

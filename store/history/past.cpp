@@ -14,7 +14,8 @@ constexpr std::size_t kReplicasMax = 2;
 // adds.
 constexpr std::uint64_t kNeedPerCheckpointByte = 3, kNeedLeast = 64 * core::limits::kMiB;
 
-const Error kUnfinished{Errc::timeout, "the log is still being read"};
+const Error kUnfinished{Errc::timeout,
+                        "the history is not available yet: the server is still reading its Raft log"};
 
 std::string scratch_directory(const std::string& directory) {
   return history_directory(directory) + "/scratch";

@@ -72,11 +72,12 @@ class Recovery {
     if (!found && !log_missing)
       return Error{Errc::corrupt, home_ +
                                       "/hard_state is missing, but there is a log: term and vote of this "
-                                      "server are lost"};
+                                      "server are lost; replace this server as if its disk were lost"};
     if (!found) return HardStateFile::create(env_, home_);
     if (log_missing && found->state().term.value != 0)
       return Error{Errc::corrupt, directory_ + " holds no segment, but this server has taken part in term " +
-                                      std::to_string(found->state().term.value) + ": its log is lost"};
+                                      std::to_string(found->state().term.value) +
+                                      ": its log is lost; replace this server as if its disk were lost"};
     if (!found->corrected().empty())
       out_.corrected.push_back("rewrote a damaged slot: " + found->corrected());
     return std::move(*found);
@@ -188,7 +189,8 @@ class Recovery {
     if (last <= out_.log->hard_state().term) return core::ok_status();
     return Error{Errc::corrupt,
                  home_ + "/hard_state: term " + std::to_string(out_.log->hard_state().term.value) +
-                     " is older than the log, which reached term " + std::to_string(last.value)};
+                     " is older than the log, which reached term " + std::to_string(last.value) +
+                     "; the file is outdated, so replace this server as if its disk were lost"};
   }
 
   Status join_snapshot(const std::optional<SnapshotMeta>& snapshot) {

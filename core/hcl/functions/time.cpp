@@ -123,7 +123,7 @@ Result<Value> time_add(Args args, const Outside&) {
 }
 
 Result<Value> timestamp(Args, const Outside& outside) {
-  if (!outside.now) return bad_argument("the time is not available here");
+  if (!outside.now) return bad_argument("the current time is not available in this context");
   return Value(format_rfc3339(WallTime{outside.now->ns / kSecond * kSecond}));
 }
 

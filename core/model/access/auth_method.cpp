@@ -67,11 +67,15 @@ Status check_config(const AuthMethod& method) {
 }  // namespace
 
 Status validate(const AuthMethod& method) {
-  if (!is_acl_name(method.name)) return invalid("invalid name '" + method.name + "'");
+  if (!is_acl_name(method.name))
+    return invalid("invalid name '" + method.name +
+                   "': the name of an auth method must have 1 to 128 letters, digits and '-'");
   if (method.token_locality != "local" && method.token_locality != "global")
-    return invalid("invalid token locality '" + method.token_locality + "'");
+    return invalid("invalid token locality '" + method.token_locality +
+                   "': the auth method's TokenLocality must be \"local\" or \"global\"");
   if (method.type != kJwtMethod && method.type != kOidcMethod)
-    return invalid("invalid token type '" + method.type + "'");
+    return invalid("invalid token type '" + method.type +
+                   "': the auth method's Type must be \"JWT\" or \"OIDC\"");
   if (const auto ttl = method.max_token_ttl.value; ttl < limits::kSignInTtlMin || ttl > limits::kSignInTtlMax)
     return invalid("invalid MaxTokenTTL value '" + format_duration(ttl) + "' (should be between " +
                    format_duration(limits::kSignInTtlMin) + " and " + format_duration(limits::kSignInTtlMax) +
@@ -82,15 +86,21 @@ Status validate(const AuthMethod& method) {
 }
 
 Status validate(const BindingRule& rule) {
-  if (rule.method.empty()) return invalid("auth method is missing");
+  if (rule.method.empty()) return invalid("auth method is missing: a binding rule must set AuthMethod");
   if (rule.description.size() > limits::kAclTextMax)
     return invalid("description longer than " + std::to_string(limits::kAclTextMax));
-  if (rule.bind_type.empty()) return invalid("bind type is missing");
+  if (rule.bind_type.empty())
+    return invalid("bind type is missing: BindType must be role, policy or management");
   if (rule.bind_type == kBindManagement)
-    return rule.bind_name.empty() ? ok_status() : Status(invalid("bind name should be empty"));
+    return rule.bind_name.empty()
+               ? ok_status()
+               : Status(invalid(
+                     "bind name should be empty: a binding rule of type management takes no BindName"));
   if (rule.bind_type != kBindRole && rule.bind_type != kBindPolicy)
-    return invalid("unsupported bind type: " + quoted(rule.bind_type));
-  if (rule.bind_name.empty()) return invalid("bind name is missing");
+    return invalid("unsupported bind type: " + quoted(rule.bind_type) +
+                   "; BindType must be role, policy or management");
+  if (rule.bind_name.empty())
+    return invalid("bind name is missing: set BindName to the role or policy that the rule grants");
   return check_format("bind name", rule.bind_name);
 }
 

@@ -64,7 +64,7 @@ Status check_variable_path(const std::string& path) {
 }
 
 Status check_variable_items(const Items& items) {
-  if (items.empty()) return invalid("empty variables are invalid");
+  if (items.empty()) return invalid("empty variables are invalid: a variable needs at least one item");
   std::size_t bytes = 0;
   for (const auto& [name, value] : items) {
     if (name.empty()) return invalid("an item of a variable must have a name");

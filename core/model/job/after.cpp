@@ -33,7 +33,8 @@ Status check_possible(const Awaited& awaited, const JobPtr& job, bool may_follow
   };
   if (job->starts_others() && !(may_follow && awaited.state == AwaitedState::complete))
     return refuse(
-        "only starts other jobs; name one of them, or let a parameterized job follow each that is complete");
+        "is periodic or parameterized, so only its child jobs run; name a child job, or make this job "
+        "parameterized and wait for \"complete\"");
   if (awaited.state == AwaitedState::complete && !job->ends())
     return refuse("is a " + job->type.text() + " job, which is never complete; wait until it is healthy");
   return Unit{};

@@ -185,7 +185,7 @@ Result<ArtifactSource> parse_artifact_source(std::string_view text,
     getter = getter_of(rest.substr(0, forced));
     if (!getter)
       return invalid("artifacts cannot be fetched by " + quoted(rest.substr(0, forced)) +
-                     "; http, https, git, s3 and file are known");
+                     "; the supported protocols are http, https, git, s3 and file");
     rest.remove_prefix(forced + 2);
   }
   out.url = rest;

@@ -86,7 +86,8 @@ Status validate(const Node& node) {
                                       std::to_string(limits::kIdBytesMax) + " bytes"};
   const auto free = capacity(node);
   if (free.cpu < 0 || free.memory_mb < 0 || free.disk_mb < 0)
-    return Error{Errc::invalid, "node reserves more than it has"};
+    return Error{Errc::invalid,
+                 "node reserves more than it has: lower cpu, memory or disk in the client's reserved block"};
   return Unit{};
 }
 

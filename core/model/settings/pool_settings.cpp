@@ -22,7 +22,7 @@ Result<Settings> settings_in(const json::Raw& raw) {
     if (given.find(name).present) ++known;
     names.append(names.empty() ? "" : ", ").append(name);
   });
-  if (known != given.size()) return invalid("only these members are known: " + names);
+  if (known != given.size()) return invalid("unknown field; the allowed fields are: " + names);
   return out;
 }
 

@@ -20,11 +20,16 @@ void check_once(const TaskGroup& group, const Disconnect& block, Faults& faults)
 void check_disconnect(const TaskGroup& group, const Disconnect& block, const Job& job, Faults& faults) {
   if (block.lost_after < Duration::zero()) faults.add("lost_after cannot be a negative duration");
   if (block.stop_on_client_after && *block.stop_on_client_after < Duration::zero())
-    faults.add("stop_after cannot be a negative duration");
+    faults.add(
+        "stop_after cannot be a negative duration: correct stop_on_client_after in the disconnect block");
   if (block.stop_on_client_after && job.everywhere())
-    faults.add("stop_after can only be used with service or batch job types");
+    faults.add(
+        "stop_after can only be used with service or batch job types: remove stop_on_client_after from the "
+        "disconnect block");
   if (!block.reconcile.empty() && !from_word<Stays>(block.reconcile))
-    faults.add("reconcile option is invalid: " + block.reconcile);
+    faults.add("reconcile option is invalid: " + block.reconcile +
+               "; reconcile in the disconnect block must be best_score, keep_original, keep_replacement or "
+               "longest_running");
   check_once(group, block, faults);
 }
 
@@ -32,20 +37,23 @@ void check_disconnect(const TaskGroup& group, const Disconnect& block, const Job
 
 void check_absence(const TaskGroup& group, const Job& job, Faults& faults) {
   if (group.stop_after_client_disconnect && *group.stop_after_client_disconnect < Duration::zero())
-    faults.add("StopAfterClientDisconnect must be a positive value");
+    faults.add(
+        "StopAfterClientDisconnect must be a positive value: stop_after_client_disconnect is negative");
   if (group.max_client_disconnect && *group.max_client_disconnect < Duration::zero())
     faults.add("max_client_disconnect cannot be negative");
   if (group.disconnect) check_disconnect(group, *group.disconnect, job, faults);
   const auto wanted = absence(group);
   if (wanted.lost_after <= Duration::zero() || !wanted.stop_after) return;
-  faults.add(group.disconnect ? "Disconnect cannot be configured with both lost_after and stop_after"
+  faults.add(group.disconnect ? "Disconnect cannot be configured with both lost_after and stop_after: remove "
+                                "lost_after or stop_on_client_after"
                               : "Task group cannot be configured with both max_client_disconnect and "
                                 "stop_after_client_disconnect");
 }
 
 void check_run_time(const TaskGroup& group, const Job& job, Faults& faults) {
   if (!group.max_run_duration) return;
-  if (*group.max_run_duration <= Duration::zero()) faults.add("MaxRunDuration must be greater than zero");
+  if (*group.max_run_duration <= Duration::zero())
+    faults.add("MaxRunDuration must be greater than zero: raise or remove max_run_duration");
   if (!job.ends()) faults.add("Job type " + quoted(job.type) + " does not allow max_run_duration");
 }
 

@@ -15,7 +15,8 @@ void check_spec(const std::string& spec, Faults& faults) {
 }
 
 void check_periodic(const Periodic& periodic, Faults& faults) {
-  if (periodic.spec.empty() && periodic.specs.empty()) faults.add("Must specify a spec");
+  if (periodic.spec.empty() && periodic.specs.empty())
+    faults.add("Must specify a spec: the periodic block needs cron or crons");
   if (!periodic.spec.empty() && !periodic.specs.empty()) faults.add("Only one of cron and crons may be used");
   if (periodic.spec_type != "cron")
     faults.add("Unknown periodic specification type " + quoted(periodic.spec_type));
@@ -27,7 +28,8 @@ void check_periodic(const Periodic& periodic, Faults& faults) {
 
 void check_parameterized(const Parameterized& wanted, Faults& faults) {
   if (wanted.payload != "optional" && wanted.payload != "required" && wanted.payload != "forbidden")
-    faults.add("Unknown payload requirement: " + quoted(wanted.payload));
+    faults.add("Unknown payload requirement: " + quoted(wanted.payload) +
+               "; payload in the parameterized block must be optional, required or forbidden");
   if (wanted.max_running < 0) faults.add("max_running must not be negative");
   const std::set<std::string_view> optional(wanted.meta_optional.begin(), wanted.meta_optional.end());
   for (const auto& key : wanted.meta_required)
@@ -57,7 +59,8 @@ void check_children(const Job& job, Faults& faults) {
 // file of the node.
 void check_dispatch_payload(const DispatchPayload& wanted, Faults& faults) {
   const std::string_view file = wanted.file;
-  if (file.find('\0') != std::string_view::npos) return faults.add("dispatch_payload file holds a zero byte");
+  if (file.find('\0') != std::string_view::npos)
+    return faults.add("dispatch_payload file must not contain a zero byte");
   bool names_a_file = false;
   for (std::size_t at = 0; at <= file.size();) {
     const auto end = std::min(file.find('/', at), file.size());

@@ -17,7 +17,7 @@ bool is_identity_name(const std::string& name) {
 
 void check_token_change(const Keyword<ChangeMode>& mode, const std::string& signal, Faults& faults) {
   if (!mode.empty() && !mode.is(ChangeMode::noop, ChangeMode::restart, ChangeMode::signal))
-    faults.add("invalid change_mode: " + mode.text());
+    faults.add("invalid change_mode: " + mode.text() + "; use noop, restart or signal");
   else if (mode == ChangeMode::signal && signal.empty())
     faults.add("change_signal must be specified when using change_mode=\"signal\"");
   else if (mode != ChangeMode::signal && !signal.empty())
@@ -49,14 +49,16 @@ void check_vault(const Task& task, Faults& faults) {
   if (!*access) return;
   const auto& policies = (*access)->policies;
   if (std::find(policies.begin(), policies.end(), "root") != policies.end())
-    faults.add("Can not specify \"root\" policy");
+    faults.add("Can not specify \"root\" policy: remove it from policies in the vault block");
   if ((*access)->cluster != "default")
     faults.add("there is no Vault cluster " + quoted((*access)->cluster) + ": only \"default\" is supported");
   const auto& mode = (*access)->change_mode;
   if (!mode.is(ChangeMode::noop, ChangeMode::restart, ChangeMode::signal))
-    faults.add("Unknown change mode " + quoted(mode));
+    faults.add("Unknown change mode " + quoted(mode) +
+               "; change_mode in the vault block must be noop, restart or signal");
   if (mode == ChangeMode::signal && (*access)->change_signal.empty())
-    faults.add("Signal must be specified when using change mode \"signal\"");
+    faults.add(
+        "Signal must be specified when using change mode \"signal\": set change_signal in the vault block");
 }
 
 }  // namespace
@@ -64,7 +66,7 @@ void check_vault(const Task& task, Faults& faults) {
 void check_service_identity(const Service& service, Faults& faults) {
   if (!service.identity) return;
   if (service.identity->audience.empty())
-    faults.add("Service identity must provide at least one target aud value");
+    faults.add("Service identity must provide at least one target aud value: set aud in the identity block");
   auto identity = *service.identity;
   identity.name = "service";  // the node names it after the service
   check_identity(identity, faults);

@@ -46,9 +46,9 @@ void check_type(const Job& job, Faults& faults) {
   if (job.type.empty())
     faults.add("Missing job type");
   else if (job.type.text() == "_core")
-    faults.add("job type cannot be core");
+    faults.add("job type cannot be core: use service, batch, system or sysbatch");
   else if (!job.type.known())
-    faults.add("Invalid job type: \"" + job.type.text() + "\"");
+    faults.add("Invalid job type: \"" + job.type.text() + "\"; use service, batch, system or sysbatch");
   if (job.priority < limits::kPriorityMin || job.priority > limits::kPriorityMax)
     faults.add("Job priority must be between [" + std::to_string(limits::kPriorityMin) + ", " +
                std::to_string(limits::kPriorityMax) + "]");
@@ -93,24 +93,34 @@ void check_names(const std::vector<Item>& items, const std::string& what, const 
 }
 
 void check_update(const UpdateStrategy& u, Faults& faults) {
-  if (!u.health_check.known()) faults.add("Invalid health check given: \"" + u.health_check.text() + "\"");
+  if (!u.health_check.known())
+    faults.add("Invalid health check given: \"" + u.health_check.text() +
+               "\"; health_check in the update block must be checks, task_states or manual");
   if (u.max_parallel < 0)
-    faults.add("Max parallel can not be less than zero: " + std::to_string(u.max_parallel) + " < 0");
+    faults.add("Max parallel can not be less than zero: " + std::to_string(u.max_parallel) +
+               " < 0; correct max_parallel in the update block");
   if (u.canary < 0)
     faults.add("Canary count can not be less than zero: " + std::to_string(u.canary) + " < 0");
-  if (u.canary == 0 && u.auto_promote) faults.add("Auto Promote requires a Canary count greater than zero");
+  if (u.canary == 0 && u.auto_promote)
+    faults.add(
+        "Auto Promote requires a Canary count greater than zero: in the update block, set canary or remove "
+        "auto_promote");
   if (u.min_healthy_time < Duration::zero())
-    faults.add("Minimum healthy time may not be less than zero: " + format_duration(u.min_healthy_time));
+    faults.add("Minimum healthy time may not be less than zero: " + format_duration(u.min_healthy_time) +
+               "; correct min_healthy_time in the update block");
   if (u.healthy_deadline <= Duration::zero())
-    faults.add("Healthy deadline must be greater than zero: " + format_duration(u.healthy_deadline));
+    faults.add("Healthy deadline must be greater than zero: " + format_duration(u.healthy_deadline) +
+               "; correct healthy_deadline in the update block");
   if (u.progress_deadline < Duration::zero())
     faults.add("Progress deadline must be zero or greater: " + format_duration(u.progress_deadline));
   if (u.min_healthy_time >= u.healthy_deadline)
     faults.add("Minimum healthy time must be less than healthy deadline: " +
-               format_duration(u.min_healthy_time) + " > " + format_duration(u.healthy_deadline));
+               format_duration(u.min_healthy_time) + " > " + format_duration(u.healthy_deadline) +
+               "; in the update block, lower min_healthy_time or raise healthy_deadline");
   if (u.progress_deadline != Duration::zero() && u.healthy_deadline >= u.progress_deadline)
     faults.add("Healthy deadline must be less than progress deadline: " +
-               format_duration(u.healthy_deadline) + " > " + format_duration(u.progress_deadline));
+               format_duration(u.healthy_deadline) + " > " + format_duration(u.progress_deadline) +
+               "; in the update block, lower healthy_deadline or raise progress_deadline");
   if (u.stagger <= Duration::zero())
     faults.add("Stagger must be greater than zero: " + format_duration(u.stagger));
 }
@@ -127,14 +137,22 @@ void check_surge(const TaskGroup& group, Faults& faults) {
 void check_migrate(const MigrateStrategy& m, const Keyword<JobType>& type, Faults& faults) {
   if (type != JobType::service)
     return faults.add("Job type \"" + type.text() + "\" does not allow migrate block");
-  if (m.max_parallel < 0) faults.add("MaxParallel must be >= 0 but found " + std::to_string(m.max_parallel));
+  if (m.max_parallel < 0)
+    faults.add("MaxParallel must be >= 0 but found " + std::to_string(m.max_parallel) +
+               "; correct max_parallel in the migrate block");
   if (m.health_check != HealthSource::checks && m.health_check != HealthSource::task_states)
-    faults.add("Invalid HealthCheck: \"" + m.health_check.text() + "\"");
+    faults.add("Invalid HealthCheck: \"" + m.health_check.text() +
+               "\"; health_check in the migrate block must be checks or task_states");
   if (m.min_healthy_time < Duration::zero())
-    faults.add("MinHealthyTime is " + format_duration(m.min_healthy_time) + " but must be >= 0");
+    faults.add("MinHealthyTime is " + format_duration(m.min_healthy_time) +
+               " but must be >= 0; correct min_healthy_time in the migrate block");
   if (m.healthy_deadline < Duration::zero())
-    faults.add("HealthyDeadline is " + format_duration(m.healthy_deadline) + " but must be >= 0");
-  if (m.min_healthy_time > m.healthy_deadline) faults.add("MinHealthyTime must be less than HealthyDeadline");
+    faults.add("HealthyDeadline is " + format_duration(m.healthy_deadline) +
+               " but must be >= 0; correct healthy_deadline in the migrate block");
+  if (m.min_healthy_time > m.healthy_deadline)
+    faults.add(
+        "MinHealthyTime must be less than HealthyDeadline; in the migrate block, lower min_healthy_time or "
+        "raise healthy_deadline");
 }
 
 void check_count(const TaskGroup& group, const Keyword<JobType>& type, Faults& faults) {
@@ -172,9 +190,9 @@ void check_policies(const TaskGroup& group, const Keyword<JobType>& type, Faults
   if (group.migrate && group.migrate->surge) check_surge(group, faults);
   if (group.ephemeral_disk && group.ephemeral_disk->size_mb < limits::kDiskMbMin)
     faults.add("minimum DiskMB value is " + std::to_string(limits::kDiskMbMin) + "; got " +
-               std::to_string(group.ephemeral_disk->size_mb));
+               std::to_string(group.ephemeral_disk->size_mb) + "; raise size in the ephemeral_disk block");
   if (group.shutdown_delay && *group.shutdown_delay < Duration::zero())
-    faults.add("ShutdownDelay must be a positive value");
+    faults.add("ShutdownDelay must be a positive value: shutdown_delay is negative");
 }
 
 void check_group(const TaskGroup& group, const Job& job, Faults& faults) {

@@ -26,9 +26,12 @@ void check_distinct_property(const Constraint& c, Faults& faults) {
   if (c.rtarget.empty()) return;
   const auto allowed = parse_integer<std::uint64_t>(c.rtarget);
   if (!allowed)
-    faults.add("Failed to convert RTarget " + quoted(c.rtarget) + " to uint64");
+    faults.add("Failed to convert RTarget " + quoted(c.rtarget) +
+               " to uint64: the value of a distinct_property constraint must be a whole number");
   else if (*allowed < 1)
-    faults.add("Distinct Property must have an allowed count of 1 or greater: 0 < 1");
+    faults.add(
+        "Distinct Property must have an allowed count of 1 or greater: 0 < 1; set the constraint's value to "
+        "at least 1");
 }
 
 // `kind` is "constraint type" or "affinity operator".
@@ -36,12 +39,15 @@ template <class Rule>
 void check_operand(const Rule& rule, const std::string& kind, Faults& faults) {
   const auto& operand = rule.operand;
   if (is_one_of(operand, kSetOperands)) {
-    if (rule.rtarget.empty()) faults.add("Set contains constraint requires an RTarget");
+    if (rule.rtarget.empty())
+      faults.add("Set contains constraint requires an RTarget: set \"value\" to a comma-separated list");
   } else if (is_one_of(operand, kComparisons) || operand == "regexp" || operand == "version" ||
              operand == "semver") {
-    if (rule.rtarget.empty()) faults.add("Operator " + quoted(operand) + " requires an RTarget");
+    if (rule.rtarget.empty())
+      faults.add("Operator " + quoted(operand) + " requires an RTarget: set \"value\"");
   } else if (operand == "is_set" || operand == "is_not_set") {
-    if (!rule.rtarget.empty()) faults.add("Operator " + quoted(operand) + " does not support an RTarget");
+    if (!rule.rtarget.empty())
+      faults.add("Operator " + quoted(operand) + " does not support an RTarget: remove \"value\"");
   } else {
     faults.add("Unknown " + kind + " " + quoted(operand));
   }
@@ -53,12 +59,12 @@ void check_constraint(const Constraint& c, Faults& faults) {
     check_distinct_property(c, faults);
   else
     check_operand(c, "constraint type", faults);
-  if (c.ltarget.empty()) faults.add("No LTarget provided but is required by constraint");
+  if (c.ltarget.empty()) faults.add("No LTarget provided but is required by constraint: set \"attribute\"");
 }
 
 void check_affinity(const Affinity& a, Faults& faults) {
   check_operand(a, "affinity operator", faults);
-  if (a.ltarget.empty()) faults.add("No LTarget provided but is required");
+  if (a.ltarget.empty()) faults.add("No LTarget provided but is required: set \"attribute\"");
   if (a.weight == 0) faults.add("Affinity weight cannot be zero");
   if (a.weight < -100 || a.weight > 100) faults.add("Affinity weight must be within the range [-100,100]");
 }
@@ -104,7 +110,7 @@ void check_attempts_fit(const ReschedulePolicy& p, Faults& faults) {
   if (*p.delay_function != DelayFunction::constant)
     text += ", delay function " + quoted(*p.delay_function) + " and delay ceiling " +
             format_duration(*p.max_delay);
-  faults.add(std::move(text));
+  faults.add(text + "; in the reschedule block, raise interval, or lower attempts or delay");
 }
 
 }  // namespace
@@ -137,18 +143,20 @@ void check_restart(const RestartPolicy& p, Faults& faults, bool of_task) {
   const auto attempts = p.attempts.value_or(0);
   const auto interval = p.interval.value_or(Duration{}), delay = p.delay.value_or(Duration{});
   const auto mode = p.mode.value_or("");
-  if (!mode.known()) faults.add("Unsupported restart mode: " + quoted(mode));
+  if (!mode.known()) faults.add("Unsupported restart mode: " + quoted(mode) + "; use \"fail\" or \"delay\"");
   if (attempts < 0) faults.add("Restart attempts can't be negative");
   if (attempts == 0 && mode != RestartMode::fail)
-    faults.add("Restart policy " + quoted(mode) + " with 0 attempts is ambiguous");
+    faults.add("Restart policy " + quoted(mode) +
+               " with 0 attempts is ambiguous: set mode = \"fail\" in the restart block, or raise attempts");
   if (interval < limits::kRestartIntervalMin)
     faults.add("Interval can not be less than " + format_duration(limits::kRestartIntervalMin) + " (got " +
-               format_duration(interval) + ")");
+               format_duration(interval) + "); raise interval in the restart block");
   if (delay < Duration::zero())
     faults.add("Restart delay can't be negative");
   else if (!of_task && attempts > 0 && delay > interval / attempts)
     faults.add("Nomad can't restart the TaskGroup " + std::to_string(attempts) + " times in an interval of " +
-               format_duration(interval) + " with a delay of " + format_duration(delay));
+               format_duration(interval) + " with a delay of " + format_duration(delay) +
+               "; in the restart block, raise interval, or lower attempts or delay");
 }
 
 void check_reschedule(const ReschedulePolicy& p, Faults& faults) {
@@ -159,22 +167,26 @@ void check_reschedule(const ReschedulePolicy& p, Faults& faults) {
   const auto before = faults.list.size();
   if (*p.delay < limits::kRescheduleDelayMin)
     faults.add("Delay cannot be less than " + format_duration(limits::kRescheduleDelayMin) + " (got " +
-               format_duration(*p.delay) + ")");
+               format_duration(*p.delay) + "); raise delay in the reschedule block");
   if (!function.known())
     faults.add("Invalid delay function " + quoted(function) +
-               ", must be one of [\"constant\" \"exponential\" \"fibonacci\"]");
+               ", must be one of [\"constant\" \"exponential\" \"fibonacci\"]; correct delay_function in the "
+               "reschedule block");
   if (!constant && *p.max_delay < *p.delay)
     faults.add("Max Delay cannot be less than Delay " + format_duration(*p.delay) + " (got " +
-               format_duration(*p.max_delay) + ")");
+               format_duration(*p.max_delay) + "); raise max_delay in the reschedule block");
   if (*p.unlimited) {
-    if (*p.attempts > 0) faults.add("If Attempts >0, Unlimited cannot also be set to true");
+    if (*p.attempts > 0)
+      faults.add(
+          "If Attempts >0, Unlimited cannot also be set to true; in the reschedule block, set unlimited = "
+          "false or attempts = 0");
     return;
   }
   if (*p.interval <= Duration::zero())
-    faults.add("Interval must be a non zero value if Attempts > 0");
+    faults.add("Interval must be a non zero value if Attempts > 0; set interval in the reschedule block");
   else if (*p.interval < limits::kRescheduleIntervalMin)
     faults.add("Interval cannot be less than " + format_duration(limits::kRescheduleIntervalMin) + " (got " +
-               format_duration(*p.interval) + ")");
+               format_duration(*p.interval) + "); raise interval in the reschedule block");
   if (faults.list.size() == before) check_attempts_fit(p, faults);
 }
 

@@ -163,7 +163,8 @@ class ServiceRules {
   }
 
   void check_script(const ServiceCheck& c, const Service& s, Faults& faults) const {
-    if (c.command.empty()) faults.add("script type must have a valid script path");
+    if (c.command.empty())
+      faults.add("script type must have a valid script path: set command in the check block");
     if (!c.task_name.empty() && !has_task(c.task_name))
       faults.add("task " + quoted(c.task_name) + " does not exist");
     if (task_.empty() && c.task_name.empty() && s.task_name.empty() && group_.tasks.size() > 1)
@@ -172,9 +173,11 @@ class ServiceRules {
 
   static void check_http(const ServiceCheck& c, Faults& faults) {
     if (c.path.empty())
-      faults.add("http type must have a valid http path");
+      faults.add("http type must have a valid http path: set path in the check block");
     else if (!c.path.starts_with('/') && c.path.find("://") != std::string::npos)
-      faults.add("http type must have a relative http path");
+      faults.add(
+          "http type must have a relative http path: path must be like \"/health\", without a scheme or "
+          "host");
     if (!one_of(c.protocol, std::to_array<std::string_view>({"", "http", "https"})))
       faults.add("protocol must be \"http\" or \"https\"; not " + quoted(c.protocol));
   }

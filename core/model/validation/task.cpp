@@ -35,21 +35,25 @@ void check_resources(const Resources& r, Faults& faults) {
     faults.add("minimum CPU value is " + std::to_string(limits::kCpuMin) + "; got " + std::to_string(r.cpu));
   if (r.memory_mb < limits::kMemoryMbMin)
     faults.add("minimum MemoryMB value is " + std::to_string(limits::kMemoryMbMin) + "; got " +
-               std::to_string(r.memory_mb));
+               std::to_string(r.memory_mb) + "; raise memory in the resources block");
   if (r.cpu > limits::kResourceMax || r.memory_mb > limits::kResourceMax)
     faults.add("maximum CPU or MemoryMB value is " + std::to_string(limits::kResourceMax));
   if (r.memory_max_mb != 0 && r.memory_max_mb != kNoMemoryLimit && r.memory_max_mb < r.memory_mb)
     faults.add("MemoryMaxMB value (" + std::to_string(r.memory_max_mb) +
-               ") should be larger than MemoryMB value (" + std::to_string(r.memory_mb) + ")");
+               ") should be larger than MemoryMB value (" + std::to_string(r.memory_mb) +
+               "); in the resources block, raise memory_max or lower memory");
   check_devices(r, faults);
   if (r.disk_mb != 0)
     faults.add("Task can't ask for disk resources, they have to be specified at the task group level.");
 }
 
 void check_logs(const LogConfig& logs, const TaskGroup& group, Faults& faults) {
-  if (logs.max_files < 1) faults.add("minimum number of files is 1; got " + std::to_string(logs.max_files));
+  if (logs.max_files < 1)
+    faults.add("minimum number of files is 1; got " + std::to_string(logs.max_files) +
+               "; raise max_files in the logs block");
   if (logs.max_file_size_mb < 1)
-    faults.add("minimum file size is 1MB; got " + std::to_string(logs.max_file_size_mb));
+    faults.add("minimum file size is 1MB; got " + std::to_string(logs.max_file_size_mb) +
+               "; raise max_file_size in the logs block");
   if (logs.max_files < 1 || logs.max_file_size_mb < 1 || !group.ephemeral_disk) return;
   const auto disk = group.ephemeral_disk->size_mb;
   const bool fits =
@@ -57,7 +61,9 @@ void check_logs(const LogConfig& logs, const TaskGroup& group, Faults& faults) {
   if (!fits)
     faults.add("log storage (" + std::to_string(logs.max_files) + " files of " +
                std::to_string(logs.max_file_size_mb) + " MB) must be less than requested disk capacity (" +
-               std::to_string(disk) + " MB)");
+               std::to_string(disk) +
+               " MB); raise size in the ephemeral_disk block, or lower max_files or max_file_size in the "
+               "logs block");
 }
 
 void check_task_constraints(const Task& task, Faults& faults) {
@@ -65,7 +71,8 @@ void check_task_constraints(const Task& task, Faults& faults) {
   for (std::size_t i = 0; i < task.constraints.size(); ++i) {
     const auto& operand = task.constraints[i].operand;
     if (operand == "distinct_hosts" || operand == "distinct_property")
-      faults.add("Constraint " + std::to_string(i + 1) + " has disallowed Operand at task level: " + operand);
+      faults.add("Constraint " + std::to_string(i + 1) + " has disallowed Operand at task level: " + operand +
+                 "; move the constraint to the group or the job");
   }
 }
 
@@ -130,7 +137,8 @@ void check_lifecycle(const Task& task, Faults& faults) {
   if (hook.empty())
     inner.add("no lifecycle hook provided");
   else if (!hook.known())
-    inner.add("invalid hook: " + hook.text());
+    inner.add("invalid hook: " + hook.text() +
+              "; hook in the lifecycle block must be prestart, poststart or poststop");
   else if (hook == LifecycleHook::poststop && task.lifecycle->sidecar)
     inner.add("a poststop task cannot be a sidecar: it starts after the main tasks have stopped");
   faults.add_nested("Lifecycle", inner);
@@ -167,8 +175,10 @@ void check_task(const Task& task, const TaskGroup& group, Faults& faults) {
   if (const auto place = zero_byte_in(task); !place.empty() && place != "Name")
     faults.add(place + " must not contain a zero byte");
   if (task.driver.empty()) faults.add("Missing task driver");
-  if (task.kill_timeout < Duration::zero()) faults.add("KillTimeout must be a positive value");
-  if (task.shutdown_delay < Duration::zero()) faults.add("ShutdownDelay must be a positive value");
+  if (task.kill_timeout < Duration::zero())
+    faults.add("KillTimeout must be a positive value: kill_timeout is negative");
+  if (task.shutdown_delay < Duration::zero())
+    faults.add("ShutdownDelay must be a positive value: shutdown_delay is negative");
   if (task.resources)
     check_resources(*task.resources, faults);
   else

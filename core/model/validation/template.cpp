@@ -42,12 +42,18 @@ bool escapes(std::string_view path) {
 
 void check_change(const Template& wanted, Faults& faults) {
   if (wanted.change_mode == ChangeMode::signal) {
-    if (wanted.env) faults.add("cannot use signals with env var templates");
+    if (wanted.env)
+      faults.add(
+          "cannot use signals with env var templates: env = true needs a change_mode other than \"signal\"");
   } else if (wanted.change_mode == ChangeMode::script) {
     if (!wanted.change_script)
-      faults.add("must specify change script configuration value when change mode is script");
+      faults.add(
+          "must specify change script configuration value when change mode is script: add a change_script "
+          "block");
     else if (wanted.change_script->command.empty())
-      faults.add("must specify script path value when change mode is script");
+      faults.add(
+          "must specify script path value when change mode is script: set command in the change_script "
+          "block");
     else if (wanted.change_script->timeout <= Duration::zero())
       faults.add("change_script timeout must be positive");
   } else if (!wanted.change_mode.known()) {
@@ -57,9 +63,9 @@ void check_change(const Template& wanted, Faults& faults) {
 
 void check_template(const Template& wanted, bool vault, Faults& faults) {
   if (wanted.source.empty() && wanted.data.empty())
-    faults.add("Must specify a source path or have an embedded template");
+    faults.add("Must specify a source path or have an embedded template: set source or data");
   if (!wanted.source.empty() && !wanted.data.empty())
-    faults.add("Cannot specify both a source path and an embedded template");
+    faults.add("Cannot specify both a source path and an embedded template: set only one of source and data");
   if (wanted.destination.empty()) faults.add("Must specify a destination for the template");
   if (escapes(wanted.destination)) faults.add("destination escapes allocation directory");
   if (escapes(wanted.source)) faults.add("source escapes allocation directory");
@@ -69,7 +75,7 @@ void check_template(const Template& wanted, bool vault, Faults& faults) {
   const auto& perms = wanted.perms;
   const auto [end, code] = std::from_chars(perms.data(), perms.data() + perms.size(), mode, 8);
   if (code != std::errc{} || end != perms.data() + perms.size() || mode > 07777)
-    faults.add("Failed to parse " + quoted(perms) + " as octal");
+    faults.add("Failed to parse " + quoted(perms) + " as octal: perms must be a file mode such as \"0644\"");
   if (wanted.wait && wanted.wait->min && wanted.wait->max && *wanted.wait->min > *wanted.wait->max)
     faults.add("wait min " + format_duration(*wanted.wait->min) + " is greater than max " +
                format_duration(*wanted.wait->max));

@@ -67,7 +67,9 @@ void check_csi_sharing(const Volume& volume, const TaskGroup& group, const Job& 
 
 void check_volume(const Volume& volume, const TaskGroup& group, const Job& job, Faults& faults) {
   if (volume.type == VolumeType::host) return check_host_volume(volume, group, job, faults);
-  if (volume.type != VolumeType::csi) return faults.add("volume has unrecognized type " + volume.type.text());
+  if (volume.type != VolumeType::csi)
+    return faults.add("volume has unrecognized type " + volume.type.text() +
+                      "; type must be \"host\" or \"csi\"");
   if (volume.source.empty()) faults.add("volume has an empty source");
   if (volume.sticky.value_or(false)) faults.add("CSI volumes cannot be sticky");
   check_csi_modes(volume, faults);
@@ -80,7 +82,8 @@ void check_csi_plugin(const Task& task, Faults& faults) {
   const auto plugin = csi_plugin_of(task);
   if (!plugin.ok()) return faults.add("csi_plugin: " + plugin.error().detail);
   if (!*plugin) return;
-  if ((*plugin)->id.empty()) faults.add("CSIPluginConfig must have a non-empty PluginID");
+  if ((*plugin)->id.empty())
+    faults.add("CSIPluginConfig must have a non-empty PluginID: set id in the csi_plugin block");
   const auto& type = (*plugin)->type;
   if (!type.known())
     faults.add("CSIPluginConfig PluginType must be one of 'node', 'controller', or 'monolith', got: " +

@@ -37,7 +37,7 @@ Status complete(AclLink& link, const Setting& s) {
 
 Status check_kind(const AclToken& token) {
   const bool given = !token.policies.empty() || !token.roles.empty();
-  if (!is_uuid(token.accessor_id)) return bad("token", "the accessor is not a UUID");
+  if (!is_uuid(token.accessor_id)) return bad("token", "the accessor ID is not a UUID");
   if (token.name.size() > limits::kAclTextMax) return bad("token", "token name too long");
   if (token.type == model::kManagementToken)
     return given ? Status(bad("token", "management token cannot be associated with policies or roles"))

@@ -88,7 +88,9 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::csi_listing:
     case RecordKind::host_volume:  // host_volumes.cpp
     case RecordKind::host_volume_claim:
-      return Error{Errc::denied, "volumes cannot be changed as records: use the volume API"};
+      return Error{
+          Errc::denied,
+          "this request cannot change or delete a volume: use the \"nomad volume\" commands or /v1/volume"};
     case RecordKind::scaling_events:
       return kWrittenWithJobs;
     case RecordKind::job_health:
@@ -150,7 +152,9 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::csi_listing:
     case RecordKind::host_volume:
     case RecordKind::host_volume_claim:
-      return Error{Errc::denied, "volumes cannot be changed as records: use the volume API"};
+      return Error{
+          Errc::denied,
+          "this request cannot change or delete a volume: use the \"nomad volume\" commands or /v1/volume"};
     case RecordKind::scheduler_config:
       return Error{Errc::denied, "the scheduler configuration can be changed, not deleted"};
     case RecordKind::scaling_events:

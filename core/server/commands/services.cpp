@@ -16,8 +16,9 @@ Status check_service(const model::ServiceRegistration& service) {
   if (service.service_name.empty()) return invalid("missing service name");
   const auto& address = service.address;
   if (address.empty() || address == "0.0.0.0" || address == "::")
-    return invalid("invalid service registration address");
-  if (service.port < 0 || service.port > model::kPortMax) return invalid("invalid service registration port");
+    return invalid("invalid service registration address: it must not be empty, 0.0.0.0 or ::");
+  if (service.port < 0 || service.port > model::kPortMax)
+    return invalid("invalid service registration port: it must be between 0 and 65535");
   return ok_status();
 }
 

@@ -41,7 +41,7 @@ core::Result<std::vector<Address>> look_up(const std::string& host) {
   uv_freeaddrinfo(request.addrinfo);
   uv_loop_close(&loop);
   if (status < 0) return error_from(status, what);
-  if (found.empty()) return core::Error{core::Errc::not_found, what + ": no address"};
+  if (found.empty()) return core::Error{core::Errc::not_found, what + ": the name resolves to no address"};
   return found;
 }
 

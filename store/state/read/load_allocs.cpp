@@ -130,7 +130,8 @@ Result<model::JobPtr> find_version(Connection& db, Books& books, const model::Jo
   const auto book = books.jobs.find(job);
   auto* const version = book == books.jobs.end() ? nullptr : book->second.version(job_modify_index);
   if (version == nullptr)
-    return Error{Errc::corrupt, db.path() + ": an allocation of job " + job.id.text + " lacks its version"};
+    return Error{Errc::corrupt, db.path() + ": an allocation of job " + job.id.text +
+                                    " refers to a job version that is not stored"};
   if (!version->body) {
     TRY(version->body, load_version(db, job, job_modify_index));
   }

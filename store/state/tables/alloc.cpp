@@ -155,7 +155,8 @@ Result<AllocReader::Read> AllocReader::read(const Query& query) {
   a.modify_time = {row.modify_time};
   const auto behind = width(kAllocTable);
   if (query.is_null(behind))
-    return Error{Errc::corrupt, query.path() + ": allocation " + a.id.text + " lacks its document"};
+    return Error{Errc::corrupt,
+                 query.path() + ": allocation " + a.id.text + " is damaged: its JSON document is missing"};
   TRY(const auto document, read_row(kAllocDocTable, query, behind));
   TRY(read_doc(document.doc, a));
   sum_.add(row.digest);
@@ -166,7 +167,8 @@ Result<AllocReader::Read> AllocReader::read(const Query& query) {
 Status AllocReader::read_doc(std::string_view doc, model::Allocation& out) {
   if (before_metrics_.empty() || !doc.starts_with(before_metrics_) || !doc.ends_with("}}")) {
     const auto begin = metrics_begin(doc);
-    if (begin == 0) return Error{Errc::corrupt, "a document of an allocation without metrics"};
+    if (begin == 0)
+      return Error{Errc::corrupt, "the state database is damaged: a stored allocation has no metrics"};
     placed_ = {};
     before_metrics_.clear();
     TRY(read_json(std::string(doc.substr(0, begin - kMetricsKey.size())) + "}", placed_));

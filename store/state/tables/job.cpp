@@ -141,7 +141,8 @@ Status load_current(Connection& db, model::Cluster& cluster, Books& books) {
     cluster.put(book.summary);
     auto* const version = book.version({row.job_modify_index});
     if (version == nullptr || !version->listed || version != &book.versions.back())
-      return Error{Errc::corrupt, db.path() + ": job " + key.id.text + " lacks its current version"};
+      return Error{Errc::corrupt,
+                   db.path() + ": job " + key.id.text + " is damaged: its current version is missing"};
     TRY(version->body, load_version(db, key, version->job_modify_index));
     auto job = *version->body;
     TRY(read_word(row.status, job.status));

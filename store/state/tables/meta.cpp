@@ -124,10 +124,13 @@ Result<Position> load_position(Connection& db) {
   {
     TRY(auto rows, db.query(select_sql(kMetaTable)));
     TRY(const bool found, rows.step());
-    if (!found) return Error{Errc::corrupt, db.path() + ": does not say where it stands"};
+    if (!found)
+      return Error{Errc::corrupt,
+                   db.path() + ": the database is damaged: the last applied log entry is not recorded"};
     TRY(const auto row, read_row(kMetaTable, rows));
     if (row.applied_digest.bytes.size() != sizeof(core::Digest::bytes))
-      return Error{Errc::corrupt, db.path() + ": does not say where it stands"};
+      return Error{Errc::corrupt,
+                   db.path() + ": the database is damaged: the last applied log entry is not recorded"};
     position.applied = {.term = {row.applied_term}, .index = {row.applied_index}};
     position.digest = core::Digest::from(row.applied_digest.bytes);
     position.time = {row.applied_time};

@@ -54,8 +54,8 @@ Result<ReadNode> read_node(const Query& query) {
   TRY(const auto row, read_row(kNodeTable, query));
   const auto behind = width(kNodeTable);
   if (query.is_null(behind))
-    return core::Error{core::Errc::corrupt,
-                       query.path() + ": node " + std::string(row.id) + " lacks its document"};
+    return core::Error{core::Errc::corrupt, query.path() + ": node " + std::string(row.id) +
+                                                " is damaged: its JSON document is missing"};
   TRY(const auto document, read_row(kNodeDocTable, query, behind));
   auto node = std::make_shared<model::Node>();
   TRY(read_json(document.doc, *node));

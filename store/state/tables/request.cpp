@@ -36,7 +36,9 @@ Result<model::SettledRequest> read_request(const RequestRow& row) {
   TRY(out.id.low, name.u64());
   if (!row.error.empty()) {
     const auto code = core::errc_from(row.error);
-    if (!code) return Error{Errc::corrupt, "unknown word \"" + std::string(row.error) + "\""};
+    if (!code)
+      return Error{Errc::corrupt,
+                   "a stored request has the unknown error code \"" + std::string(row.error) + "\""};
     out.refused = std::make_shared<const Error>(Error{*code, std::string(row.error_detail)});
   }
   TRY(read_json(row.evals.value_or(""), out.evals));

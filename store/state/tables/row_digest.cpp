@@ -114,8 +114,8 @@ Result<RowSum> stored_sum(Connection& db, const TableSpec& table) {
   TRY(auto row, db.query("SELECT rows, sum FROM row_sum WHERE name = ?1", table.name));
   TRY(const bool found, row.step());
   if (!found)
-    return Error{Errc::corrupt,
-                 db.path() + ": does not say how many rows are in table " + std::string(table.name)};
+    return Error{Errc::corrupt, db.path() + ": the database is damaged: no row count is recorded for table " +
+                                    std::string(table.name)};
   return RowSum{.rows = row.integer(0), .sum = row.unsigned_integer(1)};
 }
 
@@ -130,7 +130,7 @@ Status check_sum(Connection& db, const TableSpec& table, const RowSum& found) {
   if (found == written) return core::ok_status();
   const auto where = db.path() + ": table " + std::string(table.name);
   if (found.rows == written.rows)
-    return Error{Errc::corrupt, where + ": a row stands for another that was written"};
+    return Error{Errc::corrupt, where + ": the rows do not match the table's checksum"};
   return Error{Errc::corrupt, where + ": holds " + std::to_string(found.rows) + " rows, " +
                                   std::to_string(written.rows) + " were written"};
 }

@@ -208,6 +208,7 @@ TEST_CASE("a command reaches a node without an open port through a server of ano
       asking(abroad[0], "/v1/client/allocation/" + alloc + "/exec?region=global&tty=perhaps", "", kWebSocket);
   CHECK_THAT(refused.read_until("as a bool"),
              Catch::StartsWith("HTTP/1.1 500") && Contains("\"tty\" (perhaps)"));
-  CHECK_THAT(asking(abroad[0], "/v1/event/stream?region=global", "", kWebSocket).read_until("no tunnel"),
-             Contains("the peer opened no tunnel"));
+  CHECK_THAT(
+      asking(abroad[0], "/v1/event/stream?region=global", "", kWebSocket).read_until("opening a tunnel"),
+      Contains("the peer ended the RPC request without opening a tunnel"));
 }

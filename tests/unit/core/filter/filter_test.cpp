@@ -138,7 +138,8 @@ TEST_CASE("a filter is refused where Nomad refuses it, in the same words") {
   REQUIRE(cases.ok());
   for (const auto& one : *cases) {
     INFO(one[0]);
-    CHECK(why_not(one[0]) == one[1]);
+    // Nomad's words, and the explanation that we append to a syntax error.
+    CHECK(why_not(one[0]) == one[1] + (one.size() > 2 ? one[2] : ""));
   }
   CHECK(why_not("ID == a1 and\n  Name = x").starts_with("2:8 (20): no match found"));
 }

@@ -43,7 +43,7 @@ TEST_CASE("the node that lacks least is named, with what it lacks", "[sched][rem
 TEST_CASE("a node that would do but takes no work is named", "[sched][remedy]") {
   Scene s;
   s.add(s.node(1, "a", 1000, 1000).ineligible());
-  CHECK(s.remedies(JobBuilder().task("t", 900, 900)) == Texts{"node \"a\", if it took work"});
+  CHECK(s.remedies(JobBuilder().task("t", 900, 900)) == Texts{"node \"a\", if it were ready and eligible"});
   s.set_node({test::uuid(1)}, NodeStatus::down);
   CHECK(s.remedies(JobBuilder().task("t", 900, 900)) == Texts{});
 }

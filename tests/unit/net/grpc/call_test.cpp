@@ -74,9 +74,9 @@ TEST_CASE("What is no gRPC answer is told as such") {
   Rig rig;
   CHECK(rig.error({.status = "", .http_status = "404"}).detail == "no gRPC answer: HTTP status 404");
   CHECK(rig.error({.status = ""}).detail == "no gRPC answer: the response ends without a status");
-  CHECK(rig.error({.body = ""}).detail == "no gRPC answer: it has no message");
+  CHECK(rig.error({.body = ""}).detail == "no gRPC answer: the response has no message");
   CHECK(rig.error({.body = core::Bytes("\1\0\0\0\1x", 6)}).detail ==
-        "the answer is compressed, which was not asked for");
+        "the gRPC response is compressed, but this client does not support compression");
   CHECK(rig.error({.body = core::Bytes("\0\0\0\0\2x", 6)}).detail ==
         "no gRPC answer: the message's size does not match its length prefix");
   CHECK(rig.error({.body = core::Bytes("\0\x7F\0\0\2x", 6)}).code == Errc::too_large);
@@ -103,7 +103,7 @@ TEST_CASE("Who closes the connection, or speaks something else, or is not there,
   const auto error = rig.call("x").error();
   CAPTURE(words, error.detail);
   CHECK(error.detail.starts_with(words.empty() ? "the server closed the connection"
-                                               : "no gRPC answer: no HTTP/2"));
+                                               : "no gRPC answer: the server does not speak valid HTTP/2"));
 }
 
 TEST_CASE("An answer whose end is malformed is none, though its status came first") {

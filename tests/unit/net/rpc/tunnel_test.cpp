@@ -154,7 +154,8 @@ TEST_CASE("a peer that opens no tunnel gives an error", "[rpc][tunnel]") {
   Tunnels rpc;
   CHECK(rpc.open(99).error().code == Errc::unsupported);
   CHECK(rpc.open(Tunnels::kServerOnly).error().code == Errc::denied);
-  CHECK(rpc.open(Tunnels::kEcho).error().detail == "the peer opened no tunnel");
+  CHECK(rpc.open(Tunnels::kEcho).error().detail == "the peer ended the RPC request without opening a tunnel");
   CHECK(rpc.open(Tunnels::kKeep, 20ms).error().code == Errc::timeout);
-  CHECK(rpc.call(0xffff, "no id").error().detail == "no such tunnel is being opened");
+  CHECK(rpc.call(0xffff, "no id").error().detail ==
+        "cannot open the RPC tunnel: its request is unknown, timed out or was cancelled");
 }

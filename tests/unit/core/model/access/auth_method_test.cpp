@@ -61,9 +61,12 @@ TEST_CASE("an auth method must say who signs tokens, and for how long its own ar
     const char* why;
   };
   const Case of_token[] = {
-      {[](AuthMethod& m) { m.name = "a b"; }, "invalid name 'a b'"},
-      {[](AuthMethod& m) { m.type = "LDAP"; }, "invalid token type 'LDAP'"},
-      {[](AuthMethod& m) { m.token_locality = ""; }, "invalid token locality ''"},
+      {[](AuthMethod& m) { m.name = "a b"; },
+       "invalid name 'a b': the name of an auth method must have 1 to 128 letters, digits and '-'"},
+      {[](AuthMethod& m) { m.type = "LDAP"; },
+       "invalid token type 'LDAP': the auth method's Type must be \"JWT\" or \"OIDC\""},
+      {[](AuthMethod& m) { m.token_locality = ""; },
+       "invalid token locality '': the auth method's TokenLocality must be \"local\" or \"global\""},
       {[](AuthMethod& m) { m.max_token_ttl.value = 30s; },
        "invalid MaxTokenTTL value '30s' (should be between 1m0s and 24h0m0s)"},
       {[](AuthMethod& m) { m.token_name_format = "${x"; }, "TokenNameFormat: \"${\" has no closing \"}\""},
@@ -105,10 +108,13 @@ TEST_CASE("a binding rule gives one thing", "[model][sign-in]") {
   };
   CHECK(refused("role", "team-${value.team}").empty());
   CHECK(refused("management", "").empty());
-  CHECK(refused("", "") == "bind type is missing");
-  CHECK(refused("node", "n") == "unsupported bind type: \"node\"");
-  CHECK(refused("policy", "") == "bind name is missing");
-  CHECK(refused("management", "all") == "bind name should be empty");
+  CHECK(refused("", "") == "bind type is missing: BindType must be role, policy or management");
+  CHECK(refused("node", "n") ==
+        "unsupported bind type: \"node\"; BindType must be role, policy or management");
+  CHECK(refused("policy", "") ==
+        "bind name is missing: set BindName to the role or policy that the rule grants");
+  CHECK(refused("management", "all") ==
+        "bind name should be empty: a binding rule of type management takes no BindName");
   CHECK(refused("role", "${") == "bind name: \"${\" has no closing \"}\"");
 }
 

@@ -20,7 +20,8 @@ TEST_CASE("variables stand under plain paths, and below nomad/ only where it mea
 }
 
 TEST_CASE("a variable holds something, and no more than 64 KiB", "[model][variables]") {
-  CHECK(check_variable_items({}).error().detail == "empty variables are invalid");
+  CHECK(check_variable_items({}).error().detail ==
+        "empty variables are invalid: a variable needs at least one item");
   CHECK(check_variable_items({{"k", std::string(65535, 'x')}}).ok());
   CHECK(check_variable_items({{"k", std::string(65536, 'x')}}).error().detail ==
         "variables are limited to 64KiB in total size");

@@ -71,8 +71,8 @@ TEST_CASE("nothing waits for what never comes", "[model][after]") {
   CHECK(refusal(state, job("web", {"db:complete"})) ==
         "after: \"db\" is a service job, which is never complete; wait until it is healthy");
   CHECK(refusal(state, job("web", {"nightly:complete"})) ==
-        "after: \"nightly\" only starts other jobs; name one of them, or let a parameterized job follow each "
-        "that is complete");
+        "after: \"nightly\" is periodic or parameterized, so only its child jobs run; name a child job, or "
+        "make this job parameterized and wait for \"complete\"");
   const auto parameterized = [](Job& j) { j.parameterized.emplace(); };
   CHECK(refusal(state, job("report", {"nightly:complete"}, "batch").with(parameterized)).empty());
   CHECK_FALSE(refusal(state, job("report", {"nightly:healthy"}, "batch").with(parameterized)).empty());

@@ -48,5 +48,6 @@ TEST_CASE("a node that says too little is refused", "[model][node]") {
   CHECK(refusal([](Node& n) { n.name = {}; }) == "missing node name for client registration");
   CHECK(refusal([](Node& n) { n.attributes = {}; }) == "missing attributes for client registration");
   CHECK(refusal([](Node& n) { n.name = std::string(600, 'x'); }).find("512 bytes") != std::string::npos);
-  CHECK(refusal([](Node& n) { n.reserved.cpu = 5000; }) == "node reserves more than it has");
+  CHECK(refusal([](Node& n) { n.reserved.cpu = 5000; }) ==
+        "node reserves more than it has: lower cpu, memory or disk in the client's reserved block");
 }

@@ -211,7 +211,7 @@ TEST_CASE("a row that is gone, twice there, or an older one, is damage", "[state
     REQUIRE(StateMachine::open(path).ok());
     run(path, "UPDATE eval SET digest = " + before[0] + ", status = '" + before[1] + "', modify_index = " +
                   before[2] + ", modify_time = " + before[3] + ", doc = '" + before[4] + "' WHERE seq = 1");
-    CHECK(refusal(path) == path + ": table eval: a row stands for another that was written");
+    CHECK(refusal(path) == path + ": table eval: the rows do not match the table's checksum");
   }
 }
 
