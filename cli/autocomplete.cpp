@@ -63,8 +63,8 @@ core::Status install_completion(const std::string& home, const std::string& prog
     TRY(replace_file(shell.file, *text));
     changed = true;
   }
-  if (!found) return Error{Errc::not_found, "no shell has settings in " + home};
-  if (!changed) return Error{Errc::conflict, "all shells know it already"};
+  if (!found) return Error{Errc::not_found, "no shell startup file was found in " + home};
+  if (!changed) return Error{Errc::conflict, "autocompletion is already installed for all shells"};
   return core::ok_status();
 }
 
@@ -80,7 +80,7 @@ core::Status remove_completion(const std::string& home, const std::string& progr
     TRY(replace_file(shell.file, *text));
     changed = true;
   }
-  if (!changed) return Error{Errc::not_found, "no shell knows it"};
+  if (!changed) return Error{Errc::not_found, "autocompletion is not installed for any shell"};
   return core::ok_status();
 }
 

@@ -233,7 +233,7 @@ Result<List> unique(std::string_view name, const List& list) {
 }
 
 Result<List> limit(std::int64_t count, const List& list) {
-  if (count < 0) return core::invalid("the count of limit must not be negative");
+  if (count < 0) return core::invalid("the argument of \"limit\" must not be negative");
   return List(list.begin(),
               list.begin() + std::min<std::int64_t>(count, static_cast<std::int64_t>(list.size())));
 }

@@ -30,7 +30,7 @@ core::Status end_supervised(const std::string& control_dir) {
   const auto path = "/proc/self/fd/" + std::to_string(directory.number()) + "/" + kControlSocket;
   std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
   if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
-    return core::Error{core::Errc::not_found, "no supervisor in " + control_dir};
+    return core::Error{core::Errc::not_found, "no task supervisor is running in " + control_dir};
   const auto order = encode(Stop{SIGKILL, 0});
   if (::send(socket.number(), order.data(), order.size(), MSG_NOSIGNAL) < 0)
     return posix::failure("send to a supervisor");

@@ -108,7 +108,7 @@ constexpr Flag kFlags[] = {
     FLAG("retry-interval", text, layer.server.old_join.retry_interval, "The time between two join attempts."),
     FLAG("rejoin", boolean, layer.server.rejoin_after_leave,
          "Has no effect: a server always rejoins the servers that it knew."),
-    FLAG("raft-protocol", number, layer.server.raft_protocol, "Accepted for older command lines."),
+    FLAG("raft-protocol", number, layer.server.raft_protocol, "Has no effect; accepted for compatibility."),
     // Client
     FLAG("client", boolean, layer.client.enabled, "Run as a client."),
     FLAG("state-dir", text, layer.client.state_dir, "The directory for a client's state."),
@@ -181,10 +181,12 @@ constexpr Flag kFlags[] = {
     // Atlas
     FLAG("atlas", text, layer.atlas.infrastructure,
          "The infrastructure, <org>/<name>, that this server belongs to."),
-    FLAG("atlas-join", boolean, layer.atlas.join, "Join the servers of that infrastructure."),
-    FLAG("atlas-token", text, layer.atlas.token, "The token for the rendezvous of servers."),
+    FLAG("atlas-join", boolean, layer.atlas.join,
+         "Join the servers of the infrastructure that -atlas names."),
+    FLAG("atlas-token", text, layer.atlas.token,
+         "The token for the rendezvous service, through which servers find each other."),
     FLAG("atlas-endpoint", text, layer.atlas.endpoint,
-         "The address of the agent that offers the rendezvous."),
+         "The address of the agent that runs the rendezvous service."),
 };
 #undef FLAG
 

@@ -128,7 +128,7 @@ core::Result<ConsulSelf> decode_consul_self(core::ByteView body) {
 core::Result<std::vector<std::string>> decode_consul_datacenters(core::ByteView body) {
   TRY(auto names, decoded<std::vector<std::string>>(body));
   std::erase(names, "");
-  if (names.empty()) return core::Error{core::Errc::corrupt, "Consul knows no datacenter"};
+  if (names.empty()) return core::Error{core::Errc::corrupt, "Consul returned an empty list of datacenters"};
   return names;
 }
 

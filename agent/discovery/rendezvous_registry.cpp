@@ -10,9 +10,11 @@ core::Result<std::vector<RendezvousPeer>> RendezvousRegistry::visit(const Rendez
   auto others = of(visit.infrastructure);
   if (entries_.erase(key) == 0) {
     if (entries_.size() >= limits_.entries)
-      return core::Error{core::Errc::busy, "the rendezvous has reached its limit of entries"};
+      return core::Error{core::Errc::busy,
+                         "the rendezvous service has reached its limit of registered servers"};
     if (others.size() >= limits_.of_one)
-      return core::Error{core::Errc::busy, "the infrastructure has reached its limit of servers"};
+      return core::Error{core::Errc::busy,
+                         "the rendezvous service has reached its limit of servers for this infrastructure"};
   }
   std::erase_if(others, [&](const RendezvousPeer& peer) { return peer.address == visit.peer.address; });
   entries_.emplace(key, visit.peer);

@@ -121,7 +121,8 @@ void Directory::on_time(const Name& name) {
   if (at->second->watched()) return at->second->answer_waiting();  // its query is still under way
   const auto waiting = std::exchange(at->second->waiting, {});
   services_.erase(at);
-  for (const auto& done : waiting) done(Error{Errc::timeout, "no server has answered yet"});
+  for (const auto& done : waiting)
+    done(Error{Errc::timeout, "the service lookup timed out: no server has responded yet"});
 }
 
 }  // namespace agent::dns

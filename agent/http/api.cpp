@@ -198,7 +198,8 @@ bool Call::passed_to_authority() const {
   const auto& self = api_->self;
   if (self.authority.empty()) return false;
   if (is_for_authority(request_)) {
-    fail(500, "region " + core::quoted(self.region) + " is not authoritative: its servers name " +
+    fail(500, "region " + core::quoted(self.region) +
+                  " is not authoritative: its servers have authoritative_region = " +
                   core::quoted(self.authority));
     return true;
   }
@@ -218,7 +219,9 @@ void Call::relay(const std::string& region, Request passed) const {
 // A client leaves the choice to a server.
 void Call::pass_to(const std::string& server) const {
   if (!api_->self.server) return pass_on(api_->self.region);
-  if (request_.passed == net::http::Passed::last || !api_->pass_to) return fail(500, "No path to server");
+  if (request_.passed == net::http::Passed::last || !api_->pass_to)
+    return fail(
+        500, "No path to server: this server cannot forward the request to server " + core::quoted(server));
   api_->pass_to(server, request_, responder_, relay_hooks());
 }
 

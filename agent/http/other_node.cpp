@@ -70,8 +70,9 @@ void find_agent_on(const Call& call, const std::string& node, const std::string&
         if ((*found)->status == "down" || !address.ok())
           return done(Error{Errc::not_found, "No path to node"});
         if ((*found)->https && !tls)
-          return done(Error{Errc::not_found,
-                            "No path to node: it speaks https, and this agent has no usable tls.ca_file"});
+          return done(
+              Error{Errc::not_found,
+                    "No path to node: the node uses HTTPS, and this agent has no usable tls.ca_file"});
         done(OtherAgent{std::move(*address), (*found)->https ? tls : nullptr, tunnel});
       });
 }

@@ -22,7 +22,10 @@ void with_node(const Call& call, const std::string& node, std::function<void(con
   auto* own = call.api().own_node;
   const auto given = node.empty() ? std::string(call.request().query.get("node_id").value_or("")) : node;
   if (own != nullptr && (given.empty() || given == own->node.node().id.text)) return handle(call, *own);
-  if (given.empty()) return call.fail(400, "No local Node and node_id not provided");
+  if (given.empty())
+    return call.fail(400,
+                     "No local Node and node_id not provided: this agent is not a client, so the request "
+                     "must name a node");
   resolve(call.with_id(given), core::server::ObjectKind::node,
           [own, handle = std::move(handle)](const Call& found) {
             if (own != nullptr && found.id() == own->node.node().id.text) return handle(found, *own);

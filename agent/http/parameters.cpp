@@ -63,7 +63,7 @@ core::Status check_parameters(const Request& request, std::string_view known) {
     // Clients may send "false" for options that they do not want.
     const bool wanted = value != "false" && value != "0";
     if (how == Known::no && wanted && std::find(kCommon.begin(), kCommon.end(), name) == kCommon.end())
-      return refused("the query parameter \"" + name + "\" is not known here");
+      return refused("the query parameter \"" + name + "\" is not supported by this endpoint");
     if (how == Known::once && query.all(name).size() > 1)
       return refused("the query parameter \"" + name + "\" is given twice");
   }

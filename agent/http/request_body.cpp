@@ -59,7 +59,8 @@ bool repeats_query(const Call& call, std::string_view name, Value v) {
 
 core::Error unknown_member(const std::string& where, std::string_view name, const Names& known) {
   const auto near = core::hcl::closest(name, known);
-  return core::invalid(where + std::string(name) + " is not known here, and nothing was changed" +
+  return core::invalid(where + std::string(name) +
+                       " is not a known field of this request, and nothing was changed" +
                        (near.empty() ? "" : "; did you mean " + std::string(near) + "?"));
 }
 

@@ -171,7 +171,8 @@ void check_and_carry_out(const Call& call, const Route& route) {
   const auto place = place_of(call, route);
   call.authorize(right, reads_anywhere ? "*" : place, [&route, place](const Call& known) {
     // The asker may read in some namespace, but not in the one that "*" stands for.
-    if (!may(known.asker(), known.right(), place)) return known.fail(404, "not found in namespace \"*\"");
+    if (!may(known.asker(), known.right(), place))
+      return known.fail(404, "not found in namespace \"*\": this request needs a specific namespace");
     carry_out(known, route);
   });
 }

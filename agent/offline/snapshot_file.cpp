@@ -18,7 +18,8 @@ constexpr std::uint32_t kFormatVersion = 1;
 core::Result<store::Connection> checked(store::File& file, const store::snapshot::Trailer& trailer) {
   TRY(const auto digest, store::snapshot::digest_of(file, trailer.database_bytes));
   if (digest != trailer.digest)
-    return core::Error{core::Errc::corrupt, file.path() + ": does not match its digest"};
+    return core::Error{core::Errc::corrupt,
+                       file.path() + ": the snapshot is corrupt: its content does not match its digest"};
   TRY(auto db, state::open_reader(file.path()));
   TRY(const auto version, db.user_version());
   if (version >= state::kSchemaVersion) return db;

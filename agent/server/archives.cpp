@@ -127,7 +127,7 @@ Archives::Archives(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, F
       worker_(loop, {.name = "archive"}) {}
 
 void Archives::save(bool stale, net::uv::Done<SavedState> done) {
-  if (saving_) return done(Error{Errc::busy, "a snapshot is being saved"});
+  if (saving_) return done(Error{Errc::busy, "another snapshot is being saved; try again later"});
   saving_ = true;
   const auto finish = [this, done = std::move(done)](Result<SavedState> saved) {
     saving_ = false;
@@ -152,7 +152,7 @@ void Archives::make(net::uv::Done<SavedState> done) {
 }
 
 void Archives::restore(ByteSource snapshot, net::uv::Done<core::Index> done) {
-  if (restoring_) return done(Error{Errc::busy, "a snapshot is being restored"});
+  if (restoring_) return done(Error{Errc::busy, "another snapshot is being restored; try again later"});
   restoring_ = true;
   auto coming = std::make_shared<Coming>();
   coming->name = core::make_uuid(rng_);

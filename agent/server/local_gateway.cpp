@@ -40,9 +40,10 @@ void LocalGateway::read_log(core::Index from, net::uv::Done<LogPage> done) {
   const auto first = from.value == 0 ? status.first : epochs.entry_at(from.prev()).next();
   if (first > status.applied) return done(LogPage{.entries = {}, .committed = last});
   if (first < status.first)
-    return done(core::Error{core::Errc::not_found, "entry " + to_string(from) +
-                                                       " is not in the log any more, which begins with " +
-                                                       to_string(epochs.index_of(status.first))});
+    return done(core::Error{core::Errc::not_found,
+                            "Raft log entry " + to_string(from) +
+                                " was removed by log compaction; the oldest retained entry is " +
+                                to_string(epochs.index_of(status.first))});
   driver_.read_log(
       first, status.applied, kPageBytes,
       [epochs, last, done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) {

@@ -253,7 +253,7 @@ void Secrets::seal_key(core::server::AddRootKey command, const OpenedKey& key,
 
 void Secrets::open_variable(QueryAnswer stored, net::uv::Done<QueryAnswer> done) {
   const auto stored_variable = core::from_json<core::model::StoredVariable>(*stored.json);
-  if (!stored_variable.ok()) return done(Error{Errc::io, "the variable cannot be read"});
+  if (!stored_variable.ok()) return done(Error{Errc::io, "the variable's stored record cannot be decoded"});
   auto open = [variable = *stored_variable,
                stored](const OpenedKey& key) mutable -> core::Result<QueryAnswer> {
     const auto sealed = core::from_base64(variable.sealed.bytes).value_or("");

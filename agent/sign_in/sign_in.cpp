@@ -59,7 +59,8 @@ SignIn::Task SignIn::task_for(const Method& method) const {
 
 void SignIn::run(const Method& method, Work work, net::uv::Done<std::string> done) {
   if (waiting_.size() >= core::limits::kSignInsWaitingMax)
-    return done(core::Error{core::Errc::busy, "too many logins wait for their providers"});
+    return done(core::Error{core::Errc::busy,
+                            "too many logins are waiting for their identity providers; try again later"});
   waiting_.push_back({method, std::move(work), std::move(done)});
   run_next();
 }

@@ -83,7 +83,7 @@ core::Status Api::start(const Exchange& exchange) {
   const auto& ns = request.ns.empty() ? config_.ns : request.ns;
   // The namespace is a job's text.
   if ((ns + request.token).find_first_of(std::string_view("\r\n\0", 3)) != std::string::npos)
-    return core::invalid("the namespace or the token contains a line break");
+    return core::invalid("the Vault namespace or token contains a line break");
   out.headers.set("X-Vault-Request", "true");
   out.headers.set("Content-Type", "application/json");
   if (!request.token.empty()) out.headers.set("X-Vault-Token", request.token);

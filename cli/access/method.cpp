@@ -268,7 +268,8 @@ Commands acl_method_commands() {
         "Creates an auth method",
         {},
         first_flag(option("name", "name", "The auth method's name."), kMethodFlags),
-        "Creates an auth method. Users and programs that the provider knows can then sign in with 'nomad "
+        "Creates an auth method. Users and programs with an account at its identity provider can then sign "
+        "in with 'nomad "
         "login'. docs/access.md shows the settings."},
        create_method},
       {{"acl auth-method delete",

@@ -143,7 +143,8 @@ Commands tls_commands() {
          option("street-address", "text", "The street address in the CA's subject."),
          option("organization", "text", "The organization in the CA's subject."),
          option("organizational-unit", "text", "The organizational unit in the CA's subject.")},
-        "Writes nomad-agent-ca.pem and nomad-agent-ca-key.pem. Every agent and user needs the certificate. "
+        "Creates a certificate authority (CA) in nomad-agent-ca.pem and nomad-agent-ca-key.pem. Every agent "
+        "and user needs the certificate. "
         "The key signs certificates: keep it secret. Existing files are not overwritten.",
         {},
         {},
@@ -164,7 +165,8 @@ Commands tls_commands() {
          option("ca", "file",
                 "The CA certificate that signs the new certificate. Default: <domain>-agent-ca.pem."),
          option("key", "file", "The CA's private key. Default: <domain>-agent-ca-key.pem.")},
-        "Writes for example global-server-nomad.pem and global-server-nomad-key.pem, for the names "
+        "Creates a certificate and its private key, signed by the CA. For example, -server writes "
+        "global-server-nomad.pem and global-server-nomad-key.pem, for the names "
         "server.global.nomad and localhost, and 127.0.0.1.",
         {},
         {},

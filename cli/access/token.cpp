@@ -102,8 +102,8 @@ Commands acl_token_commands() {
         "Creates the first token",
         {"[path]"},
         {kJson, kTemplate},
-        "Creates the first management token of a cluster with ACLs, and shows its secret. A file (or '-') "
-        "may hold the secret, a UUID."},
+        "Creates the first management token of a cluster with ACLs, and shows its secret. To choose the "
+        "secret, pass a file that contains a UUID ('-' reads standard input)."},
        bootstrap},
       {{"acl token create",
         "Creates a token",

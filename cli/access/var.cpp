@@ -38,7 +38,7 @@ core::Result<std::string> format_of(const Call& call, const std::string& otherwi
   if (format == "go-template" && !call.has("template"))
     return core::invalid("-out=go-template needs a -template");
   if (format != "go-template" && call.has("template"))
-    return core::invalid("-template is for -out=go-template");
+    return core::invalid("-template can be used only with -out=go-template");
   return format;
 }
 
@@ -148,7 +148,8 @@ core::Result<OpenVariable> request(const Call& call) {
   std::size_t next = 0;
   std::string path;
   if (call.word(0) != "-" && !names_file(call.word(0))) path = trimmed_path(call.words[next++]);
-  if (next == call.words.size()) return call.misused("Must supply data");
+  if (next == call.words.size())
+    return call.misused("Must supply data: give key=value items or a variable specification");
   if (call.words[next] == "-" || names_file(call.words[next])) {
     TRY(out, read_specification(call, call.words[next]));
     ++next;
@@ -296,7 +297,8 @@ Commands var_commands() {
                     "The format of a specification from standard input or without a known file extension: "
                     "hcl or json."),
              kOut, kThrough, flag("verbose", "Report the result on standard error."), kUi},
-            "Replaces all items of a variable. The first argument is the path, or a specification that "
+            "Creates a variable, or replaces all its items. The first argument is the path, or a "
+            "specification that "
             "contains the path: \"@spec.nv.hcl\", or \"-\" for standard input. A specification and items may "
             "follow the path: \"key=value\", \"key=@file\" or \"key=-\". \"key=\" removes an item from the "
             "specification. An existing variable is changed only with -force or -check-index."},
@@ -318,7 +320,7 @@ Commands var_commands() {
            list},
           {{"var purge", "Deletes a variable", {"path"}, {kCheckIndex}}, purge},
           {{"var init",
-            "Writes an example of a variable's file",
+            "Writes an example variable specification",
             {"[file]"},
             {option("out", "format", "The format: hcl or json."), flag("quiet", "Print no message.")},
             {},

@@ -283,10 +283,10 @@ Commands alloc_commands() {
   return {{{"alloc status",
             "Shows an allocation",
             {"[allocation]"},
-            {flag("short", "Only the tasks' states."),
+            {flag("short", "Show only the task states."),
              flag("stats", "Show the tasks' current resource usage."), kVerbose, kUi, kJson, kTemplate},
-            "Shows where an allocation runs, the state of its tasks and what happened to them. -verbose adds "
-            "why it was placed there. Without an allocation, -json and -t print all allocations.",
+            "Shows an allocation's node, task states and task events. -verbose adds the placement metrics. "
+            "Without an allocation, -json and -t print all allocations.",
             {"alloc-status"}},
            alloc_status}};
 }

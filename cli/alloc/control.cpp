@@ -72,7 +72,7 @@ Commands alloc_control_commands() {
             {"allocation", "[task]"},
             {option("s", "signal", "The signal; default SIGKILL."),
              option("task", "name", "The task, as an alternative to the second argument."), kVerbose},
-            "Sends the allocation's running tasks, or one of them, a signal."},
+            "Sends a signal to all running tasks of an allocation, or to one task."},
            signal_alloc},
           {{"alloc stop",
             "Stops an allocation and places another",

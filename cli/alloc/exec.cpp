@@ -61,11 +61,12 @@ Commands alloc_exec_commands() {
              flag("t", "Allocate a terminal (the default on a terminal); -t=false turns that off."),
              option("task", "name", "The task; may be left out when there is only one."), kByJob, kOfGroup,
              option("e", "character",
-                    "The escape character: at the start of a line, it and a period end a terminal session. "
-                    "Default: ~. \"none\" disables it."),
+                    "The escape character. Type it and a period at the start of a line to end a terminal "
+                    "session. Default: ~. \"none\" disables the escape character."),
              kVerbose},
-            "Runs a command in a running task: with its files, its user, its limits and its environment. The "
-            "exit code is the command's. The command is stopped when the task or 'alloc exec' ends.\n\nFlags "
+            "Runs a command in a running task, with the task's files, user, resource limits and environment. "
+            "Exits with the command's exit code. The command is stopped when the task or 'alloc exec' "
+            "ends.\n\nFlags "
             "go before the allocation; everything after it is the command to run.",
             {},
             {"exec"}},

@@ -125,7 +125,7 @@ core::Result<int> fs(Call& call) {
 
 Commands alloc_fs_commands() {
   std::vector<Flag> flags{flag("stat", "Show the file's metadata instead of its content."),
-                          flag("H", "Sizes in bytes."),
+                          flag("H", "Show file sizes in bytes."),
                           flag("f", "Follow the file as it grows."),
                           kByJob,
                           kOfGroup,
@@ -135,7 +135,7 @@ Commands alloc_fs_commands() {
             "Shows the files of an allocation",
             {"allocation", "[path]"},
             flags,
-            "Lists a directory of an allocation, or prints a file. The path begins at the allocation's own "
+            "Lists a directory of an allocation, or prints a file. The path is relative to the allocation "
             "directory.",
             {},
             {"fs"}},

@@ -58,7 +58,7 @@ Commands alloc_logs_commands() {
   flags.insert(flags.end(), Tail::flags().begin(), Tail::flags().end());
   return {
       {{"alloc logs",
-        "Prints what a task wrote",
+        "Prints a task's logs",
         {"allocation", "[task]"},
         flags,
         "Prints what a task wrote to its standard output. The task may be left out when there is only one.",

@@ -145,7 +145,7 @@ Commands service_commands() {
             "Lists services that are registered natively",
             {},
             {kJson, kTemplate},
-            "Lists the services in the cluster's own catalogue, with the tags of all their instances. "
+            "Lists the services in the built-in service catalogue, with the tags of all their instances. "
             "Services with provider \"consul\" are in Consul."},
            service_list},
           {{"service info",
@@ -157,7 +157,8 @@ Commands service_commands() {
             "Deletes the registration of a service instance",
             {"service", "id"},
             {},
-            "Removes an instance from the cluster's own catalogue. Use it for a registration that a node "
+            "Removes a service instance from the built-in service catalogue. Use it for a registration that "
+            "a node "
             "left behind. A node registers its running instances again within five minutes."},
            service_delete}};
 }

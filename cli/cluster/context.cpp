@@ -48,7 +48,7 @@ core::Result<int> set_context(Call& call) {
   const auto path = contexts_path(call.context);
   TRY(auto contexts, read_contexts(path));
   const auto name = call.words.empty() ? contexts.current : call.word(0);
-  if (name.empty()) return call.misused("No context is in use: name one");
+  if (name.empty()) return call.misused("No context is in use: give a context name as the argument");
   TRY(core::server::check_member_name(name));
   auto& context = contexts.all[name];
   if (call.has("address")) context.address = call.text("address");
@@ -86,42 +86,50 @@ core::Result<int> delete_context(Call& call) {
 namespace cli {
 
 Commands context_commands() {
-  return {
-      {{"context delete", "Deletes a stored cluster and its token", {"name"}, {}, {}, {}, {}, Asks::no_agent},
-       enroll::delete_context},
-      {{"context list",
-        "Lists the stored clusters",
-        {},
-        {flag("show-tokens", "Print the tokens too.")},
-        {},
-        {},
-        {},
-        Asks::no_agent},
-       enroll::list_contexts},
-      {{"context set",
-        "Stores a cluster, or changes the current one",
-        {"[name]"},
-        {option("address", "url", "The agent's address."),
-         option("ca-cert", "file", "The CA certificate that verifies the agent."),
-         option("token", "secret", "The ACL token; \"-\" reads it from standard input."),
-         option("namespace", "name", "The namespace to work in."),
-         option("region", "name", "The region that handles requests.")},
-        "Contexts are kept in ~/.config/nomad/contexts.json. Flags and NOMAD_ variables override a context. "
-        "A context's token is sent only to the context's address.",
-        {},
-        {},
-        Asks::no_agent},
-       enroll::set_context},
-      {{"context use",
-        "Chooses the cluster that commands ask",
-        {"[name]"},
-        {},
-        "Without a name, commands ask the agent on this machine again. $NOMAD_CONTEXT chooses the context "
-        "for one command.",
-        {},
-        {},
-        Asks::no_agent},
-       enroll::use_context}};
+  return {{{"context delete",
+            "Deletes a context (a stored cluster address and token)",
+            {"name"},
+            {},
+            {},
+            {},
+            {},
+            Asks::no_agent},
+           enroll::delete_context},
+          {{"context list",
+            "Lists the contexts (stored cluster addresses and tokens)",
+            {},
+            {flag("show-tokens", "Print the tokens too.")},
+            {},
+            {},
+            {},
+            Asks::no_agent},
+           enroll::list_contexts},
+          {{"context set",
+            "Creates or updates a context",
+            {"[name]"},
+            {option("address", "url", "The agent's address."),
+             option("ca-cert", "file", "The CA certificate that verifies the agent."),
+             option("token", "secret", "The ACL token; \"-\" reads it from standard input."),
+             option("namespace", "name", "The namespace to work in."),
+             option("region", "name", "The region that handles requests.")},
+            "Creates or updates a context: a stored agent address with its token and defaults. Contexts are "
+            "kept in ~/.config/nomad/contexts.json. Flags and NOMAD_ variables override a context. "
+            "A context's token is sent only to the context's address.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::set_context},
+          {{"context use",
+            "Selects the context that commands use",
+            {"[name]"},
+            {},
+            "Selects the context that later commands use. Without a name, selects no context, so that "
+            "commands use the local agent. $NOMAD_CONTEXT chooses the context "
+            "for one command.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::use_context}};
 }
 
 }  // namespace cli

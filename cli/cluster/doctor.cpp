@@ -143,7 +143,8 @@ Commands doctor_commands() {
             {},
             {number("nodes", "The maximum number of clients to check. Default: 100."),
              flag("json", "Print the findings as JSON.")},
-            "Checks control groups, missing packages, the TCP ports between servers, clocks, disks, the "
+            "Diagnoses the machines and the cluster, and suggests fixes. Checks control groups, missing "
+            "packages, the TCP ports between servers, clocks, disks, the "
             "number of servers, releases, open RPC or HTTP, certificates and backups. Without an agent it "
             "checks this machine.\n\nExit code 0: no problems; 1: warnings; 2: failures; 3: wrong usage."},
            enroll::doctor,

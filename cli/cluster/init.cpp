@@ -147,7 +147,7 @@ core::Result<int> init_cluster(Call& call) {
   TRY(auto machine, choose_machine(call, true, ""));
   machine.region = backup ? backup->region : call.has("region") ? call.text("region") : "global";
   if (call.has("region") && machine.region != call.text("region"))
-    return call.misused("The backup is of the region " + machine.region);
+    return call.misused("-region must match the backup's region, which is " + machine.region);
   TRY(core::server::check_member_name(machine.region));
   TRY(make_keys(call, backup ? backup->kit : core::server::RecoveryKit{}, machine));
   if (backup && backup->kit.authority != machine.authority)
@@ -175,7 +175,8 @@ Commands cluster_init_commands() {
                                         option("restore", "file",
                                                "Restore the cluster from this backup. The recovery key is "
                                                "read from $NOMAD_RECOVERY_KEY or standard input.")}),
-            "Creates a CA, keys and the first token. Writes a configuration, and starts the agent as server "
+            "Sets up this machine as the first server of a secured cluster. Creates a CA, keys and the first "
+            "token. Writes a configuration, and starts the agent as server "
             "and client. Stores a context, and prints the commands for the other machines. A failed run "
             "leaves nothing behind. A repeated run only starts the agent.",
             {},

@@ -156,8 +156,9 @@ Commands cluster_join_commands() {
             "Adds this machine to a cluster",
             {"ticket"},
             enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
-            "Verifies the cluster by the ticket, gets a certificate for a key that stays on this machine, "
-            "writes a configuration and starts the agent. \"-\" reads the ticket from standard input. A "
+            "Adds this machine to a cluster. Verifies the cluster with the join ticket, gets a certificate "
+            "for a private key that stays on this machine, writes a configuration and starts the agent. "
+            "\"-\" reads the ticket from standard input. A "
             "failed run leaves nothing behind. A repeated run only starts the agent.",
             {},
             {},

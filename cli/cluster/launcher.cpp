@@ -151,10 +151,11 @@ class Service final : public Launcher {
       return core::invalid(
           "This machine does not run systemd. Add -foreground, and run that command from the machine's "
           "service manager.");
-    if (::geteuid() != 0) return core::invalid("A service needs root: use sudo, or -foreground with -dir.");
+    if (::geteuid() != 0)
+      return core::invalid("Installing the systemd service needs root: use sudo, or -foreground with -dir.");
     if ((own_program() + configuration_).find_first_of(" \t\n\"'\\%$;") != std::string::npos)
-      return core::invalid("A service needs paths without spaces and quotes: " + own_program() + ", " +
-                           configuration_);
+      return core::invalid("The systemd service needs paths without spaces and quotes: " + own_program() +
+                           ", " + configuration_);
     if (runs()) return core::invalid("The service nomad runs already. Stop it first: systemctl stop nomad");
     return core::ok_status();
   }

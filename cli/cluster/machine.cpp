@@ -214,7 +214,7 @@ acl {{
   enabled = true
 }}
 
-# All traffic is encrypted, and agents need a certificate of the cluster's authority.
+# Traffic between agents is encrypted, and agents need a certificate of the cluster's authority.
 tls {{
   http                   = true
   rpc                    = true

@@ -102,16 +102,17 @@ Commands cluster_member_commands() {
         {},
         {flag("now", "Make a backup first, on the server that receives the request."), kJson, kTemplate,
          kVerbose},
-        "The exit code is 1 if the last backup attempt failed."},
+        "Shows the cluster's newest backup, or creates a backup with -now. The exit code is 1 if the last "
+        "backup attempt failed."},
        enroll::cluster_backup},
       {{"cluster members", "Lists the machines that have a certificate", {}, {kJson, kTemplate, kVerbose}},
        enroll::list_members},
       {{"cluster recovery-key",
-        "Makes a new key for backups",
+        "Creates a new recovery key for backups",
         {},
         {},
-        "Prints a new recovery key. The servers get only its public key. They use it to encrypt their keys "
-        "in each backup."},
+        "Creates and prints a new recovery key, which decrypts the cluster's keys in a backup. The servers "
+        "store only the public key, and encrypt the cluster's keys in each backup with it."},
        enroll::recovery_key},
       {{"cluster ticket",
         "Makes, lists or revokes join tickets",
@@ -121,7 +122,7 @@ Commands cluster_member_commands() {
          number("uses", "How many machines may join with the ticket. Default: no limit."),
          flag("list", "List the tickets, without their secrets."),
          option("revoke", "id", "Revoke this ticket, given by its ID or in full."), kJson, kVerbose},
-        "Prints the command with which a machine joins."},
+        "Creates a join ticket, and prints the 'nomad cluster join' command to run on the new machine."},
        enroll::cluster_ticket}};
 }
 

@@ -90,7 +90,8 @@ core::Status take_vote(const Call& call, const ServerHealth& server, const Machi
 core::Status remove_records(Call& call, const std::string& name, core::Duration deadline) {
   TRY(const auto records, find_machine(call.api, name));
   if (records.certificates.empty() && records.nodes.empty() && records.servers.empty())
-    return core::Error{core::Errc::not_found, "no machine has this name"};
+    return core::Error{core::Errc::not_found,
+                       "no machine has this name; `nomad cluster members` lists the machines"};
   if (!records.servers.empty() && records.other_voters.size() * 2 <= records.voters)
     return core::Error{core::Errc::rejected, "no majority of healthy servers would be left"};
   TRY(ask_another(call, records));
@@ -138,7 +139,8 @@ Commands cluster_remove_commands() {
         {option(
             "deadline", "duration",
             "Stop the tasks that have not moved after this duration; 0 stops them at once. Default: 1h.")},
-        "Drains the machine, removes it from the voters if it is a server, and revokes its certificate. The "
+        "Removes a machine from the cluster: drains its node, removes it from the Raft voters if it is a "
+        "server, and revokes its certificate. The "
         "command fails if the other servers would have no majority."},
        enroll::remove_machine}};
 }

@@ -164,7 +164,8 @@ core::Result<Tail> Tail::of(const Call& call) {
 }
 
 core::Status Tail::complete() {
-  if (lines >= 0 && bytes >= 0) return Error{Errc::invalid, "Both -n and -c set"};
+  if (lines >= 0 && bytes >= 0)
+    return Error{Errc::invalid, "Both -n and -c set: give either a number of lines or a number of bytes"};
   tail = tail || lines >= 0 || bytes >= 0;
   if (lines < 0) lines = kLinesByDefault;
   return core::ok_status();

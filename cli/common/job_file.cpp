@@ -82,7 +82,7 @@ std::vector<Flag> with_file_flags(std::vector<Flag> others) {
                 {option("var", "name=value", "A value for a variable of the file; may be repeated."),
                  option("var-file", "path", "A file with values for variables; may be repeated."),
                  flag("hcl2-strict",
-                      "Refuse values for variables that the file lacks (the default); "
+                      "Reject values for variables that the job file does not declare (the default); "
                       "-hcl2-strict=false ignores them."),
                  flag("hcl1", "Read the file as HCL 1: no variables or functions."),
                  flag("json", "The file is JSON; that is also detected without this flag.")});

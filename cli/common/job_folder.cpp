@@ -31,7 +31,7 @@ core::Result<std::string> read(const files::path& folder, const std::string& pat
   std::error_code ignored;
   const auto file = found(folder, path);
   if (!files::exists(file, ignored)) return Error{Errc::not_found, "no file exists at " + path};
-  if (!files::is_regular_file(file, ignored)) return Error{Errc::invalid, path + " is not an ordinary file"};
+  if (!files::is_regular_file(file, ignored)) return Error{Errc::invalid, path + " is not a regular file"};
   return read_file(file.string());
 }
 

@@ -74,7 +74,7 @@ core::Result<Api> source_api(const Call& call) {
 }
 
 core::Result<int> import_cluster(Call& call) {
-  if (!call.has("from")) return call.misused("-from must name an agent of the cluster to read");
+  if (!call.has("from")) return call.misused("-from must be the address of an agent of the source cluster");
   if (call.text("from") == call.api.address())
     return call.misused("-from names the target cluster: the source must be another cluster");
   if (call.has("overlap") && !call.has("start")) return call.misused("-overlap needs -start");
@@ -117,11 +117,12 @@ Commands operator_import_commands() {
              option("start", "job", "Start this job of -namespace in the target cluster; may be repeated."),
              flag("overlap", "Start the job even if it still runs in the source."),
              flag("verbose", "List unchanged objects too.")},
-            "Reads namespaces, node pools, policies, roles, tokens, auth methods, binding rules, variables, "
+            "Imports the objects of another running Nomad cluster. Reads namespaces, node pools, policies, "
+            "roles, tokens, auth methods, binding rules, variables, "
             "scheduler settings, volumes and jobs, and writes those that differ in the target cluster. The "
             "import changes nothing in the source, deletes nothing in the target, and can be repeated. Jobs "
-            "are imported stopped. Finished batch jobs are not imported.\n\nThe exit code is 2 if something "
-            "was refused."},
+            "are imported stopped. Finished batch jobs are not imported.\n\nThe exit code is 2 if an object "
+            "or setting was refused."},
            takeover::import_cluster}};
 }
 

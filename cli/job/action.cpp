@@ -84,10 +84,10 @@ Commands job_action_commands() {
              flag("i", "Pass standard input to the command (the default); -i=false turns that off."),
              flag("t", "Allocate a terminal (the default on a terminal); -t=false turns that off."),
              option("e", "character",
-                    "The escape character: at the start of a line, it and a period end a terminal session. "
-                    "Default: ~. \"none\" disables it.")},
-            "Runs a command that the job defines in an `action` block of a task, beside that task. The exit "
-            "code is the command's.",
+                    "The escape character. Type it and a period at the start of a line to end a terminal "
+                    "session. Default: ~. \"none\" disables the escape character.")},
+            "Runs the command of a task's `action` block inside the running task. Exits with the command's "
+            "exit code.",
             {},
             {"action"}},
            run_action}};

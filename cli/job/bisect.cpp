@@ -118,16 +118,18 @@ core::Result<int> bisect_job(Call& call) {
 
 Commands job_bisect_commands() {
   return {{{"job bisect",
-            "Finds the version or moment since which a check of a job fails",
+            "Finds the first bad version of a job by binary search",
             {"job", "command..."},
             {option("good", "version", "A version that was good."),
              option("bad", "version", "A version that is bad. Default: the newest."),
              option("good-at", "moment",
-                    "A moment that was good. With this flag, every change of the job and its allocations is "
+                    "A moment at which the job was good. With this flag, every change of the job and its "
+                    "allocations is "
                     "a step."),
-             option("bad-at", "moment", "A moment that is bad.")},
-            "Runs the command for some steps between the two ends, with NOMAD_JOB_ID, NOMAD_JOB_VERSION and "
-            "NOMAD_AT, an index for -at, in its environment. The command's exit code 0 means good, 125 means "
+             option("bad-at", "moment", "A moment at which the job was bad.")},
+            "Finds the first bad version of a job by binary search between a good and a bad version or "
+            "moment. Runs the test command at each step, with NOMAD_JOB_ID, NOMAD_JOB_VERSION and NOMAD_AT "
+            "(an index for -at) in its environment. The command's exit code 0 means good, 125 means "
             "skip, and any other up to 127 means bad. The search itself changes nothing in the cluster. The "
             "exit code is 2 if skipped steps leave several suspects."},
            bisect_job}};

@@ -60,7 +60,8 @@ core::Result<std::string> group_of(const Call& call, const std::string& id) {
   if (call.words.size() > 2) return call.word(1);
   TRY(const auto job, call.read<core::model::Job>("Error querying job", "/v1/job/" + path_id(id)));
   if (job.groups.size() == 1) return job.groups.front().name;
-  return call.misused("the job has " + std::to_string(job.groups.size()) + " groups: name one");
+  return call.misused("the job has " + std::to_string(job.groups.size()) +
+                      " groups: name the group to scale");
 }
 
 core::Result<int> scale_job(Call& call) {
@@ -120,7 +121,8 @@ Commands job_change_commands() {
               "Revert without canaries. The version must be stable. Default: the last stable version."),
          detach, kVerbose, unused("consul-token", "secret", "the agent's own token is used"),
          unused("vault-token", "secret", "the agent's own token is used")},
-        "Registers an earlier version of a job again, as its newest, and follows the evaluation. 'nomad job "
+        "Reverts a job: registers an earlier version as the newest version, and follows the evaluation. "
+        "'nomad job "
         "history' lists the "
         "versions that are kept."},
        revert_job},
@@ -137,7 +139,7 @@ Commands job_change_commands() {
         "Starts a stopped job again",
         {"job"},
         {detach, kVerbose},
-        "Registers a stopped job again as it was, and follows the evaluation.",
+        "Starts a stopped job with its last specification, and follows the evaluation.",
         {},
         {"start"}},
        start_job}};

@@ -112,27 +112,28 @@ core::Result<int> force_periodic(Call& call) {
 }  // namespace
 
 Commands job_children_commands() {
-  return {{{"job dispatch",
-            "Starts an instance of a parameterized job",
-            {"job", "[input]"},
-            {option("meta", "key=value", "A metadata value for the job; may be repeated."),
-             option("idempotency-token", "token",
-                    "Start nothing if an instance was started with the same token."),
-             number("priority", "The instance's priority. Default: the job's priority."),
-             option("id-prefix-template", "text",
-                    "A text that is inserted into the instance's ID, before the timestamp."),
-             flag("detach", "Return as soon as the instance exists."),
-             flag("wait", "Return when the instance is over, with exit code 1 if it failed."), kVerbose, kUi},
-            "Starts an instance of a parameterized job and follows its placement. The input file becomes the "
-            "payload, which tasks get through dispatch_payload. \"-\" reads standard input."},
-           dispatch_job},
-          {{"job periodic force",
-            "Starts an instance of a periodic job now",
-            {"job"},
-            {flag("detach", "Print the evaluation's id and return."), kVerbose},
-            "Starts an instance of a periodic job now, and follows its placement. The instance starts even "
-            "if another one still runs. The schedule stays as it is."},
-           force_periodic}};
+  return {
+      {{"job dispatch",
+        "Starts an instance of a parameterized job",
+        {"job", "[input]"},
+        {option("meta", "key=value", "A metadata value for the job; may be repeated."),
+         option("idempotency-token", "token",
+                "Start nothing if an instance was started with the same token."),
+         number("priority", "The instance's priority. Default: the job's priority."),
+         option("id-prefix-template", "text",
+                "A text that is inserted into the instance's ID, before the timestamp."),
+         flag("detach", "Return as soon as the instance exists."),
+         flag("wait", "Wait until the dispatched job ends; the exit code is 1 if it failed."), kVerbose, kUi},
+        "Starts an instance of a parameterized job and follows its placement. The input file becomes the "
+        "payload, which tasks get through dispatch_payload. \"-\" reads standard input."},
+       dispatch_job},
+      {{"job periodic force",
+        "Starts an instance of a periodic job now",
+        {"job"},
+        {flag("detach", "Print the evaluation's id and return."), kVerbose},
+        "Starts an instance of a periodic job now, and follows its placement. The instance starts even "
+        "if another one still runs. The schedule stays as it is."},
+       force_periodic}};
 }
 
 }  // namespace cli

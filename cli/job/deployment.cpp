@@ -169,7 +169,7 @@ Commands deployment_commands() {
         {flag("monitor", "Follow the deployment until it ends."),
          unused("wait", "duration", "changes are shown at once, without polling"), kVerbose, kUi, kJson,
          kTemplate},
-        "Shows the progress of a deployment. Without a deployment, lists all."},
+        "Shows the progress of a deployment. Without an argument, lists all deployments."},
        deployment_status},
       {{"deployment promote",
         "Promotes the canaries of a deployment",
@@ -197,7 +197,8 @@ Commands deployment_commands() {
         "Unblocks a deployment that waits for other regions",
         {"deployment"},
         {detach, kVerbose},
-        "Only multiregion deployments can be blocked, and these are not supported."},
+        "Unblocks a multiregion deployment. This release does not support multiregion deployments, so no "
+        "deployment is ever blocked."},
        deployment_unblock},
       {{"job deployments",
         "Lists the deployments of a job",
@@ -209,7 +210,7 @@ Commands deployment_commands() {
         "Promotes the canaries of a job's newest deployment",
         {"job"},
         {group, detach, kVerbose},
-        "Works like 'nomad deployment promote', for the job's newest deployment."},
+        "Promotes the canaries of a job's newest deployment, like 'nomad deployment promote'."},
        job_promote}};
 }
 

@@ -131,7 +131,8 @@ Commands eval_commands() {
         {"[evaluation]"},
         {option("filter", "expression", "Delete all evaluations that match this expression."),
          flag("yes", "Do not ask for confirmation.")},
-        "Deletes an evaluation, or those that match a filter, when too many wait. The scheduler must be "
+        "Deletes one evaluation, or all evaluations that match a filter. Use this command to clear a backlog "
+        "of pending evaluations. The scheduler must be "
         "paused: 'nomad operator scheduler set-config -pause-eval-broker=true'. Ended allocations of these "
         "evaluations stay until 'nomad system gc'."},
        eval_delete},
@@ -146,7 +147,7 @@ Commands eval_commands() {
         "Shows an evaluation",
         {"[evaluation]"},
         {flag("monitor", "Follow the evaluation until it is complete."), kVerbose, kJson, kTemplate, kUi},
-        "Shows an evaluation and what it could not place. 'nomad eval-monitor' follows the evaluation. "
+        "Shows an evaluation and its placement failures. 'nomad eval-monitor' follows the evaluation. "
         "Without an evaluation, -json and -t print all evaluations.\n\nWith -monitor, exit code 2 means that "
         "some allocations could not be placed.",
         {"eval-monitor"},

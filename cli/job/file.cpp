@@ -228,9 +228,10 @@ Commands job_file_commands() {
             {flag("short", "Leave out the comments."),
              flag("exec", "Write a job that runs a program of the node instead of a container."),
              option("template", "name",
-                    "Write the job file that the variable nomad/job-templates/<name> has as \"template\"."),
+                    "Write the job file stored in the item \"template\" of the variable "
+                    "nomad/job-templates/<name>."),
              flag("ingress", "Write a job that runs Traefik on ports 80 and 443, and its ACL policy."),
-             flag("list-templates", "List what -template may name, and write nothing."),
+             flag("list-templates", "List the available job templates, and write no file."),
              unused("connect", "", "'nomad help job-file connect' shows an example of the service mesh")},
             "Writes a job file that runs a web server in a container. The default name is example.nomad.hcl, "
             "or example.nomad for 'nomad init'. 'nomad help job-file' describes all blocks and keys.",

@@ -85,7 +85,8 @@ Commands job_history_commands() {
       {{"job eval",
         "Evaluates a job again",
         {"job"},
-        {flag("force-reschedule", "Replace failed allocations now, whatever the job's policy."),
+        {flag("force-reschedule",
+              "Replace failed allocations now, regardless of the job's reschedule policy."),
          flag("detach", "Print the evaluation's id and return."), kVerbose},
         "Evaluates a job again and follows the evaluation."},
        evaluate},
@@ -97,7 +98,7 @@ Commands job_history_commands() {
          option("diff-tag", "name", "Show what each version changed compared to the version with this tag."),
          flag("full", "Print each version whole, as JSON."),
          option("version", "n", "Show only this version."), kJson, kTemplate},
-        "Shows the versions of a job that are kept, newest first."},
+        "Shows the retained versions of a job, newest first."},
        history}};
 }
 

@@ -76,7 +76,7 @@ core::Result<int> job_logs(Call& call) {
 
 Commands job_logs_commands() {
   return {{{"job logs",
-            "Prints what all instances of a job wrote",
+            "Prints the logs of all allocations of a job",
             {"job"},
             {flag("f", "Follow the output, also of instances that start later."),
              option("since", "moment",
@@ -88,10 +88,10 @@ Commands job_logs_commands() {
              option("group", "name", "Only this group."), option("task", "name", "Only this task."),
              flag("stdout", "Only standard output."), flag("stderr", "Only standard error."),
              flag("timestamps", "Begin each line with its time."), flag("json", "Print each line as JSON.")},
-            "Merges the output of the job's tasks on all nodes by time, and marks each line with its "
-            "instance. It "
-            "includes instances that have ended and are still on their nodes, and the runs of a periodic or "
-            "parameterized job.\n\nExit code 2: a node did not answer; it is named on standard error."},
+            "Prints the logs of a job's tasks on all nodes, merged by time, and marks each line with its "
+            "instance. The output includes ended allocations that are still on their nodes, and the runs of "
+            "a periodic or "
+            "parameterized job.\n\nExit code 2: a node did not respond; standard error names the node."},
            job_logs}};
 }
 

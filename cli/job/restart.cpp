@@ -155,7 +155,8 @@ core::Result<std::size_t> reschedule_batch(const Call& call, std::span<const All
 core::Result<int> restart_job(Call& call) {
   TRY(const auto id, call.resolve("Error querying job", kJobs));
   if (call.has("reschedule") && (call.has("task") || call.has("all-tasks")))
-    return call.misused("-reschedule replaces whole allocations, not single tasks");
+    return call.misused(
+        "-reschedule replaces whole allocations, not single tasks: remove -task and -all-tasks");
   if (call.has("task") && call.has("all-tasks"))
     return call.misused("Name tasks with -task or give -all-tasks, not both");
   if (call.has("reschedule")) {

@@ -69,7 +69,7 @@ class BatchWait {
     TRY(const auto reply, api_.get("/v1/job/" + path_id(id_)));
     TRY(decode_shown(reply.body.root(), job));
     if (job.job_modify_index != from_ && !job.stop)
-      return core::Error{core::Errc::conflict, "another version has replaced the job"};
+      return core::Error{core::Errc::conflict, "a newer version of the job was registered during the wait"};
     if (job.status != core::model::JobStatus::dead) {
       report_problem();
       return core::ok_status();

@@ -139,7 +139,7 @@ Commands scaling_commands() {
             "Shows how a job was scaled",
             {"job"},
             {kVerbose},
-            "Shows the last changes of the counts of a job's groups, with the messages of autoscalers."},
+            "Shows a job's recent scaling events: changes of group counts, and messages of autoscalers."},
            scaling_events},
           {{"scaling policy info",
             "Shows the scaling policy of a group",
@@ -151,7 +151,7 @@ Commands scaling_commands() {
             {},
             {option("job", "id", "Only policies of this job."),
              option("type", "type", "Only policies of this type: horizontal."), kVerbose, kJson, kTemplate},
-            "Lists the scaling blocks of jobs, which programs such as nomad-autoscaler follow."},
+            "Lists the scaling policies of jobs. Autoscalers such as nomad-autoscaler read these policies."},
            list_scaling}};
 }
 

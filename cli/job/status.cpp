@@ -422,7 +422,7 @@ Commands job_status_commands() {
          option("version", "n", "Print this version of the job."),
          flag("hcl", "Print the job file from which the job was registered."),
          flag("with-vars", "With -hcl, also the values that were given for its variables.")},
-        "Prints the job as the servers hold it, as JSON.",
+        "Prints the registered job as JSON.",
         {},
         {"inspect"}},
        inspect_job},

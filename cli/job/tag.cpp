@@ -52,20 +52,22 @@ core::Result<int> unset_tag(Call& call) {
 
 Commands job_tag_commands() {
   const auto name = option("name", "name", "The tag's name.");
-  return {{{"job tag apply",
-            "Gives a version of a job a name",
-            {"job"},
-            {name, option("description", "text", "A description of the version."),
-             option("version", "n", "The version; by default the newest.")},
-            "Gives a version of a job a name. A tagged version is kept, however many versions follow. 'nomad "
-            "job revert' and 'nomad job history -diff-tag' take the name."},
-           apply_tag},
-          {{"job tag unset",
-            "Removes a tag from a version of a job",
-            {"job"},
-            {name},
-            "Removes a tag from a job's version, which is then kept only as long as untagged ones."},
-           unset_tag}};
+  return {
+      {{"job tag apply",
+        "Gives a version of a job a name",
+        {"job"},
+        {name, option("description", "text", "A description of the version."),
+         option("version", "n", "The version; by default the newest.")},
+        "Tags a version of a job with a name. A tagged version is kept regardless of the limit on old "
+        "versions. 'nomad "
+        "job revert' and 'nomad job history -diff-tag' take the name."},
+       apply_tag},
+      {{"job tag unset",
+        "Removes a tag from a version of a job",
+        {"job"},
+        {name},
+        "Removes a tag from a job version. The version is then garbage collected like any untagged version."},
+       unset_tag}};
 }
 
 }  // namespace cli

@@ -43,8 +43,8 @@ Commands node_identity_commands() {
             "Asks a node to renew its identity",
             {"node"},
             {},
-            "Nodes prove their identity with a secret that does not expire, so this only checks that the "
-            "node answers."},
+            "Checks that a node responds, and renews nothing: a node proves its identity with a secret that "
+            "does not expire."},
            renew_node_identity}};
 }
 

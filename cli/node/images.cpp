@@ -38,8 +38,8 @@ Commands node_images_commands() {
             "Lists or removes the container images of a node",
             {"[node]"},
             {flag("prune", "Removes the images that no task uses."), kVerbose, kJson, kTemplate},
-            "Lists the images that a node keeps for containers without an engine. The default node is the "
-            "agent's. A size includes the layers that the image shares with others."},
+            "Lists the container images that a node stores for its built-in container runtime. The default "
+            "node is the agent's node. A size includes the layers that the image shares with others."},
            node_images}};
 }
 

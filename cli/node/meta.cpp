@@ -102,8 +102,8 @@ Commands node_meta_commands() {
             "Shows the metadata of a node",
             {},
             {node, kJson, kTemplate},
-            "Shows the metadata of a node: all of it, what was changed with 'nomad node meta apply', and "
-            "what the agent's configuration has."},
+            "Shows a node's effective metadata, its dynamic metadata (set with 'nomad node meta apply') and "
+            "its static metadata (from the agent's configuration)."},
            read_meta}};
 }
 

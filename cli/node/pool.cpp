@@ -31,7 +31,8 @@ core::Result<NodePool> pool_in(const std::string& text, const std::string& filen
       });
     });
   }));
-  if (pools != 1) return core::Error{core::Errc::invalid, filename + ": one node_pool block is expected"};
+  if (pools != 1)
+    return core::Error{core::Errc::invalid, filename + ": the file must contain exactly one node_pool block"};
   return out;
 }
 
@@ -203,11 +204,11 @@ Commands node_pool_commands() {
         "Deletes a node pool",
         {"pool"},
         {},
-        "Deletes a pool that no node and no running job names."},
+        "Deletes a node pool. The pool must have no nodes and no running jobs."},
        delete_pool},
       {{"node pool info", "Shows a node pool", {"pool"}, {kJson, kTemplate}}, show_pool},
       {{"node pool init",
-        "Writes an example of a node pool's file",
+        "Writes an example node pool specification",
         {"[file]"},
         {option("out", "format", "The format: hcl or json."), flag("quiet", "Print no message.")},
         {},

@@ -57,7 +57,7 @@ Commands agent_commands() {
             "Runs an agent: a server, a client, or both",
             {},
             flags(),
-            "Runs an agent until a signal ends it: a server, a client, or with -dev both.\n\n"
+            "Runs an agent as a server, a client or both, until the agent receives a stop signal.\n\n"
             "Each flag overrides a setting of the configuration.",
             {},
             {},

@@ -66,27 +66,25 @@ core::Result<int> silence_alerts(Call& call) {
 }  // namespace
 
 Commands alert_commands() {
-  return {{{"alert list",
-            "Lists the alert blocks, what they have announced, and the silences",
-            {},
-            {kJson, kTemplate}},
+  return {{{"alert list", "Lists the alert blocks, the open alerts and the silences", {}, {kJson, kTemplate}},
            list_alerts},
           {{"alert test",
-            "Posts a test message",
+            "Sends a test message to an alert's webhook",
             {"name"},
             {},
-            "Has a server post a message to the webhook of the alert block with this name, and says whether "
-            "the receiver accepted it."},
+            "Sends a test message from a server to the webhook of the named alert block, and reports whether "
+            "the webhook accepted the message."},
            test_alert},
           {{"alert silence",
             "Silences alerts for a while",
             {"name"},
             {option("for", "duration", "The duration of the silence. Default: 1h."),
              option("kind", "kind", "Silence only this kind: job, node, server, backup or certificate."),
-             option("comment", "text", "Why."), flag("end", "The argument is the id of a silence: end it.")},
+             option("comment", "text", "The reason for the silence."),
+             flag("end", "End the silence whose ID is given as the argument.")},
             "Suppresses new alerts about the job, node or server with this name. In the name, * matches any "
-            "text. With -namespace, the silence applies only to jobs in that namespace. Problems that remain "
-            "when the silence ends are announced then."},
+            "text. With -namespace, the silence applies only to jobs in that namespace. Alerts for problems "
+            "that remain are sent when the silence ends."},
            silence_alerts}};
 }
 

@@ -136,7 +136,8 @@ Commands operator_autopilot_commands() {
          flag("enable-custom-upgrades", "Not supported: upgrades never migrate servers."),
          unused("redundancy-zone-tag", "tag", "this release has no redundancy zones"),
          unused("upgrade-version-tag", "tag", "upgrades never migrate servers")},
-        "Changes these settings for the whole cluster. From then on they override the autopilot block of "
+        "Changes the autopilot settings of the whole cluster. The stored settings override the autopilot "
+        "block of "
         "a server's configuration."},
        set_autopilot}};
 }

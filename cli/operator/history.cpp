@@ -168,39 +168,40 @@ core::Result<int> run_at(Call& call) {
 }  // namespace
 
 Commands history_commands() {
-  return {
-      {{"history",
-        "Shows what happened to a job, node, allocation, evaluation or variable",
-        {"object"},
-        {option("since", "moment", "Only changes after this moment."),
-         number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
-        "Lists the changes in order, each with who or what made it. The object is a job, the name of a node, "
-        "the path of a variable, or at least 8 characters of an id; it need not exist any more."},
-       show_history_entries},
-      {{"why",
-        "Explains the state of an allocation or a job",
-        {"object"},
-        {kVerbose, kJson, kTemplate},
-        "For a job it prints the health and its causes: the exit code and last lines of a task that fails, "
-        "the output of a failing check, what changed a template, what a task waits for. Then comes the last "
-        "decisive change, its cause, and so on, back to somebody's request or to what a node did."},
-       show_why},
-      {{"state at",
-        "Runs a command against the state as it was",
-        {"moment", "[command...]"},
-        {},
-        "The same as -at of the command: nomad state at 14:05 job status web. Without a command it "
-        "prints the index "
-        "of the moment, and how far back the server's history reaches."},
-       run_at},
-      {{"state diff",
-        "Shows how the jobs and nodes of two moments differ",
-        {"from", "[to]"},
-        {kVerbose, kJson, kTemplate},
-        "A moment is an index, a time such as 14:05, or a duration such as 10m for ten minutes ago. Without "
-        "the second it "
-        "compares with the present. The exit code is 2 if the answer was cut off."},
-       show_difference}};
+  return {{{"history",
+            "Shows what happened to a job, node, allocation, evaluation or variable",
+            {"object"},
+            {option("since", "moment", "Only changes after this moment."),
+             number("per-page", "Show the newest n changes; default 1000."), kVerbose, kJson, kTemplate},
+            "Lists the changes of an object in chronological order, each with its author or cause. The "
+            "object is a job, the name of a node, "
+            "the path of a variable, or at least 8 characters of an id. Deleted objects have a history too."},
+           show_history_entries},
+          {{"why",
+            "Explains the state of an allocation or a job",
+            {"object"},
+            {kVerbose, kJson, kTemplate},
+            "Explains the state of a job or an allocation. For a job, prints the health and its causes: the "
+            "exit code and last lines of a task that fails, "
+            "the output of a failing check, what changed a template, what a task waits for. Then prints the "
+            "chain of causes, from the last decisive change back to a user's request or a node event."},
+           show_why},
+          {{"state at",
+            "Runs a command against the state as it was",
+            {"moment", "[command...]"},
+            {},
+            "Runs a command against the cluster's state at an earlier moment, like the command's -at flag. "
+            "Example: nomad state at 14:05 job status web. Without a command, prints the index "
+            "of the moment, and how far back the server's history reaches."},
+           run_at},
+          {{"state diff",
+            "Shows how the jobs and nodes of two moments differ",
+            {"from", "[to]"},
+            {kVerbose, kJson, kTemplate},
+            "Shows how jobs and nodes changed between two moments. A moment is an index, a time such as "
+            "14:05, or a duration such as 10m for ten minutes ago. <to> defaults to the present. The exit "
+            "code is 2 if the result was truncated."},
+           show_difference}};
 }
 
 }  // namespace cli

@@ -52,8 +52,10 @@ core::Result<int> keyring(Call& call) {
   const auto given = std::count_if(std::begin(kActions), std::end(kActions),
                                    [&](const auto& action) { return call.has(action.first); }) +
                      (call.has("list") ? 1 : 0);
-  if (given == 0) return call.misused("No actionable argument was passed");
-  if (given > 1) return call.misused("Only a single action is allowed");
+  if (given == 0)
+    return call.misused("No actionable argument was passed: give -list, -install, -use or -remove");
+  if (given > 1)
+    return call.misused("Only a single action is allowed: give one of -list, -install, -use and -remove");
   for (const auto& [action, doing] : kActions) {
     if (!call.has(action)) continue;
     call.out(doing);
@@ -93,8 +95,8 @@ Commands operator_keyring_commands() {
          option("use", "key", "Encrypt with this key from now on; it must be installed."),
          option("remove", "key", "Remove this key; refused while it is in use.")},
         "Shows or changes the cluster keys of all servers, those of other regions too. A change is made on "
-        "all servers or on none. To change the key: install the new one, give clients their new rpc_key, use "
-        "it, remove the old one.",
+        "all servers or on none. To change the key: -install the new key, give clients their new rpc_key, "
+        "-use the new key, and -remove the old key.",
         {},
         {"keyring"}},
        keyring},
@@ -102,20 +104,20 @@ Commands operator_keyring_commands() {
         "Installs an additional gossip key",
         {"key"},
         {},
-        "Works like 'nomad operator keyring -install'."},
+        "Installs an additional gossip key on all servers, like 'nomad operator keyring -install'."},
        change_by_word},
       {{"operator gossip keyring list", "Lists the gossip keys", {}, {}}, list_gossip_keys},
       {{"operator gossip keyring remove",
         "Removes a gossip key",
         {"key"},
         {},
-        "Works like 'nomad operator keyring -remove'."},
+        "Removes a gossip key from all servers, like 'nomad operator keyring -remove'."},
        change_by_word},
       {{"operator gossip keyring use",
         "Changes the primary gossip key",
         {"key"},
         {},
-        "Works like 'nomad operator keyring -use'."},
+        "Makes an installed gossip key the primary key, like 'nomad operator keyring -use'."},
        change_by_word}};
 }
 

@@ -85,10 +85,10 @@ Commands operator_commands() {
         {},
         {flag("pretty", "Indent the JSON."), option("format", "name", "The format: json or prometheus."),
          kJson, kTemplate},
-        "Prints what an agent counted and measured in the last finished interval."},
+        "Prints an agent's metrics for the last completed interval."},
        metrics},
       {{"operator salvage",
-        "Saves what is intact of a damaged log",
+        "Truncates a damaged Raft log before the damage",
         {"data-dir"},
         {flag("yes", "Confirm that the log is truncated.")},
         "Truncates a damaged Raft log before the damage. Use it if a server refuses to start and no other "
@@ -102,7 +102,8 @@ Commands operator_commands() {
         "Runs garbage collection",
         {},
         {},
-        "Removes everything that is finished, whatever its age."},
+        "Runs garbage collection now: removes finished jobs, evaluations, allocations and deployments, and "
+        "down nodes, regardless of their age."},
        collect_garbage}};
 }
 

@@ -121,29 +121,29 @@ Commands operator_raft_commands() {
   const std::vector<Flag> peer{
       option("peer-id", "id", "The server's ID, as list-peers shows it."),
       option("peer-address", "ip:port", "The server's address, as an alternative to its ID.")};
-  return {
-      {{"operator raft list-peers",
-        "Lists the voters",
-        {},
-        {flag("stale", "Answer even without a leader."), kVerbose, kJson, kTemplate},
-        "Lists the servers that vote on every change."},
-       list_peers},
-      {{"operator raft remove-peer",
-        "Takes a server out of the cluster",
-        {},
-        peer,
-        "Removes a server from the Raft configuration. Use it for a server that is permanently gone. A "
-        "server that is still running stays up, outside the cluster."},
-       remove_peer},
-      {{"operator raft transfer-leadership",
-        "Makes another server the leader",
-        {},
-        peer,
-        "Makes another server the leader: the one named, or else the one whose log is most up to date. No "
-        "write is "
-        "lost or refused "
-        "meanwhile."},
-       transfer_leadership}};
+  return {{{"operator raft list-peers",
+            "Lists the Raft peers",
+            {},
+            {flag("stale", "Answer even without a leader."), kVerbose, kJson, kTemplate},
+            "Lists the servers in the Raft configuration."},
+           list_peers},
+          {{"operator raft remove-peer",
+            "Takes a server out of the cluster",
+            {},
+            peer,
+            "Removes a server from the Raft configuration. Use it for a server that is permanently gone. A "
+            "server that is still running stays up, outside the cluster."},
+           remove_peer},
+          {{"operator raft transfer-leadership",
+            "Makes another server the leader",
+            {},
+            peer,
+            "Transfers Raft leadership to the given server, or by default to the server with the most "
+            "up-to-date log. No "
+            "write is "
+            "lost or refused "
+            "meanwhile."},
+           transfer_leadership}};
 }
 
 }  // namespace cli

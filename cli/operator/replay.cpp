@@ -112,17 +112,16 @@ core::Result<int> operator_replay(Call& call) {
 }  // namespace
 
 Commands operator_replay_commands() {
-  return {
-      {{"operator replay",
-        "Applies a server's log again and compares the digests",
-        {},
-        {flag("verify",
-              "Replay the whole retained log, and compare with each snapshot and with the database."),
-         option("against", "url", "Compare with this server too; may be repeated.")},
-        "Prints the digests of the log and of the state. The server works on a copy, and keeps serving. It "
-        "needs a "
-        "management token. The exit code is 2 if something differs."},
-       operator_replay}};
+  return {{{"operator replay",
+            "Replays a server's Raft log and compares the digests",
+            {},
+            {flag("verify",
+                  "Replay the whole retained log, and compare with each snapshot and with the database."),
+             option("against", "url", "Compare the digests with those of this server; may be repeated.")},
+            "Replays a server's Raft log on a copy of its state, and prints the digests of the log and the "
+            "state. The server keeps serving requests. The command needs a management token. The exit code "
+            "is 2 if -verify or -against finds digests that differ."},
+           operator_replay}};
 }
 
 }  // namespace cli

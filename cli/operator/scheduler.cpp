@@ -91,7 +91,7 @@ Commands operator_scheduler_commands() {
         "Shows the settings of the scheduler",
         {},
         {kJson, kTemplate},
-        "Shows the settings by which the whole cluster schedules."},
+        "Shows the cluster's scheduler configuration."},
        get_config},
       {{"operator scheduler set-config",
         "Changes settings of the scheduler",
@@ -102,7 +102,8 @@ Commands operator_scheduler_commands() {
          flag("memory-oversubscription",
               "Tasks may use more memory than is reserved, up to their memory_max."),
          flag("reject-job-registration", "Accept jobs only with a management token."),
-         flag("pause-eval-broker", "Schedule nothing until this is off again."),
+         flag("pause-eval-broker",
+              "Pause the evaluation broker, which stops all scheduling; =false resumes."),
          flag("preempt-batch-scheduler", "Batch jobs may preempt allocations of jobs with lower priority."),
          flag("preempt-service-scheduler",
               "Service jobs may preempt allocations of jobs with lower priority."),
@@ -110,7 +111,8 @@ Commands operator_scheduler_commands() {
               "Sysbatch jobs may preempt allocations of jobs with lower priority."),
          flag("preempt-system-scheduler",
               "System jobs may preempt allocations of jobs with lower priority.")},
-        "Changes the given settings; the others stay. Turn a switch off with '=false'."},
+        "Changes the cluster's scheduler configuration. Settings without a flag keep their values. Turn a "
+        "boolean setting off with '=false'."},
        set_config}};
 }
 

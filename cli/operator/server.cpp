@@ -151,11 +151,11 @@ core::Result<int> force_leave(Call& call) {
 Commands server_commands() {
   return {
       {{"server force-leave",
-        "Declares a server gone",
+        "Marks a failed server as left",
         {"node"},
         {flag("prune",
               "Remove the server from the member list at once, instead of listing it as left for a day.")},
-        "Declares a failed server, named <node>.<region>, gone for good.",
+        "Forces a failed server into the state \"left\". Name the server as <node>.<region>.",
         {"server-force-leave"}},
        force_leave},
       {{"server join",

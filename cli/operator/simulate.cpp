@@ -132,15 +132,14 @@ std::vector<Flag> simulate_flags() {
 }  // namespace
 
 Commands simulate_commands() {
-  return {
-      {{"simulate",
-        "Shows what the scheduler would do if nodes or jobs were added or removed",
-        {},
-        simulate_flags(),
-        "Runs the scheduler on a copy of the cluster's state, and shows which allocations would move, and "
-        "which would find no place, why, and what would help. Changes nothing.\n\nExit code 0: everything "
-        "has a place; 2: something has none; 1: an error."},
-       simulate}};
+  return {{{"simulate",
+            "Shows what the scheduler would do if nodes or jobs were added or removed",
+            {},
+            simulate_flags(),
+            "Runs the scheduler on a copy of the cluster's state, and shows which allocations would move and "
+            "which could not be placed, with causes and remedies. Changes nothing.\n\nExit code 0: all "
+            "allocations can be placed; 2: some cannot be placed; 1: an error."},
+           simulate}};
 }
 
 }  // namespace cli

@@ -137,7 +137,8 @@ Commands operator_snapshot_commands() {
         "Confirms that a snapshot has no keys",
         {"file"},
         {},
-        "Checks a snapshot, and leaves it as it is: the root keys that encrypt variables are never in one.",
+        "Verifies a snapshot and leaves the file unchanged. Snapshots never contain the root keys that "
+        "encrypt variables, so there is nothing to redact.",
         {},
         {},
         Asks::no_agent},
@@ -160,8 +161,8 @@ Commands operator_snapshot_commands() {
               "leader."),
          unused("redact", "", "snapshots never have keys in them")},
         "Writes a snapshot of the cluster's state to a file, by default to "
-        "nomad-state-<date>-<seconds>.snap. It is complete, carries its own checksums, and can be read as an "
-        "SQLite database. Only its owner may read it. A file that exists is not overwritten."},
+        "nomad-state-<date>-<seconds>.snap. The snapshot is complete, contains checksums, and can be read as "
+        "an SQLite database. Only the file's owner may read the file. An existing file is not overwritten."},
        save_snapshot},
       {{"operator snapshot state",
         "Prints the state in a snapshot",

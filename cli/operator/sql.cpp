@@ -95,19 +95,19 @@ core::Result<int> operator_sql(Call& call) {
 }  // namespace
 
 Commands operator_sql_commands() {
-  return {
-      {{"operator sql",
-        "Queries the state of the cluster in SQL",
-        {"statement"},
-        {option("file", "path",
-                "Instead of asking an agent, read a snapshot, a state.db or a server's data directory."),
-         flag("csv", "Print comma-separated values."), kJson, kTemplate,
-         flag("stale", "Let the server answer without asking the leader."),
-         option("timeout", "duration",
-                "How long the statement may take. Default: 5s. A server allows at most 30s.")},
-        "Runs one statement that only reads, such as \"SELECT * FROM jobs\". It needs a management token. "
-        "Secrets are left out. The exit code is 2 if the answer was cut off, at 10,000 rows or 16 MiB."},
-       operator_sql}};
+  return {{{"operator sql",
+            "Queries the state of the cluster in SQL",
+            {"statement"},
+            {option("file", "path",
+                    "Instead of asking an agent, read a snapshot, a state.db or a server's data directory."),
+             flag("csv", "Print comma-separated values."), kJson, kTemplate,
+             flag("stale", "Let the server answer without asking the leader."),
+             option("timeout", "duration",
+                    "How long the statement may take. Default: 5s. A server allows at most 30s.")},
+            "Runs one read-only SQL statement on the cluster's state, such as \"SELECT * FROM jobs\". The "
+            "command needs a management token. Secrets are left out. The exit code is 2 if the result was "
+            "truncated at 10,000 rows or 16 MiB."},
+           operator_sql}};
 }
 
 }  // namespace cli

@@ -44,46 +44,46 @@ core::Result<int> client_state(Call& call) { return print_with(call, ::agent::pr
 }  // namespace
 
 Commands stopped_commands() {
-  return {
-      {{"operator client-state",
-        "Prints what a stopped client has stored",
-        {"data-dir"},
-        {},
-        "Prints a client's node, its allocations and the state of their tasks as JSON. The agent must be "
-        "stopped.",
-        {},
-        {},
-        Asks::no_agent},
-       client_state},
-      {{"operator raft info",
-        "Summarizes the log of a stopped server",
-        {"data-dir"},
-        {},
-        "Checks a server's log and shows which entries it has. The agent must be stopped.",
-        {},
-        {},
-        Asks::no_agent},
-       log_info},
-      {{"operator raft logs",
-        "Prints the log of a stopped server",
-        {"data-dir"},
-        {flag("pretty", "Indent the JSON.")},
-        "Prints the entries of a server's log as lines of JSON, as 'nomad operator log' does of a running "
-        "one. The agent must be stopped.",
-        {},
-        {},
-        Asks::no_agent},
-       log_entries},
-      {{"operator raft state",
-        "Prints the state of a stopped server",
-        {"data-dir"},
-        {unused("last-index", "n", "the log is not applied again: the state in the database is printed")},
-        "Prints the state in a server's database as JSON. The newest entries of its log may not be in it. "
-        "The agent must be stopped.",
-        {},
-        {},
-        Asks::no_agent},
-       server_state}};
+  return {{{"operator client-state",
+            "Prints what a stopped client has stored",
+            {"data-dir"},
+            {},
+            "Prints a client's node, its allocations and the state of their tasks as JSON. The agent must be "
+            "stopped.",
+            {},
+            {},
+            Asks::no_agent},
+           client_state},
+          {{"operator raft info",
+            "Summarizes the log of a stopped server",
+            {"data-dir"},
+            {},
+            "Verifies a server's Raft log and shows its range of entries. The agent must be stopped.",
+            {},
+            {},
+            Asks::no_agent},
+           log_info},
+          {{"operator raft logs",
+            "Prints the log of a stopped server",
+            {"data-dir"},
+            {flag("pretty", "Indent the JSON.")},
+            "Prints the entries of a server's log as lines of JSON, in the format of 'nomad operator log'. "
+            "The agent must be stopped.",
+            {},
+            {},
+            Asks::no_agent},
+           log_entries},
+          {{"operator raft state",
+            "Prints the state of a stopped server",
+            {"data-dir"},
+            {unused("last-index", "n", "the log is not applied again: the state in the database is printed")},
+            "Prints the state in a server's database as JSON. The database may lack the newest entries of "
+            "the Raft log. "
+            "The agent must be stopped.",
+            {},
+            {},
+            Asks::no_agent},
+           server_state}};
 }
 
 }  // namespace cli

@@ -63,7 +63,8 @@ core::Result<int> create_volume_snapshot(Call& call) {
 
 core::Result<int> list_volume_snapshots(Call& call) {
   constexpr std::string_view kFailing = "Error querying snapshots";
-  if (!call.has("plugin")) return call.misused("-plugin is required; 'nomad plugin status' lists them");
+  if (!call.has("plugin"))
+    return call.misused("-plugin is required; 'nomad plugin status' lists the plugins");
   TRY(const auto secrets, secrets_header(call));
   Api::Parameters parameters{{"plugin_id", call.text("plugin")}};
   if (call.has("page-token")) parameters.emplace_back("next_token", call.text("page-token"));
@@ -92,7 +93,8 @@ Commands volume_snapshot_commands() {
             {"volume", "name"},
             {option("parameter", "key=value", "A parameter for the storage plugin; may be repeated."),
              kVolumeSecret, kVerbose, kJson, kTemplate},
-            "Has the volume's storage plugin take a snapshot. The volume's own secrets are used too."},
+            "Creates a snapshot of a volume through its storage plugin. The plugin receives the volume's "
+            "secrets in addition to those of -secret."},
            create_volume_snapshot},
           {{"volume snapshot list",
             "Lists the snapshots in the storage of a plugin",

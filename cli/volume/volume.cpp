@@ -404,7 +404,8 @@ core::Result<int> plugin_status(Call& call) {
 
 constexpr Flag kPluginType = option("type", "type", "The type of volume: \"csi\" (the default).");
 constexpr Flag kVolumeDetach = flag("detach", "Do not print the state of a host volume.");
-constexpr Flag kVolumeId = option("id", "volume", "Change this host volume instead of making one.");
+constexpr Flag kVolumeId =
+    option("id", "volume", "Update the host volume with this ID instead of creating a volume.");
 constexpr Flag kNoVolumePolicies = unused("policy-override", "", "this release has no Sentinel policies");
 constexpr Flag kVolumeShort = flag("short", "Do not list the allocations.");
 
@@ -446,8 +447,8 @@ Commands volume_commands() {
         "Deregisters a volume",
         {"volume"},
         {flag("force", "Deregister the volume even if terminal allocations still claim it.")},
-        "Removes an unused volume of a storage plugin from the cluster. It stays in the storage, with its "
-        "data."},
+        "Removes an unused volume of a storage plugin from the cluster. The volume and its data stay in the "
+        "storage system."},
        deregister_volume},
       {{"volume delete",
         "Deletes a volume",
@@ -460,9 +461,8 @@ Commands volume_commands() {
         "Detaches a volume from a node",
         {"volume", "node"},
         {},
-        "Detaches a volume of a storage plugin from a node where no allocation uses it any more. This is "
-        "only "
-        "needed if it did not happen by itself."},
+        "Detaches a volume of a storage plugin from a node where no allocation uses it any more. Use this "
+        "command only if the volume was not detached automatically."},
        detach_volume},
       {{"volume status",
         "Lists volumes, or shows one",
@@ -478,15 +478,15 @@ Commands volume_commands() {
         {option("job", "job", "Only claims of this job."),
          option("group", "group", "Only claims of this group."),
          option("volume-name", "name", "Only claims on volumes of this name."), kVerbose, kJson, kTemplate},
-        "Allocations that ask for a sticky volume claim the one that they get. Their replacements get the "
-        "same "
-        "one."},
+        "Lists the claims on sticky host volumes. A claim gives a replacement allocation the same volume as "
+        "the allocation that it replaces."},
        list_claims},
       {{"volume claim delete",
         "Deletes a claim on a host volume",
         {"claim"},
         {flag("y", "Do not ask for confirmation."), kVerbose},
-        "The next allocation may then get another volume of that name."},
+        "Deletes a task group's claim on a sticky host volume. The next allocation may then get another "
+        "volume with the same name."},
        delete_claim},
       {{"plugin status",
         "Lists storage plugins, or shows one",

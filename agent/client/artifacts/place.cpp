@@ -99,7 +99,7 @@ Status move_entry(int from, const std::string& name, int to, const std::string& 
     return move_all(source.number(), target.number());
   }
   if (::renameat(from, name.c_str(), to, new_name.c_str()) == 0) return core::ok_status();
-  if (errno != EXDEV) return posix::failure("put " + new_name + " into its place");
+  if (errno != EXDEV) return posix::failure("move the artifact's file " + new_name + " to its destination");
   CopyLimits unlimited{UINT64_MAX, UINT64_MAX};  // it was counted when it was fetched
   return copy_entry(from, name, to, new_name, unlimited);
 }

@@ -35,7 +35,7 @@ core::Result<Descriptor> take_lock(const std::string& path) {
   Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (file.number() < 0) return posix::failure("open " + path);
   if (::flock(file.number(), LOCK_EX | LOCK_NB) == 0) return file;
-  if (errno == EWOULDBLOCK) return Error{Errc::in_use, path + " is locked"};
+  if (errno == EWOULDBLOCK) return Error{Errc::in_use, path + " is locked by another process"};
   return posix::failure("lock " + path);
 }
 
@@ -127,8 +127,10 @@ std::unique_ptr<Supervised> Supervised::attach(net::uv::Loop& loop, cc::TaskId i
 }
 
 void Supervised::look_for(bool was_started) {
-  const auto lock = posix::exists(control_dir_) ? take_lock(control_path(kLockFile))
-                                                : Error{Errc::not_found, control_dir_ + " is gone"};
+  const auto lock =
+      posix::exists(control_dir_)
+          ? take_lock(control_path(kLockFile))
+          : Error{Errc::not_found, "the task's control directory " + control_dir_ + " no longer exists"};
   if (!lock.ok() && lock.error().code == Errc::in_use) return connect();
   over_ = true;
   if (tell_recorded_end()) return;
@@ -260,13 +262,13 @@ Status Supervised::signal(int signal) {
 
 core::Result<std::unique_ptr<CommandRun>> Supervised::run_inside(const InsideCommand& command,
                                                                  std::function<void(CommandEnd)> done) {
-  if (over_ || pid_ == 0) return Error{Errc::not_found, "the task does not run"};
+  if (over_ || pid_ == 0) return Error{Errc::not_found, "the task is not running"};
   return InsideRun::start(loop_, {pid_, cgroup_, user_}, command, std::move(done));
 }
 
 core::Result<std::unique_ptr<CommandSession>> Supervised::open_inside(const InsideCommand& command,
                                                                       bool terminal, SessionOutlets outlets) {
-  if (over_ || pid_ == 0) return Error{Errc::not_found, "the task does not run"};
+  if (over_ || pid_ == 0) return Error{Errc::not_found, "the task is not running"};
   return InsideSession::start(loop_, {pid_, cgroup_, user_}, command, terminal, std::move(outlets));
 }
 

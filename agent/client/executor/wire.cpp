@@ -96,9 +96,9 @@ template <class T>
 core::Status read_number(const std::map<std::string_view, std::string_view>& lines, std::string_view key,
                          T& out) {
   const auto it = lines.find(key);
-  if (it == lines.end()) return Error{Errc::corrupt, "no " + std::string(key)};
+  if (it == lines.end()) return Error{Errc::corrupt, "executor record lacks the field " + std::string(key)};
   const auto number = core::parse_integer<T>(it->second);
-  if (!number) return Error{Errc::corrupt, "bad " + std::string(key)};
+  if (!number) return Error{Errc::corrupt, "executor record has an invalid field " + std::string(key)};
   out = *number;
   return core::ok_status();
 }

@@ -92,16 +92,15 @@ bool ConsulTokens::is_first(const Holder& holder, Done done) {
 void ConsulTokens::log_in(const Holder& holder, const std::string& method, Done done) {
   if (!is_first(holder, std::move(done))) return;
   const auto& [alloc, task, identity] = holder;
-  options_.sign({core::AllocId{alloc}, task, identity}, lifetime_.guard([this, holder,
-                                                                         method](const core::Result<
-                                                                                 core::server::
-                                                                                     SignedIdentities>&
-                                                                                     answer) {
-    if (answer.ok() && answer->identities.size() == 1)
-      return on_signed(holder, method, answer->identities.front());
-    const auto why = answer.ok() ? "the servers run another release" : answer.error().detail;
-    finish(holder, core::Error{core::Errc::unavailable, "the servers sign no identity for Consul: " + why});
-  }));
+  options_.sign(
+      {core::AllocId{alloc}, task, identity},
+      lifetime_.guard([this, holder, method](const core::Result<core::server::SignedIdentities>& answer) {
+        if (answer.ok() && answer->identities.size() == 1)
+          return on_signed(holder, method, answer->identities.front());
+        const auto why = answer.ok() ? "the servers run another release" : answer.error().detail;
+        finish(holder, core::Error{core::Errc::unavailable,
+                                   "the servers did not sign a workload identity for Consul: " + why});
+      }));
 }
 
 // A missing identity is recorded too, so that the node needs no server after a restart.
@@ -128,7 +127,8 @@ void ConsulTokens::on_token(const Holder& holder, const core::Result<core::Bytes
         holder, says(answer.error(), "with 401") ? core::Result<std::string>(std::string()) : answer.error());
   auto record = core::from_json<Record>(*answer);
   if (!record.ok() || record->secret.empty())
-    return finish(holder, core::Error{core::Errc::unavailable, "Consul's answer has no token"});
+    return finish(holder,
+                  core::Error{core::Errc::unavailable, "Consul's login response contains no ACL token"});
   finish(holder, keep(holder, std::move(*record)));
 }
 

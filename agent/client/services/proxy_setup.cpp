@@ -158,11 +158,10 @@ class ProxySetup final : public SetupStep {
     open_ = 3;
     if (const auto begun = begin(); !begun.ok()) {
       const bool missing = begun.error().code == Errc::not_found;
-      finish(missing
-                 ? Error{Errc::unsupported,
-                         "the program " + options_.program +
-                             ", which makes the configuration of the service's proxy, is not on this node"}
-                 : begun.error(),
+      finish(missing ? Error{Errc::unsupported, "the program " + options_.program +
+                                                    ", which generates the configuration of the service's "
+                                                    "proxy, is not installed on this node"}
+                     : begun.error(),
              !missing);
     }
   }

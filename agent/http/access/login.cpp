@@ -66,19 +66,19 @@ void with_method(const Call& call, const std::string& name, std::string_view typ
                  std::function<void(const AuthMethod&)> then) {
   if (name.empty()) return call.fail(400, "missing auth method name");
   core::server::Query query{cs::GetRecord{RecordKind::acl_auth_method, name}};
-  call.gateway().query(std::move(query),
-                       [call, name, type, then = std::move(then)](const core::Result<QueryAnswer>& found) {
-                         if (!found.ok()) return call.fail(found.error());
-                         if (!found->json)
-                           return call.fail(400, "auth-method " + core::quoted(name) + " not found");
-                         const auto method = core::from_json<AuthMethod>(*found->json);
-                         if (!method.ok() || !method->config)
-                           return call.fail(500, "the auth method cannot be read");
-                         if (method->type != type)
-                           return call.fail(400, "auth-method " + core::quoted(name) + " is of type " +
-                                                     method->type + ", not " + std::string(type));
-                         if (method->token_locality != "global" || !call.passed_to_authority()) then(*method);
-                       });
+  call.gateway().query(
+      std::move(query), [call, name, type, then = std::move(then)](const core::Result<QueryAnswer>& found) {
+        if (!found.ok()) return call.fail(found.error());
+        if (!found->json) return call.fail(400, "auth-method " + core::quoted(name) + " not found");
+        const auto method = core::from_json<AuthMethod>(*found->json);
+        if (!method.ok() || !method->config)
+          return call.fail(
+              500, "the stored configuration of auth method " + core::quoted(name) + " cannot be decoded");
+        if (method->type != type)
+          return call.fail(400, "auth-method " + core::quoted(name) + " is of type " + method->type +
+                                    ", not " + std::string(type));
+        if (method->token_locality != "global" || !call.passed_to_authority()) then(*method);
+      });
 }
 
 // Makes the token. `roles` are all that there are.

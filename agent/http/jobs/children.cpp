@@ -56,7 +56,9 @@ void dispatch(const Call& call, core::model::Dispatch wanted, std::string id_pre
 
 core::Status dispatch_job(const Call& call) {
   TRY(auto body, body_as<DispatchBody>(call));
-  if (!body.job.empty() && body.job != call.id()) return core::invalid("Job ID does not match");
+  if (!body.job.empty() && body.job != call.id())
+    return core::invalid(
+        "Job ID does not match: the job ID in the request body differs from the one in the URL");
   dispatch(call,
            {.id = {},
             .payload = std::move(body.payload),

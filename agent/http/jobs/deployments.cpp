@@ -30,7 +30,9 @@ struct DeploymentBody {
 core::Result<DeploymentBody> deployment_body(const Call& call) {
   TRY(auto body, body_as<DeploymentBody>(call));
   if (body.deployment.empty()) return core::invalid("DeploymentID must be specified");
-  if (body.deployment != call.id()) return core::invalid("Deployment ID does not match");
+  if (body.deployment != call.id())
+    return core::invalid(
+        "Deployment ID does not match: the ID in the request body differs from the one in the URL");
   return body;
 }
 
@@ -66,7 +68,8 @@ core::Status fail_deployment(const Call& call) {
   }
   TRY(const auto body, body_as<DeploymentBody>(call));
   if (!body.deployment.empty() && body.deployment != call.id())
-    return core::invalid("Deployment ID does not match");
+    return core::invalid(
+        "Deployment ID does not match: the ID in the request body differs from the one in the URL");
   change(call, Verb::fail);
   return core::ok_status();
 }

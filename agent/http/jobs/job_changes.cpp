@@ -89,7 +89,9 @@ core::Result<Body> body_for(const Call& call) {
   // Accepted but ignored: what other releases of Nomad check.
   TRY(auto body, body_as<Body>(call, {"PolicyOverride", "ConsulToken", "VaultToken"}));
   if constexpr (requires { body.job; })
-    if (!body.job.empty() && body.job != call.id()) return core::invalid("Job ID does not match");
+    if (!body.job.empty() && body.job != call.id())
+      return core::invalid(
+          "Job ID does not match: the job ID in the request body differs from the one in the URL");
   return body;
 }
 

@@ -103,7 +103,8 @@ core::Status check_wishes(const Call& call, json::Value body, const core::model:
 }
 
 core::Result<Sent> job_in(const Call& call, json::Value body, Names wishes) {
-  if (body.kind() != json::Kind::object) return Error{Errc::invalid, "expected an object"};
+  if (body.kind() != json::Kind::object)
+    return Error{Errc::invalid, "the request body must be a JSON object with the field \"Job\""};
   const auto found = body.find("Job");
   if (!found.present || found.value.is_null()) return Error{Errc::invalid, "Job must be specified"};
   auto job = core::model::job_from_api(found.value);
@@ -209,7 +210,9 @@ core::Status register_job(const Call& call) {
   auto& command = sent.command;
   const bool named = call.request().path != "/v1/jobs";
   if (named && call.id().empty()) return core::Error{core::Errc::rejected, "missing job ID"};
-  if (named && command.job.id.text != call.id()) return core::invalid("Job ID does not match name");
+  if (named && command.job.id.text != call.id())
+    return core::invalid(
+        "Job ID does not match name: the job ID in the request body differs from the one in the URL");
   const auto& self = call.api().self;
   if (command.job.region != self.region || (command.stopped && !self.server)) {
     call.pass_on(command.job.region);
@@ -217,8 +220,8 @@ core::Status register_job(const Call& call) {
   }
   // A leader of an earlier release would start it.
   if (command.stopped && (!self.level || self.level() < core::kLevel3))
-    return core::Error{Errc::rejected,
-                       "Stopped needs release " + core::release_of(core::kLevel3) + " on all servers"};
+    return core::Error{Errc::rejected, "the field Stopped needs release " + core::release_of(core::kLevel3) +
+                                           " on all servers"};
   if (const auto faults = driver_faults(command.job); !faults.empty())
     return core::Error{Errc::rejected, core::model::multi_error(faults)};
   const auto ns = command.job.ns;
@@ -267,7 +270,9 @@ core::Status evaluate_job(const Call& call) {
     TRY(auto given, body_as<EvaluateBody>(call));
     body = std::move(given);
   }
-  if (!body.job.empty() && body.job != call.id()) return core::invalid("JobID not same as job name");
+  if (!body.job.empty() && body.job != call.id())
+    return core::invalid(
+        "JobID not same as job name: the job ID in the request body differs from the one in the URL");
   call.write(core::server::EvaluateJob{key_of(call, call.id()), body.options.force_reschedule}, eval_answer);
   return core::ok_status();
 }
@@ -279,7 +284,9 @@ core::Status plan_job(const Call& call) {
   if (!sent.refused.empty()) return core::Error{Errc::rejected, core::model::multi_error(sent.refused)};
   auto& job = sent.job;
   if (job.id.empty()) return core::invalid("Job must have a valid ID");
-  if (job.id.text != call.id()) return core::invalid("Job ID does not match");
+  if (job.id.text != call.id())
+    return core::invalid(
+        "Job ID does not match: the job ID in the request body differs from the one in the URL");
   TRY(const auto region, region_of(call, document.root(), job));
   if (region != call.api().self.region) {
     call.pass_on(region);
@@ -305,7 +312,7 @@ core::Status job_versions(const Call& call) {
   const auto tag = query.get("diff_tag").value_or("");
   const auto number = query.get("diff_version").value_or("");
   const auto version = core::parse_integer<std::uint64_t>(number.empty() ? "0" : number);
-  if (!version) return core::invalid("diff_version is not a version");
+  if (!version) return core::invalid("diff_version must be a job version number");
   if (!tag.empty() && !number.empty()) return core::invalid("diff_tag and diff_version exclude each other");
   constexpr auto kMissing = "job versions not found";
   const bool has_base = !tag.empty() || !number.empty();

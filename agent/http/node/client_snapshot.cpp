@@ -52,7 +52,7 @@ void client_snapshot(const Call& call, OwnNode& own, const core::model::AllocPtr
   const auto states = own.node.task_states(alloc->id);
   if (std::any_of(states.begin(), states.end(),
                   [](const auto& item) { return item.second.state != core::model::TaskStatus::dead; }))
-    return call.fail(409, "allocation still runs");
+    return call.fail(409, "cannot migrate the allocation's data: its tasks are still running");
   std::string path(call.request().query.get("path").value_or(""));
   path.empty() ? send_list(call, own, alloc) : send_piece(call, own, alloc, std::move(path));
 }

@@ -50,9 +50,13 @@ struct DrainBody {
 // Clients before v0.8 switch draining on and off by a query parameter and send no body.
 core::Result<core::server::DrainNode> old_drain(const Call& call, NodeId node) {
   const auto text = call.request().query.get("enable");
-  if (!text || text->empty()) return core::Error{core::Errc::invalid, "missing enable value"};
+  if (!text || text->empty())
+    return core::Error{core::Errc::invalid,
+                       "missing enable value: the query parameter \"enable\" must be true or false"};
   const auto enable = bool_parameter(call.request(), "enable", false);
-  if (!enable.ok()) return core::Error{core::Errc::invalid, "invalid enable value"};
+  if (!enable.ok())
+    return core::Error{core::Errc::invalid,
+                       "invalid enable value: the query parameter \"enable\" must be true or false"};
   core::server::DrainNode command{.node = std::move(node), .drain = std::nullopt, .mark_eligible = !*enable};
   if (!*enable) return command;
   command.meta = {{core::model::kDrainMode, "true"}};

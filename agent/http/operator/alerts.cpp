@@ -38,7 +38,7 @@ core::Status add_silence(const Call& call) {
   TRY(const auto body, body_as<SilenceBody>(call));
   const auto duration = core::parse_duration(body.duration);
   if (!duration.ok() || *duration <= core::Duration::zero() || *duration > core::limits::kSilenceMax)
-    return core::invalid("For must be a duration of at most a year, like \"2h\"");
+    return core::invalid("the field For must be a duration of at most a year, like \"2h\"");
   if (!body.kind.empty() && !core::from_word<core::health::AlertKind>(body.kind))
     return core::invalid("Kind must be job, node, server, backup or certificate, not " +
                          core::quoted(body.kind));

@@ -17,7 +17,7 @@ core::Result<core::server::Query> rebalance_query(const Call& call) {
   core::server::PlanRebalance request;
   if (const auto max = call.request().query.get("max")) {
     const auto number = core::parse_integer<std::uint64_t>(*max);
-    if (!number) return core::invalid("max is not a number");
+    if (!number) return core::invalid("the query parameter \"max\" must be a whole number");
     request.moves_max = *number;
   }
   return call.query(request);

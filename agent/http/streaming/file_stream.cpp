@@ -46,7 +46,9 @@ class FileStream : public std::enable_shared_from_this<FileStream> {
     const auto submitted = worker_.submit(
         [source = source_] { return source->read(); },
         [self = shared_from_this()](core::Result<Batch> batch) { self->on_batch(std::move(batch)); });
-    if (!submitted.ok()) on_batch(core::Error{core::Errc::busy, "too many files are being read"});
+    if (!submitted.ok())
+      on_batch(core::Error{core::Errc::busy,
+                           "this agent is reading too many allocation files at once; try again later"});
   }
 
   void on_batch(core::Result<Batch> batch) {

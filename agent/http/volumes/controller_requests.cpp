@@ -36,7 +36,7 @@ void await_listing(const Call& call, const std::string& name, core::Instant unti
       return await_listing(call, name, until, answer->index, over, then);
     over();
     if (!answer.ok()) return call.fail(answer.error());
-    if (!answer->json) return call.fail(500, "the controller has not answered yet");
+    if (!answer->json) return call.fail(500, "the CSI controller plugin has not responded yet");
     auto listing = core::from_json<CsiListing>(*answer->json);
     if (!listing.ok()) return call.fail(listing.error());
     if (!listing->error.empty()) return call.fail(500, listing->error);

@@ -137,7 +137,8 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
   request.operation = fresh ? what : HostVolumeOperation::change;
   if (fresh) request.volume.id = net::secure::random_uuid();
   ask_node(call, request, [call, request, fresh](core::Index index, const core::Result<QueryAnswer>& answer) {
-    if (answer.ok() && !answer->json) return call.fail(500, "the volume was deleted meanwhile");
+    if (answer.ok() && !answer->json)
+      return call.fail(500, "the host volume was deleted while the request was in progress");
     if (answer.ok())
       return call.ok(
           "{\"Volume\":" + *answer->json + ",\"Warnings\":\"\",\"Index\":" + core::to_string(index) + "}",
@@ -172,7 +173,8 @@ core::Status delete_host_volume(const Call& call) {
   auto request = host_volume_command(HostVolumeOperation::remove, call.ns(), call.id());
   request.force = force;
   ask_node(call, std::move(request), [call](core::Index index, const core::Result<QueryAnswer>& answer) {
-    answer.ok() ? call.ok_empty(index) : call.fail(core::within("not deleted", answer.error()));
+    answer.ok() ? call.ok_empty(index)
+                : call.fail(core::within("the host volume was not deleted", answer.error()));
   });
   return core::ok_status();
 }

@@ -70,8 +70,8 @@ void await_controller(const Call& call, const std::string& ns, const std::string
     const auto now = core::from_json<Progress>(*answer->json);
     if (!now.ok() || !is_under_way(now->state)) return then(answer);
     if (call.api().streams.loop.now() >= until)
-      return then(Error{Errc::timeout, "the controller has not answered yet: volume " + id + " is still " +
-                                           std::string(core::to_word(now->state))});
+      return then(Error{Errc::timeout, "the CSI controller plugin has not responded yet: volume " + id +
+                                           " is still " + std::string(core::to_word(now->state))});
     await_controller(call, ns, id, until, answer->index, then);
   });
 }

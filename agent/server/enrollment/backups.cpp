@@ -81,7 +81,9 @@ void Backups::seal_keys(net::uv::Done<core::Unit> done) {
     const auto recovery = core::model::decode_record<core::server::RecoveryRecord>(*record);
     if (!recovery.ok()) return done(recovery.error());
     if (!deps_.wrapping.keys())
-      return done(core::Error{core::Errc::unavailable, "no server has secrets.keyring"});
+      return done(
+          core::Error{core::Errc::unavailable,
+                      "cannot back up the cluster's keys: no server has the key file secrets.keyring"});
     write_kit(recovery->public_key, record->modify_index, done);
   };
   deps_.queries.ask({core::server::ListPublicKeys{}},

@@ -254,7 +254,8 @@ class Historian final : public History {
             store::history::stored_after(past.archive(), std::max(after, past.archive().begin()), database));
       }
       if (stored->index > past.last())
-        return core::Error{core::Errc::timeout, "the log is still being applied"};
+        return core::Error{core::Errc::timeout,
+                           "the history has not caught up with the Raft log yet; try again later"};
       return replay_json(past, stored->index, late, stored->digest, epochs);
     };
     driver_.when_stored(lifetime_.guard([this, work, done = std::move(done)](const core::Status& written) {

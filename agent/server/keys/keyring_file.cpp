@@ -45,7 +45,7 @@ core::Result<Keyring> decode_keyring(core::ByteView text) {
   const auto listed = core::from_json<std::vector<std::string>>(text);
   // The parser's error may quote the text, which may contain keys.
   if (!listed.ok() || listed->empty())
-    return Error{Errc::invalid, "not a keyring, which is a JSON array of keys in base64"};
+    return Error{Errc::invalid, "invalid keyring: expected a JSON array of base64 keys"};
   std::optional<Keyring> keys;
   for (std::size_t i = 0; i < listed->size(); ++i) {
     const auto key = net::secure::parse_key((*listed)[i]);
@@ -56,7 +56,8 @@ core::Result<Keyring> decode_keyring(core::ByteView text) {
       keys->add(*key);
   }
   if (!check_size(*keys).ok())
-    return Error{Errc::invalid, "more than " + std::to_string(core::limits::kKeyringKeysMax) + " keys"};
+    return Error{Errc::invalid,
+                 "the keyring has more than " + std::to_string(core::limits::kKeyringKeysMax) + " keys"};
   return std::move(*keys);
 }
 

@@ -24,7 +24,8 @@ TEST_CASE("malformed requests get Nomad's status and text, and change nothing", 
       {"/v1/jobs", R"({"Job":{"ID":5}})", 400, "Job: ID: expected a string, found a number"},
       {"/v1/jobs", R"({"Job":{"ID":"a b","TaskGroups":[]}})", 500, "Job ID contains a space"},
       {"/v1/node/nope/drain", R"({"DrainSpec":null})", 500, "node not found"},
-      {"/v1/node/nope/drain?enable=maybe", "", 400, "invalid enable value"},
+      {"/v1/node/nope/drain?enable=maybe", "", 400,
+       "invalid enable value: the query parameter \"enable\" must be true or false"},
   }));
   CAPTURE(target, body);
   const auto answer = agent.put(target, body);

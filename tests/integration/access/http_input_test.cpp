@@ -94,8 +94,8 @@ TEST_CASE("bodies that are no request are 400, and say why", "[integration][inpu
   };
   const auto [path, body, status, text] = GENERATE(values<Case>({
       {"/v1/jobs", "", 400, "Request body is empty"},
-      {"/v1/jobs", "null", 400, "expected an object"},
-      {"/v1/jobs", "[]", 400, "expected an object"},
+      {"/v1/jobs", "null", 400, "the request body must be a JSON object with the field \"Job\""},
+      {"/v1/jobs", "[]", 400, "the request body must be a JSON object with the field \"Job\""},
       {"/v1/jobs", "\xff\xfe", 400, "offset"},
       {"/v1/jobs", std::string(100'000, '['), 400, "deep"},
       {"/v1/jobs", std::string(1'000'000, '{'), 400, "deep"},
@@ -106,7 +106,8 @@ TEST_CASE("bodies that are no request are 400, and say why", "[integration][inpu
       {"/v1/jobs", R"({"Job":{"ID":"x","TaskGroups":[{"Name":"g","Count":-1}]}})", 500,
        "Task group count can't be negative"},
       {"/v1/jobs", R"({"Job":{"ID":"x\u0000y","TaskGroups":[]}})", 500, "Job ID contains a null character"},
-      {"/v1/job/other", R"({"Job":{"ID":"x"}})", 400, "Job ID does not match"},
+      {"/v1/job/other", R"({"Job":{"ID":"x"}})", 400,
+       "Job ID does not match name: the job ID in the request body differs from the one in the URL"},
       {"/v1/jobs/parse", R"({"JobHCL":""})", 400, "Job spec is empty"},
       {"/v1/jobs/parse", R"({"JobHCL":"job \"x\" {"})", 400, "input.hcl:1,"},
       {"/v1/validate/job", "{", 400, "offset"},

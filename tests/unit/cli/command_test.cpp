@@ -280,7 +280,8 @@ TEST_CASE("keyring takes exactly one action", "[cli]") {
   Shell none, two;
   CHECK(none.run({"operator", "keyring"}) == 1);
   CHECK(none.ui.errors ==
-        "No actionable argument was passed\nFor additional help try 'nomad operator keyring -help'\n");
+        "No actionable argument was passed: give -list, -install, -use or -remove\nFor additional help try "
+        "'nomad operator keyring -help'\n");
   CHECK(none.ui.shown.empty());
   const auto arguments = GENERATE(values<std::vector<std::string>>(
       {{"keyring", "-list", "-use", "k"},
@@ -289,7 +290,9 @@ TEST_CASE("keyring takes exactly one action", "[cli]") {
   CHECK(two.run(arguments) == 1);
   const std::string spelling = arguments[0] == "keyring" ? "keyring" : "operator keyring";
   CHECK(two.ui.errors ==
-        "Only a single action is allowed\nFor additional help try 'nomad " + spelling + " -help'\n");
+        "Only a single action is allowed: give one of -list, -install, -use and -remove\nFor additional help "
+        "try 'nomad " +
+            spelling + " -help'\n");
 }
 
 TEST_CASE("an example is readable for its user and group, and written over no file", "[cli]") {

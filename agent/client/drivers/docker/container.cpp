@@ -113,7 +113,7 @@ Status say_limits(Writer& w, const Making& making) {
   const auto soft = spec.resources.memory_mb;
   const auto hard = std::max({soft, spec.resources.memory_max_mb, options.memory_hard_limit_mb});
   if (options.memory_hard_limit_mb > 0 && options.memory_hard_limit_mb < soft)
-    return core::invalid("the task's memory is over its memory_hard_limit of " +
+    return core::invalid("the task's resources.memory exceeds its memory_hard_limit of " +
                          std::to_string(options.memory_hard_limit_mb) + " MB");
   const bool unlimited = spec.resources.memory_max_mb < 0;
   say(w, "Memory", unlimited ? 0 : hard * kMiB);

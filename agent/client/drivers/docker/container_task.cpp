@@ -342,7 +342,7 @@ core::Result<std::unique_ptr<CommandRun>> ContainerTask::run_inside(const Inside
 core::Result<std::unique_ptr<CommandSession>> ContainerTask::open_inside(const InsideCommand& command,
                                                                          bool terminal,
                                                                          SessionOutlets outlets) {
-  if (!running()) return Error{Errc::not_found, "the task does not run"};
+  if (!running()) return Error{Errc::not_found, "the task is not running"};
   return std::unique_ptr<CommandSession>(std::make_unique<ContainerSession>(
       hub_.loop, hub_.engine, ContainerSession::Options{running()->id, command.words, terminal},
       std::move(outlets)));

@@ -226,7 +226,7 @@ core::Result<std::unique_ptr<CommandRun>> OciTask::run_inside(const InsideComman
 
 core::Result<std::unique_ptr<CommandSession>> OciTask::open_inside(const InsideCommand& command,
                                                                    bool terminal, SessionOutlets outlets) {
-  if (!running() || !record_) return core::Error{core::Errc::not_found, "the task does not run"};
+  if (!running() || !record_) return core::Error{core::Errc::not_found, "the task is not running"};
   InsideCommand exec{hub_.containers().command(record_->runtime), {}};
   exec.words.push_back(hub_.containers().bundle(id_));
   exec.words.insert(exec.words.end(), command.words.begin(), command.words.end());

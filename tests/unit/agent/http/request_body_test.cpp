@@ -62,7 +62,8 @@ TEST_CASE("a member of a body that nothing reads is refused by name", "[http]") 
     CAPTURE(said.target, said.wrong);
     const auto answer = rig.put(said.target, said.body + "," + said.wrong + "}");
     CHECK(answer.status == 400);
-    CHECK(answer.body.text().find(std::string(said.name) + " is not known here") != std::string::npos);
+    CHECK(answer.body.text().find(std::string(said.name) + " is not a known field of this request") !=
+          std::string::npos);
     CHECK(rig.gateway.commands.empty());
     CHECK(rig.node.wishes.empty());
   }

@@ -94,7 +94,7 @@ TEST_CASE("a parameter that a route does not know is refused by name, never drop
       CAPTURE(route.path, name);
       const auto answer = rig.http.call(method_of(route), path_of(route) + "?" + name + "=x");
       CHECK(answer.status == 400);
-      CHECK(answer.body.text() == "the query parameter \"" + name + "\" is not known here");
+      CHECK(answer.body.text() == "the query parameter \"" + name + "\" is not supported by this endpoint");
     }
   }
   CHECK(rig.gateway.commands.empty());

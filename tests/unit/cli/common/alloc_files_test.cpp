@@ -88,7 +88,8 @@ TEST_CASE("a stream that ends early shows its last lines all the same", "[cli]")
 
 TEST_CASE("-n and -c exclude each other", "[cli]") {
   cli::Tail both{.tail = true, .lines = 1, .bytes = 1};
-  CHECK(both.complete().error().detail == "Both -n and -c set");
+  CHECK(both.complete().error().detail ==
+        "Both -n and -c set: give either a number of lines or a number of bytes");
   cli::Tail bytes{.tail = true, .bytes = 7};
   REQUIRE(bytes.complete().ok());
   CHECK(bytes.offset() == 7);

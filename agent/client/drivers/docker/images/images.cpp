@@ -113,17 +113,19 @@ void Images::load(const std::string& key) {
   };
   net::http::Headers headers;
   headers.set("Content-Type", "application/x-tar");
-  pull.call =
-      engine_.ask({.method = Method::post,
-                   .target = "/images/load?quiet=1",
-                   .headers = std::move(headers),
-                   .timeout = pull.wanted.timeout,
-                   .more = more,
-                   .more_bytes = size},
-                  [this, key](const Result<core::Bytes>& answer) {
-                    if (!answer.ok()) return finish(key, answer.error());
-                    inspect(key, true, Error{Errc::not_found, "the archive holds no image of that name"});
-                  });
+  pull.call = engine_.ask(
+      {.method = Method::post,
+       .target = "/images/load?quiet=1",
+       .headers = std::move(headers),
+       .timeout = pull.wanted.timeout,
+       .more = more,
+       .more_bytes = size},
+      [this, key](const Result<core::Bytes>& answer) {
+        if (!answer.ok()) return finish(key, answer.error());
+        inspect(key, true,
+                Error{Errc::not_found,
+                      "the image archive contains no image with the name in the option \"image\""});
+      });
 }
 
 void Images::pull(const std::string& key, const std::optional<Login>& login) {

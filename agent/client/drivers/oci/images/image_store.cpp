@@ -270,7 +270,8 @@ ImageStore::Listing ImageStore::list() const {
 
 core::Result<ImageStore::Listing> ImageStore::collect(core::Duration delay, bool disk_short) {
   if (std::ranges::any_of(pulls_, [](const auto& one) { return !one.second.expired(); }))
-    return Error{Errc::busy, "an image is being fetched; try again when that is done"};
+    return Error{Errc::busy,
+                 "cannot remove unused images while an image is being pulled; try again after the pull"};
   auto gone = core::oci::images_to_remove(list(), loop_.wall(), delay, disk_short);
   std::set<std::string> kept;
   for (const auto& image : in_use()) kept.insert(image.layers.begin(), image.layers.end());

@@ -242,7 +242,7 @@ struct Conversion {
                           errno == EEXIST;
     if (done) return paths::remove_tree(directory, marker);
     refused = true;
-    return errno == ENOSPC ? posix::failure("mark " + name) : core::ok_status();
+    return errno == ENOSPC ? posix::failure("create the overlayfs whiteout for " + name) : core::ok_status();
   }
 };
 

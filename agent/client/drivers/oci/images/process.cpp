@@ -242,7 +242,7 @@ class Pull {
       TRY(auto config, oci::parse_config(text, architecture()));
       return Image{"", oci::digest_of(text), saved.layers, std::move(config)};
     }
-    return core::invalid("the archive holds no image of that name");
+    return core::invalid("the image archive contains no image with the name in the option \"image\"");
   }
 
   static Result<Image> image_in_layout(const std::string& directory) {

@@ -130,7 +130,7 @@ TEST_CASE("a proxy without a configuration does not start, and says why", "[serv
     proxy.set_up();
     REQUIRE(proxy.failure);
     CHECK_FALSE(proxy.failure->recoverable);
-    CHECK(proxy.failure->error.detail.ends_with("is not on this node"));
+    CHECK(proxy.failure->error.detail.ends_with("is not installed on this node"));
   }
   SECTION("no version of Envoy is given") {
     proxy.node.attributes = {};

@@ -125,7 +125,9 @@ TEST_CASE("an allocation of another node has no path from here", "[http][fs]") {
   const auto answer = rig.get("/v1/client/fs/ls/a1");
   CHECK(answer.status == 404);
   CHECK(answer.body.text() == "No path to node");
-  CHECK(rig.get("/v1/client/stats").body.text() == "No local Node and node_id not provided");
+  CHECK(
+      rig.get("/v1/client/stats").body.text() ==
+      "No local Node and node_id not provided: this agent is not a client, so the request must name a node");
   CHECK(rig.get("/v1/client/stats?node_id=n9").body.text() == "Unknown node ID");
 }
 
