@@ -8,13 +8,14 @@ import breakages
 import changes
 import cluster
 import containers
+import guide
 import images
 import moving
 import reaching
 import recipes
 import runner
 
-MODULES = [cluster, recipes, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
