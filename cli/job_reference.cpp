@@ -125,7 +125,9 @@ core::Result<std::string> job_file(std::string_view name) {
     error += " The key " + owners;
   else if (const auto meant = nearest(name, names))
     error += " Did you mean " + core::quoted(*meant) + "?";
-  return core::Error{core::Errc::not_found, error + "\n'nomad help job-file' lists the blocks and topics."};
+  return core::Error{core::Errc::not_found, error +
+                                                "\n'nomad help job-file' lists the blocks and topics. The "
+                                                "options of drivers are in 'nomad help job-file config'."};
 }
 
 std::string job_file_page() {

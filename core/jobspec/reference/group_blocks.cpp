@@ -181,7 +181,8 @@ std::span<const BlockText> group_blocks() {
        "Reserves a port of the node. The label consists of letters, digits, `_` and `-`. Services, a "
        "container's `ports` and the [task's environment](#environment) name the port by its label.",
        kNetworkExample,
-       {{"static", "a free port", "The port number on the node; a node on which it is taken is excluded."},
+       {{"static", "a free port",
+         "The port number on the node. A node on which the port is taken is excluded, also for a canary."},
         {"to", "the node's port",
          "The port inside the container or the group's network, to which the node's port is forwarded."},
         {"host_network", "`\"default\"`",
@@ -218,8 +219,7 @@ std::span<const BlockText> group_blocks() {
         {"auto_revert", "`false`", "Returns to the last stable version if the deployment fails."},
         {"canary", "`0`",
          "The number of new allocations that run beside the old ones until `nomad job promote`; in a "
-         "`system` "
-         "job, a percentage of the nodes."},
+         "`system` job, a percentage of the nodes. A canary with a `static` port needs another node."},
         {"auto_promote", "`false`", "Promotes the canaries when all of them are healthy."},
         {"stagger", "`\"30s\"`",
          "Has no effect: the next allocations follow when the last ones are healthy."}}},

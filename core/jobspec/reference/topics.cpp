@@ -125,7 +125,8 @@ std::span<const TopicText> topics() {
         {"${env[\"NAME\"]}", "The same, for a name with other characters than letters, digits and `_`."},
         {"${secret.LABEL.ITEM}", "An item of a [secret](#secret) block."},
         {"$${",
-         "The text `${`, which the first step leaves alone; a shell's `${1:-x}` is written `$${1:-x}`."}}},
+         "The text `${`, which the first step leaves alone; a shell's `${1:-x}` is written `$${1:-x}`. The "
+         "node still replaces the names that it knows, such as `$${HOME}`."}}},
       {"attributes",
        "Node attributes describe a node to constraints, affinities, spreads and tasks. `nomad node status "
        "-verbose NODE` prints all attributes and metadata of a node. The table has the common ones.",
