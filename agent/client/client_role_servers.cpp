@@ -65,7 +65,10 @@ core::Status ClientRole::connect(const config::Config& config, Lent& lent, const
 void ClientRole::pass_on(const net::http::Request& request, const net::http::Responder& responder,
                          net::relay::Hooks hooks) {
   auto servers = link_->servers();
-  if (servers.empty()) return hooks.on_failed({core::Errc::unavailable, "no servers"});
+  if (servers.empty())
+    return hooks.on_failed(
+        {core::Errc::unavailable,
+         "no servers: this client knows no server address; check client.servers or server_join"});
   // A server without a leader answers with 500, like one that refuses a request for many other reasons.
   hooks.on_head = [this, then = std::move(hooks.on_head)](net::http::Response& head) {
     if (head.status == 500) link_->search();

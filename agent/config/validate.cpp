@@ -35,7 +35,8 @@ Status check_modes(const Config& c) {
   if (c.dev_mode) return Unit{};
   if (!c.server.enabled && !c.client.enabled)
     return broken("Must specify either server, client or dev mode for the agent.");
-  if (c.server.enabled && c.data_dir.empty()) return broken("Must specify data directory");
+  if (c.server.enabled && c.data_dir.empty())
+    return broken("Must specify data directory: set data_dir or -data-dir");
   if (c.client.enabled && c.data_dir.empty() && (c.client.state_dir.empty() || c.client.alloc_dir.empty()))
     return broken("Must specify both the state and alloc dir if data-dir is omitted.");
   if (c.server.bootstrap_expect > 0 && !c.server.enabled)

@@ -75,12 +75,15 @@ core::Result<core::server::Query> query_from(const Request& request, cs::QueryRe
   query.stale = given.has("stale") && *given.get("stale") != "false";
   if (const auto text = given.get("index"); text && !text->empty()) {
     const auto index = core::parse_integer<std::uint64_t>(*text);
-    if (!index) return Error{Errc::invalid, "Invalid index"};
+    if (!index)
+      return Error{Errc::invalid, "Invalid index: the query parameter \"index\" must be a whole number"};
     query.min_index = *index;
   }
   if (const auto text = given.get("wait"); text && !text->empty()) {
     const auto wait = core::parse_duration(*text);
-    if (!wait.ok()) return Error{Errc::invalid, "Invalid wait time"};
+    if (!wait.ok())
+      return Error{Errc::invalid,
+                   "Invalid wait time: the query parameter \"wait\" must be a duration like 30s"};
     query.wait = *wait;
   }
   if (const auto text = given.get("per_page"); text && !text->empty()) {

@@ -51,7 +51,8 @@ void no_such_file_call(const Call& call) {
   const auto id = call.id();
   const bool known =
       id == "ls" || id == "stat" || id == "cat" || id == "readat" || id == "stream" || id == "logs";
-  known ? call.fail(400, "must provide a valid alloc id") : call.fail(404, "Invalid method");
+  known ? call.fail(400, "must provide a valid alloc id")
+        : call.fail(404, "Invalid method: the file operation must be ls, stat, cat, readat, stream or logs");
 }
 // Nomad's own text, by which its clients know that they need not ask again.
 void enterprise(const Call& call) { call.fail(501, "Nomad Enterprise only endpoint"); }

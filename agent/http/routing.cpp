@@ -43,7 +43,8 @@ void fail_without_id(const Call& call, const Route& route) {
   if (route.path.starts_with("/v1/var/")) return call.fail(400, "missing variable path");
   if (route.path.starts_with("/v1/volume/")) return call.fail(400, "missing volume ID");
   if (route.path.starts_with("/v1/plugin/")) return call.fail(400, "missing plugin ID");
-  if (route.path.ends_with("/:profile")) return call.fail(404, "Invalid method");
+  if (route.path.ends_with("/:profile"))
+    return call.fail(404, "Invalid method: the path must end with the name of a profile");
   if (route.path.starts_with("/v1/scaling/")) return call.fail(404, "policy not found");
   if (route.path.starts_with("/v1/acl/policy/")) return call.fail(400, "Missing Policy Name");
   if (route.path.ends_with("/:accessor")) return call.fail(400, "Missing Token Accessor");

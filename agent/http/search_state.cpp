@@ -79,7 +79,9 @@ core::Status scaling_policy(const Call& call) {
 
 core::Status search_fuzzy(const Call& call) {
   const auto& limits = call.api().search;
-  if (!limits.enabled) return core::Error{core::Errc::rejected, "fuzzy search is not enabled"};
+  if (!limits.enabled)
+    return core::Error{core::Errc::rejected,
+                       "fuzzy search is not enabled: see fuzzy_enabled in the server's search block"};
   TRY(auto body, body_as<FuzzyBody>(call));
   if (body.context.empty()) body.context = "all";
   if (call.ns() != "*") TRY(check_search(call.asker(), body.context, call.ns()));

@@ -42,13 +42,15 @@ ServerChoice::Output ServerChoice::step(const Input& input, Instant now) {
 }
 
 ServerChoice::Output ServerChoice::on(const Begun& in, Instant now) {
-  round_ = Round{.unasked = in.servers,
-                 .open = {},
-                 .hedge_delay = in.ttl == Duration::zero()
-                                    ? kHedgeDelayAtStart
-                                    : std::clamp(in.ttl / kHedgesInTtl, kHedgeDelayMin, kHedgeDelayMax),
-                 .next_at = now,
-                 .failure = {Errc::unavailable, "no servers"}};
+  round_ = Round{
+      .unasked = in.servers,
+      .open = {},
+      .hedge_delay = in.ttl == Duration::zero()
+                         ? kHedgeDelayAtStart
+                         : std::clamp(in.ttl / kHedgesInTtl, kHedgeDelayMin, kHedgeDelayMax),
+      .next_at = now,
+      .failure = {Errc::unavailable,
+                  "no servers: this client knows no server address; check client.servers or server_join"}};
   if (now < return_at_)
     put_first(round_->unasked, in_use_);
   else

@@ -86,7 +86,7 @@ class Lexer {
       begin_ = at_;
       if (!word()) return false;
     }
-    if (parentheses_ > 0) return begin_ = at_, wrong("unclosed left paren");
+    if (parentheses_ > 0) return begin_ = at_, wrong("unclosed left paren: a ( has no closing )");
     close(true);
     return true;
   }
@@ -114,7 +114,7 @@ class Lexer {
 
   bool word() {
     const char c = peek();
-    if (at_ >= text_.size()) return wrong("unclosed action");
+    if (at_ >= text_.size()) return wrong("unclosed action: a {{ has no closing }}");
     if (is_blank(c)) return spaces();
     ++at_;
     switch (c) {
@@ -127,7 +127,7 @@ class Lexer {
       case ')':
         return --parentheses_ < 0 ? wrong("unexpected right paren") : (add(Kind::right, begin_), true);
       case ':':
-        if (peek() != '=') return wrong("expected :=");
+        if (peek() != '=') return wrong("expected :=: a colon is allowed only in a variable declaration");
         return ++at_, add(Kind::declare, begin_), true;
       case '"':
         return quote('"', Kind::string, "unterminated quoted string");

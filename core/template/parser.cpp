@@ -116,14 +116,15 @@ class Parser {
 
   // Until {{end}} or {{else}}: closing_ says which.
   Result<Parts> list() {
-    if (++depth_ > limits::kTemplateDepthMax) return wrong("nested too deeply");
+    if (++depth_ > limits::kTemplateDepthMax)
+      return wrong("the template's blocks or parentheses are nested too deeply");
     Parts out;
     while (peek_word().kind != Kind::end) {
       TRY(auto part, this->part());
       if (!part) return --depth_, out;
       out.push_back(std::move(*part));
     }
-    return wrong("unexpected EOF");
+    return wrong("unexpected EOF: an if, range, with, define or block has no {{end}}");
   }
 
   // Nullopt at {{end}} and {{else}}.
@@ -197,7 +198,8 @@ class Parser {
     if (closing_ == "else") {
       // {{else if}} and {{else with}}: one {{end}} closes both.
       if (kind != Part::Kind::range && take_keyword(context)) {
-        if (++depth_ > limits::kTemplateDepthMax) return wrong("nested too deeply");
+        if (++depth_ > limits::kTemplateDepthMax)
+          return wrong("the template's blocks or parentheses are nested too deeply");
         TRY(auto inner, control(kind, context, tokens_[at_ - 1].at));
         --depth_;
         out.otherwise.push_back(std::move(*inner));
@@ -211,7 +213,8 @@ class Parser {
   }
 
   Result<Node> pipeline(std::string_view context, Kind end) {
-    if (++depth_ > limits::kTemplateDepthMax) return wrong("nested too deeply");
+    if (++depth_ > limits::kTemplateDepthMax)
+      return wrong("the template's blocks or parentheses are nested too deeply");
     Node out{.kind = Node::Kind::pipeline, .at = peek_word().at};
     TRY(declarations(out, context));
     for (;;) {
@@ -268,7 +271,7 @@ class Parser {
         --at_;
       else if (token.kind != Kind::pipe)
         return unexpected(token, "operand");
-      if (out.parts.empty()) return wrong("empty command");
+      if (out.parts.empty()) return wrong("empty command: a function or value is missing in the pipeline");
       return out;
     }
   }

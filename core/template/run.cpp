@@ -253,7 +253,8 @@ class Run final : public Context {
     if (words.size() > 1 || last != nullptr)
       return wrong("can't give argument to non-function " + to_text(first));
     if (first.kind == Node::Kind::pipeline) return pipeline(first, dot);
-    if (first.kind == Node::Kind::nil) return wrong("nil is not a command");
+    if (first.kind == Node::Kind::nil)
+      return wrong("nil is not a command: nil can be used only as an argument");
     return first.kind == Node::Kind::dot ? dot : first.value;
   }
 
@@ -282,11 +283,15 @@ class Run final : public Context {
   Result<Value> field(const Value& of, const std::string& name, const Node& node, std::span<const Node> args,
                       const Value& dot, const Value* last) {
     if (!of.valid()) {
-      if (settings_.error_on_missing_key) return wrong("nil data; no entry for key " + quoted_as_go(name));
+      if (settings_.error_on_missing_key)
+        return wrong("nil data; no entry for key " + quoted_as_go(name) +
+                     ": the value before the key is missing");
       return Value();
     }
     const auto shown = [&] { return std::string(of.is_held() ? type::kAny : of.type()); };
-    if (of.is_nil() && of.type().empty()) return wrong("nil pointer evaluating " + shown() + "." + name);
+    if (of.is_nil() && of.type().empty())
+      return wrong("nil pointer evaluating " + shown() + "." + name +
+                   ": the value before the field is missing");
     if (const auto* method = of.is_nil() ? nullptr : find_method(of.type(), name))
       return call(*method, node, node, args, dot, last, &of);
     const bool has_args = !args.empty() || last != nullptr;
@@ -301,7 +306,8 @@ class Run final : public Context {
       if (settings_.error_on_missing_key) return wrong("map has no entry for key " + quoted_as_go(name));
       return missing_member(of);
     } else if (of.is_nil()) {
-      return wrong("nil pointer evaluating " + shown() + "." + name);
+      return wrong("nil pointer evaluating " + shown() + "." + name +
+                   ": the value before the field is missing");
     }
     return wrong("can't evaluate field " + name + " in type " + shown());
   }
@@ -348,7 +354,9 @@ class Run final : public Context {
   Result<Value> checked(Value value, char want) {
     if (want == 'a') return value;
     if (!value.valid() && want != 's' && want != 'i') return Value::nil(type_wanted(want));
-    if (!value.valid()) return wrong("invalid value; expected " + std::string(type_wanted(want)));
+    if (!value.valid())
+      return wrong("invalid value; expected " + std::string(type_wanted(want)) +
+                   ": the argument has no value");
     if (!fits(value, want))
       return wrong("wrong type for value; expected " + std::string(type_wanted(want)) + "; got " +
                    std::string(value.type().empty() ? type::kAny : value.type()));
@@ -406,7 +414,8 @@ class Run final : public Context {
 
   // Functions quote their arguments in errors. `computed`: not all of them stand in the template's text.
   Result<Value> invoke(const Function& function, Args values, bool computed) {
-    if (settings_.denied.contains(function.name)) return invalid("function is disabled");
+    if (settings_.denied.contains(function.name))
+      return invalid("function is disabled: the client's template.function_denylist forbids it");
     auto result = function.call(values, *this);
     if (result.ok() || !computed || !has_secrets() || is_nested(function, result.error())) return result;
     return invalid("the reason is not shown, because it may quote a secret");

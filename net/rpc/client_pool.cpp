@@ -39,7 +39,8 @@ struct PoolCall {
   uv::Done<uv::Stream> opened;  // of a tunnel
   Connection::OnItem on_item;
   bool items_came = false;
-  core::Error last{core::Errc::unavailable, "no servers"};
+  core::Error last{core::Errc::unavailable,
+                   "no servers: this agent knows no server address to send the request to"};
   std::optional<uv::Address> running_at;
   CallId running = 0;
   std::optional<uv::Timer> limit;  // while the call waits; a connection keeps the deadline itself

@@ -106,7 +106,9 @@ core::Status Qemu::check_image(const std::string& path) const {
   if (!path.starts_with('/') || below("/local") || below("/alloc") || below("/secrets"))
     return core::ok_status();
   if (std::any_of(image_paths_.begin(), image_paths_.end(), below)) return core::ok_status();
-  return Error{Errc::denied, "image_path is not in the allowed paths"};
+  return Error{Errc::denied,
+               "image_path is not in the allowed paths: use a path in the allocation directory, or add it to "
+               "the plugin's image_paths"};
 }
 
 Result<std::vector<std::string>> Qemu::network_of(const TaskSpec& spec) const {

@@ -43,7 +43,8 @@ net::rpc::CallId RemoteGateway::call(std::uint16_t method, core::Bytes body, boo
                                      net::uv::Done<core::Bytes> done) {
   auto servers = servers_();
   if (servers.empty()) {
-    done(core::Error{core::Errc::unavailable, "no servers"});
+    done(core::Error{core::Errc::unavailable,
+                     "no servers: this client knows no server address; check client.servers or server_join"});
     return 0;
   }
   return pool_.request(std::move(servers), method, std::move(body),

@@ -95,7 +95,8 @@ void answer_with_login(const Call& call, const AuthMethod& method, const core::a
     for (const auto& role : roles)
       if (bindings.roles.contains(role.name)) token.roles.push_back({role.id, role.name});
     if (token.policies.empty() && token.roles.empty())
-      return call.fail(400, "no role or policy bindings matched");
+      return call.fail(
+          400, "no role or policy bindings matched: no binding rule of the auth method applies to this user");
   }
   answer_with_new_token(call, std::move(token));
 }
@@ -119,7 +120,7 @@ void log_in_as(const Call& call, const AuthMethod& method, const core::Result<st
 // Calls `then` with the method and its client secret.
 void with_oidc(const Call& call, const OidcBody& body,
                std::function<void(const AuthMethod&, const std::string& secret)> then) {
-  if (body.nonce.empty()) return call.fail(400, "missing client nonce");
+  if (body.nonce.empty()) return call.fail(400, "missing client nonce: the request must set ClientNonce");
   if (body.redirect_uri.empty()) return call.fail(400, "missing redirect URI");
   with_method(
       call, body.method, core::model::kOidcMethod,
@@ -169,8 +170,10 @@ core::Status begin_oidc_login(const Call& call) {
 
 core::Status complete_oidc_login(const Call& call) {
   TRY(const auto body, body_as<OidcReturnBody>(call));
-  if (body.state.empty()) return core::invalid("missing state");
-  if (body.code.empty()) return core::invalid("missing code");
+  if (body.state.empty())
+    return core::invalid("missing state: the request must set State, from the OIDC provider's redirect");
+  if (body.code.empty())
+    return core::invalid("missing code: the request must set Code, from the OIDC provider's redirect");
   with_oidc(call, body, [call, body = body](const AuthMethod& method, const std::string& secret) {
     call.api().sign_in->complete(
         method, secret,

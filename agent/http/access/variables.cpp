@@ -62,7 +62,9 @@ core::Result<LockAct> lock_act(const Call& call) {
        {std::pair("lock-acquire", LockAct::acquire), std::pair("lock-renew", LockAct::renew),
         std::pair("lock-release", LockAct::release)}) {
     if (!query.has(name)) continue;
-    if (out != LockAct::none) return core::invalid("multiple lock operations");
+    if (out != LockAct::none)
+      return core::invalid(
+          "multiple lock operations: give only one of lock-acquire, lock-renew and lock-release");
     out = act;
   }
   if (out != LockAct::none && query.has("cas"))
@@ -161,7 +163,7 @@ void keep_or_end_lock(const Call& call, LockAct act) {
   const auto key = body.ok() ? variable_of(call, body->ns) : body.error();
   if (refused(call, key.ok() ? *key : model::VariableKey{call.ns(), call.id()})) return;
   if (!key.ok()) return call.fail(key.error());
-  if (!body->lock) return call.fail(400, "missing lock information");
+  if (!body->lock) return call.fail(400, "missing lock information: the request must set Lock.ID");
   // Nomad's libraries send the items that the lock was acquired with when they renew it.
   if (!renews && body->items) return call.fail(400, "lock release operation doesn't take variable items");
   const auto& id = body->lock->id;
@@ -304,7 +306,8 @@ void public_keys(const Call& call) {
 void openid_configuration(const Call& call) {
   const auto& self = call.api().self;
   if (!self.server || call.region() != self.region) return call.pass_on(call.region());
-  if (self.issuer.empty()) return call.fail(404, "OIDC Discovery endpoint disabled");
+  if (self.issuer.empty())
+    return call.fail(404, "OIDC Discovery endpoint disabled: server.oidc_issuer is not set");
   core::json::Writer w;
   const auto texts = [&](const char* name, std::initializer_list<std::string_view> values) {
     w.key(name);

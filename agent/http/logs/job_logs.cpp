@@ -253,7 +253,8 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
 core::Status job_logs(const Call& call) {
   TRY(auto request, log_request(call));
   if (call.request().query.has("at"))
-    return core::invalid("logs have no history: \"at\" cannot be used with them");
+    return core::invalid(
+        "the query parameter \"at\" cannot be used with logs: they are not part of the cluster's history");
   if (call.api().streams.crowded())
     return core::Error{core::Errc::busy,
                        "this agent has reached its limit of open streaming connections; try again later"};

@@ -45,7 +45,8 @@ core::Result<std::vector<std::string>> words_of(const Request& request) {
 std::optional<Refusal> why_not(const client::LocalNode& node, const client::RemoteCommand& command) {
   const auto& name = command.task.task;
   if (name.empty()) return Refusal{400, "must provide task name"};
-  if (command.words.empty() || command.words.front().empty()) return Refusal{400, "command is not present"};
+  if (command.words.empty() || command.words.front().empty())
+    return Refusal{400, "command is not present: the request must name the command to run"};
   const auto states = node.task_states(command.task.alloc);
   const auto state = states.find(name);
   if (state == states.end()) return Refusal{400, "unknown task name \"" + name + "\""};

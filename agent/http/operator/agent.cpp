@@ -15,7 +15,10 @@ void agent_self(const Call& call) {
 
 void agent_members(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.server) return call.before_v0_5() ? call.fail(501, "Invalid method") : call.pass_on(self.region);
+  if (!self.server)
+    return call.before_v0_5()
+               ? call.fail(501, "Invalid method: this agent is not a server; send the request to a server")
+               : call.pass_on(self.region);
   if (call.before_v0_5()) return call.ok(self.members_json());
   core::json::Writer w;
   w.begin_object();
@@ -33,7 +36,8 @@ void agent_members(const Call& call) {
 
 void agent_servers(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.servers) return call.fail(501, "Invalid method");
+  if (!self.servers)
+    return call.fail(501, "Invalid method: this agent is not a client, and only clients have a server list");
   auto servers = self.servers();
   std::sort(servers.begin(), servers.end());
   call.ok(servers.empty() ? "[]" : core::to_json(servers));
@@ -41,7 +45,8 @@ void agent_servers(const Call& call) {
 
 void set_agent_servers(const Call& call) {
   const auto& self = call.api().self;
-  if (!self.servers) return call.fail(501, "Invalid method");
+  if (!self.servers)
+    return call.fail(501, "Invalid method: this agent is not a client, and only clients have a server list");
   std::vector<std::string> addresses;
   for (const auto address : call.request().query.all("address")) addresses.emplace_back(address);
   if (addresses.empty()) return call.fail(400, "missing server address");
@@ -54,7 +59,8 @@ void set_agent_servers(const Call& call) {
 }
 
 void agent_join(const Call& call) {
-  if (!call.api().self.join) return call.fail(501, "Invalid method");
+  if (!call.api().self.join)
+    return call.fail(501, "Invalid method: this agent is not a server; send the request to a server");
   std::vector<std::string> addresses;
   for (const auto address : call.request().query.all("address")) addresses.emplace_back(address);
   if (addresses.empty()) return call.fail(400, "missing address to join");
@@ -72,7 +78,8 @@ void agent_join(const Call& call) {
 
 // Has no effect on members that are alive, or on unknown names.
 void agent_force_leave(const Call& call) {
-  if (!call.api().self.force_leave) return call.fail(501, "Invalid method");
+  if (!call.api().self.force_leave)
+    return call.fail(501, "Invalid method: this agent is not a server; send the request to a server");
   const std::string node(call.request().query.get("node").value_or(""));
   if (node.empty()) return call.fail(400, "missing node to force leave");
   const auto prune = bool_parameter(call.request(), "prune", false);

@@ -19,7 +19,8 @@ enum class Answerer { any_if_stale, leader };
 
 // A leader that was just elected cannot report yet: leader() waits for it.
 void ask_autopilot(const Call& call, Answerer who, std::function<void(const AutopilotReport&)> then) {
-  if (!call.api().self.autopilot) return call.fail(501, "Invalid method");
+  if (!call.api().self.autopilot)
+    return call.fail(501, "Invalid method: this agent is not a server; send the request to a server");
   const auto allowed = bool_parameter(call.request(), "stale", call.request().query.has("stale"));
   if (!allowed.ok()) return call.fail(400, allowed.error().detail);
   const bool stale = *allowed && who == Answerer::any_if_stale;

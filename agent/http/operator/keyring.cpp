@@ -44,7 +44,8 @@ std::string to_json(const core::server::KeyringReport& report, bool whole_keys) 
 }
 
 void ask(const Call& call, KeyringOp op, const std::string& key) {
-  if (!call.api().self.keyring) return call.fail(501, "Invalid method");
+  if (!call.api().self.keyring)
+    return call.fail(501, "Invalid method: this agent is not a server; send the request to a server");
   call.api().self.keyring(op, key, [call](const core::Result<core::server::KeyringReport>& report) {
     if (!report.ok()) return call.fail(report.error());
     call.ok(to_json(*report, !call.api().open));

@@ -147,7 +147,8 @@ void export_log(const Call& call) {
     return call.fail(400, "Cannot target journald and nomad log file simultaneously");
   if (!*on_disk && journal->unit.empty())
     return call.fail(400, "Either -service-name or -on-disk must be set");
-  if (*on_disk && journal->follow) return call.fail(400, "Cannot follow log file");
+  if (*on_disk && journal->follow)
+    return call.fail(400, "Cannot follow log file: follow cannot be used with the agent's log file");
   if (asks_another(call)) return;
   if (!*on_disk) return export_journal(call, *journal);
   const auto& file = call.api().self.log_file;

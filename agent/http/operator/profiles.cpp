@@ -61,7 +61,7 @@ void agent_profile(const Call& call) {
   if (!call.api().enforces_acl() && !call.api().self.debug)
     return call.fail(403, "Permission denied: neither enable_debug nor ACLs are on");
   const auto& name = call.id();
-  if (name.empty()) return call.fail(404, "Invalid method");
+  if (name.empty()) return call.fail(404, "Invalid method: the path must end with the name of a profile");
   if (asks_another(call)) return;
   if (name == "cmdline") return answer_later(call, command_line);
   if (name == "goroutine") return answer_later(call, threads);

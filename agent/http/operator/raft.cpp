@@ -36,7 +36,8 @@ void write_server(core::json::Writer& w, const char* key, const ServerName& serv
 }  // namespace
 
 void raft_configuration(const Call& call) {
-  if (!call.api().self.raft_json) return call.fail(501, "Invalid method");
+  if (!call.api().self.raft_json)
+    return call.fail(501, "Invalid method: this agent is not a server; send the request to a server");
   call.gateway().leader(call.request().query.has("stale"), [call](auto leader) {
     if (!leader.ok()) return call.fail(leader.error());
     call.ok(call.api().self.raft_json());

@@ -79,7 +79,7 @@ Result<std::vector<std::vector<std::string>>> csv_rows(std::string_view text) {
 Result<Value> csv_decode(Args args, const Outside&) {
   TRY(const auto text, text_at(args, 0));
   TRY(const auto rows, csv_rows(text));
-  if (rows.empty()) return bad_argument("missing header line");
+  if (rows.empty()) return bad_argument("missing header line: the CSV text is empty");
   std::size_t header_bytes = 0;
   for (const auto& name : rows[0]) header_bytes += name.size() + 2;
   TRY(within_growth(header_bytes * rows.size()));

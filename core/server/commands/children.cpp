@@ -32,7 +32,7 @@ Result<Prepared> prepare(const ForcePeriodic& command, Setting& s) {
   const auto job = s.view.job(command.job);
   if (!job) return kNoSuchJob;
   if (!job->periodic || (job->parameterized && !job->dispatched))
-    return Error{Errc::rejected, "can't force launch non-periodic job"};
+    return Error{Errc::rejected, "can't force launch non-periodic job: the job has no periodic block"};
   if (job->stop || !job->periodic->enabled)
     return Error{Errc::rejected,
                  "can't force run a periodic job that is " + std::string(job->stop ? "stopped" : "disabled")};

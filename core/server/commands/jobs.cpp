@@ -110,7 +110,8 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   job.vault_token.clear();
   if (command.stopped && stored)
     return Error{Errc::conflict,
-                 "job " + quoted(job.id.text) + " exists, and only a new one can be registered stopped"};
+                 "job " + quoted(job.id.text) +
+                     " already exists: only a new job can be registered in the stopped state"};
   job.stop = command.stopped;
   job.status = job.stop ? model::JobStatus::dead : model::JobStatus::pending;
   job.submit_time = s.now;
@@ -154,8 +155,14 @@ Result<Prepared> prepare(const DeregisterJob& command, Setting& s) {
 Result<Prepared> prepare(const EvaluateJob& command, Setting& s) {
   const auto job = s.view.job(command.job);
   if (!job) return Error{Errc::rejected, "job not found"};
-  if (job->periodic) return Error{Errc::rejected, "can't evaluate periodic job"};
-  if (job->starts_others()) return Error{Errc::rejected, "can't evaluate parameterized job"};
+  if (job->periodic)
+    return Error{
+        Errc::rejected,
+        "can't evaluate periodic job: only its launches run; start one with \"nomad job periodic force\""};
+  if (job->starts_others())
+    return Error{Errc::rejected,
+                 "can't evaluate parameterized job: only its dispatched jobs run; start one with \"nomad job "
+                 "dispatch\""};
   model::AllocTransitionsSet event;
   if (command.force_reschedule)
     for (const auto& alloc : s.view.allocs_of(command.job))

@@ -32,25 +32,30 @@ Result<Value> member(const Value& of, const Value& index) {
     const auto size = of.size();
     TRY(const auto at, position(index, size, "index"));
     if (at >= size)
-      return invalid(list != nullptr ? "reflect: slice index out of range"
-                                     : "reflect: string index out of range");
+      return invalid(list != nullptr
+                         ? "reflect: slice index out of range: the list has no element at that position"
+                         : "reflect: string index out of range: the string has no byte at that position");
     if (list != nullptr) return (*list)[at];
     return Value(static_cast<std::uint64_t>(static_cast<unsigned char>((*of.text())[at])), type::kUint8);
   }
   const auto* map = of.map();
-  if (map == nullptr) return invalid("can't index item of type " + type_of(of));
+  if (map == nullptr)
+    return invalid("can't index item of type " + type_of(of) + ": index needs a list, a map or a string");
   const auto* name = plain_text(index);
-  if (!index.valid()) return invalid("value is nil; should be of type string");
-  if (name == nullptr) return invalid("value has type " + type_of(index) + "; should be string");
+  if (!index.valid())
+    return invalid("value is nil; should be of type string: the map key given to index has no value");
+  if (name == nullptr)
+    return invalid("value has type " + type_of(index) +
+                   "; should be string: a map key given to index must be a string");
   if (const auto found = map->find(*name); found != map->end()) return found->second;
   return of.type() == type::kTextMap ? Value(std::string()) : Value::nil_interface();
 }
 
 Result<Value> index(Args args, Context&) {
-  if (!args[0].valid()) return invalid("index of untyped nil");
+  if (!args[0].valid()) return invalid("index of untyped nil: the list or map given to index has no value");
   auto out = args[0];
   for (const auto& index : args.subspan(1)) {
-    if (out.is_nil()) return invalid("index of nil pointer");
+    if (out.is_nil()) return invalid("index of nil pointer: the list or map given to index has no value");
     TRY(out, member(out, index));
   }
   return out;
@@ -58,10 +63,12 @@ Result<Value> index(Args args, Context&) {
 
 Result<Value> slice(Args args, Context&) {
   const auto& of = args[0];
-  if (!of.valid()) return invalid("slice of untyped nil");
+  if (!of.valid()) return invalid("slice of untyped nil: the list or string given to slice has no value");
   if (args.size() > 4) return invalid("too many slice indexes: " + std::to_string(args.size() - 1));
-  if (of.list() == nullptr && !is_text(of)) return invalid("can't slice item of type " + type_of(of));
-  if (args.size() == 4 && is_text(of)) return invalid("cannot 3-index slice a string");
+  if (of.list() == nullptr && !is_text(of))
+    return invalid("can't slice item of type " + type_of(of) + ": slice needs a list or a string");
+  if (args.size() == 4 && is_text(of))
+    return invalid("cannot 3-index slice a string: a string takes at most a start and an end");
   std::size_t range[] = {0, of.size(), of.size()};
   for (std::size_t i = 1; i < args.size(); ++i) {
     TRY(range[i - 1], position(args[i], of.size(), "slice"));
@@ -79,11 +86,12 @@ Result<Value> slice(Args args, Context&) {
 
 Result<Value> len(Args args, Context&) {
   const auto& of = args[0];
-  if (!of.valid()) return invalid("reflect: call of reflect.Value.Type on zero Value");
+  if (!of.valid())
+    return invalid("reflect: call of reflect.Value.Type on zero Value: the argument of len has no value");
   const bool counts = of.list() != nullptr || of.map() != nullptr || is_text(of) ||
                       of.type().starts_with("[]") || of.type().starts_with("map[");
-  if (of.is_nil() && !counts) return invalid("len of nil pointer");
-  if (!counts) return invalid("len of type " + type_of(of));
+  if (of.is_nil() && !counts) return invalid("len of nil pointer: the argument of len has no value");
+  if (!counts) return invalid("len of type " + type_of(of) + ": len needs a list, a map or a string");
   return Value(static_cast<std::int64_t>(of.size()));
 }
 

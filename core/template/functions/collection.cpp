@@ -60,7 +60,8 @@ Result<Value> loop(Args args, Context&) {
         return invalid("loop: strconv.ParseInt: parsing " + quoted_as_go(*text) + ": invalid syntax");
       end = *number;
     } else {
-      return invalid("loop: bad argument type: " + std::string(args[i].type()));
+      return invalid("loop: bad argument type: " + std::string(args[i].type()) +
+                     ": loop needs whole numbers");
     }
   }
   return Value(Value::Counter{ends[0], ends[1]});

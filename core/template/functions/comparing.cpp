@@ -95,7 +95,7 @@ Result<Value> eq(Args args, Context&) {
   const auto& first = args[0];
   if (first.list() != nullptr || first.map() != nullptr)
     return invalid("uncomparable type " + std::string(first.type()) + ": " + to_text(first));
-  if (args.size() < 2) return invalid("missing argument for comparison");
+  if (args.size() < 2) return invalid("missing argument for comparison: eq needs at least two values");
   for (const auto& other : args.subspan(1)) {
     TRY(const auto same, equal(first, other));
     if (same) return Value(true);

@@ -25,7 +25,8 @@ std::uint64_t bits_of(const Value& value) {
 
 Error unknown_type(std::string_view name, const Value& value) {
   return invalid(std::string(name) + ": unknown type for " +
-                 *print_format("%q (%T)", std::vector{value, value}));
+                 *print_format("%q (%T)", std::vector{value, value}) +
+                 ": the argument must be a number (whole for modulo); convert a string with parseInt");
 }
 
 struct Operation {

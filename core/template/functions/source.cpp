@@ -120,7 +120,10 @@ Result<Value> execute_template(Args args, Context& context) {
 
 // Any user who submits jobs can write templates. These functions would run programs and write files with
 // the rights of the agent.
-Result<Value> refused(Args, Context&) { return invalid("function is disabled"); }
+Result<Value> refused(Args, Context&) {
+  return invalid(
+      "function is disabled: templates must not run programs or write files with the agent's rights");
+}
 
 Result<Value> scratch(Args, Context&) { return Value(Value::Record(), type::kScratch); }
 

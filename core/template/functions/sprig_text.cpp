@@ -95,7 +95,8 @@ Result<Value> substring(Args args, Context&) {
   const auto size = static_cast<std::int64_t>(text.size());
   const auto begin = std::max<std::int64_t>(*args[0].whole(), 0);
   const auto end = *args[1].whole() < 0 ? size : std::min(*args[1].whole(), size);
-  if (begin > end) return invalid("runtime error: slice bounds out of range");
+  if (begin > end)
+    return invalid("runtime error: slice bounds out of range: the start is after the end of the substring");
   return Value(text.substr(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin)));
 }
 

@@ -23,7 +23,8 @@ Result<Need> secret_need(Args args) {
     if (pair.empty())
       need.data.emplace_back();
     else if (sign == pair.npos)
-      return invalid("not k=v pair " + quoted_as_go(pair));
+      return invalid("not k=v pair " + quoted_as_go(pair) +
+                     ": arguments after the secret's path must be key=value");
     else
       need.data.push_back(std::string(ascii::trim(pair.substr(0, sign))) + "=" +
                           std::string(ascii::trim(pair.substr(sign + 1))));

@@ -43,8 +43,10 @@ TEST_CASE("unknown objects, paths and parameters are refused as Nomad does", "[i
   CHECK(agent.get("/v1/job/none").body == "job not found");
   CHECK(agent.get("/v1/job/none").status == 404);
   CHECK(agent.get("/v1/node/none").body == "node not found");
-  CHECK(agent.get("/v1/jobs?index=x").body == "Invalid index");
-  CHECK(agent.get("/v1/jobs?index=1&wait=x").body == "Invalid wait time");
+  CHECK(agent.get("/v1/jobs?index=x").body ==
+        "Invalid index: the query parameter \"index\" must be a whole number");
+  CHECK(agent.get("/v1/jobs?index=1&wait=x").body ==
+        "Invalid wait time: the query parameter \"wait\" must be a duration like 30s");
   CHECK(agent.remove("/v1/nodes").status == 405);
   CHECK(agent.get("/v1/jobs?region=moon").body == "No path to region");
 }

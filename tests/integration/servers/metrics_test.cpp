@@ -139,7 +139,8 @@ TEST_CASE("a server that publishes nothing to Prometheus says so", "[integration
   REQUIRE(await([&] { return agent.get("/v1/metrics").status == 200; }));
   const auto refused = agent.get("/v1/metrics?format=prometheus");
   CHECK(refused.status == 415);
-  CHECK(refused.body == "Prometheus is not enabled");
+  CHECK(refused.body ==
+        "Prometheus is not enabled: set telemetry.prometheus_metrics in the agent's configuration");
 }
 
 TEST_CASE("statsd is sent what the agent counts", "[integration][metrics]") {

@@ -168,7 +168,8 @@ TEST_CASE("a template that cannot be meant is refused with what is wrong", "[age
       Example{R"({{ . | include "network" "bad" }})", R"("bad" is not a network)"},
       Example{R"({{ . | include "type" "odd" }})", R"(unsupported type "odd")"},
       Example{R"({{ . | include "rfc" "9" }})", R"(unsupported RFC "9")"},
-      Example{R"({{ GetPrivateIP)", R"(unclosed action)"}, Example{R"({{ range . }}x)", R"(unexpected EOF)"},
+      Example{R"({{ GetPrivateIP)", R"(unclosed action: a {{ has no closing }})"},
+      Example{R"({{ range . }}x)", R"(unexpected EOF: an if, range, with, define or block has no {{end}})"},
       Example{R"({{ end }})", R"(unexpected {{end}})"}, Example{R"({{ }})", R"(missing value for command)"},
       Example{R"({{ GetInterfaceIP }})", R"(wrong number of args for GetInterfaceIP: want 1 got 0)"},
       Example{R"({{ GetInterfaceIP "eth0 }})", R"(unterminated quoted string)"},
@@ -176,7 +177,7 @@ TEST_CASE("a template that cannot be meant is refused with what is wrong", "[age
       Example{R"({{ key "a" }})", R"(function "key" not defined)"},
       Example{R"({{ attr "name" "eth0" }})", R"(the last argument must be a list of addresses)"},
       Example{R"({{ $x }})", R"(undefined variable "$x")"},
-      Example{R"({{ (GetPrivateIP }})", R"(unclosed left paren)"});
+      Example{R"({{ (GetPrivateIP }})", R"(unclosed left paren: a ( has no closing ))"});
   CAPTURE(example.text);
   CHECK_THAT(rendered(example.text, server()),
              Catch::StartsWith("error: ") && Catch::EndsWith(example.rendered));

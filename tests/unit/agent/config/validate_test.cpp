@@ -29,7 +29,7 @@ TEST_CASE("an agent is a server, a client or a dev agent", "[agent][config]") {
   complete(c);
   CHECK(validate(c).error().detail == "Must specify either server, client or dev mode for the agent.");
   c.server.enabled = true;
-  CHECK(validate(c).error().detail == "Must specify data directory");
+  CHECK(validate(c).error().detail == "Must specify data directory: set data_dir or -data-dir");
   c.server.enabled = false;
   c.client.enabled = true;
   c.client.state_dir = "/s";

@@ -24,7 +24,8 @@ std::string data_of(json::Value one) {
   out.begin_object();
   for (std::size_t i = 0; i < one.size(); ++i) {
     const auto name = one.name(i);
-    if (name == "in" || name == "out" || name == "error" || name == "waits_for") continue;
+    if (name == "in" || name == "out" || name == "error" || name == "appended" || name == "waits_for")
+      continue;
     out.key(name);
     out.raw(one.member(i).text());
   }
@@ -71,8 +72,9 @@ TEST_CASE("templates come out as Go's library renders them", "[template]") {
     REQUIRE(data.ok());
     const auto tried = tmpl::try_template(in, *data, {});
     if (!error.empty()) {
+      // "appended" is not part of the recording: it is the cause that we add to the library's text.
       CHECK((tried.ok() ? "rendered: " + tried->text : comparable(tried.error().detail)) ==
-            comparable(error));
+            comparable(error) + member(one, "appended"));
       continue;
     }
     if (!tried.ok()) {

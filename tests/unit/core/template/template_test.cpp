@@ -161,8 +161,12 @@ TEST_CASE("the time is printed by the example of a layout", "[template]") {
 }
 
 TEST_CASE("what programs and files of the agent would be used for is refused", "[template]") {
-  CHECK(rendered("{{ plugin \"/bin/sh\" }}").ends_with("function is disabled"));
-  CHECK(rendered("{{ writeToFile \"/x\" \"u\" \"g\" \"0644\" \"text\" }}").ends_with("function is disabled"));
+  CHECK(rendered("{{ plugin \"/bin/sh\" }}")
+            .ends_with("function is disabled: templates must not run programs or write files with the "
+                       "agent's rights"));
+  CHECK(rendered("{{ writeToFile \"/x\" \"u\" \"g\" \"0644\" \"text\" }}")
+            .ends_with("function is disabled: templates must not run programs or write files with the "
+                       "agent's rights"));
   CHECK(rendered("{{ file \"/etc/hostname\" }}").ends_with("reading files is not available in this context"));
 }
 

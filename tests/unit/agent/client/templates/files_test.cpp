@@ -189,7 +189,8 @@ TEST_CASE("a template that fails is named", "[client][template]") {
   };
   CHECK(error_of(writing("local/x", "{{ if }}")) == "local/x: parse: template: :1: missing value for if");
   CHECK(error_of(writing("local/x", "{{ timestamp }}"))
-            .ends_with("error calling timestamp: function is disabled"));
+            .ends_with("error calling timestamp: function is disabled: the client's "
+                       "template.function_denylist forbids it"));
   CHECK(error_of(writing("../other/x", "a")) ==
         "../other/x: path escapes the allocation directory: ../other/x");
   CHECK(error_of(writing("local/x", "{{ file \"../other/y\" }}")).find("escapes") != std::string::npos);

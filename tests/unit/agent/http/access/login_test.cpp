@@ -201,7 +201,8 @@ TEST_CASE("a login by token gives what the binding rules say, for a while", "[ht
   CHECK_FALSE(c.knows(token.secret));
   CHECK(token_in(c.login(of_shop + R"(,"groups":["root"])")).type == "management");
 
-  CHECK(c.login(of_shop) == "400 no role or policy bindings matched");
+  CHECK(c.login(of_shop) ==
+        "400 no role or policy bindings matched: no binding rule of the auth method applies to this user");
   CHECK(c.login(R"("aud":"mail",)" + c.until(60)) ==
         R"(403 the token is not accepted: its audience is "mail", which the auth method does not allow)");
   CHECK(c.login(R"("aud":"nomad",)" + c.until(-3600))

@@ -102,7 +102,8 @@ TEST_CASE("a login says what is missing", "[http][sign-in]") {
   CHECK(told("/v1/acl/login", R"({"LoginToken":"a.b.c"})") == "missing auth method name");
   CHECK(told("/v1/acl/login", R"({"AuthMethodName":"ci","LoginToken":"a.b.c"})") ==
         "auth-method \"ci\" not found");
-  CHECK(told("/v1/acl/oidc/auth-url", R"({"AuthMethodName":"work"})") == "missing client nonce");
+  CHECK(told("/v1/acl/oidc/auth-url", R"({"AuthMethodName":"work"})") ==
+        "missing client nonce: the request must set ClientNonce");
   api.gateway.answers[test::kKind<cs::GetRecord>] = kMethod;
   CHECK(told("/v1/acl/login", R"({"AuthMethodName":"work","LoginToken":"a.b.c"})") ==
         "auth-method \"work\" is of type OIDC, not JWT");

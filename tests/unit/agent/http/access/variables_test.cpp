@@ -69,9 +69,10 @@ TEST_CASE("a lock is renewed and released by its id", "[http][variables]") {
 TEST_CASE("requests about locks that make no sense change nothing", "[http][variables]") {
   Vars vars;
   const std::string mine = R"({"Lock":{"ID":"mine"}})";
-  CHECK(vars.refusal("lock-renew&lock-release", mine) == "multiple lock operations");
+  CHECK(vars.refusal("lock-renew&lock-release", mine) ==
+        "multiple lock operations: give only one of lock-acquire, lock-renew and lock-release");
   CHECK(vars.refusal("lock-renew&cas=5", mine) == "CAS can't be used with lock operations");
-  CHECK(vars.refusal("lock-renew", "{}") == "missing lock information");
+  CHECK(vars.refusal("lock-renew", "{}") == "missing lock information: the request must set Lock.ID");
   CHECK(vars.refusal("lock-release", R"({"Items":{"k":"v"},"Lock":{"ID":"mine"}})") ==
         "lock release operation doesn't take variable items");
   CHECK(vars.refusal("lock-acquire", R"({"Lock":{"TTL":"9s"}})") ==

@@ -166,7 +166,8 @@ TEST_CASE("why no command runs is the reason of the goodbye", "[http][exec]") {
   };
   const auto [target, code, text] = GENERATE(values<Case>({
       {"/v1/client/allocation/a1/exec?command=%5B%22sh%22%5D", 1008, "must provide task name"},
-      {"/v1/client/allocation/a1/exec?task=web", 1008, "command is not present"},
+      {"/v1/client/allocation/a1/exec?task=web", 1008,
+       "command is not present: the request must name the command to run"},
       {"/v1/client/allocation/a1/exec?task=no&command=%5B%22sh%22%5D", 1008, "unknown task name \"no\""},
       {"/v1/client/allocation/a2/exec?task=web&command=%5B%22sh%22%5D", 1008, "Unknown allocation \"a2\""},
   }));

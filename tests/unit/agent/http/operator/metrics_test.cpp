@@ -15,7 +15,8 @@ TEST_CASE("/v1/metrics answers JSON, and Prometheus where that is enabled", "[ht
 
   const auto refused = rig.get("/v1/metrics?format=prometheus");
   CHECK(refused.status == 415);
-  CHECK(refused.body.text() == "Prometheus is not enabled");
+  CHECK(refused.body.text() ==
+        "Prometheus is not enabled: set telemetry.prometheus_metrics in the agent's configuration");
 
   rig.api.self.metrics_text = [] { return std::string("nomad_g 1\n"); };
   const auto text = rig.get("/v1/metrics?format=prometheus");

@@ -144,7 +144,7 @@ TEST_CASE("only a periodic job that is on can be started without waiting", "[ser
   CHECK(event.forced);
   CHECK(event.evals.at(0).triggered_by == trigger::kPeriodicJob);
   office.state.put(JobBuilder("backup").type("batch").share());
-  CHECK(office.refused(force) == "can't force launch non-periodic job");
+  CHECK(office.refused(force) == "can't force launch non-periodic job: the job has no periodic block");
 }
 
 TEST_CASE("a dispatched job's id can say what it is for", "[server][dispatch]") {
