@@ -446,7 +446,8 @@ TEST_CASE(
   auto job = r.add(spec(150));
   r.run(*job);
   const auto expect = [](bool holds, const char* what) {
-    if (!holds) FAIL_CHECK(what);
+    INFO(what);
+    CHECK(holds);
   };
   for (int step = 0; step < 60; ++step) {
     switch (rng.below(8)) {

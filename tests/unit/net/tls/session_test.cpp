@@ -204,7 +204,8 @@ TEST_CASE("errors in files name the file and what is wrong with it", "[tls][cont
   CHECK(why(files.certificate, nonsense).starts_with(nonsense + ": no usable key without a passphrase"));
   CHECK(why(files.certificate, other.key) ==
         other.key + ": the key does not match the certificate in " + files.certificate);
-  CHECK(why(files.certificate, files.key, nonsense).starts_with(nonsense + ": no usable CA certificate"));
+  CHECK(why(files.certificate, files.key, nonsense)
+            .starts_with(nonsense + ": no usable certificate in PEM format"));
 }
 
 TEST_CASE("a folder of certificates is trusted as a whole", "[tls][context]") {

@@ -148,10 +148,8 @@ TEST_CASE("a task is treated like any other process, whatever protects the agent
   }
   RawRig rig;
   // The executor inherits these from the test, and is all that the task descends from.
-  if (!posix::write_file("/proc/self/oom_score_adj", "-500").ok()) {
-    test::skip("this host lets nobody protect a process from the OOM killer");
-    return;
-  }
+  if (!posix::write_file("/proc/self/oom_score_adj", "-500").ok())
+    test::skip("the OOM score is not tried, because root lacks CAP_SYS_RESOURCE");
   REQUIRE(::setpriority(PRIO_PROCESS, 0, -5) == 0);
   rig.shell("cat /proc/self/oom_score_adj; nice; ls /proc/self/fd | wc -l");
   const auto task = rig.driver.start(rig.spec(), rig.tell());

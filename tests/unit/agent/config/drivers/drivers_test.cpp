@@ -102,7 +102,7 @@ TEST_CASE("a driver setting that cannot be meant is refused by name", "[agent][c
       Example{"plugin \"raw_exec\" { config { enabeld = true } }",
               "plugin \"raw_exec\" has no option \"enabeld\" in this release; did you mean \"enabled\"?"},
       Example{"plugin \"raw_exec\" { config { enabled = \"maybe\" } }",
-              "plugin \"raw_exec\": enabled: a bool is required"},
+              "plugin \"raw_exec\": enabled: a bool is required: true or false"},
       Example{"plugin \"exec\" { config { default_pid_mode = \"shared\" } }",
               "plugin \"exec\": default_pid_mode: must be \"private\" or \"host\", got \"shared\""},
       Example{"plugin \"exec\" { config { denied_host_uids = \"0\" } }",

@@ -138,7 +138,9 @@ TEST_CASE("an agent checks all rights to a command before it looks for the node"
   };
   CHECK(outcome("one", "default", "docker") == "No path to node");
   CHECK(outcome("", "default", "docker") == "ACL token not found");
-  CHECK(outcome("one", "bank", "docker") == kExecDenied);
+  for (const auto* driver : {"docker", "raw_exec"})  // the refusal reveals neither namespace nor driver
+    CHECK(outcome("one", "bank", driver) ==
+          "Permission denied: the request needs the capability alloc-exec in the allocation's namespace");
   CHECK(outcome("one", "default", "raw_exec") == kExecDenied);
   CHECK(outcome(R"(one\r\nX: y)", "default", "docker") ==
         "Permission denied: the token contains invalid characters");

@@ -110,5 +110,6 @@ TEST_CASE("settings about pools that make no sense are refused", "[sched][pools]
   CHECK_THAT(of_pool("[1]"), Catch::Contains("an object"));
   CHECK_THAT(of_namespace(R"({"Allowed":[],"Denied":["a"]})"), Catch::Contains("only one of"));
   CHECK_THAT(of_namespace(R"({"Denied":["default"]})"), Catch::Contains("cannot be denied"));
-  CHECK_THAT(of_namespace(R"({"Deny":["a"]})"), Catch::Contains("known: Default, Allowed, Denied"));
+  CHECK_THAT(of_namespace(R"({"Deny":["a"]})"),
+             Catch::Contains("the allowed fields are: Default, Allowed, Denied"));
 }
