@@ -90,7 +90,7 @@ TEST_CASE("an agent with a certificate speaks https, and says so to those who do
 
   const auto unknown = ask(agent, "", {"node", "status"});
   CHECK(unknown.code == 1);
-  CHECK(has(unknown.err, "x509: certificate signed by unknown authority\nName the file"));
+  CHECK(has(unknown.err, "x509: certificate signed by unknown authority\nName the CA certificate"));
   const auto unencrypted = run(nomad({"node", "status", "-address=" + plain}));
   CHECK(unencrypted.code == 1);
   CHECK(has(unencrypted.err, "the address must begin with https://"));

@@ -181,7 +181,7 @@ TEST_CASE("a damaged keyring keeps a server from starting, and is named", "[inte
   server.start();
   CHECK(server.wait() == 1);
   CHECK_THAT(server.log(),
-             Catch::Contains("==> Error starting agent: server setup failed: " + path + ": not a keyring"));
+             Catch::Contains("==> Error starting agent: server setup failed: " + path + ": invalid keyring"));
   CHECK(server.said(kFirst.substr(3)) == 0);
 }
 
