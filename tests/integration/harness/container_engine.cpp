@@ -136,11 +136,14 @@ void ContainerEngine::cramp_downloads(bool cramped) const {
 }
 
 // Sets low ulimits for Podman's containers, because some machines do not allow raising them to its defaults.
+// Names runc, because Podman prefers crun, which starts no container on a host with hybrid cgroups.
 std::string ContainerEngine::start_podman() {
   if (::access("/usr/bin/podman", X_OK) != 0) return "";
   const auto& path = directory_.path();
-  const auto settings = directory_.file(
-      "containers.conf", "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n");
+  const auto settings =
+      directory_.file("containers.conf",
+                      "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n"
+                      "[engine]\nruntime = \"runc\"\n");
   const auto endpoint = "unix://" + path + "/podman.sock";
   const auto answers = [&] {
     return run({"/usr/bin/docker", "-H", endpoint, "version", "-f", "{{.Server.Version}}"}).out.size() > 1;
