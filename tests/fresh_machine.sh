@@ -30,6 +30,7 @@ git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
 mkdir -p "$cache" "$machine/root/.cache/ccache"
 
 # pivot_root and not chroot: container runtimes need the root to be that of the mount namespace.
+# LANG is passed on because it is part of the keys of the compiler cache.
 # shellcheck disable=SC2016  # for the inner shell
 MACHINE=$machine CACHE=$cache unshare --mount --pid --fork --kill-child --mount-proc="$machine/proc" sh -ec '
   mount --rbind "$MACHINE" "$MACHINE"
@@ -39,4 +40,4 @@ MACHINE=$machine CACHE=$cache unshare --mount --pid --fork --kill-child --mount-
   mount --rbind /sys sys
   pivot_root . mnt
   umount --lazy /mnt
-  exec env -i -C /root/nomad HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"' sh "$@"
+  exec env -i -C /root/nomad HOME=/root ${LANG:+"LANG=$LANG"} PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"' sh "$@"
