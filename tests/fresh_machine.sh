@@ -24,7 +24,8 @@ machine=$work/machine
 unshare --mount mmdebstrap --quiet --variant=minbase --include=git,make "$suite" "$machine"
 cat /etc/hosts >"$machine/etc/hosts"
 # No init runs there, so packages must not start their services.
-ln -s /bin/false "$machine/usr/sbin/policy-rc.d"
+printf '#!/bin/sh\nexit 101\n' >"$machine/usr/sbin/policy-rc.d" # 101 forbids it
+chmod 755 "$machine/usr/sbin/policy-rc.d"
 git clone --quiet --no-hardlinks . "$machine/root/nomad"
 git diff --binary HEAD | git -C "$machine/root/nomad" apply --allow-empty
 mkdir -p "$cache" "$machine/root/.cache/ccache"
