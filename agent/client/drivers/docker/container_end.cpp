@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/container_end.h"
 
+#include <sys/klog.h>
+
+#include <algorithm>
+
 #include "agent/client/posix.h"
 
 namespace agent::client::docker {
@@ -18,6 +22,8 @@ struct ContainerEnd {
   }
 };
 constexpr const char* kEndFile = "container_end";
+constexpr int kSyslogReadAll = 3;           // SYSLOG_ACTION_READ_ALL of syslog(2)
+constexpr int kKernelLogTail = 512 * 1024;  // the report of one OOM kill has about 8 kB
 
 }  // namespace
 
@@ -32,6 +38,23 @@ std::optional<ExitResult> kept_end(const TaskSpec& spec) {
   if (!text.ok()) return std::nullopt;
   const auto end = core::from_json<ContainerEnd>(*text);
   return end.ok() && end->run == spec.run ? std::optional(end->result) : std::nullopt;
+}
+
+std::string kernel_log() {
+  std::string log(kKernelLogTail, '\0');
+  log.resize(static_cast<std::size_t>(std::max(0, ::klogctl(kSyslogReadAll, log.data(), kKernelLogTail))));
+  return log;
+}
+
+// The line is "oom-kill:constraint=...,oom_memcg=PATH,task_memcg=PATH,task=NAME,pid=...".
+bool reports_oom_kill(std::string_view log, std::string_view container) {
+  constexpr std::string_view key = ",task_memcg=";
+  if (container.empty()) return false;
+  for (auto at = log.find(key); at != std::string_view::npos; at = log.find(key, at + 1)) {
+    const auto rest = log.substr(at + key.size());
+    if (rest.substr(0, rest.find_first_of(",\n")).find(container) != std::string_view::npos) return true;
+  }
+  return false;
 }
 
 }  // namespace agent::client::docker

@@ -2,6 +2,7 @@
 #include "agent/client/drivers/docker/container_task.h"
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include "agent/client/drivers/docker/container.h"
@@ -224,6 +225,8 @@ void ContainerTask::begin(CallId call, const life::Inspect& request) {
   ask(call, {.target = "/containers/" + request.id + "/json"},
       [](const core::Bytes& answer) -> Result<life::Response> {
         TRY(auto found, core::from_json<life::Inspection>(answer));
+        if (auto& state = found.state; state.exit_code == 128 + SIGKILL && !state.oom_killed)
+          state.oom_killed = reports_oom_kill(kernel_log(), found.id);
         return life::Response(std::move(found));
       });
 }

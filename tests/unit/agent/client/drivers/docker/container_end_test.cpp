@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/docker/container_end.h"
+
 #include "agent/client/drivers/docker/docker.h"
 #include "net/http/server/server.h"
 #include "tests/unit/agent/client/rig.h"
@@ -52,4 +54,20 @@ TEST_CASE("how a container ended outlives an agent that is killed while it remov
 
   task = rig.attach(4);  // the record says nothing of a later run
   CHECK(rig.await<cc::TaskLost>().run == 4);
+}
+
+TEST_CASE("the kernel's log tells which container was killed for memory", "[driver][docker]") {
+  using agent::client::docker::reports_oom_kill;
+  const std::string log =
+      "<6>[11.5] oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),cpuset=aa11,mems_allowed=0,"
+      "oom_memcg=/docker/aa11,task_memcg=/docker/aa11,task=cc33,pid=7,uid=0\n"
+      "<6>[12.0] Memory cgroup stats for /docker/dd44:\n"
+      "<6>[12.5] oom-kill:constraint=CONSTRAINT_NONE,nodemask=(null),cpuset=/,mems_allowed=0,global_oom,"
+      "task_memcg=/system.slice/docker-bb22.scope,task=dd,pid=8,uid=0\n";
+  CHECK(reports_oom_kill(log, "aa11"));
+  CHECK(reports_oom_kill(log, "bb22"));
+  CHECK_FALSE(reports_oom_kill(log, "cc33"));  // a job chooses the name of its process
+  CHECK_FALSE(reports_oom_kill(log, "dd44"));
+  CHECK_FALSE(reports_oom_kill(log, ""));
+  CHECK_FALSE(reports_oom_kill("", "aa11"));
 }
