@@ -38,7 +38,7 @@ bool intact(const std::vector<std::unique_ptr<std::string>>& texts) {
 // Looked up as the linker would, so that a library that is there but not taken is a failure.
 bool is_installed() {
   void* const library = ::dlopen("libmimalloc.so.2", RTLD_LAZY | RTLD_LOCAL);
-  if (library == nullptr) test::skip("libmimalloc2.0 is not installed");
+  if (library == nullptr) test::skip("libmimalloc2.0 is not installed; Debian 13 does not package it");
   return library != nullptr;
 }
 
