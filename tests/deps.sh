@@ -15,7 +15,7 @@ if [ "$release" = 12 ]; then
   optional="libmimalloc2.0" # makes servers faster
 else
   required="$required tzdata-legacy"
-  programs="$programs docker-cli"
+  programs="$programs docker-cli nftables" # Podman 5 sets up its networks with nft
   optional=""
 fi
 if [ "${1:-}" = --tests ]; then
