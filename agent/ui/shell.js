@@ -25,13 +25,33 @@ function sizeOf(dom) {
   ];
 }
 
+// xterm.js 5 writes its colours and cell sizes into <style> elements, which the page's content security
+// policy refuses. While it opens, it gets elements that pass their text to constructed style sheets instead.
+// Returns these sheets.
+function openTerminal(terminal, dom) {
+  const create = document.createElement.bind(document), sheets = [];
+  document.createElement = (tag) => {
+    if (tag !== 'style') return create(tag);
+    const sheet = new CSSStyleSheet();
+    sheets.push(sheet);
+    return Object.defineProperty(create('template'), 'textContent', {set: (text) => sheet.replaceSync(text)});
+  };
+  try {
+    terminal.open(dom);
+  } finally {
+    delete document.createElement;
+  }
+  document.adoptedStyleSheets.push(...sheets);
+  return sheets;
+}
+
 // One run of a command. ended(why) is called once.
 class Session {
   constructor(dom, {alloc, task, words}, ended) {
     const [cols, rows] = sizeOf(dom);
     this.terminal =
         new Terminal({...kLetter, cols, rows, screenReaderMode: true, theme: {background: '#10151a'}});
-    this.terminal.open(dom);
+    this.sheets = openTerminal(this.terminal, dom);
     this.terminal.focus();
     dom.scrollIntoView({block: 'nearest'});
     // Debian 12 has xterm.js 3, and Debian 13 has 5.
@@ -90,6 +110,7 @@ class Session {
     this.ended = () => {};
     this.end();
     this.terminal.dispose();
+    document.adoptedStyleSheets = document.adoptedStyleSheets.filter((sheet) => !this.sheets.includes(sheet));
   }
 }
 
