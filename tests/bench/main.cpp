@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Catch2's main with benchmarking. Also appends the results to the file named by BENCH_TABLE, in the format
 // described in table.h, with the mean and its confidence interval that Catch2 prints.
-#define CATCH_CONFIG_MAIN
+#define CATCH_CONFIG_RUNNER
 #define CATCH_CONFIG_ENABLE_BENCHMARKING
 #include <catch2/catch.hpp>
 
@@ -11,7 +11,8 @@
 namespace {
 
 struct TableListener : Catch::TestEventListenerBase {
-  using TestEventListenerBase::TestEventListenerBase;
+  using Base = Catch::TestEventListenerBase;
+  using Base::Base;
   void benchmarkEnded(const Catch::BenchmarkStats<>& measured) override {
     const char* path = std::getenv("BENCH_TABLE");
     if (path == nullptr) return;
@@ -25,3 +26,5 @@ struct TableListener : Catch::TestEventListenerBase {
 }  // namespace
 
 CATCH_REGISTER_LISTENER(TableListener)
+
+int main(int argc, char** argv) { return Catch::Session().run(argc, argv); }
