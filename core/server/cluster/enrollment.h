@@ -49,6 +49,7 @@ struct ClusterMember {
   std::string address;  // of its HTTP port
   Timestamp expires;    // its newest certificate
   bool removed = false;
+  NodeId node = {};  // the only node that this certificate may register; unset until it first does
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &ClusterMember::id);
@@ -57,6 +58,7 @@ struct ClusterMember {
     visit("Address", &ClusterMember::address);
     visit("Expires", &ClusterMember::expires);
     visit("Removed", &ClusterMember::removed);
+    visit("NodeID", &ClusterMember::node);
   }
 };
 
