@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MPL-2.0
+// The leader's part in replacing the cluster's CA: it begins the next phase when all members have completed
+// the present one. The members' part is in renewal.h; docs/protocols/keys.md describes the phases.
+//
+//   RotateCa ─> trust ─> issue ─> retire ─> seal ─> done
+//                 └─ CancelCaRotation ─> cancelled
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/model/log/event_ca_rotation.h"
+#include "core/model/view.h"
+#include "core/server/cluster/standing.h"
+
+namespace core::server {
+
+// Its phase is `none` if there has been no rotation.
+model::CaRotation ca_rotation_of(const model::StateView& view);
+// Whether a rotation is under way for a cluster whose CA is `present`. A restored state may have one that the
+// machines have long left behind.
+bool rotates_from(const model::CaRotation& rotation, std::string_view present);
+// `leads`: the member is the leader's machine, which alone has work in the phase `seal`.
+Standing standing_of(const model::StateView& view, std::string_view member, bool leads);
+
+model::CaRotationChanged changing_rotation(const model::StateView& view, model::CaRotation rotation);
+model::CaRotationChanged entering_phase(const model::StateView& view, model::CaRotation rotation,
+                                        model::CaPhase phase);
+
+struct CaRotationStatus : model::CaRotation {
+  std::vector<model::CaStraggler> waiting;  // the machines that have not completed the present phase
+  bool servers_suffice = true;              // most servers have; if not, even a forced phase does not end
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    CaRotation::fields(visit);
+    visit("Waiting", &CaRotationStatus::waiting);
+    visit("ServersSuffice", &CaRotationStatus::servers_suffice);
+  }
+};
+CaRotationStatus ca_rotation_status(const model::StateView& view);
+
+// Holds nothing that a new leader would miss.
+class CaRotator {
+ public:
+  // The event that ends the present phase, if that is due. It is returned again until it is applied.
+  std::optional<model::CaRotationChanged> advance(const model::StateView& view, Instant now);
+  std::optional<Instant> next_deadline() const { return review_at_; }
+
+ private:
+  std::optional<Index> records_seen_;
+  std::optional<Instant> review_at_;  // set while a rotation is under way
+  std::uint64_t step_ = 0;
+  Instant step_seen_;  // when this leader first saw that step
+};
+
+}  // namespace core::server
