@@ -71,6 +71,7 @@ void read_tls(BodyReader& in, Tls& out) {
   in.attribute("ca_key_file", out.ca_key_file);
   in.attribute("auto_renew", out.auto_renew);
   in.attribute("certificate_ttl", out.certificate_ttl);
+  in.attribute("subject_alt_names", out.subject_alt_names);
   read_certificates(in, out.ca_file, out.cert_file, out.key_file);
 }
 

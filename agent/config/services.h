@@ -57,9 +57,10 @@ struct Tls {
        rpc_upgrade_mode = false;
   bool prefer_server_cipher_suites = false;
   std::string ca_file, cert_file, key_file, cipher_suites, min_version;
-  std::string ca_key_file;  // this and the next two are not in Nomad
+  std::string ca_key_file;  // this and the next three are not in Nomad
   bool auto_renew = false;
   core::Duration certificate_ttl{};
+  Texts subject_alt_names;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("EnableHTTP", &Tls::http);
@@ -76,6 +77,7 @@ struct Tls {
     visit("CAKeyFile", &Tls::ca_key_file);
     visit("AutoRenew", &Tls::auto_renew);
     visit("CertificateTTL", &Tls::certificate_ttl);
+    visit("SubjectAltNames", &Tls::subject_alt_names);
   }
 };
 

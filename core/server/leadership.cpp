@@ -333,6 +333,7 @@ void advance_duties(State& s) {
   advance_drains(s);
   advance_deployments(s);
   launch_periodic(s);
+  if (auto next = duties.ca_rotator.advance(*s.view, s.now)) propose(s, std::move(*next));
   if (auto verdicts = duties.health.advance(*s.view, s.now, s.wall);
       !verdicts.records.empty() || !verdicts.removed.empty())
     propose(s, std::move(verdicts));
@@ -346,6 +347,7 @@ std::optional<Instant> next_duty(const State& s) {
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
   next = earlier(next, duties.health.next_deadline());
+  next = earlier(next, duties.ca_rotator.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

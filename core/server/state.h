@@ -21,6 +21,7 @@
 #include "core/leader/plan_queue.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
+#include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
@@ -57,6 +58,7 @@ struct Duties {
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
   std::optional<Instant> rebalance_at = {};
+  CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
 };
 

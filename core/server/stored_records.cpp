@@ -65,6 +65,8 @@ std::any contents_by_kind(const model::Record& record) {
                                                             : contents_as<model::AclSecret>(record);
     case cluster:
       if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
+      if (key(record) == model::kCaRotationRecord) return contents_as<model::CaRotation>(record);
+      if (record.name.starts_with(model::kCaProgressRecords)) return contents_as<model::CaProgress>(record);
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);

@@ -26,6 +26,7 @@
 #include "core/model/job/derived/children.h"
 #include "core/model/job/job.h"
 #include "core/model/job/resources/csi.h"
+#include "core/model/log/event_ca_rotation.h"
 #include "core/model/log/event_host_volumes.h"
 #include "core/model/log/event_jobs.h"
 #include "core/model/log/event_variables.h"
@@ -428,7 +429,7 @@ struct EventKinds
             PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged, RecordsChanged,
             DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet, VariableDeleted,
             RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
-            VariableLocked, VariableUnlocked, HostVolumesChanged> {};
+            VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

@@ -12,6 +12,7 @@
 #include "core/model/log/event.h"
 #include "core/model/log/origin.h"
 #include "core/model/request.h"
+#include "core/server/commands/ca_commands.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/commands/host_volume_api.h"
 #include "core/server/commands/job_commands.h"
@@ -243,7 +244,7 @@ struct CommandKinds
             DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable, DeleteVariable,
             AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume, UnpublishCsiVolume, ReportCsiWork,
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
-            ReportHostVolume, MoveAllocs, TakeTurn> {};
+            ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

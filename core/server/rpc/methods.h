@@ -145,6 +145,15 @@ template <>
 inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;
 // An agent asks for a new certificate for the key of its connection (core/server/cluster/enrollment.h).
 inline constexpr std::uint16_t kRenewCertificate = 96;
+// Replacing the CA (core/server/cluster/ca_rotation.h). A client sends an AskStanding. A server sends the
+// certificate of a CA to another, and gets its key.
+inline constexpr std::uint16_t kAskStanding = 130, kFetchAuthorityKey = 131;
+template <>
+inline constexpr std::uint16_t kMethodOf<RotateCa> = 132;
+template <>
+inline constexpr std::uint16_t kMethodOf<CancelCaRotation> = 133;
+template <>
+inline constexpr std::uint16_t kMethodOf<CompleteCaStep> = 134;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/protocols/raft.md).
 inline constexpr std::uint16_t kRaftMessage = 50;

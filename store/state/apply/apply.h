@@ -69,6 +69,8 @@ Status apply(model::RootKeyRemoved event, Draft& draft, Applied& applied);
 // csi.cpp
 Status apply(model::CsiVolumesChanged event, Draft& draft, Applied& applied);
 // host_volumes.cpp
+Status apply(const model::CaRotationChanged& event, Draft& draft, Applied& applied);
+Status apply(const model::CaStepCompleted& event, Draft& draft, Applied& applied);
 Status apply(model::HostVolumesChanged event, Draft& draft, Applied& applied);
 // Remembers which volumes the new allocation got with sticky requests.
 void claim_sticky_volumes(const model::Allocation& alloc, Draft& draft);

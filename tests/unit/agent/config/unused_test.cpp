@@ -25,6 +25,7 @@ const std::set<std::string> kActs{
     "tls.ca_key_file",
     "tls.auto_renew",
     "tls.certificate_ttl",
+    "tls.subject_alt_names",
     "client.remember_servers",
     "snapshot_schedule.every",
     "snapshot_schedule.keep",
