@@ -7,6 +7,9 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/model/log/payload.h"
+#include "core/model/node/instance.h"
+#include "core/model/settings/cluster_level.h"
+#include "core/server/commands/members.h"
 #include "core/server/queries/query_wire.h"
 #include "core/server/rpc/cluster_identity.h"
 #include "core/server/rpc/command_wire.h"
@@ -39,7 +42,7 @@ core::Result<cs::Query> decode_query(core::ByteView body, bool only_of_nodes) {
 
 }  // namespace
 
-void RpcService::call(std::uint16_t method, core::ByteView body,
+void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& sender,
                       std::shared_ptr<cs::Cancellation> cancellation, Done done) {
   driver_.meters().rpc_requests.add();
   if (acl_.enforced() && cs::caller_of(method) == cs::Caller::none)
@@ -54,6 +57,12 @@ void RpcService::call(std::uint16_t method, core::ByteView body,
   if (method == cs::kMethodOf<cs::FetchHostVolumes>) return fetch_host_volumes(body, std::move(done));
   auto command = cs::command_from_wire(method, body);
   if (!command.ok()) return done(command.error());
+  if (auto* registration = command->get_if<cs::RegisterNode>())
+    return register_node(std::move(*registration), sender, std::move(done));
+  if (auto* heartbeat = command->get_if<cs::UpdateNodeStatus>()) {
+    heartbeat->witnessed = {sender.member};
+    return submit_of_node(std::move(*command), std::move(done));
+  }
   // The leader cannot check this secret: operators drain nodes without it.
   if (const auto* drain = command->get_if<cs::DrainNode>(); drain != nullptr && acl_.enforced())
     if (const auto known = authenticate(drain->node, drain->secret_id); !known.ok())
@@ -62,16 +71,41 @@ void RpcService::call(std::uint16_t method, core::ByteView body,
   core::model::Origin origin;
   if (!acl_.enforced()) origin.address = core::model::origin_in(body).address;
   if (!origin.empty() && !net::uv::is_ip(origin.address)) origin = {};
-  const bool of_node =
-      method == cs::kMethodOf<cs::RegisterNode> || method == cs::kMethodOf<cs::UpdateNodeStatus>;
   forwarder_.submit(
       std::move(*command),
-      [this, of_node, done = std::move(done)](core::Result<cs::Answer>&& answer) {
-        if (!answer.ok()) return done(answer.error());
-        if (of_node) answer->cluster_id = driver_.cluster_id();
-        done(core::to_compact_json(*answer));
+      [done = std::move(done)](core::Result<cs::Answer>&& answer) {
+        answer.ok() ? done(core::to_compact_json(*answer)) : done(answer.error());
       },
       std::move(origin));
+}
+
+void RpcService::register_node(cs::RegisterNode command, const Sender& sender, Done done) {
+  command.witnessed = {sender.member};
+  const auto node = command.node.id;
+  Done answer = [this, node, ip = sender.ip, done = std::move(done)](core::Result<core::Bytes> body) {
+    if (!body.ok() && body.error().code == Errc::in_use &&
+        core::model::cluster_level(*driver_.view()) >= core::kLevel4)
+      forwarder_.submit(cs::ReportDuplicate{node, ip}, [](const auto&) {});
+    done(std::move(body));
+  };
+  if (!cs::must_ask_holder(command, *driver_.view()))
+    return submit_of_node(std::move(command), std::move(answer));
+  call_node_(node, lifetime_.guard([this, command = std::move(command), answer](const core::Status& called) {
+    auto asked = command;
+    if (called.ok())
+      asked.witnessed.holder = cs::Holder::answers;
+    else if (called.error().code != Errc::busy)
+      asked.witnessed.holder = cs::Holder::silent;
+    submit_of_node(std::move(asked), answer);
+  }));
+}
+
+void RpcService::submit_of_node(cs::Command command, Done done) {
+  forwarder_.submit(std::move(command), [this, done = std::move(done)](core::Result<cs::Answer>&& answer) {
+    if (!answer.ok()) return done(answer.error());
+    answer->cluster_id = driver_.cluster_id();
+    done(core::to_compact_json(*answer));
+  });
 }
 
 // A task's rights are looked at last, because they may change while a query blocks.
@@ -229,24 +263,31 @@ void RpcService::fetch_host_volumes(core::ByteView body, Done done) {
   });
 }
 
-core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body,
-                                                                   std::function<void(core::Bytes)> on_item) {
+core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body, Done on_item) {
   driver_.meters().rpc_requests.add();
   TRY(const auto asked, decode_body<cs::WatchAssignment>(body));
   TRY(authenticate(asked.node, asked.secret_id));
+  TRY(core::model::check_instance(*driver_.view()->node(asked.node), asked.instance));
   return std::make_unique<Watch>(driver_, asked, std::move(on_item));
 }
 
-RpcService::Watch::Watch(ServerDriver& driver, const cs::WatchAssignment& asked,
-                         std::function<void(core::Bytes)> on_item)
-    : driver_(driver), stream_(asked), on_item_(std::move(on_item)) {
+RpcService::Watch::Watch(ServerDriver& driver, const cs::WatchAssignment& asked, Done on_item)
+    : driver_(driver), stream_(asked), instance_(asked.instance), on_item_(std::move(on_item)) {
   look();
 }
 
 RpcService::Watch::~Watch() { driver_.unwatch(ticket_); }
 
+bool RpcService::Watch::holds_node() const {
+  const auto stored = driver_.view()->node(node());
+  return !stored || core::model::instance_of(*stored) == instance_;
+}
+
 void RpcService::Watch::look() {
   const auto& view = *driver_.view();
+  if (const auto stored = view.node(node()))
+    if (const auto holds = core::model::check_instance(*stored, instance_); !holds.ok())
+      return on_item_(holds.error());
   if (std::exchange(records_, view.records_index()) != view.records_index())
     volumes_ = cs::host_volumes_on(view, node()).stamp;
   const auto item = stream_.next(view, volumes_);

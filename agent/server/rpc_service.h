@@ -51,42 +51,56 @@ class RpcService {
         tokens_(std::move(tokens)),
         csi_(loop, driver, forwarder, queries) {}
 
+  // Who has sent a request, as its connection shows.
+  struct Sender {
+    core::model::CertifiedMember member;
+    std::string ip;
+  };
+  // Sets how the agent that holds a node is called. Errc::busy: the call was not made.
+  using CallNode = std::function<void(const core::NodeId&, net::uv::Done<core::Unit>)>;
+  void call_nodes_with(CallNode call_node) { call_node_ = std::move(call_node); }
+
   // Counts a new connection.
   void connected() { driver_.meters().rpc_connections.add(); }
   // `method` is a number of core/server/rpc/methods.h. Errc::unsupported if it is unknown, invalid if the
   // body does not decode. `cancellation` ends a blocking query early.
-  void call(std::uint16_t method, core::ByteView body,
+  void call(std::uint16_t method, core::ByteView body, const Sender& sender,
             std::shared_ptr<core::server::Cancellation> cancellation, Done done);
 
   // The body of the notice that tells clients the addresses of the region's servers.
   core::Bytes servers() const { return core::to_compact_json(driver_.cluster()); }
 
-  // One client's subscription; ends when destroyed.
+  // One client's subscription; ends when destroyed. An error is its last item.
   class Watch {
    public:
-    Watch(ServerDriver& driver, const core::server::WatchAssignment& asked,
-          std::function<void(core::Bytes)> on_item);
+    Watch(ServerDriver& driver, const core::server::WatchAssignment& asked, Done on_item);
     ~Watch();
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
     const core::NodeId& node() const { return stream_.node(); }
+    // Whether the subscriber is the instance that has registered the node last.
+    bool holds_node() const;
 
    private:
     void look();
 
     ServerDriver& driver_;
     core::server::AssignmentStream stream_;
-    std::function<void(core::Bytes)> on_item_;
+    std::string instance_;
+    Done on_item_;
     std::string volumes_;  // Assignment::host_volumes at the index `records_`
     core::Index records_;
     core::server::Ticket ticket_ = 0;
   };
-  // Errc::denied or not_found if the node's id or secret is wrong.
-  core::Result<std::unique_ptr<Watch>> watch(core::ByteView body, std::function<void(core::Bytes)> on_item);
-  // The same errors.
+  // Errc::denied or not_found if the node's id or secret is wrong, in_use if another instance holds it.
+  core::Result<std::unique_ptr<Watch>> watch(core::ByteView body, Done on_item);
+  // Errc::denied or not_found, as above.
   core::Status authenticate(const core::NodeId& node, const std::string& secret) const;
 
  private:
+  void register_node(core::server::RegisterNode command, const Sender& sender, Done done);
+  // Submits a registration or a heartbeat.
+  void submit_of_node(core::server::Command command, Done done);
   void fetch(core::ByteView body, Done done);
   void query(core::ByteView body, std::shared_ptr<core::server::Cancellation> cancellation, Done done);
   // What a client gets of the answer to its query; `whole` is null if the object does not exist.
@@ -109,6 +123,8 @@ class RpcService {
   core::server::IdentitySettings tokens_;
   CsiService csi_;
   core::server::AllocPacker packer_;
+  CallNode call_node_;
+  net::uv::Lifetime lifetime_;
 };
 
 }  // namespace agent::server

@@ -12,18 +12,18 @@ core::Result<int> list_tickets(const Call& call) {
   if (call.has("json")) return call.show_json(reply.body.root());
   TRY(const auto tickets,
       call.shown<std::vector<core::server::JoinTicket>>("Error listing tickets", reply.body.root()));
-  std::vector<Row> rows{{"ID", "Role", "Uses", "Expires"}};
+  std::vector<Row> rows{{"ID", "Role", "Uses", "Expires", "Node Pool"}};
   for (const auto& ticket : tickets)
     rows.push_back(
         {ticket.id, std::string(core::to_word(ticket.role)),
          std::to_string(ticket.uses) + (ticket.uses_max == 0 ? "" : " of " + std::to_string(ticket.uses_max)),
-         call.time(ticket.expires.at)});
+         call.time(ticket.expires.at), ticket.node_pool.empty() ? "<any>" : ticket.node_pool});
   call.out(tickets.empty() ? "No tickets" : call.table(std::move(rows)));
   return 0;
 }
 
 core::Result<int> cluster_ticket(Call& call) {
-  const bool makes = call.has("server") || call.has("ttl") || call.has("uses");
+  const bool makes = call.has("server") || call.has("ttl") || call.has("uses") || call.has("node-pool");
   if (int{makes} + int{call.has("list")} + int{call.has("revoke")} > 1)
     return call.misused("-list, -revoke and the flags that create a ticket cannot be combined");
   if (call.has("list")) return list_tickets(call);
@@ -37,10 +37,17 @@ core::Result<int> cluster_ticket(Call& call) {
     return 0;
   }
   if (call.number("uses", 1) < 1) return call.misused("-uses must be at least 1");
+  const auto pool = call.text("node-pool");
+  if (call.has("node-pool") && pool.empty()) return call.misused("-node-pool must not be empty");
   const auto made = issue_ticket(
       call.api, call.has("server") ? core::server::MemberRole::server : core::server::MemberRole::client,
-      call.text("ttl"), static_cast<std::uint64_t>(call.number("uses", 0)));
+      call.text("ttl"), static_cast<std::uint64_t>(call.number("uses", 0)), pool);
   if (!made.ok()) return core::within("Error creating ticket", made.error());
+  if (made->node_pool != pool) {  // a server of release 0.3 ignores the field
+    (void)call.api.remove("/v1/cluster/ticket/" + path_id(made->id));
+    return core::Error{core::Errc::unsupported,
+                       "Error creating ticket: -node-pool needs release 0.4 on all servers"};
+  }
   TRY(const auto json, core::json::parse(core::to_json(*made)));
   if (call.has("json")) return call.show_json(json.root());
   call.out(made->command());
@@ -52,10 +59,11 @@ core::Result<int> list_members(Call& call) {
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto members,
       call.shown<std::vector<core::server::ClusterMember>>("Error listing members", reply.body.root()));
-  std::vector<Row> rows{{"Name", "Role", "Address", "Certificate Ends"}};
+  std::vector<Row> rows{{"Name", "Role", "Address", "Certificate Ends", "Node ID"}};
   for (const auto& member : members)
-    rows.push_back(
-        {member.name, std::string(core::to_word(member.role)), member.address, call.time(member.expires.at)});
+    rows.push_back({member.name, std::string(core::to_word(member.role)), member.address,
+                    member.expires.at.set() ? call.time(member.expires.at) : "<unknown>",
+                    member.node.empty() ? "<none>" : call.id(member.node.text)});
   call.out(members.empty() ? "No machine has joined with a ticket" : call.table(std::move(rows)));
   return 0;
 }
@@ -120,6 +128,8 @@ Commands cluster_member_commands() {
         {flag("server", "Create a ticket for a server. Its holder can get all keys of the cluster."),
          option("ttl", "duration", "How long the ticket is valid. Default: 24h, or 1h for a server."),
          number("uses", "How many machines may join with the ticket. Default: no limit."),
+         option("node-pool", "name",
+                "The node pool of the machines that join. The servers refuse any other."),
          flag("list", "List the tickets, without their secrets."),
          option("revoke", "id", "Revoke this ticket, given by its ID or in full."), kJson, kVerbose},
         "Creates a join ticket, and prints the 'nomad cluster join' command to run on the new machine."},

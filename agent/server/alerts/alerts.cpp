@@ -6,7 +6,7 @@
 #include "core/health/problems.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
-#include "core/server/cluster/backups.h"
+#include "core/server/commands/members.h"
 
 namespace agent::server {
 namespace {
@@ -19,30 +19,14 @@ using core::health::Ledger;
 
 constexpr core::Duration kAlertTick = 1s;
 
-core::model::RecordKey alert_record(std::string_view prefix, const std::string& name) {
-  return {core::model::RecordKind::cluster, std::string(prefix) + name};
-}
-
 std::pair<Ledger, core::Index> ledger_in(const core::model::StateView& view, const std::string& name) {
-  const auto record = view.record(alert_record(core::health::kLedgerRecords, name));
+  const auto record =
+      view.record({core::model::RecordKind::cluster, std::string(core::health::kLedgerRecords) + name});
   const auto* ledger = record ? core::model::contents_of<Ledger>(*record) : nullptr;
   return {ledger != nullptr ? *ledger : Ledger{}, record ? record->modify_index : core::Index{}};
 }
 
 }  // namespace
-
-core::server::ChangeRecords store_silence(const core::health::Silence& silence) {
-  core::server::ChangeRecords out;
-  out.change.records.push_back(core::server::cluster_record(
-      alert_record(core::health::kSilenceRecords, silence.id), core::to_json(silence)));
-  return out;
-}
-
-core::server::ChangeRecords drop_silence(const std::string& id) {
-  core::server::ChangeRecords out;
-  out.change.removed.push_back(alert_record(core::health::kSilenceRecords, id));
-  return out;
-}
 
 struct Alerts::Channel {
   Channel(net::uv::Loop& loop, const config::Alert& block, const config::Config& config)
@@ -154,14 +138,20 @@ void Alerts::post(Channel& channel, const Ledger& ledger, std::function<void(Led
   });
 }
 
+core::Result<core::server::Command> Alerts::for_leader(core::server::Command command) const {
+  return core::server::for_cluster_level(std::move(command), *deps_.driver.view(), deps_.loop.wall());
+}
+
+void Alerts::submit(core::server::Command command, ServerDriver::AnswerDone done) {
+  auto known = for_leader(std::move(command));
+  known.ok() ? deps_.forwarder.submit(std::move(*known), std::move(done)) : done(known.error());
+}
+
 // If this fails, the next tick decides again from what is stored.
 void Alerts::store(Channel& channel, const Ledger& ledger, core::Index only_if) {
-  const auto key = alert_record(core::health::kLedgerRecords, channel.block.name);
-  core::server::ChangeRecords command;
-  command.change.only_if.push_back({key, only_if});
-  command.change.records.push_back(core::server::cluster_record(key, core::to_compact_json(ledger)));
+  core::server::StoreLedger command{channel.block.name, ledger, only_if};
   channel.busy = true;
-  deps_.forwarder.submit(std::move(command), channel.lifetime.guard([this, &channel](const auto& stored) {
+  submit(std::move(command), channel.lifetime.guard([this, &channel](const auto& stored) {
     channel.busy = false;
     if (stored.ok()) return timer_.arm(deps_.loop.now());
     // With a full disk the same message would otherwise be posted every second.
@@ -173,7 +163,7 @@ void Alerts::remove_obsolete(const std::vector<core::health::Silence>& silences)
   const auto over =
       std::ranges::find_if(silences, [&](const auto& one) { return one.until.at <= deps_.loop.wall(); });
   if (over == silences.end() || std::exchange(removing_, true)) return;
-  deps_.forwarder.submit(drop_silence(over->id), lifetime_.guard([this](const auto&) { removing_ = false; }));
+  submit(core::server::RemoveSilence{over->id}, lifetime_.guard([this](const auto&) { removing_ = false; }));
 }
 
 void Alerts::status(net::uv::Done<core::health::AlertsStatus> done) {

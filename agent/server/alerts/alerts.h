@@ -14,9 +14,6 @@
 
 namespace agent::server {
 
-core::server::ChangeRecords store_silence(const core::health::Silence& silence);
-core::server::ChangeRecords drop_silence(const std::string& id);
-
 class Alerts {
  public:
   struct Dependencies {  // these must outlive the object
@@ -36,6 +33,8 @@ class Alerts {
   void test(const std::string& name, net::uv::Done<core::Unit> done);
   // Returns the silence with an id and an end time.
   core::health::Silence new_silence(core::health::Silence silence, core::Duration duration);
+  // A command about silences or ledgers in the form that the leader knows.
+  core::Result<core::server::Command> for_leader(core::server::Command command) const;
 
  private:
   struct Channel;
@@ -46,6 +45,7 @@ class Alerts {
   void post(Channel& channel, const core::health::Ledger& ledger,
             std::function<void(core::health::Ledger)> keep);
   void store(Channel& channel, const core::health::Ledger& ledger, core::Index only_if);
+  void submit(core::server::Command command, ServerDriver::AnswerDone done);
   void remove_obsolete(const std::vector<core::health::Silence>& silences);
 
   Dependencies deps_;

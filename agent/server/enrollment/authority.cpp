@@ -7,6 +7,8 @@
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
+#include "core/model/stored_record.h"
+#include "core/server/commands/members.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"
 
@@ -55,7 +57,9 @@ core::server::ServerSecrets Authority::secrets() const {
 }
 
 bool Authority::knows(const std::string& member) const {
-  return deps_.driver.view()->record(core::server::member_key(member)) != nullptr;
+  const auto record = deps_.driver.view()->record(core::server::member_key(member));
+  const auto* known = record ? core::model::contents_of<ClusterMember>(*record) : nullptr;
+  return record && (known == nullptr || known->expires.at.set());
 }
 
 void Authority::current(net::uv::Done<CurrentState> done) {
@@ -64,18 +68,19 @@ void Authority::current(net::uv::Done<CurrentState> done) {
   }));
 }
 
-void Authority::write(Decide decide, net::uv::Done<core::Unit> done) {
+void Authority::write(core::server::Command command, net::uv::Done<core::Unit> done) {
   if (writes_.size() >= core::limits::kEnrollmentsWaitingMax)
     return done(core::Error{core::Errc::busy, "too many machines are joining at once"});
-  writes_.push_back({std::move(decide), std::move(done)});
+  writes_.push_back({std::move(command), std::move(done)});
   if (writes_.size() == 1) write_next();
 }
 
 void Authority::write_next() {
   current([this](const core::Result<CurrentState>& state) {
-    auto change = state.ok() ? writes_.front().decide(**state) : state.error();
-    if (!change.ok()) return written(change.error());
-    deps_.forwarder.submit(core::server::ChangeRecords{std::move(*change)},
+    if (!state.ok()) return written(state.error());
+    auto command = core::server::for_cluster_level(writes_.front().command, **state, deps_.loop.wall());
+    if (!command.ok()) return written(command.error());
+    deps_.forwarder.submit(std::move(*command),
                            lifetime_.guard([this](const core::Result<core::server::Answer>& answer) {
                              written(answer.ok() ? core::ok_status() : answer.error());
                            }));
@@ -92,7 +97,7 @@ void Authority::written(const core::Status& status) {
   done(status);
 }
 
-void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t uses,
+void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t uses, std::string node_pool,
                             net::uv::Done<NewTicket> done) {
   if (!signs()) return done(kNoAuthority);
   core::server::TicketText text{
@@ -101,28 +106,22 @@ void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t u
     if (member.role == MemberRole::server && !member.removed && member.address != address_ &&
         text.servers.size() < core::limits::kTicketServersMax)
       text.servers.push_back(member.address);
-  const auto now = deps_.loop.wall();
-  const auto expires = now + ttl;
-  const NewTicket made{core::server::new_ticket(core::hex(text.secret), role,
-                                                {expires.ns - expires.ns % std::nano::den}, uses),
-                       core::server::format_ticket(text)};
-  write([ticket = made.ticket, now](const auto& view) { return core::server::adding(view, ticket, now); },
-        [made, done = std::move(done)](const core::Status& status) {
-          status.ok() ? done(made) : done(status.error());
-        });
+  const auto expires = deps_.loop.wall() + ttl;
+  NewTicket made{core::server::new_ticket(core::hex(text.secret), role,
+                                          {expires.ns - expires.ns % std::nano::den}, uses),
+                 core::server::format_ticket(text)};
+  made.ticket.node_pool = std::move(node_pool);
+  write(core::server::IssueTicket{made.ticket}, [made, done = std::move(done)](const core::Status& status) {
+    status.ok() ? done(made) : done(status.error());
+  });
 }
 
 void Authority::revoke_ticket(const std::string& id, net::uv::Done<core::Unit> done) {
-  write(
-      [key = core::server::ticket_key(id)](const auto& view) -> core::Result<core::model::RecordsChanged> {
-        if (!view.record(key)) return core::Error{core::Errc::not_found, "ticket not found"};
-        return core::model::RecordsChanged{.only_if = {}, .records = {}, .removed = {key}};
-      },
-      std::move(done));
+  write(core::server::RevokeTicket{id}, std::move(done));
 }
 
 void Authority::remove(const std::string& member, net::uv::Done<core::Unit> done) {
-  write([member](const auto& view) { return core::server::removing(view, member); }, std::move(done));
+  write(core::server::RevokeMember{member}, std::move(done));
 }
 
 core::Result<ClusterMember> Authority::member_for(const core::server::AskCertificate& ask) const {
@@ -146,9 +145,14 @@ core::Result<std::string> Authority::certify(const ClusterMember& member, const 
                                   own_);
 }
 
-core::Result<core::server::Admission> Authority::admission(const ClusterMember& member,
+core::Result<core::server::Admission> Authority::admission(const core::model::StateView& view,
+                                                           const std::string& id,
                                                            const std::string& key) const {
+  const auto record = view.record(core::server::member_key(id));
+  if (!record) return core::Error{core::Errc::unavailable, "a restore has undone the admission: join again"};
+  TRY(const auto member, core::model::decode_record<ClusterMember>(*record));
   core::server::Admission out;
+  out.node_pool = member.node_pool;
   out.name = member.name;
   TRY(out.certificate, certify(member, key));
   if (member.role == MemberRole::server) out.secrets = secrets();
@@ -168,19 +172,17 @@ void Authority::admit(const core::server::AskCertificate& ask, const std::string
                       net::uv::Done<core::server::Admission> done) {
   const auto requested = member_for(ask);
   if (!requested.ok()) return done(requested.error());
-  const auto member = std::make_shared<ClusterMember>();
-  const auto decide = [this, member, requested = *requested, from, secret = ask.secret](
-                          const core::model::StateView& view) -> core::Result<core::model::RecordsChanged> {
-    TRY(auto admitted, core::server::admit(view, secret, requested, from, deps_.loop.wall()));
-    *member = std::move(admitted.member);
-    return std::move(admitted.change);
+  const core::server::AdmitMember command{core::server::ticket_digest(ask.secret), *requested, from};
+  const auto answer = [this, done, id = requested->id,
+                       key = ask.public_key](const core::Result<CurrentState>& state) {
+    done(state.ok() ? admission(**state, id, key) : state.error());
   };
-  current([=, this, key = ask.public_key](const core::Result<CurrentState>& state) {
-    if (const auto tried = state.ok() ? decide(**state) : state.error(); !tried.ok())
+  current([=, this](const core::Result<CurrentState>& state) {
+    if (!state.ok()) return done(state.error());
+    if (const auto tried = core::server::for_cluster_level(command, **state, deps_.loop.wall()); !tried.ok())
       return done(tried.error());
-    write(decide, [=, this](const core::Status& status) {
-      done(status.ok() ? admission(*member, key) : status.error());
-    });
+    write(command,
+          [=, this](const core::Status& status) { status.ok() ? current(answer) : done(status.error()); });
   });
 }
 
@@ -189,7 +191,7 @@ void Authority::renew(const core::server::AskCertificate& ask, MemberRole role,
   auto member = member_for(ask);
   if (!member.ok()) return done(member.error());
   member->role = role;
-  write([member = *member](const auto& view) { return core::server::renewing(view, member); },
+  write(core::server::RenewMember{*member},
         [this, member = *member, key = ask.public_key, done = std::move(done)](const core::Status& status) {
           done(status.ok() ? certify(member, key) : status.error());
         });

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <deque>
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -44,7 +43,7 @@ class Authority {
     std::string text;
   };
   void make_ticket(core::server::MemberRole role, core::Duration ttl, std::uint64_t uses,
-                   net::uv::Done<NewTicket> done);
+                   std::string node_pool, net::uv::Done<NewTicket> done);
   void revoke_ticket(const std::string& id, net::uv::Done<core::Unit> done);
   // `from`: the IP address of the request.
   void admit(const core::server::AskCertificate& ask, const std::string& from,
@@ -58,22 +57,21 @@ class Authority {
   void current(net::uv::Done<std::shared_ptr<const core::model::StateView>> done);
 
  private:
-  using Decide = std::function<core::Result<core::model::RecordsChanged>(const core::model::StateView&)>;
   struct Write {
-    Decide decide;
+    core::server::Command command;
     net::uv::Done<core::Unit> done;
     int conflicts = 0;
   };
 
   Authority(Dependencies deps, const config::Config& config, core::Logger logger);
-  // Writes run one at a time, so that machines that share a ticket do not overrule each other's count of its
-  // uses.
-  void write(Decide decide, net::uv::Done<core::Unit> done);
+  // Writes run one at a time. Below kLevel4 they are conditional, and machines that share a ticket would
+  // overrule each other's count of its uses.
+  void write(core::server::Command command, net::uv::Done<core::Unit> done);
   void write_next();
   void written(const core::Status& status);
   core::Result<core::server::ClusterMember> member_for(const core::server::AskCertificate& ask) const;
   core::Result<std::string> certify(const core::server::ClusterMember& member, const std::string& key) const;
-  core::Result<core::server::Admission> admission(const core::server::ClusterMember& member,
+  core::Result<core::server::Admission> admission(const core::model::StateView& view, const std::string& id,
                                                   const std::string& key) const;
 
   Dependencies deps_;

@@ -20,47 +20,14 @@
 
 namespace core::server {
 
-enum class MemberRole { client, server };
-constexpr std::array<std::string_view, 2> words(MemberRole) { return {"client", "server"}; }
-
-inline constexpr std::string_view kTicketRecords = "ticket/", kMemberRecords = "member/";
-
-struct JoinTicket {
-  std::string id;      // the beginning of the digest
-  std::string digest;  // of its secret
-  MemberRole role = MemberRole::client;
-  Timestamp expires;
-  std::uint64_t uses = 0, uses_max = 0;  // 0: no limit
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &JoinTicket::id);
-    visit("Digest", &JoinTicket::digest);
-    visit("Role", &JoinTicket::role);
-    visit("Expires", &JoinTicket::expires);
-    visit("Uses", &JoinTicket::uses);
-    visit("MaxUses", &JoinTicket::uses_max);
-  }
-};
-
-struct ClusterMember {
-  std::string id;  // of its key
-  std::string name;
-  MemberRole role = MemberRole::client;
-  std::string address;  // of its HTTP port
-  Timestamp expires;    // its newest certificate
-  bool removed = false;
-  NodeId node = {};  // the only node that this certificate may register; unset until it first does
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &ClusterMember::id);
-    visit("Name", &ClusterMember::name);
-    visit("Role", &ClusterMember::role);
-    visit("Address", &ClusterMember::address);
-    visit("Expires", &ClusterMember::expires);
-    visit("Removed", &ClusterMember::removed);
-    visit("NodeID", &ClusterMember::node);
-  }
-};
+using model::check_member_name;
+using model::ClusterMember;
+using model::JoinTicket;
+using model::kMemberRecords;
+using model::kTicketRecords;
+using model::member_key;
+using model::MemberRole;
+using model::ticket_key;
 
 // The contents of a ticket, which an operator hands to a machine as one word.
 struct TicketText {
@@ -122,6 +89,7 @@ struct Admission {
   std::string name, certificate;
   std::vector<std::string> rpc, gossip;  // addresses of the servers
   std::optional<ServerSecrets> secrets;  // only for a server's ticket
+  std::string node_pool = {};            // that the ticket fixes; empty: none
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &Admission::name);
@@ -129,6 +97,7 @@ struct Admission {
     visit("RPC", &Admission::rpc);
     visit("Gossip", &Admission::gossip);
     visit("Secrets", &Admission::secrets);
+    visit("NodePool", &Admission::node_pool);
   }
 };
 
@@ -145,35 +114,21 @@ struct RecoveryKit {
   }
 };
 
-Status check_member_name(std::string_view name);
-
 std::vector<JoinTicket> tickets_of(const model::StateView& view);
 std::vector<ClusterMember> members_of(const model::StateView& view);  // removed ones too
-model::RecordKey ticket_key(std::string_view id);
-model::RecordKey member_key(std::string_view id);
+// The member, perhaps a removed one, whose certificate has registered the node. Goes through all members.
+std::optional<ClusterMember> member_of_node(const model::StateView& view, const NodeId& node);
 
 // The name by which a certificate says whose it is, and the id in the first such name; empty if none is one.
 std::string member_name(std::string_view id, std::string_view region);
 std::string member_in(const std::vector<std::string>& names, std::string_view region);
+// Who has shown a certificate with these names.
+model::CertifiedMember certified_by(const std::vector<std::string>& names, std::string_view region);
 // The names of the certificates that no server may accept. The name of a damaged record is included.
 std::set<std::string> revoked_names(const model::StateView& view, std::string_view region);
 
+std::string ticket_digest(std::string_view secret);
 JoinTicket new_ticket(std::string_view secret, MemberRole role, WallTime expires, std::uint64_t uses_max);
-// Stores a ticket, and forgets those that expired long ago.
-model::RecordsChanged adding(const model::StateView& view, const JoinTicket& ticket, WallTime now);
-
-struct Admitted {
-  ClusterMember member;  // with the ticket's role, and a name that no other has
-  model::RecordsChanged change;
-};
-// `from`: the IP address of the request. Errc::denied says what is wrong with the ticket.
-Result<Admitted> admit(const model::StateView& view, std::string_view secret, ClusterMember requested,
-                       std::string_view from, WallTime now);
-// Records a renewal for the holder of a valid certificate, whom a restored state may not know. Errc::denied
-// if it was removed.
-Result<model::RecordsChanged> renewing(const model::StateView& view, ClusterMember member);
-// Errc::not_found.
-Result<model::RecordsChanged> removing(const model::StateView& view, std::string_view id);
 
 // Half of a certificate's life leaves as much time to notice that renewals fail.
 inline WallTime renewal_time(WallTime issued, WallTime expires) { return issued + (expires - issued) / 2; }

@@ -16,6 +16,7 @@
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
 #include "core/server/cluster/enrollment.h"
+#include "core/server/commands/members.h"
 #include "core/server/commands/replication.h"
 
 namespace core::server {
@@ -33,7 +34,7 @@ Status check_stores_facts(const Setting& s) {
                "until all servers are upgraded, each server's acl.enabled decides whether it enforces ACLs"};
 }
 
-// Servers make these records themselves, from what they have checked.
+// Servers send these records as they are to be stored while the cluster is below kLevel4.
 Status check_enrollment_record(const model::RecordKey& record, const Setting& s) {
   if (record != kBackupRecord && record != kRecoveryRecord && !record.name.starts_with(kTicketRecords) &&
       !record.name.starts_with(kMemberRecords) && !record.name.starts_with(health::kLedgerRecords) &&
@@ -98,6 +99,7 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::cluster:
       if (key(given) != model::kAclEnforcedRecord) {
         TRY(check_enrollment_record(key(given), s));
+        if (key(given) != kBackupRecord && key(given) != kRecoveryRecord) TRY(check_member_record(given));
         return given;
       }
       TRY(check_stores_facts(s));

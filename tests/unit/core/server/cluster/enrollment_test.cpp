@@ -17,33 +17,6 @@ namespace {
 
 constexpr WallTime kNow{1'800'000'000'000'000'000};
 
-struct Cluster {
-  void put(core::model::Record record) {
-    state.apply({{index, core::model::RecordChanged{stored_record(std::move(record))}}});
-  }
-  void write(const core::model::RecordsChanged& change) {
-    for (auto record : change.records) {
-      record.modify_index = index = index.next();
-      put(std::move(record));
-    }
-  }
-  void add_ticket(const std::string& secret, MemberRole role, std::uint64_t uses = 0) {
-    write(adding(state, new_ticket(secret, role, kNow + 1h, uses), kNow));
-  }
-  // The member's name, or why it is refused.
-  std::string join(const std::string& secret, const std::string& key, const std::string& from = "10.0.0.1",
-                   WallTime now = kNow) {
-    const auto admitted =
-        admit(state, secret, {key, "host", MemberRole::server, "10.0.0.1:4646", {}}, from, now);
-    if (!admitted.ok()) return admitted.error().detail;
-    write(admitted->change);
-    return admitted->member.name;
-  }
-
-  test::MemoryState state;
-  core::Index index;
-};
-
 }  // namespace
 
 TEST_CASE("a ticket survives its text, and no changed or shortened text is one") {
@@ -64,47 +37,18 @@ TEST_CASE("a ticket survives its text, and no changed or shortened text is one")
   CHECK_FALSE(parse_ticket("nomad-client-" + text.substr(13)).ok());
 }
 
-TEST_CASE("a ticket admits with its own role, until it expires or is used up") {
-  Cluster cluster;
-  cluster.add_ticket("secret", MemberRole::client, 1);
-  CHECK_THAT(cluster.join("guess", "k1"), Catch::Contains("does not know"));
-  CHECK_THAT(cluster.join("secret", "k1", "10.0.0.1", kNow + 1h), Catch::Contains("expired"));
-  CHECK(cluster.join("secret", "k1") == "host");
-  CHECK(members_of(cluster.state).at(0).role == MemberRole::client);
-  CHECK_THAT(cluster.join("secret", "k2"), Catch::Contains("maximum number of uses"));
+TEST_CASE("the certificate of a damaged member record is refused") {
+  test::MemoryState state;
+  state.apply({{{}, core::model::RecordChanged{stored_record(cluster_record(member_key("k2"), "["))}}});
+  CHECK(revoked_names(state, "eu") == std::set<std::string>{"k2.member.eu.nomad"});
 }
 
-TEST_CASE("two servers cannot both spend the last use of a ticket") {
-  Cluster cluster;
-  cluster.add_ticket("secret", MemberRole::client, 1);
-  const auto admitted = admit(cluster.state, "secret", {"k1", "host", {}, "10.0.0.1:4646", {}}, "", kNow);
-  REQUIRE(admitted.ok());
-  const auto& condition = admitted->change.only_if.at(0);
-  CHECK(condition.record == ticket_key(tickets_of(cluster.state).at(0).id));
-  CHECK(condition.modify_index == cluster.index);
-}
-
-TEST_CASE("only the machine itself, with a ticket of its role, replaces a member") {
-  Cluster cluster;
-  cluster.add_ticket("server", MemberRole::server);
-  cluster.add_ticket("client", MemberRole::client);
-  REQUIRE(cluster.join("server", "k1") == "host");
-  CHECK_THAT(cluster.join("client", "k1"), Catch::Contains("has already joined"));
-  CHECK(cluster.join("client", "k2") == "host-2");
-  CHECK(cluster.join("server", "k3", "10.0.0.9") == "host-3");
-  CHECK(revoked_names(cluster.state, "eu").empty());
-  CHECK(cluster.join("server", "k4") == "host");
-  CHECK(revoked_names(cluster.state, "eu") == std::set<std::string>{"k1.member.eu.nomad"});
-}
-
-TEST_CASE("a removed member is not renewed, and one that a restore has lost is") {
-  Cluster cluster;
-  const ClusterMember member{"k1", "host", MemberRole::client, "10.0.0.1:4646", {}};
-  cluster.write(renewing(cluster.state, member).value());
-  cluster.write(removing(cluster.state, "k1").value());
-  CHECK(renewing(cluster.state, member).error().code == core::Errc::denied);
-  cluster.put(cluster_record(member_key("k2"), "["));
-  CHECK(revoked_names(cluster.state, "eu").size() == 2);
+TEST_CASE("the names of a certificate tell its member and role") {
+  const auto server = certified_by({"server.eu.nomad", "k1.member.eu.nomad"}, "eu");
+  CHECK(server.id == "k1");
+  CHECK(server.role == MemberRole::server);
+  CHECK(certified_by({"client.eu.nomad", "k2.member.eu.nomad"}, "eu").role == MemberRole::client);
+  CHECK(certified_by({"client.eu.nomad", "k2.member.us.nomad"}, "eu").id.empty());
 }
 
 TEST_CASE("a backup is due soon at first and after a failure, and in spite of a wrong clock") {

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/log/member_changes.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/limits.h"
+#include "core/base/text/url.h"
+#include "core/model/stored_record.h"
+
+namespace core::model {
+namespace {
+
+const Error kMemberWasRemoved{Errc::denied, "this machine was removed from the cluster"};
+
+// The readable records below `prefix` for which `wanted` holds, by id.
+template <class T, class Wanted>
+std::vector<T> enrolled_where(const MemberState& state, std::string_view prefix, Wanted wanted) {
+  std::vector<T> out;
+  state.each_record([&](const Record& record) {
+    const auto* contents = record.name.starts_with(prefix) ? contents_of<T>(record) : nullptr;
+    if (contents != nullptr && wanted(*contents)) out.push_back(*contents);
+  });
+  std::ranges::sort(out, {}, &T::id);
+  return out;
+}
+
+template <class Wanted>
+std::vector<ClusterMember> members_where(const MemberState& state, Wanted wanted) {
+  return enrolled_where<ClusterMember>(state, kMemberRecords, wanted);
+}
+
+// Replaces the record only if it is still as the state has it.
+template <class T>
+void put_unless_changed(RecordsChanged& change, const MemberState& state, const RecordKey& key,
+                        const T& value) {
+  const auto stored = state.record(key);
+  change.only_if.push_back({key, stored ? stored->modify_index : Index{}});
+  change.records.push_back(
+      {.kind = key.kind, .name = key.name, .doc = {to_json(value)}, .create_index = {}, .modify_index = {}});
+}
+
+void put_member(RecordsChanged& change, const MemberState& state, const ClusterMember& member) {
+  put_unless_changed(change, state, member_key(member.id), member);
+}
+
+Result<JoinTicket> valid_ticket(const MemberState& state, const std::string& digest) {
+  const auto stored = state.record(ticket_key(ticket_id(digest)));
+  const auto* ticket = stored ? contents_of<JoinTicket>(*stored) : nullptr;
+  if (ticket == nullptr || ticket->digest != digest)
+    return Error{Errc::denied, "the cluster does not know this ticket, or it was revoked"};
+  if (ticket->expires.at <= state.now)
+    return Error{Errc::denied, "the ticket expired at " + format_rfc3339(ticket->expires.at)};
+  if (ticket->uses_max != 0 && ticket->uses >= ticket->uses_max)
+    return Error{Errc::denied, "the ticket has reached its maximum number of uses"};
+  return *ticket;
+}
+
+// Commands find members by name, so a machine cannot take the name of another.
+bool is_free_name(const std::string& name, const MemberState& state) {
+  return check_member_name(name).ok() && members_where(state, [&](const auto& other) {
+                                           return !other.removed && other.name == name;
+                                         }).empty();
+}
+
+// A machine whose data directory was wiped comes back as a new node, once its old one is down.
+Status check_own_node(const ClusterMember& member, const Node& node, const MemberState& state) {
+  const auto own = member.node.empty() || member.node == node.id ? nullptr : state.node(member.node);
+  if (!own || own->away()) return ok_status();
+  return Error{Errc::rejected, "the certificate of member " + quoted(member.name) + " belongs to node " +
+                                   own->id.text +
+                                   ", which is not down: another machine needs a ticket of its own"};
+}
+
+}  // namespace
+
+MemberState member_state(const StateView& view, WallTime now) {
+  return {.record = [&view](const RecordKey& key) { return view.record(key); },
+          .each_record =
+              [&view](const std::function<void(const Record&)>& visit) {
+                view.each_record(RecordKind::cluster, [&](const RecordPtr& record) { visit(*record); });
+              },
+          .node = [&view](const NodeId& id) { return view.node(id); },
+          .now = now};
+}
+
+Result<RecordsChanged> changes_of(const TicketIssued& event, const MemberState& state) {
+  TRY(validate(event.ticket));
+  const auto key = ticket_key(event.ticket.id);
+  if (state.record(key)) return Error{Errc::rejected, "a ticket with this ID exists already"};
+  RecordsChanged change;
+  put_unless_changed(change, state, key, event.ticket);
+  const auto forgotten = [&](const JoinTicket& other) {
+    return other.expires.at + limits::kExpiredTicketsKept < state.now;
+  };
+  for (const auto& other : enrolled_where<JoinTicket>(state, kTicketRecords, forgotten))
+    change.removed.push_back(ticket_key(other.id));
+  return change;
+}
+
+Result<RecordsChanged> changes_of(const TicketRevoked& event, const MemberState& state) {
+  const auto key = ticket_key(event.ticket);
+  if (!state.record(key)) return Error{Errc::not_found, "ticket not found"};
+  return RecordsChanged{.only_if = {}, .records = {}, .removed = {key}};
+}
+
+Result<RecordsChanged> changes_of(const MemberAdmitted& event, const MemberState& state) {
+  TRY(auto ticket, valid_ticket(state, event.digest));
+  const auto& asked = event.member;
+  TRY(check_member_name(asked.name));
+  TRY(validate(asked));
+  TRY(const auto address, parse_host_port(asked.address, 0));
+  // Public keys are no secret, so a second request for one may come from anybody.
+  if (state.record(member_key(asked.id)))
+    return Error{Errc::denied, "a machine with this key has already joined the cluster"};
+  RecordsChanged change;
+  std::set<std::string> taken;
+  const auto similar = [&](const auto& other) {
+    return !other.removed && other.name.starts_with(asked.name);
+  };
+  for (auto& other : members_where(state, similar)) {
+    // A machine that is set up again replaces its earlier member record.
+    other.removed = other.name == asked.name && other.address == asked.address && other.role == ticket.role &&
+                    address.host == event.from;
+    if (other.removed)
+      put_member(change, state, other);
+    else
+      taken.insert(other.name);
+  }
+  ClusterMember member{.id = asked.id,
+                       .name = asked.name,
+                       .role = ticket.role,
+                       .address = asked.address,
+                       .expires = asked.expires,
+                       .node_pool = ticket.node_pool};
+  for (int n = 2; taken.contains(member.name); ++n) member.name = asked.name + "-" + std::to_string(n);
+  ++ticket.uses;
+  put_unless_changed(change, state, ticket_key(ticket.id), ticket);
+  put_member(change, state, member);
+  return change;
+}
+
+Result<RecordsChanged> changes_of(const MemberRenewed& event, const MemberState& state) {
+  auto member = event.member;
+  ClusterMember known;
+  if (const auto stored = state.record(member_key(member.id))) {
+    TRY(known, decode_record<ClusterMember>(*stored));
+    if (known.removed) return kMemberWasRemoved;
+    if (member.name != known.name && !is_free_name(member.name, state)) member.name = known.name;
+  } else {
+    TRY(check_member_name(member.name));
+  }
+  member.removed = false;
+  member.node = known.node;
+  member.node_pool = known.node_pool;
+  TRY(validate(member));
+  RecordsChanged change;
+  put_member(change, state, member);
+  return change;
+}
+
+Result<RecordsChanged> changes_of(const MemberRevoked& event, const MemberState& state) {
+  const auto stored = state.record(member_key(event.member));
+  if (!stored) return Error{Errc::not_found, "member not found"};
+  TRY(auto member, decode_record<ClusterMember>(*stored));
+  member.removed = true;
+  RecordsChanged change;
+  put_member(change, state, member);
+  return change;
+}
+
+Result<RecordsChanged> binding(const CertifiedMember& sender, const Node& node, const MemberState& state) {
+  const auto stored = sender.id.empty() ? nullptr : state.record(member_key(sender.id));
+  ClusterMember member{
+      .id = sender.id, .name = sender.id, .role = sender.role, .address = node.http_addr, .expires = {}};
+  if (stored) {
+    TRY(member, decode_record<ClusterMember>(*stored));
+  }
+  if (member.removed) return kMemberWasRemoved;
+  if (!member.node_pool.empty() && member.node_pool != node.node_pool)
+    return Error{Errc::rejected, "the ticket of member " + quoted(member.name) + " is for the node pool " +
+                                     quoted(member.node_pool) + ", but client.node_pool is " +
+                                     quoted(node.node_pool)};
+  TRY(check_own_node(member, node, state));
+  RecordsChanged change;
+  const bool bound = member.node == node.id;
+  if (!bound) {
+    // A certificate that the state does not know is newer than a restored backup. A server can sign any.
+    const bool prevails = !sender.id.empty() && (!stored || member.role == MemberRole::server);
+    for (auto& other : members_where(state, [&](const auto& one) { return one.node == node.id; })) {
+      if (!other.removed && !other.expired(state.now) && !prevails)
+        return Error{Errc::rejected, "node " + node.id.text + " belongs to the certificate of member " +
+                                         quoted(other.name) +
+                                         ": remove that member first, or give this machine a new data_dir"};
+      other.node = {};
+      if (!sender.id.empty()) put_member(change, state, other);
+    }
+  }
+  if (sender.id.empty()) return change;
+  const bool renamed = member.name != node.name && is_free_name(node.name, state);
+  if (renamed) member.name = node.name;
+  member.node = node.id;
+  if (renamed || !bound) put_member(change, state, member);
+  return change;
+}
+
+}  // namespace core::model

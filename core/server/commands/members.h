@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MPL-2.0
+// Decides the commands of member_commands.h, and whether a machine may speak for a node.
+#pragma once
+
+#include "core/server/commands/commands.h"
+
+namespace core::server {
+
+// The command to send to the leader. From kLevel4 on it is the command itself, and below that the
+// ChangeRecords that a leader of release 0.3 knows; after Errc::conflict, call this again with a newer view.
+// Errors are those that the leader would give with this view. Commands of other headers are not changed.
+Result<Command> for_cluster_level(Command command, const model::StateView& view, WallTime now);
+
+// The event that revokes a member's certificate at the level in force. Errc::not_found.
+Result<model::Event> revocation(const model::StateView& view, const std::string& member, WallTime now);
+
+// Checks a ticket, member, silence or ledger that came in a ChangeRecords. Errc::denied for other records.
+Status check_member_record(const model::Record& record);
+
+// Whether the server has to call the node's holder, and set Witnessed::holder, before it submits this.
+bool must_ask_holder(const RegisterNode& command, const model::StateView& view);
+// Refuses a registration by the wrong machine. Puts a node that names no pool into the pool of its ticket.
+// Returns NodeRegistered::by. `stored` is null for a new node.
+Result<std::optional<model::CertifiedMember>> check_registration(RegisterNode& command,
+                                                                 const model::Node* stored, const Setting& s);
+// The same for a heartbeat. Returns the event that binds the node to its member, if that is still to do.
+Result<std::optional<model::MemberBound>> check_heartbeat(const UpdateNodeStatus& command,
+                                                          const model::Node& node, const Setting& s);
+
+}  // namespace core::server
