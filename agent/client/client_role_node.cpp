@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The node of a client: its identity and fingerprint, and their updates when the host changes.
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <utility>
@@ -14,8 +15,10 @@
 #include "agent/client/fingerprint/network.h"
 #include "agent/client/fingerprint/node_cores.h"
 #include "agent/client/fingerprint/node_ports.h"
+#include "agent/client/posix.h"
 #include "core/base/version.h"
 #include "core/model/node/advertised.h"
+#include "core/model/node/instance.h"
 #include "net/secure/keys.h"
 
 namespace agent::client {
@@ -31,6 +34,15 @@ core::Result<store::client_state::Identity> identity(const config::Config& confi
       .secret = net::secure::random_uuid()};
   TRY(db.put_identity(fresh));
   return fresh;
+}
+
+// A copy of the directory has another inode or is on a machine with another boot id.
+core::Result<std::string> own_instance(const std::string& state_dir) {
+  struct stat found {};
+  if (::stat(state_dir.c_str(), &found) != 0) return posix::failure("stat " + state_dir);
+  const auto facts =
+      posix::boot_id() + " " + std::to_string(found.st_dev) + " " + std::to_string(found.st_ino);
+  return core::hex(core::sha256(facts).substr(0, 8));
 }
 
 }  // namespace
@@ -52,6 +64,7 @@ core::Result<core::model::Node> ClientRole::make_node(const config::Config& conf
   TRY(const auto settings, config::driver_settings(config));
   auto found = fingerprint_chosen(options, settings.fingerprints);
   if (config.tls.http) found.attributes[std::string(core::model::kHttpsAttribute)] = "true";
+  TRY(found.attributes[core::model::kInstanceAttribute], own_instance(client.state_dir));
   std::vector<Driver*> borrowed;
   for (const auto& driver : drivers) borrowed.push_back(driver.get());
   fingerprint_drivers(borrowed, loop_.wall(), found);

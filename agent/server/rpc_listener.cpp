@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "core/server/cluster/enrollment.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/rpc/rpc_rights.h"
 
@@ -19,6 +20,7 @@ core::Result<std::unique_ptr<RpcListener>> RpcListener::listen(
     RpcService& service, const std::function<void(net::rpc::Dispatcher&)>& serve_peers, core::Logger logger) {
   std::unique_ptr<RpcListener> listener(new RpcListener(loop, service, logger));
   auto* self = listener.get();
+  self->region_ = options.hello.cluster;
   for (const auto& request : cs::rpc_requests())
     self->dispatcher_.on_request(request.method, net::rpc::kAnyone,
                                  [self](Inbound inbound) { self->on_request(std::move(inbound)); });
@@ -68,31 +70,45 @@ void RpcListener::on_request(Inbound inbound) {
     cancellation = std::make_shared<cs::Cancellation>();
     inbound.reply.on_cancelled([cancellation] { cancellation->cancel(cs::Cancellation::Mode::drop); });
   }
-  service_.call(inbound.method, inbound.body, cancellation,
-                [reply = inbound.reply](core::Result<core::Bytes> answer) {
-                  if (answer.ok())
-                    reply.ok(*answer);
-                  else
-                    reply.fail(answer.error());
-                });
+  RpcService::Done answer = [reply = inbound.reply](const core::Result<core::Bytes>& body) {
+    body.ok() ? reply.ok(*body) : reply.fail(body.error());
+  };
+  if (inbound.method == cs::kMethodOf<cs::RegisterNode>)
+    answer = lifetime_.guard([this, from = inbound.peer.address, answer](core::Result<core::Bytes> body) {
+      if (!body.ok() &&
+          (body.error().code == core::Errc::in_use || body.error().code == core::Errc::rejected))
+        turned_away("registration refused", from, body.error());
+      answer(std::move(body));
+    });
+  service_.call(inbound.method, inbound.body,
+                {cs::certified_by(inbound.peer.names, region_), inbound.peer.address.ip}, cancellation,
+                std::move(answer));
 }
 
 void RpcListener::on_watch(Inbound inbound) {
   const auto reply = inbound.reply;
-  auto watch = service_.watch(inbound.body, [reply](core::Bytes item) { reply.item(item); });
-  if (!watch.ok()) return reply.fail(watch.error());
   const auto number = next_watch_++;
-  const auto watcher = watchers_.emplace((*watch)->node(), inbound.peer.id);
+  const auto end = lifetime_.guard([this, number] { end_watch(number); });
+  auto watch = service_.watch(inbound.body, [this, reply, end](const core::Result<core::Bytes>& item) {
+    if (item.ok()) return (void)reply.item(*item);
+    loop_.defer(end);
+    reply.fail(item.error());
+  });
+  if (!watch.ok()) return reply.fail(watch.error());
+  watchers_.emplace(std::pair((*watch)->node(), number), inbound.peer.id);
   watches_.emplace(number, std::move(*watch));
-  reply.on_cancelled(lifetime_.guard([this, number, watcher] {
-    watches_.erase(number);
-    watchers_.erase(watcher);
-  }));
+  reply.on_cancelled(end);
+}
+
+void RpcListener::end_watch(std::uint64_t number) {
+  if (const auto watch = watches_.extract(number)) watchers_.erase({watch.mapped()->node(), number});
 }
 
 net::rpc::Connection* RpcListener::connection_of(const core::NodeId& node) {
-  const auto [first, end] = watchers_.equal_range(node);
-  return first == end ? nullptr : server_->find(std::prev(end)->second);
+  net::rpc::Connection* newest = nullptr;
+  for (auto at = watchers_.lower_bound({node, 0}); at != watchers_.end() && at->first.first == node; ++at)
+    if (watches_.at(at->first.second)->holds_node()) newest = server_->find(at->second);
+  return newest;
 }
 
 }  // namespace agent::server

@@ -27,7 +27,8 @@ class RpcListener {
 
   // Sends the new list of servers to all connected clients.
   void servers_changed();
-  // The connection on which the node has subscribed to its allocations last; null if there is none.
+  // The connection on which the node has subscribed to its allocations last; null if there is none. A
+  // duplicate of the node does not count.
   net::rpc::Connection* connection_of(const core::NodeId& node);
   // Call when the TLS settings have changed.
   void close_unfit() { server_->close_unfit(); }
@@ -38,16 +39,18 @@ class RpcListener {
       : loop_(loop), service_(service), log_(std::move(logger)) {}
   void on_request(net::rpc::Inbound inbound);
   void on_watch(net::rpc::Inbound inbound);
+  void end_watch(std::uint64_t number);
   void turned_away(const std::string& sentence, const net::uv::Address& from, const core::Error& error);
 
   net::uv::Loop& loop_;
   RpcService& service_;
   core::Logger log_;
+  std::string region_;
   std::map<std::pair<std::string, core::Errc>, net::Refusals> refusals_;  // each kind is logged separately
   net::rpc::Dispatcher dispatcher_;
   std::uint64_t next_watch_ = 1;
   std::map<std::uint64_t, std::unique_ptr<RpcService::Watch>> watches_;
-  std::multimap<core::NodeId, net::rpc::PeerId> watchers_;  // one for each watch, a node's newest last
+  std::map<std::pair<core::NodeId, std::uint64_t>, net::rpc::PeerId> watchers_;  // by node and watch
   std::unique_ptr<net::rpc::Server> server_;
   net::uv::Lifetime lifetime_;
 };

@@ -238,6 +238,9 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
 core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, const core::Logger& logger) {
   tunnels_ =
       std::make_unique<NodeTunnels>(loop_, peer_options(config, protection()), rng.fork(), tunnel_hooks());
+  service_->call_nodes_with([this](const core::NodeId& node, net::uv::Done<core::Unit> done) {
+    tunnels_->open(node, [done](const auto& made) { done(made.ok() ? core::ok_status() : made.error()); });
+  });
   TRY(listener_, RpcListener::listen(
                      loop_, rpc_address(config), listener_options(config, protection()), *service_,
                      [this](net::rpc::Dispatcher& dispatcher) {

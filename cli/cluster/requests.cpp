@@ -21,10 +21,11 @@ struct ServersHealth {
 }  // namespace
 
 core::Result<IssuedTicket> issue_ticket(const Api& api, core::server::MemberRole role, const std::string& ttl,
-                                        std::uint64_t uses) {
+                                        std::uint64_t uses, const std::string& node_pool) {
   return decoded<IssuedTicket>(
-      api.put("/v1/cluster/tickets", fmt::format(R"({{"Role":"{}","TTL":{},"MaxUses":{}}})",
-                                                 core::to_word(role), core::to_json(ttl), uses)));
+      api.put("/v1/cluster/tickets",
+              fmt::format(R"({{"Role":"{}","TTL":{},"MaxUses":{},"NodePool":{}}})", core::to_word(role),
+                          core::to_json(ttl), uses, core::to_json(node_pool))));
 }
 
 core::Result<std::string> new_recovery_key(const Api& api) {

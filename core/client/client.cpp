@@ -182,9 +182,21 @@ void Client::on(const Registered& in, Now now, Output& out) {
   if (assignments_.on_cluster(in.cluster_id)) out.save.records.push_back(assignments_.seen());
 }
 
-void Client::on(const RegisterFailed& in, Now now, Output&) {
+void Client::on(const RegisterFailed& in, Now now, Output& out) {
+  if (in.error.code == Errc::in_use) return yield_node(in.error, now, out);
   LOG(log_, warn, "registration failed", {"error", in.error});
   contact_.on_register_failed(now);
+}
+
+// The allocations run on the machine that holds the node. Their data stays here.
+void Client::yield_node(const Error& refusal, Now now, Output& out) {
+  LOG(log_, error, "registration refused; this agent runs no tasks", {"error", refusal});
+  contact_.on_duplicate(now);
+  for (auto& [id, runner] : allocs_) {
+    if (runner.done() || runner.stopping()) continue;
+    runner.stop(now, out.save.then);
+    touch(id);
+  }
 }
 
 void Client::on(const HeartbeatAnswered& in, Now now, Output&) {
@@ -218,6 +230,7 @@ void Client::on(const Assigned& in, Now now, Output& out) {
 void Client::on(const WatchEnded& in, Now now, Output&) {
   LOG(log_, debug, "watch of assignments ended", {"error", in.error});
   assignments_.on_watch_ended(now);
+  if (in.error.code == Errc::in_use) contact_.on_node_changed(now);  // a registration settles who holds it
 }
 
 void Client::on(const Fetched& in, Now now, Output& out) {

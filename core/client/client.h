@@ -90,6 +90,7 @@ class Client {
   void touch(const AllocId& id) { touched_.insert(id); }
   void look_at_touched(Now now, Output& out);
   void save_seen(Output& out);
+  void yield_node(const Error& refusal, Now now, Output& out);
   void stop_disconnected(Now now, Output& out);
   std::optional<Instant> disconnect_deadline(const AllocRunner& runner) const;
 

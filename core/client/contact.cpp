@@ -19,7 +19,7 @@ void Contact::send_register(std::vector<Request>& send) {
   waiting_ = Waiting::for_register;
   stale_ = false;
   deadline_.reset();
-  send.push_back(Register{});
+  send.push_back(Register{duplicate_});
 }
 
 void Contact::send_heartbeat(std::vector<Request>& send) {
@@ -30,6 +30,7 @@ void Contact::send_heartbeat(std::vector<Request>& send) {
 
 void Contact::on_registered(Duration ttl, Now now, std::vector<Request>& send) {
   registered_ = known_ = true;
+  duplicate_ = false;
   register_at_ = Instant::min();
   ttl_ = ttl;
   heard_at_ = now.at;
@@ -46,6 +47,13 @@ void Contact::on_register_failed(Now now) {
   deadline_ = known_ ? now.at : register_at_;
 }
 
+void Contact::on_duplicate(Now now) {
+  waiting_ = Waiting::nothing;
+  registered_ = known_ = false;
+  duplicate_ = stale_ = true;
+  deadline_ = register_at_ = now.at + kRegisterRetry + rng_.jitter(kRegisterRetry);
+}
+
 void Contact::on_heartbeat(Duration ttl, Now now) {
   waiting_ = Waiting::nothing;
   ttl_ = ttl;
@@ -55,7 +63,8 @@ void Contact::on_heartbeat(Duration ttl, Now now) {
 
 void Contact::on_heartbeat_failed(const Error& error, Now now, std::vector<Request>& send) {
   waiting_ = Waiting::nothing;
-  known_ = error.code != Errc::not_found;
+  // Errc::in_use also follows the restore of a backup from before this machine's last boot.
+  known_ = error.code != Errc::not_found && error.code != Errc::in_use;
   if (!known_) return send_register(send);
   deadline_ = now.at + (error.code == Errc::no_leader ? kRegisterSoon + rng_.jitter(kRegisterSoon)
                                                       : after_failure(now));

@@ -17,6 +17,8 @@ class Contact {
 
   void on_registered(Duration ttl, Now now, std::vector<Request>& send);
   void on_register_failed(Now now);
+  // Another machine holds this node. Nothing but registrations is sent until one of them succeeds.
+  void on_duplicate(Now now);
   void on_heartbeat(Duration ttl, Now now);
   void on_heartbeat_failed(const Error& error, Now now, std::vector<Request>& send);
   // Register again soon; several changes in a short time lead to one registration.
@@ -40,8 +42,9 @@ class Contact {
   Rng rng_;
   Waiting waiting_ = Waiting::nothing;
   bool registered_ = false;
-  bool stale_ = true;                     // the servers do not have the node as it is now
-  bool known_ = false;                    // registered, and no server has denied it since
+  bool stale_ = true;   // the servers do not have the node as it is now
+  bool known_ = false;  // registered, and no server has denied it since
+  bool duplicate_ = false;
   Instant register_at_ = Instant::min();  // after a failed registration, the time of the next
   Duration ttl_{};
   std::optional<Instant> heard_at_;

@@ -196,7 +196,9 @@ using Input =
 
 // ---- out: to the servers -------------------------------------------------------------------------
 
-struct Register {};   // the node as it is now; answered by Registered or RegisterFailed
+struct Register {              // the node as it is now; answered by Registered or RegisterFailed
+  bool was_duplicate = false;  // for RegisterNode
+};
 struct Heartbeat {};  // status ready; answered by HeartbeatAnswered or HeartbeatFailed
 struct Watch {};      // subscribe; any number of Assigned, then WatchEnded
 struct Fetch {        // answered by Fetched or FetchFailed

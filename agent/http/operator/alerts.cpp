@@ -39,17 +39,11 @@ core::Status add_silence(const Call& call) {
   const auto duration = core::parse_duration(body.duration);
   if (!duration.ok() || *duration <= core::Duration::zero() || *duration > core::limits::kSilenceMax)
     return core::invalid("the field For must be a duration of at most a year, like \"2h\"");
-  if (!body.kind.empty() && !core::from_word<core::health::AlertKind>(body.kind))
-    return core::invalid("Kind must be job, node, server, backup or certificate, not " +
-                         core::quoted(body.kind));
-  if (body.name.empty() ||
-      std::max({body.name.size(), body.ns.size(), body.comment.size()}) > core::limits::kSilenceTextBytesMax)
-    return core::invalid("Name must not be empty, and no field may be longer than " +
-                         std::to_string(core::limits::kSilenceTextBytesMax) + " bytes");
   const auto silence = call.api().alerts->new_silence(
       {.id = {}, .name = body.name, .ns = body.ns, .kind = body.kind, .until = {}, .comment = body.comment},
       *duration);
-  call.write(server::store_silence(silence), [silence](const auto&) { return core::to_json(silence); });
+  TRY(auto command, call.api().alerts->for_leader(cs::AddSilence{silence}));
+  call.write(std::move(command), [silence](const auto&) { return core::to_json(silence); });
   return core::ok_status();
 }
 
@@ -58,7 +52,8 @@ void remove_silence(const Call& call) {
     if (!status.ok()) return call.fail(status.error());
     if (std::ranges::find(status->silences, call.id(), &core::health::Silence::id) == status->silences.end())
       return call.fail(404, "silence not found");
-    call.submit(server::drop_silence(call.id()), answer_empty(call));
+    auto command = call.api().alerts->for_leader(cs::RemoveSilence{call.id()});
+    command.ok() ? call.submit(std::move(*command), answer_empty(call)) : call.fail(command.error());
   });
 }
 

@@ -16,11 +16,13 @@ struct TicketRequest {
   cs::MemberRole role = cs::MemberRole::client;
   std::string ttl;
   std::uint64_t uses_max = 0;
+  std::string node_pool;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Role", &TicketRequest::role);
     visit("TTL", &TicketRequest::ttl);
     visit("MaxUses", &TicketRequest::uses_max);
+    visit("NodePool", &TicketRequest::node_pool);
   }
 };
 
@@ -105,9 +107,10 @@ core::Status make_ticket(const Call& call) {
                                                                                    : "24h");
   if (!ttl.ok() || *ttl < std::chrono::seconds(1) || *ttl > core::limits::kTicketLifeMax)
     return core::invalid("TTL must be a duration from 1s to ten years, like \"24h\"");
-  call.api().authority->make_ticket(requested.role, *ttl, requested.uses_max, [call](const auto& made) {
-    made.ok() ? call.ok(core::to_json(TicketAnswer{made->ticket, made->text})) : call.fail(made.error());
-  });
+  call.api().authority->make_ticket(
+      requested.role, *ttl, requested.uses_max, requested.node_pool, [call](const auto& made) {
+        made.ok() ? call.ok(core::to_json(TicketAnswer{made->ticket, made->text})) : call.fail(made.error());
+      });
   return core::ok_status();
 }
 

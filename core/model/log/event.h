@@ -29,6 +29,7 @@
 #include "core/model/log/event_ca_rotation.h"
 #include "core/model/log/event_host_volumes.h"
 #include "core/model/log/event_jobs.h"
+#include "core/model/log/event_members.h"
 #include "core/model/log/event_variables.h"
 #include "core/model/node/node.h"
 #include "core/model/record.h"
@@ -42,10 +43,13 @@ struct NodeRegistered {
   static constexpr const char* kName = "NodeRegistered";
   Node node;
   std::vector<Evaluation> evals;
+  // If set, the node is bound to this member, and is not taken from an instance that has just registered.
+  std::optional<CertifiedMember> by = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Node", &NodeRegistered::node);
     visit("Evals", &NodeRegistered::evals);
+    visit("Member", &NodeRegistered::by, kLevel4);
   }
 };
 
@@ -422,14 +426,15 @@ struct CsiVolumesChanged {
   }
 };
 
-struct EventKinds
-    : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
-            NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
-            AllocsUpdatedByClient, AllocTransitionsSet, ClusterCreated, SnapshotPieceSent, SnapshotRestored,
-            PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged, RecordsChanged,
-            DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet, VariableDeleted,
-            RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
-            VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted> {};
+struct EventKinds : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
+                          NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
+                          AllocsUpdatedByClient, AllocTransitionsSet, ClusterCreated, SnapshotPieceSent,
+                          SnapshotRestored, PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged,
+                          RecordsChanged, DeploymentStatusSet, DeploymentPromoted, AllocHealthSet,
+                          VariableSet, VariableDeleted, RootKeyAdded, RootKeyRemoved, CsiVolumesChanged,
+                          JobVersionTagged, JobScalingNoted, VariableLocked, VariableUnlocked,
+                          HostVolumesChanged, CaRotationChanged, CaStepCompleted, TicketIssued, TicketRevoked,
+                          MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound, DuplicateRefused> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

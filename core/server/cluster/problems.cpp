@@ -32,7 +32,7 @@ std::vector<health::Alert> cluster_problems(const model::StateView& view, const 
   // All certificates that the cluster issues are valid for as long as this server's own.
   const auto life = own.certificate_expires.at - own.certificate_issued.at;
   for (const auto& member : own.renews ? members_of(view) : std::vector<ClusterMember>()) {
-    if (member.removed || member.name == own.name) continue;
+    if (member.removed || !member.expires.at.set() || member.name == own.name) continue;
     AgentFacts facts;
     facts.name = member.name;
     facts.time = own.time;

@@ -16,6 +16,7 @@
 #include "core/server/commands/csi_api.h"
 #include "core/server/commands/host_volume_api.h"
 #include "core/server/commands/job_commands.h"
+#include "core/server/commands/member_commands.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
 
@@ -35,9 +36,13 @@ struct DeleteEvals {  // finished or not, while nothing is scheduled
 struct RegisterNode {
   static constexpr const char* kName = "Node.Register";
   model::Node node;
+  bool was_duplicate = false;  // this agent was refused as one, and has not been registered since
+  Witnessed witnessed = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Node", &RegisterNode::node);
+    visit("WasDuplicate", &RegisterNode::was_duplicate);
+    visit("Witnessed", &RegisterNode::witnessed);
   }
 };
 struct UpdateNodeStatus {  // a client's heartbeat
@@ -45,11 +50,15 @@ struct UpdateNodeStatus {  // a client's heartbeat
   NodeId node;
   std::string secret_id;
   model::NodeStatus status = model::NodeStatus::ready;
+  std::string instance = {};  // core/model/node/instance.h
+  Witnessed witnessed = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &UpdateNodeStatus::node);
     visit("SecretID", &UpdateNodeStatus::secret_id);
     visit("Status", &UpdateNodeStatus::status);
+    visit("Instance", &UpdateNodeStatus::instance);
+    visit("Witnessed", &UpdateNodeStatus::witnessed);
   }
 };
 struct DrainNode {
@@ -244,7 +253,9 @@ struct CommandKinds
             DeleteService, ChangeRecords, ChangeDeployment, SetAllocHealth, SetVariable, DeleteVariable,
             AddRootKey, RemoveRootKey, ChangeCsiVolume, ClaimCsiVolume, UnpublishCsiVolume, ReportCsiWork,
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
-            ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep> {};
+            ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
+            RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
+            StoreLedger> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -6,6 +6,7 @@
 #include "core/model/settings/cluster_level.h"
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
+#include "core/server/commands/members.h"
 #include "core/server/proposals.h"
 
 namespace core::server {
@@ -111,17 +112,18 @@ std::vector<model::Evaluation> make_arrival_evals(const model::Node& node, Index
 }
 
 Result<Prepared> prepare(RegisterNode&& command, Setting& s) {
-  auto node = std::move(command.node);
+  auto& node = command.node;
   TRY(model::validate(node));
   const auto stored = s.view.node(node.id);
   if (stored) TRY(model::check_secret(*stored, node.secret_id));
+  TRY(auto member, check_registration(command, stored.get(), s));
   node.computed_class = model::compute_class(node);
   node.status_updated_at = s.now;
   if (stored && node.status == model::NodeStatus::ready && awaits_reports(*stored, s)) {
     node.status = model::NodeStatus::initializing;
     node.status_description = model::kAwaitsReports;
   }
-  model::NodeRegistered event{.node = std::move(node), .evals = {}};
+  model::NodeRegistered event{.node = std::move(node), .evals = {}, .by = std::move(member)};
   const auto index = stored ? stored->modify_index : Index{};
   auto then = event.node;  // eligibility and drain are set on the servers
   if (stored) then.eligibility = stored->eligibility, then.drain = stored->drain;
@@ -134,11 +136,13 @@ Result<Prepared> prepare(RegisterNode&& command, Setting& s) {
 
 Result<Prepared> prepare(const UpdateNodeStatus& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
+  TRY(auto bound, check_heartbeat(command, *node, s));
   const bool reports = command.status == model::NodeStatus::ready && awaits_reports(*node, s);
   const auto status = reports ? model::NodeStatus::initializing : command.status;
   if (node->status == status) {
     Answer answer;
     answer.node_modify_index = node->modify_index;
+    if (bound) return Prepared(Write{std::move(*bound), std::move(answer)});
     return Prepared(std::move(answer));
   }
   const bool comes_back = node->away() && command.status == model::NodeStatus::ready;

@@ -18,12 +18,14 @@ struct WatchAssignment {
   static constexpr const char* kName = "Node.WatchAllocs";
   NodeId node;
   std::string secret_id;
-  bool additions = false;  // the client understands Assignment::added
+  bool additions = false;     // the client understands Assignment::added
+  std::string instance = {};  // core/model/node/instance.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &WatchAssignment::node);
     visit("SecretID", &WatchAssignment::secret_id);
     visit("Additions", &WatchAssignment::additions);
+    visit("Instance", &WatchAssignment::instance);
   }
 };
 struct Assignment {

@@ -140,6 +140,25 @@ template <>
 inline constexpr std::uint16_t kMethodOf<FetchHostVolumes> = 91;
 template <>
 inline constexpr std::uint16_t kMethodOf<ReportHostVolume> = 92;
+// Tickets, members and alerts.
+template <>
+inline constexpr std::uint16_t kMethodOf<IssueTicket> = 100;
+template <>
+inline constexpr std::uint16_t kMethodOf<RevokeTicket> = 101;
+template <>
+inline constexpr std::uint16_t kMethodOf<AdmitMember> = 102;
+template <>
+inline constexpr std::uint16_t kMethodOf<RenewMember> = 103;
+template <>
+inline constexpr std::uint16_t kMethodOf<RevokeMember> = 104;
+template <>
+inline constexpr std::uint16_t kMethodOf<ReportDuplicate> = 105;
+template <>
+inline constexpr std::uint16_t kMethodOf<AddSilence> = 106;
+template <>
+inline constexpr std::uint16_t kMethodOf<RemoveSilence> = 107;
+template <>
+inline constexpr std::uint16_t kMethodOf<StoreLedger> = 108;
 // Restarts after changes of templates.
 template <>
 inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;

@@ -34,6 +34,7 @@ Status apply(model::NodeStatusChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodeDrainChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodeEligibilityChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodesDeregistered event, Draft& draft, Applied& applied);
+Status apply(const model::DuplicateRefused& event, Draft& draft, Applied& applied);
 // eval.cpp
 Status apply(model::EvalsUpdated event, Draft& draft, Applied& applied);
 // Sets the index of the job version that the evaluations are about.
@@ -59,6 +60,15 @@ Status apply(model::RecordsChanged event, Draft& draft, Applied& applied);
 // which it may not have been deleted yet.
 void ensure_namespace(const std::string& name, Draft& draft);
 void ensure_pool(const std::string& name, Draft& draft);
+// members.cpp
+Status apply(const model::TicketIssued& event, Draft& draft, Applied& applied);
+Status apply(const model::TicketRevoked& event, Draft& draft, Applied& applied);
+Status apply(const model::MemberAdmitted& event, Draft& draft, Applied& applied);
+Status apply(const model::MemberRenewed& event, Draft& draft, Applied& applied);
+Status apply(const model::MemberRevoked& event, Draft& draft, Applied& applied);
+Status apply(const model::MemberBound& event, Draft& draft, Applied& applied);
+Status bind_member(const model::CertifiedMember& member, const model::Node& node, Draft& draft,
+                   Applied& applied);
 // variable.cpp
 Status apply(model::VariableSet event, Draft& draft, Applied& applied);
 Status apply(model::VariableDeleted event, Draft& draft, Applied& applied);

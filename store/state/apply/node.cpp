@@ -2,6 +2,7 @@
 // Nodes. A registration replaces what the client reports; the drain, the eligibility and the node's events
 // are kept from the stored node.
 #include "core/base/limits.h"
+#include "core/model/node/instance.h"
 #include "core/model/node/last_drain.h"
 #include "store/state/apply/apply.h"
 
@@ -47,6 +48,8 @@ Status apply(model::NodeRegistered event, Draft& draft, Applied& applied) {
   if (node.id.empty()) return Error{Errc::rejected, "missing node ID for client registration"};
   const auto stored = draft.node(node.id);
   if (stored) TRY(model::check_secret(*stored, node.secret_id));
+  if (event.by && stored) TRY(model::check_holder_settled(node, *stored, draft.time()));
+  if (event.by) TRY(bind_member(*event.by, node, draft, applied));
   ensure_pool(node.node_pool, draft);
   node.status_updated_at = draft.time();
   if (node.computed_class.empty()) node.computed_class = model::compute_class(node);
@@ -117,6 +120,16 @@ Status apply(model::NodeEligibilityChanged event, Draft& draft, Applied& applied
     applied.node_modify_index = draft.index();
   }
   put_node_evals(std::move(event.evals), draft, applied);
+  return core::ok_status();
+}
+
+Status apply(const model::DuplicateRefused& event, Draft& draft, Applied&) {
+  const auto stored = draft.node(event.node);
+  if (!stored) return kNodeNotFound;
+  auto node = *stored;
+  add_event(node, "Refused a duplicate: another machine has this node's ID", "Cluster", draft,
+            {{model::kDuplicateDetail, event.address}});
+  draft.put(std::move(node), Extent::changing);
   return core::ok_status();
 }
 
