@@ -3,6 +3,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 
 namespace cli::takeover {
 namespace {
@@ -64,6 +65,20 @@ core::Result<std::optional<Object>> one_object(const Api& api, const std::string
 }
 
 }  // namespace
+
+std::optional<Release> release_of_agent(const Api& api) {
+  const auto self = api.get("/v1/agent/self");
+  if (!self.ok()) return std::nullopt;
+  // Before Nomad 0.7 the version is a string.
+  const auto config = Object(self->body.root()).object("config");
+  const auto nested = config.object("Version").text("Version");
+  const auto version = nested.empty() ? config.text("Version") : nested;
+  const auto parts = core::ascii::split(version, '.');
+  if (parts.size() < 2) return std::nullopt;
+  const auto major = core::parse_integer<std::uint64_t>(parts[0]),
+             minor = core::parse_integer<std::uint64_t>(parts[1]);
+  return major && minor ? std::optional(Release{*major, *minor}) : std::nullopt;
+}
 
 Object::Object(core::json::Value value) {
   for (std::size_t i = 0; value.kind() == Kind::object && i < value.size(); ++i)

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cli/api.h"
@@ -53,11 +54,27 @@ struct Wanted {
   std::string note = {};  // describes the parts that the import changes or drops
 };
 
+// The major and minor number of a release of Nomad.
+using Release = std::pair<std::uint64_t, std::uint64_t>;
+// The release of the agent; unset if it does not tell.
+std::optional<Release> release_of_agent(const Api& api);
+
 class Importer {
  public:
   // With `dry`, nothing is written.
   Importer(Api source, Api target, bool dry)
-      : source_(std::move(source)), target_(std::move(target)), dry_(dry) {}
+      : source_(std::move(source)),
+        target_(std::move(target)),
+        dry_(dry),
+        release_(release_of_agent(source_)) {}
+
+  // Whether the source runs at least this release. An older one takes the path of a list that it lacks for
+  // another route, and answers with an error of that route.
+  bool source_has(Release since) const { return !release_ || *release_ >= since; }
+  // The parameter that lists the objects of all namespaces.
+  Api::Parameters::value_type all_namespaces() const {
+    return {"namespace", source_has({1, 0}) ? "*" : "default"};
+  }
 
   // All pages of a list; empty if the source has no such route, or has ACLs turned off.
   core::Result<std::vector<Object>> list_in_source(const std::string& path,
@@ -81,6 +98,7 @@ class Importer {
  private:
   Api source_, target_;
   bool dry_;
+  std::optional<Release> release_;
   std::vector<Item> items_;
 };
 

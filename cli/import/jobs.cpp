@@ -84,6 +84,7 @@ class JobImport {
 
   // Stopping a job makes a version without a text; the one before has it.
   core::Result<std::optional<Object>> submission() const {
+    if (!importer_.source_has({1, 6})) return std::optional<Object>();
     auto version = core::parse_integer<std::uint64_t>(source_.text("Version")).value_or(0);
     TRY(auto text, importer_.find_in_source(path() + "/submission",
                                             {where().front(), {"version", std::to_string(version)}}));
@@ -129,12 +130,12 @@ class JobImport {
 
 core::Status import_jobs(Importer& importer, const JobChoice& choice) {
   auto unknown = choice.start;
-  TRY(const auto all, importer.list_in_source("/v1/jobs", {{"namespace", "*"}}));
+  TRY(const auto all, importer.list_in_source("/v1/jobs", {importer.all_namespaces()}));
   for (const auto& stub : all) {
     if (!stub.text("ParentID").empty()) continue;  // a run of a periodic or parameterized job
-    const bool starts = stub.text("Namespace") == choice.ns && std::erase(unknown, stub.text("ID")) != 0;
-    TRY(auto job, importer.find_in_source("/v1/job/" + path_id(stub.text("ID")),
-                                          {{"namespace", stub.text("Namespace")}}));
+    const auto ns = stub.text("Namespace").empty() ? "default" : stub.text("Namespace");  // old lists lack it
+    const bool starts = ns == choice.ns && std::erase(unknown, stub.text("ID")) != 0;
+    TRY(auto job, importer.find_in_source("/v1/job/" + path_id(stub.text("ID")), {{"namespace", ns}}));
     if (job) TRY(JobImport(importer, std::move(*job), starts, choice.overlap).run());
   }
   for (const auto& id : unknown)

@@ -213,20 +213,24 @@ core::Status import_variables(Importer& importer) {
 }  // namespace
 
 core::Status import_settings(Importer& importer) {
-  TRY(import_named(importer, {"node pool", "/v1/node/pools", "/v1/node/pool/",
-                              "Name Description Meta SchedulerConfiguration"}));
-  TRY(import_named(importer, {"namespace", "/v1/namespaces", "/v1/namespace/",
-                              "Name Description Meta Capabilities NodePoolConfiguration"}));
-  TRY(import_scheduler(importer));
+  if (importer.source_has({1, 6}))
+    TRY(import_named(importer, {"node pool", "/v1/node/pools", "/v1/node/pool/",
+                                "Name Description Meta SchedulerConfiguration"}));
+  if (importer.source_has({1, 0}))
+    TRY(import_named(importer, {"namespace", "/v1/namespaces", "/v1/namespace/",
+                                "Name Description Meta Capabilities NodePoolConfiguration"}));
+  if (importer.source_has({0, 9})) TRY(import_scheduler(importer));
   TRY(import_named(importer,
                    {"policy", "/v1/acl/policies", "/v1/acl/policy/", "Name Description Rules JobACL"}));
-  TRY(import_roles(importer));
+  if (importer.source_has({1, 4})) TRY(import_roles(importer));
   TRY(import_tokens(importer));
-  TRY(import_auth_methods(importer));
-  TRY(import_binding_rules(importer));
+  if (importer.source_has({1, 5})) {
+    TRY(import_auth_methods(importer));
+    TRY(import_binding_rules(importer));
+  }
   TRY(note_withdrawn(importer, "policy", "/v1/acl/policies", "Name"));
   TRY(note_withdrawn(importer, "token", "/v1/acl/tokens", "AccessorID"));
-  return import_variables(importer);
+  return importer.source_has({1, 4}) ? import_variables(importer) : core::ok_status();
 }
 
 }  // namespace cli::takeover

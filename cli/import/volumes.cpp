@@ -62,10 +62,13 @@ core::Status import_csi_volume(Importer& importer, const Object& stub) {
 }  // namespace
 
 core::Status import_volumes(Importer& importer) {
-  TRY(const auto nodes, importer.list_in_target("/v1/nodes"));
-  TRY(const auto host, importer.list_in_source("/v1/volumes", {{"type", "host"}, {"namespace", "*"}}));
-  for (const auto& stub : host) TRY(import_host_volume(importer, stub, nodes));
-  TRY(const auto csi, importer.list_in_source("/v1/volumes", {{"type", "csi"}, {"namespace", "*"}}));
+  if (importer.source_has({1, 10})) {
+    TRY(const auto nodes, importer.list_in_target("/v1/nodes"));
+    TRY(const auto host, importer.list_in_source("/v1/volumes", {{"type", "host"}, {"namespace", "*"}}));
+    for (const auto& stub : host) TRY(import_host_volume(importer, stub, nodes));
+  }
+  if (!importer.source_has({0, 11})) return core::ok_status();
+  TRY(const auto csi, importer.list_in_source("/v1/volumes", {{"type", "csi"}, importer.all_namespaces()}));
   for (const auto& stub : csi) TRY(import_csi_volume(importer, stub));
   return core::ok_status();
 }
