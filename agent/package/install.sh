@@ -33,6 +33,10 @@ fill "$here/nomad.1" "$to/share/man/man1/nomad.1"
 fill "$here/nomad-agent.8" "$to/share/man/man8/nomad-agent.8"
 put 644 "$here/server-only.conf" "$to/$docs/examples/server-only.conf"
 (cd "$root" && find docs -type f) | while read -r page; do put 644 "$root/$page" "$to/$docs/${page#docs/}"; done
+# The agent reads all of these files together, so ours would override the settings of a machine that has others.
+configured=
+for file in "$settings"/*.hcl "$settings"/*.json; do [ ! -e "$file" ] || configured=yes; done
 for file in "$here"/config/*; do
+  [ -z "$configured" ] || [ "${file##*/}" != nomad.hcl ] || continue
   [ -e "$settings/${file##*/}" ] || put 640 "$file" "$settings/${file##*/}"
 done
