@@ -9,6 +9,7 @@
 #include "core/model/log/payload.h"
 #include "core/server/rpc/command_wire.h"
 #include "core/server/rpc/methods.h"
+#include "core/server/server_levels.h"
 #include "net/rpc/answer.h"
 
 namespace agent::server {
@@ -79,6 +80,8 @@ void Forwarder::act(Ticket ticket, Forwarding::Move move) {
 void Forwarder::send(Ticket ticket, Asked& asked, const Forwarding::Send& how) {
   const auto address = address_of_leader(driver_, wire_);
   if (!address) return settle(ticket, Error{Errc::unavailable, "the leader's address is not known yet"});
+  if (auto known = driver_.levels().check_forwarded(asked.command, *driver_.leader()); !known.ok())
+    return settle(ticket, std::move(known).error());
   auto [method, body] = core::server::to_wire(asked.command);
   const Forwarded forwarded{.method = method,
                             .body = core::model::with_origin(std::move(body), asked.origin),

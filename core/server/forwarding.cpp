@@ -9,13 +9,11 @@ namespace {
 // How often a write that found no leader is tried again.
 constexpr Duration kTryAgain = std::chrono::milliseconds(50);
 
-// Reports of a client about its own node. The client repeats them with newer content; a retry of an older
-// report could overwrite a newer one.
+}  // namespace
+
 bool is_report(const Command& command) {
   return command.is<RegisterNode>() || command.is<UpdateNodeStatus>() || command.is<UpdateAllocs>();
 }
-
-}  // namespace
 
 Forwarding::Move Forwarding::submit(Ticket ticket, const Command& command, const Leadership& seen,
                                     Instant now) {

@@ -33,6 +33,10 @@ struct Leadership {
   bool applying = false;             // it knows of committed entries that it has not applied yet
 };
 
+// Reports of a client about its own node. The client repeats them with newer content; a retry of an older
+// report could overwrite a newer one.
+bool is_report(const Command& command);
+
 class Forwarding {
  public:
   // How long a command waits for a leader before it is refused: Nomad's RPCHoldTimeout.
