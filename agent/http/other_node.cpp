@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/http/own_node.h"
 #include "agent/http/routes.h"
 #include "agent/http/streams.h"
 #include "core/base/fields.h"
@@ -62,7 +63,7 @@ void find_agent_on(const Call& call, const std::string& node, const std::string&
                    net::uv::Done<OtherAgent> done) {
   look_up<Reached>(
       call, ObjectKind::node, node,
-      [unknown, tls = call.api().streams.other_agents, tunnel = tunnel_to(node, call.api().streams),
+      [node, unknown, tls = call.api().streams.other_agents, tunnel = tunnel_to(node, call.api().streams),
        done = std::move(done)](const core::Result<std::optional<Reached>>& found) {
         if (!found.ok()) return done(found.error());
         if (!*found) return done(Error{Errc::not_found, unknown});
@@ -73,8 +74,18 @@ void find_agent_on(const Call& call, const std::string& node, const std::string&
           return done(
               Error{Errc::not_found,
                     "No path to node: the node uses HTTPS, and this agent has no usable tls.ca_file"});
-        done(OtherAgent{std::move(*address), (*found)->https ? tls : nullptr, tunnel});
+        done(OtherAgent{core::NodeId{node}, std::move(*address), (*found)->https ? tls : nullptr, tunnel});
       });
+}
+
+core::acl::Credential credential_for_node(const Call& call) {
+  const auto& self = call.api().self;
+  const auto& who = call.asker().identity;
+  return core::acl::credential_for(
+      {.token = call.asker().token,
+       .checked = who != nullptr,
+       .on_server = self.server,
+       .servers_prove = self.level ? self.level() >= core::kLevel4 : who != nullptr && who->servers_prove});
 }
 
 // Headers that belong to one connection; the next one has its own.
@@ -96,7 +107,8 @@ class Passing : public std::enable_shared_from_this<Passing> {
       if (const auto self = weak.lock()) self->limit();
     };
     call_.responder().gone() ? limit() : call_.responder().on_gone(limit);
-    auto request = for_other_agent(call_.request(), agent);
+    auto [request, proof] = for_other_agent(call_, agent, call_.request().target);
+    proof_ = std::move(proof);
     remove_framing(request.headers);
     request.timeout = core::Duration(0);  // logs are followed for as long as the client wants
     id_ = client_.stream(
@@ -140,9 +152,13 @@ class Passing : public std::enable_shared_from_this<Passing> {
     drop();
   }
 
-  void drop() { call_.api().streams.drop(this); }
+  void drop() {
+    proof_.reset();
+    call_.api().streams.drop(this);
+  }
 
   Call call_;
+  std::shared_ptr<const void> proof_;
   net::http::Client client_;
   net::http::Client::CallId id_ = 0;
   net::uv::Timer late_;
@@ -154,6 +170,7 @@ struct Spliced {
   std::unique_ptr<net::uv::Splice> splice;
   std::unique_ptr<TokenWatch> token;
   std::optional<net::uv::Timer> cut;
+  std::shared_ptr<const void> proof;
 };
 
 }  // namespace
@@ -171,31 +188,68 @@ void find_agent(const Call& call, ObjectKind object, const std::string& id, net:
       });
 }
 
-net::http::Outgoing for_other_agent(const Request& request, const OtherAgent& agent) {
-  net::http::Outgoing out{
-      .method = request.method, .target = request.target, .headers = request.headers, .body = request.body};
+ToNode for_other_agent(const Call& call, const OtherAgent& agent, std::string target) {
+  const auto& request = call.request();
+  net::http::Outgoing out{.method = request.method,
+                          .target = std::move(target),
+                          .headers = request.headers,
+                          .body = request.body};
   out.headers.remove("Host");
   // This agent has already checked which page sent the request.
   for (const auto name : {"Origin", "Sec-Fetch-Site", "User-Agent"}) out.headers.remove(name);
+  // The last three may hold the user's login at a proxy, or a one-time token.
+  for (const auto name : {"X-Nomad-Token", "Authorization", "Proxy-Authorization", "Cookie", "Referer"})
+    out.headers.remove(name);
   out.headers.set(kPassedFor, request.peer.ip);
   out.tls = agent.tls;
   out.detour = agent.tunnel;
-  return out;
+  const auto credential = credential_for_node(call);
+  if (credential == core::acl::Credential::unchanged) out.headers.set("X-Nomad-Token", call.asker().token);
+  if (credential != core::acl::Credential::proof) return {std::move(out), nullptr};
+  const auto proof = call.api().gateway.prove(
+      call.asker().token,
+      core::acl::scope_of(agent.node, net::http::to_string(out.method), out.target, out.body));
+  if (proof) out.headers.set("X-Nomad-Token", *proof);
+  return {std::move(out), proof};
+}
+
+bool left_to_server(const Call& call) {
+  if (passed_for(call.request()) || credential_for_node(call) != core::acl::Credential::by_server)
+    return false;
+  call.pass_on(call.api().self.region);
+  return true;
+}
+
+core::Status admit_proof(const Call& call, const core::acl::IdentityPtr& who) {
+  const auto& known = call.asker().identity;
+  if (!who->proof || (known != nullptr && known->proof)) return core::ok_status();
+  auto* own = call.api().own_node;
+  if (own == nullptr) return core::acl::proof_refused();
+  std::erase_if(own->proofs, [](const auto& one) { return one.second.expired(); });
+  const auto& request = call.request();
+  TRY(core::acl::check_proof(*who->proof,
+                             core::acl::scope_of(own->node.node().id, net::http::to_string(request.method),
+                                                 request.target, request.body),
+                             own->proofs.contains(call.asker().token)));
+  own->proofs.emplace(call.asker().token, who);
+  return core::ok_status();
 }
 
 std::optional<std::string_view> passed_for(const Request& request) {
   return request.headers.find(kPassedFor);
 }
 
-void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Entitled entitled) {
+void switch_to(const Call& call, Response head, net::uv::Splice::End agent, Entitled entitled,
+               std::shared_ptr<const void> proof) {
   auto far = std::make_shared<net::uv::Splice::End>(std::move(agent));
-  call.responder().upgrade(std::move(head), [&api = call.api(), asker = call.asker(), far, entitled](
+  call.responder().upgrade(std::move(head), [&api = call.api(), asker = call.asker(), far, entitled, proof](
                                                 net::uv::Stream stream, core::Bytes leftover) {
     auto& streams = api.streams;
     const auto spliced = std::make_shared<Spliced>();
     const auto drop = [&streams, key = spliced.get()] { streams.drop(key); };
     spliced->splice = std::make_unique<net::uv::Splice>(
         net::uv::Splice::End{std::move(stream), std::move(leftover)}, std::move(*far), drop);
+    spliced->proof = proof;
     streams.keep(spliced);
     if (!entitled) return;
     // The other agent gets the time to end the connection itself, since it can tell the client why.
@@ -217,6 +271,7 @@ net::http::Router routes_of_node(const net::http::Router& all) {
 }
 
 void pass_to_node(const Call& call, ObjectKind object, const std::string& id) {
+  if (left_to_server(call)) return;
   if (call.api().streams.crowded())
     return call.fail(500, "this agent has reached its limit of open streaming connections; try again later");
   find_agent(call, object, id, [call](const core::Result<OtherAgent>& agent) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -27,7 +28,8 @@ struct OwnNode {
   client::LocalNode& node;
   net::uv::Worker& files;  // the thread that reads from disks
   UseRates rates;
-  const client::UseHistory* history = nullptr;  // null: none is kept
+  std::map<std::string, std::weak_ptr<const core::acl::Identity>> proofs;  // of the requests being served
+  const client::UseHistory* history = nullptr;                             // null: none is kept
   std::shared_ptr<client::HostUse> host =
       std::make_shared<client::HostUse>();  // only used by jobs on `files`
 };
