@@ -57,11 +57,17 @@ class Gateway {
   // Removes a server from the cluster.
   virtual void remove_server(core::server::ServerName which, net::uv::Done<core::Unit> done) = 0;
   // The identity that belongs to a token; an empty one is anonymous. Errc::denied: the token does not exist
-  // or has expired.
+  // or has expired. It may be a proof (core/acl/proof.h), whose scope the caller must check.
   virtual void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {
     static_cast<void>(secret);
     done(core::Error{core::Errc::unsupported, "this agent cannot look up tokens"});
   }
+  // A proof of the token, valid as long as the result lives. Null: this agent is not a server.
+  virtual std::shared_ptr<const std::string> prove(std::string_view, core::acl::ProofScope) {
+    return nullptr;
+  }
+  // Errc::rejected if the job uses a feature that some server lacks, as far as this agent knows.
+  virtual core::Status check_level(const core::model::Job&) const { return core::ok_status(); }
   // The namespace of an allocation or evaluation; empty if it does not exist.
   virtual void namespace_of(core::server::ObjectKind object, const std::string& id,
                             net::uv::Done<std::string> done);

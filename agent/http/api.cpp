@@ -135,6 +135,7 @@ void Call::authorize(Right right, const std::string& where, std::function<void(c
   gateway().identify(asker_.token, [call = *this, right, where,
                                     then = std::move(then)](const core::Result<core::acl::IdentityPtr>& who) {
     if (!who.ok()) return call.fail(who.error());
+    if (const auto fits = admit_proof(call, *who); !fits.ok()) return call.fail(fits.error());
     const auto known = call.known_as(*who, right);
     if (known.permits(where)) then(known);
   });

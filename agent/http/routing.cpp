@@ -194,9 +194,11 @@ void answer(const Call& call, const Route& route) {
   // Any agent can parse a job, but only the region that the request names knows its token.
   const bool here = route.answers == For::agent ||
                     (route.answers == For::itself && !(route.handle == parse_job && api.enforces_acl()));
-  const bool names_server = route.parameters.find("server_id") != std::string_view::npos &&
-                            !call.request().query.get("server_id").value_or("").empty();
-  if (route.answers == For::agent && !direct && !names_server)
+  const auto names = [&](std::string_view agent) {
+    return route.parameters.find(agent) != std::string_view::npos &&
+           !call.request().query.get(agent).value_or("").empty();
+  };
+  if (route.answers == For::agent && !direct && !names("server_id") && !names("node_id"))
     return call.fail(403, "this request must be sent to the agent directly, not through another agent");
   if (direct && harmful(route.right))
     if (const auto why =

@@ -73,7 +73,7 @@ class Guard final : public net::http::Exchange,
   bool may_answer() const {
     const auto& before = client_->asker().identity;
     if (before == nullptr) return !api_.enforces_acl();
-    if (!api_.self.server || !client_->request().query.has("index")) return true;
+    if (!api_.self.server || before->proof || !client_->request().query.has("index")) return true;
     const auto now = present_identity();
     return now != nullptr && now->stamp == before->stamp;
   }
@@ -81,7 +81,7 @@ class Guard final : public net::http::Exchange,
   bool may_continue() const {
     const auto& asker = client_->asker();
     if (asker.identity == nullptr) return !api_.enforces_acl();
-    if (!api_.self.server || asker.identity->rights.is_of_task()) return true;
+    if (!api_.self.server || asker.identity->proof || asker.identity->rights.is_of_task()) return true;
     const auto now = present_identity();
     return now != nullptr && (now == asker.identity || entitled_({.token = asker.token, .identity = now}));
   }

@@ -11,7 +11,7 @@
 // - The same holds for a request without a token on a server that learns meanwhile that ACLs are enforced.
 //
 // A server looks at the token before each piece of a stream; for tasks' identities, whose signatures are
-// costly, and on clients, it is looked at in intervals (token_watch.h).
+// costly, for proofs, and on clients, it is looked at in intervals (token_watch.h).
 #pragma once
 
 #include <functional>

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/model/settings/epochs.h"
+#include "core/server/server_levels.h"
 
 namespace agent::server {
 
@@ -13,6 +14,10 @@ void LocalGateway::command(core::server::Command command, net::uv::Done<core::se
 
 void LocalGateway::query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) {
   queries_.ask(std::move(query), std::move(done));
+}
+
+core::Status LocalGateway::check_level(const core::model::Job& job) const {
+  return driver_.levels().check_job(job);
 }
 
 void LocalGateway::leader(bool stale, net::uv::Done<std::string> done) {

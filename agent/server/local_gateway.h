@@ -41,8 +41,12 @@ class LocalGateway final : public Gateway {
   void hand_over(core::server::ServerName to, net::uv::Done<core::server::HandedOver> done) override;
   void peers(net::uv::Done<std::vector<std::string>> done) override;
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) override {
-    identities_.identify(secret, std::move(done));
+    identities_.identify_forwarded(secret, std::move(done));
   }
+  std::shared_ptr<const std::string> prove(std::string_view secret, core::acl::ProofScope scope) override {
+    return identities_.prove(secret, std::move(scope));
+  }
+  core::Status check_level(const core::model::Job& job) const override;
   void namespace_of(core::server::ObjectKind object, const std::string& id,
                     net::uv::Done<std::string> done) override;
   std::vector<std::string> names(core::model::RecordKind kind) const override;

@@ -213,7 +213,7 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
   TRY(queries_, Queries::open(loop_, *driver_, *secrets_, rng.fork()));
   sql_ = std::make_unique<SqlQueries>(loop_, *driver_, *queries_);
   history_ = make_historian(loop_, env_, *driver_, *queries_, history, logger.named("history"));
-  identities_ = std::make_unique<Identities>(loop_, *driver_, *queries_, *secrets_);
+  identities_ = std::make_unique<Identities>(loop_, *driver_, *queries_, *secrets_, *peers_, *wire_);
   acl_ = std::make_unique<AclEnforcement>(loop_, *driver_, *forwarder_, *queries_, config.acl.enabled,
                                           logger.named("acl"));
   job_gauges_ = std::make_unique<JobGauges>(loop_, metrics, *queries_,
@@ -251,6 +251,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        lender_->serve(dispatcher);
                        wrapping_->serve(dispatcher);
                        tunnels_->serve(dispatcher);
+                       identities_->serve(dispatcher);
                        serve_replication(dispatcher, *driver_, *queries_, *identities_);
                        serve_passed(dispatcher);
                        dispatcher.on_request(

@@ -110,6 +110,7 @@ core::Result<std::string> only_task(const Allocation& alloc, bool verbose) {
 }
 
 core::Result<std::optional<Api>> agent_of(const Api& api, const core::NodeId& node) {
+  if (api.has_token()) return std::optional<Api>();
   const auto reply = api.get("/v1/node/" + path_id(node.text));
   if (!reply.ok()) return std::optional<Api>();
   core::model::Node found;

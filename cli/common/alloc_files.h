@@ -28,6 +28,7 @@ inline core::Result<core::model::Allocation> named_alloc(const Call& call) {
 // The name of the allocation's only task. If there are several, Errc::invalid, with a list of them.
 core::Result<std::string> only_task(const core::model::Allocation& alloc, bool verbose);
 // The node's own agent, if it differs from `api` and answers within a second. Asking it spares the servers.
+// Unset if `api` has a token: nodes are not trusted with tokens.
 core::Result<std::optional<Api>> agent_of(const Api& api, const core::NodeId& node);
 // Calls `use` with the node's agent; if that cannot be reached, with `api`.
 template <class Use>

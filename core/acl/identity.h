@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/acl/proof.h"
 #include "core/acl/rights.h"
 #include "core/model/access/acl.h"
 #include "core/model/view.h"
@@ -22,6 +23,8 @@ struct Report {
   std::vector<model::AclPolicy> policies;    // of the token and of its roles
   std::optional<model::Workload> task = {};  // that the token was signed for
   std::vector<std::string> roles = {};       // their ids
+  std::optional<ProofScope> proof = {};      // a proof was shown in the token's place
+  bool servers_prove = false;                // see Forwarded; only in answers to clients
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AccessorID", &Report::accessor);
@@ -31,6 +34,8 @@ struct Report {
     visit("Policies", &Report::policies);
     visit("Task", &Report::task);
     visit("Roles", &Report::roles);
+    visit("Proof", &Report::proof);
+    visit("ServersProve", &Report::servers_prove);
   }
 };
 
@@ -40,7 +45,9 @@ struct Identity {
   std::vector<std::string> roles;     // their ids
   Timestamp expires;
   Rights rights;
-  std::string stamp;  // changes whenever the token's report does, and with it its rights
+  std::string stamp;                     // changes whenever the token's report does, and with it its rights
+  std::optional<ProofScope> proof = {};  // as in the Report: the rights hold for that request only
+  bool servers_prove = false;
   bool expired(WallTime now) const { return expires.at.set() && expires.at <= now; }
 };
 using IdentityPtr = std::shared_ptr<const Identity>;

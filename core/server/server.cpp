@@ -104,6 +104,7 @@ std::optional<Instant> Server::next_deadline() const {
 }
 
 raft::StatusReport Server::status() const { return state_->raft.status(); }
+const ServerLevels& Server::levels() const { return state_->levels; }
 bool Server::leads() const { return state_->duties.has_value(); }
 bool Server::applying() const { return state_->applied < state_->raft.commit(); }
 

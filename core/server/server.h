@@ -54,6 +54,7 @@ struct Config {
   bool cluster_created = false;
 };
 
+class ServerLevels;
 struct State;
 
 class Server {
@@ -76,6 +77,7 @@ class Server {
   const std::shared_ptr<const model::StateView>& view() const;
   // The settings in force.
   const model::SchedulerConfig& scheduler_config() const;
+  const ServerLevels& levels() const;
 
   struct DutyCounts {  // for telemetry; zero unless we lead
     std::size_t evals_ready = 0, evals_unacked = 0, evals_blocked = 0, evals_waiting = 0, evals_held_back = 0,

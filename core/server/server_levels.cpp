@@ -4,7 +4,8 @@
 #include <algorithm>
 
 #include "core/model/job/usual_update.h"
-#include "core/model/log/needed_level.h"
+#include "core/model/log/level_walk.h"
+#include "core/server/forwarding.h"
 
 namespace core::server {
 namespace {
@@ -15,6 +16,18 @@ bool begins_deployment(const model::Event& event) {
   return registered != nullptr &&
          std::any_of(registered->job.groups.begin(), registered->job.groups.end(),
                      [&](const auto& group) { return model::update_of(registered->job, group).has_value(); });
+}
+
+// CommandKinds only grows at its end, and TakeTurn is the last command of release 0.3. Reports of nodes are
+// never refused: a leader drops what it cannot store of them, and nodes repeat them.
+model::NeededLevel level_of_command(const Command& command) {
+  model::LevelWalk walk;
+  if (!is_report(command))
+    command.visit([&]<class T>(const T& one) {
+      if (CommandKinds::kIndexOf < T >> CommandKinds::kIndexOf<TakeTurn>) walk.need(kLevel4, T::kName);
+      walk.members(one);
+    });
+  return walk.take();
 }
 
 }  // namespace
@@ -65,9 +78,31 @@ Status ServerLevels::check(const model::Event& event) const {
   const auto behind = std::find_if(configuration_.peers.begin(), configuration_.peers.end(),
                                    [&](const raft::Peer& peer) { return level_of(peer.id) < needed.level; });
   ASSERT(behind != configuration_.peers.end());
-  return Error{Errc::rejected, needed.feature + " needs release " + release_of(needed.level) +
-                                   " on all servers, and " + describe(*behind) +
-                                   ": upgrade or remove it first"};
+  return refusal(needed, *behind);
+}
+
+Status ServerLevels::check_job(const model::Job& job) const {
+  if (common() >= kOwnLevel) return Unit{};
+  model::JobRegistered event;
+  event.job = job;
+  return check(std::move(event));
+}
+
+Status ServerLevels::check_forwarded(const Command& command, const ServerId& leader) const {
+  const auto known = std::max(common(), level_of(leader));
+  if (known >= kOwnLevel) return Unit{};
+  const auto needed = level_of_command(command);
+  if (needed.level <= known) return Unit{};
+  const auto peer = std::ranges::find(configuration_.peers, leader, &raft::Peer::id);
+  // A server that has just joined or started learns both in a moment.
+  if (peer == configuration_.peers.end() || !announced_.contains(leader))
+    return Error{Errc::no_leader, "the leader has not announced its release yet"};
+  return refusal(needed, *peer);
+}
+
+Error ServerLevels::refusal(const model::NeededLevel& needed, const raft::Peer& behind) const {
+  return {Errc::rejected, needed.feature + " needs release " + release_of(needed.level) +
+                              " on all servers, and " + describe(behind) + ": upgrade or remove it first"};
 }
 
 Status check_admission(FeatureLevel in_force, const std::string& server, FeatureLevel level) {

@@ -8,6 +8,7 @@
 
 #include <map>
 
+#include "core/model/log/needed_level.h"
 #include "core/server/types.h"
 
 namespace core::server {
@@ -27,11 +28,17 @@ class ServerLevels {
   std::optional<FeatureLevel> raise() const;
   // Errc::rejected, with the name of a server that cannot apply the event.
   Status check(const model::Event& event) const;
+  // The same for the event that would register the job.
+  Status check_job(const model::Job& job) const;
+  // The same refusal if the leader cannot know the command or one of its members: it would ignore the member,
+  // and report success.
+  Status check_forwarded(const Command& command, const ServerId& leader) const;
 
  private:
   FeatureLevel level_of(const ServerId& server) const;
   void find_lowest();
   std::string describe(const raft::Peer& server) const;
+  Error refusal(const model::NeededLevel& needed, const raft::Peer& behind) const;
 
   raft::Configuration configuration_;
   std::map<ServerId, ServerAnnounced> announced_;

@@ -115,6 +115,7 @@ void revert(const Call& call, const RevertBody& wanted, std::vector<Job> version
                               " is not stable, so a revert to it cannot skip the canaries");
   auto command = over(std::move(*old), index);
   command.stable = wanted.now;
+  command.reverts = true;
   register_again(call, std::move(command));
 }
 

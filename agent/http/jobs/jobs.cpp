@@ -10,6 +10,7 @@
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
 #include "core/model/job/later.h"
+#include "core/model/validation/repeated_text.h"
 #include "core/model/validation/warnings.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/queries/dry_run.h"
@@ -296,9 +297,11 @@ core::Status plan_job(const Call& call) {
   job.region = region;
   settle_namespace(call, job);
   const auto ns = job.ns;
+  const auto level = call.gateway().check_level(job);
   cs::Query query{
       cs::PlanJob{.job = std::move(job), .diff = diff, .warnings = core::model::warning_text(sent.warnings)}};
-  call.authorize(call.right(), ns, [query = std::move(query)](const Call& known) {
+  call.authorize(call.right(), ns, [query = std::move(query), level](const Call& known) {
+    if (!level.ok()) return known.fail(level.error());
     known.gateway().query(query, [known](const core::Result<core::server::QueryAnswer>& planned) {
       planned.ok() ? known.ok(*planned->json, planned->index) : known.fail(planned.error());
     });
@@ -348,6 +351,9 @@ core::Status validate_job(const Call& call) {
   core::model::canonicalize(sent.job, call.api().self.region);
   if (!call.permits(sent.job.ns)) return core::ok_status();
   auto errors = core::sched::job_faults(sent.job);
+  for (const auto& fits :
+       {call.gateway().check_level(sent.job), core::model::check_repeated_text(sent.job, nullptr)})
+    if (!fits.ok()) errors.push_back(fits.error().detail);
   errors.insert(errors.end(), sent.refused.begin(), sent.refused.end());
   for (auto& fault : start_faults(sent.job)) errors.push_back(std::move(fault.sentence));
   json::Writer w;

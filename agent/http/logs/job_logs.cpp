@@ -48,6 +48,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     core::WallTime newest = {};  // of its lines
     bool paused = false, named = false;
     std::uint64_t attempt = 0;
+    std::shared_ptr<const void> proof = {};
   };
 
   void find_nodes() {
@@ -115,8 +116,8 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
   }
 
   void connect(std::size_t i, const OtherAgent& agent) {
-    auto request = for_other_agent(call_.request(), agent);
-    request.target = target_for(feeds_[i]);
+    auto [request, proof] = for_other_agent(call_, agent, target_for(feeds_[i]));
+    feeds_[i].proof = std::move(proof);
     for (const auto name : {"Connection", "Accept-Encoding"}) request.headers.remove(name);
     request.timeout = core::Duration::zero();
     feeds_[i].state = Feed::State::open;
@@ -157,6 +158,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
     auto& feed = feeds_[i];
     if (feed.call != 0) client_.cancel(std::exchange(feed.call, 0));
     feed.state = Feed::State::closed;
+    feed.proof.reset();
     feed.received_at = loop_.now();
     feed.paused = false;
     feed.unread.clear();

@@ -143,28 +143,32 @@ ExecTarget target_in(const RemoteAlloc& alloc, std::string_view task) {
   return {.ns = alloc.ns, .sees_node = sees_node(group == groups.end() ? nullptr : &*group, task)};
 }
 
-void carry(const Call& call, net::http::Switched there, Entitled entitled) {
+void carry(const Call& call, net::http::Switched there, Entitled entitled,
+           std::shared_ptr<const void> proof) {
   auto head = Response::empty(101);
   for (const auto name : {"Upgrade", "Connection", "Sec-WebSocket-Accept"})
     head.headers.set(name, there.head.headers.find(name).value_or(""));
-  switch_to(call, std::move(head), {std::move(there.stream), std::move(there.leftover)}, std::move(entitled));
+  switch_to(call, std::move(head), {std::move(there.stream), std::move(there.leftover)}, std::move(entitled),
+            std::move(proof));
 }
 
 void connect(const Call& call, const OtherAgent& agent, const Entitled& entitled) {
   auto& streams = call.api().streams;
   auto slot = std::make_shared<std::unique_ptr<net::http::Switching>>();
   auto* const key = slot.get();
+  auto passed = for_other_agent(call, agent, call.request().target);
   *slot = std::make_unique<net::http::Switching>(
-      streams.loop, agent.address, for_other_agent(call.request(), agent), net::http::Switching::Options{},
-      [call, &streams, key, entitled](core::Result<net::http::Switched> there) {
+      streams.loop, agent.address, std::move(passed.request), net::http::Switching::Options{},
+      [call, &streams, key, entitled, proof = passed.proof](core::Result<net::http::Switched> there) {
         streams.drop(key);
         if (!there.ok()) return refuse(call, {500, "No path to node: " + there.error().detail});
-        carry(call, std::move(*there), entitled);
+        carry(call, std::move(*there), entitled, proof);
       });
   streams.keep(slot);
 }
 
 void pass_there(const Call& call, const std::string& alloc, const Entitled& entitled) {
+  if (left_to_server(call)) return;
   find_agent(call, cs::ObjectKind::alloc, alloc, [call, entitled](const core::Result<OtherAgent>& agent) {
     if (!agent.ok()) return refuse(call, {status_of(agent.error().code), agent.error().detail});
     connect(call, *agent, entitled);

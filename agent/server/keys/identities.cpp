@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "core/model/job/identity.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/identity_claims.h"
+#include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
 
 namespace agent::server {
@@ -19,6 +21,17 @@ std::string digest_of(std::string_view secret) {
 bool is_of_task(std::string_view token) { return token.find('.') != token.npos; }
 
 }  // namespace
+
+Identities::Identities(net::uv::Loop& loop, ServerDriver& driver, Queries& queries, Secrets& secrets,
+                       net::rpc::ClientPool& pool, RaftWire& wire)
+    : loop_(loop),
+      driver_(driver),
+      queries_(queries),
+      secrets_(secrets),
+      proofs_(driver.self(), pool, wire,
+              [this](const std::string& shown, net::uv::Done<core::acl::Report> done) {
+                report(shown, std::move(done));
+              }) {}
 
 core::Result<core::acl::Report> Identities::report(const std::string& shown) const {
   if (is_of_task(shown)) return task_of(shown);
@@ -91,6 +104,38 @@ void Identities::report(const std::string& shown, net::uv::Done<core::acl::Repor
         if (!current.ok()) return done(current.error());
         done(report(shown));
       }));
+}
+
+void Identities::report(const core::server::Query& asked, net::uv::Done<core::acl::Report> done) {
+  const std::string shown(asked.id());
+  const auto view = driver_.view();
+  if (!core::acl::issuer_of(shown))
+    return report(shown, [prove = core::model::cluster_level(*view) >= core::kLevel4,
+                          done = std::move(done)](core::Result<core::acl::Report> found) {
+      if (found.ok()) found->servers_prove = prove;
+      done(std::move(found));
+    });
+  if (!core::server::check_node(*view, asked.sender.node, asked.sender.secret_id).ok())
+    return done(core::acl::proof_refused());
+  proofs_.resolve(shown,
+                  [node = asked.sender.node, done = std::move(done)](core::Result<core::acl::Report> found) {
+                    if (found.ok() && (!found->proof || found->proof->node != node))
+                      return done(core::acl::proof_refused());
+                    done(std::move(found));
+                  });
+}
+
+void Identities::identify_forwarded(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {
+  if (!core::acl::issuer_of(secret)) return identify(secret, std::move(done));
+  proofs_.resolve(std::string(secret),
+                  [done = std::move(done)](const core::Result<core::acl::Report>& found) {
+                    if (!found.ok()) return done(found.error());
+                    done(core::acl::identify(*found));
+                  });
+}
+
+std::shared_ptr<const std::string> Identities::prove(std::string_view secret, core::acl::ProofScope scope) {
+  return proofs_.issue(is_of_task(secret) ? std::string(secret) : digest_of(secret), std::move(scope));
 }
 
 }  // namespace agent::server

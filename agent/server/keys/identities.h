@@ -8,6 +8,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "agent/server/keys/proofs.h"
 #include "agent/server/queries/queries.h"
 #include "agent/server/server_driver.h"
 #include "core/acl/identity.h"
@@ -18,8 +19,10 @@ namespace agent::server {
 class Identities {
  public:
   // All outlive this.
-  Identities(net::uv::Loop& loop, ServerDriver& driver, Queries& queries, Secrets& secrets)
-      : loop_(loop), driver_(driver), queries_(queries), secrets_(secrets) {}
+  Identities(net::uv::Loop& loop, ServerDriver& driver, Queries& queries, Secrets& secrets,
+             net::rpc::ClientPool& pool, RaftWire& wire);
+
+  void serve(net::rpc::Dispatcher& dispatcher) { proofs_.serve(dispatcher); }
 
   // Errc::denied: the token does not exist or has expired. An unknown token is looked up again once this
   // server's state is current, since it may have been created a moment ago on another server.
@@ -27,6 +30,11 @@ class Identities {
   // Looks a token up in the state, for agents that have no state. `shown`: the digest of its secret, or
   // the whole identity of a task. Looked up again as by identify().
   void report(const std::string& shown, net::uv::Done<core::acl::Report> done);
+  // Answers a client's ResolveToken, which may also show a proof that was made for that client's node.
+  void report(const core::server::Query& asked, net::uv::Done<core::acl::Report> done);
+  // As identify(), but it accepts proofs too. The caller must check their scope.
+  void identify_forwarded(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done);
+  std::shared_ptr<const std::string> prove(std::string_view secret, core::acl::ProofScope scope);
   core::acl::IdentityPtr of_task(const core::model::Workload& task);
 
  private:
@@ -47,6 +55,7 @@ class Identities {
   ServerDriver& driver_;
   Queries& queries_;
   Secrets& secrets_;
+  Proofs proofs_;
   std::unordered_map<std::string, core::acl::IdentityPtr, Hash, std::equal_to<>> known_;  // by secret
   std::map<core::model::Workload, core::acl::IdentityPtr> known_tasks_;
   core::Index known_at_;

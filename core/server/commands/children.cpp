@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/model/validation/repeated_text.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
@@ -51,6 +52,7 @@ Result<Prepared> prepare(DispatchJob&& command, Setting& s) {
   model::JobDispatched event{.parent = command.job, .dispatch = std::move(command.dispatch), .evals = {}};
   event.dispatch.id = model::dispatch_id(*job, command.id_prefix, s.now, s.rng);
   const auto child = model::dispatched_child(*job, event.dispatch);
+  TRY(model::check_repeated_text(child, nullptr));
   Answer answer;
   answer.job_id = child.id;
   if (!child.starts_others()) {

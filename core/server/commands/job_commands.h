@@ -24,6 +24,7 @@ struct RegisterJob {
   std::optional<model::GroupScaling> scaling = {};
   bool stopped = false;  // it is stored, and nothing of it runs
   bool stable = false;   // see model::JobRegistered
+  bool reverts = false;  // the job is a stored version, so limits that came later do not apply
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Job", &RegisterJob::job);
@@ -37,6 +38,7 @@ struct RegisterJob {
     visit("Scaling", &RegisterJob::scaling);
     visit("Stopped", &RegisterJob::stopped);
     visit("Stable", &RegisterJob::stable);
+    visit("Reverts", &RegisterJob::reverts);
   }
 };
 struct DeregisterJob {

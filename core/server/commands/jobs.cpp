@@ -2,10 +2,12 @@
 #include "core/base/limits.h"
 #include "core/model/alloc/job_eval.h"
 #include "core/model/job/after.h"
+#include "core/model/job/derived/preserved.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/stored_record.h"
+#include "core/model/validation/repeated_text.h"
 #include "core/sched/rank/pools.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/commands/commands.h"
@@ -51,6 +53,18 @@ model::JobPtr find_job(const model::JobKey& job, const Setting& s) {
       if (model::key(*coming) == job) found = coming;
     });
   return found;
+}
+
+// Checks the job with the counts and resources that it will take from the present version.
+Status check_size(const model::JobRegistered& event, const Setting& s) {
+  const auto& job = event.job;
+  if (!event.preserve_counts && !event.preserve_resources)
+    return model::check_repeated_text(job, s.view.job(model::key(job)).get());
+  const auto present = find_job(model::key(job), s);
+  auto merged = job;
+  if (present && event.preserve_counts) model::preserve_counts(merged, *present);
+  if (present && event.preserve_resources) model::preserve_resources(merged, *present);
+  return model::check_repeated_text(merged, present.get());
 }
 
 std::vector<std::string> unused_limits(const model::Job& job) {
@@ -100,6 +114,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
                              .stable = command.stable};
   auto& job = event.job;
   model::canonicalize(job, s.region);
+  if (!command.reverts) TRY(check_size(event, s));
   TRY(check_job(job));
   const auto stored = s.view.job(model::key(job));
   if (stored) TRY(model::check_update(*stored, job));

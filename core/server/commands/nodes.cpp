@@ -4,6 +4,7 @@
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/validation/repeated_text.h"
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
 #include "core/server/commands/members.h"
@@ -114,6 +115,7 @@ std::vector<model::Evaluation> make_arrival_evals(const model::Node& node, Index
 Result<Prepared> prepare(RegisterNode&& command, Setting& s) {
   auto& node = command.node;
   TRY(model::validate(node));
+  TRY(model::check_repeated_text(node));
   const auto stored = s.view.node(node.id);
   if (stored) TRY(model::check_secret(*stored, node.secret_id));
   TRY(auto member, check_registration(command, stored.get(), s));
@@ -264,6 +266,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     if (!alloc) continue;  // collected meanwhile
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
+    model::trim_report(reported, *alloc);
     if (mixed) keep_to_level_2(reported);
     const auto& update = event.allocs.emplace_back(std::move(reported));
     if (ends_wait(*alloc, update, s.view))

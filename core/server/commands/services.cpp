@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/model/validation/repeated_text.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
@@ -47,6 +48,8 @@ Result<Prepared> prepare(const UpdateServices& command, Setting& s) {
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + alloc->id.text + " is not on this node"};
     TRY(check_service(service));
+    // A refusal would also keep the services of the node's other jobs out.
+    if (!model::registration_fits(service, *alloc)) continue;
     service.ns = alloc->ns;
     service.job_id = alloc->job_id;
     service.node_id = node->id;

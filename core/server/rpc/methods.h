@@ -82,6 +82,8 @@ inline constexpr std::uint16_t kServersNotice = 24;
 inline constexpr std::uint16_t kHttpRequest = 30;
 // A tunnel to the HTTP API of a node (tunnel_api.h).
 inline constexpr std::uint16_t kOpenTunnel = 31;
+// Asks the server that made a proof about it (core/acl/proof.h). The body is the proof, the answer a Report.
+inline constexpr std::uint16_t kResolveProof = 32;
 // From the leader of a region to a server of the authoritative one.
 struct FetchReplicated;
 template <>

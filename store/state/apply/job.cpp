@@ -2,6 +2,7 @@
 // Registers, stops and purges jobs. A new version is created only if the specification changed. The
 // proposer's checks are repeated here, because other entries may have come first.
 #include "core/base/limits.h"
+#include "core/model/job/derived/preserved.h"
 #include "store/state/apply/apply.h"
 
 namespace store::state {
@@ -24,19 +25,6 @@ Status check_enforced_index(const model::JobRegistered& event, const model::JobP
     return refuse("job exists with conflicting job modify index: " + to_string(stored->job_modify_index));
   }
   return core::ok_status();
-}
-
-void preserve_counts(model::Job& job, const model::Job& stored) {
-  for (auto& group : job.groups)
-    if (const auto* const old = stored.group(group.name)) group.count = old->count;
-}
-
-void preserve_resources(model::Job& job, const model::Job& stored) {
-  for (auto& group : job.groups)
-    if (const auto* const old = stored.group(group.name))
-      for (auto& task : group.tasks)
-        for (const auto& before : old->tasks)
-          if (before.name == task.name) task.resources = before.resources;
 }
 
 void put_stopped(const model::Job& stored, Draft& draft, std::size_t evals_coming) {
@@ -64,8 +52,8 @@ Status apply(model::JobRegistered&& event, Draft& draft, Applied& applied) {
   job.consul_token.clear();
   job.vault_token.clear();
   if (!job.submit_time.set()) job.submit_time = draft.time();
-  if (stored && event.preserve_counts) preserve_counts(job, *stored);
-  if (stored && event.preserve_resources) preserve_resources(job, *stored);
+  if (stored && event.preserve_counts) model::preserve_counts(job, *stored);
+  if (stored && event.preserve_resources) model::preserve_resources(job, *stored);
   const auto key = model::key(job);
   const bool changed = !stored || stored->stop != job.stop || !model::same_spec(*stored, job);
   applied.job_modify_index = changed ? draft.index() : stored->job_modify_index;
