@@ -18,9 +18,9 @@ using core::Error;
 using namespace std::chrono_literals;
 
 constexpr core::Duration kLookAgain = 300ms;
-constexpr core::Duration kPatience = 30s;  // for a node that does not answer
+constexpr core::Duration kPatience = 5s;  // for a node that does not answer; then the servers are asked again
 constexpr core::Duration kPortAnswersWithin = 2s;
-constexpr int kStillRuns = 409;
+constexpr int kUnknownAlloc = 404, kStillRuns = 409;
 
 }  // namespace
 
@@ -41,7 +41,8 @@ Migration::Migration(net::uv::Loop& loop, ServerLink& link, const core::model::N
 }
 
 void Migration::find(const core::model::Node& node) {
-  const cs::FetchAllocs request{.node = node.id, .secret_id = node.secret_id, .allocs = {alloc_->id}};
+  const cs::FetchAllocs request{
+      .node = node.id, .secret_id = node.secret_id, .allocs = {alloc_->id}, .waits = true};
   link_.pool().request(
       link_.servers(), cs::kMethodOf<cs::FetchAllocs>, core::to_compact_json(request),
       {.timeout = kPatience, .repeatable = true},
@@ -49,8 +50,13 @@ void Migration::find(const core::model::Node& node) {
         if (!body.ok()) return end(body.error());
         auto fetched = core::from_json<cs::DataSources>(*body, {.bytes = core::limits::kFrameBytesMax});
         if (!fetched.ok()) return end(fetched.error());
-        if (fetched->sources.empty())
-          return end(Error{Errc::not_found, "the previous allocation's node is gone"});
+        if (fetched->sources.empty()) {
+          const auto known =
+              core::from_json<cs::FetchedAllocs>(*body, {.bytes = core::limits::kFrameBytesMax});
+          if (known.ok() && !known->allocs.empty())
+            return end_without_data("the previous allocation's node is gone");
+          return end(Error{Errc::unavailable, "the server does not know this allocation yet"});
+        }
         source_ = std::move(fetched->sources.front());
         const auto url = net::http::parse_url(source_.address, 4646, net::http::Schemes::http_and_https);
         if (!url.ok()) return end(url.error());
@@ -100,6 +106,7 @@ void Migration::on_list(const core::Result<net::http::Response>& answer) {
     return again({});
   }
   const auto body = answer->body.text();
+  if (answer->status == kUnknownAlloc) return end_without_data("its node no longer has it");
   if (answer->status != 200) return end(Error{Errc::unavailable, body});
   auto listed = core::from_json<DataList>(body, {.bytes = body.size() + 1});
   if (!listed.ok()) return end(listed.error());
@@ -112,7 +119,7 @@ void Migration::on_list(const core::Result<net::http::Response>& answer) {
 }
 
 void Migration::next() {
-  if (at_ == entries_.size()) return end(core::ok_status());
+  if (at_ == entries_.size()) return sync();
   offset_ = 0;
   const auto submitted =
       disk_.submit([dir = dir_, entry = entries_[at_]] { return make_data(dir, entry); },
@@ -147,9 +154,21 @@ void Migration::write(core::Bytes piece) {
   if (!submitted.ok()) end(submitted);
 }
 
+// The other node may be switched off as soon as a task has started here.
+void Migration::sync() {
+  const auto submitted = disk_.submit([dir = dir_] { return sync_data(dir); },
+                                      lifetime_.guard([this](const core::Status& synced) { end(synced); }));
+  if (!submitted.ok()) end(submitted);
+}
+
+// A missing file or connection does not show that the data is gone.
 void Migration::end(core::Status brought) {
-  const auto done = std::exchange(done_, nullptr);
-  if (done) done(brought);
+  if (!brought.ok()) brought = Error{Errc::unavailable, brought.error().detail};
+  if (const auto done = std::exchange(done_, nullptr)) done(brought);
+}
+
+void Migration::end_without_data(std::string why) {
+  if (const auto done = std::exchange(done_, nullptr)) done(Error{Errc::not_found, std::move(why)});
 }
 
 }  // namespace agent::client

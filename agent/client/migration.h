@@ -4,7 +4,8 @@
 //
 //   source ──> list (again while it still runs) ──> make, fetch, write ... ──> done
 //
-// If the node is gone or something fails, `done` gets an error and the caller starts with empty directories.
+// `done` gets Errc::not_found only if the data or its node is gone. After any other error the caller tries
+// again.
 #pragma once
 
 #include <functional>
@@ -40,7 +41,9 @@ class Migration {
   void write(core::Bytes piece);
   void ask(const std::string& query, net::uv::Done<net::http::Response> done);
   void again(const core::Error& why);
+  void sync();
   void end(core::Status brought);
+  void end_without_data(std::string why);
 
   net::uv::Loop& loop_;
   ServerLink& link_;

@@ -3,6 +3,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "core/model/node/last_drain.h"
 #include "core/model/node/node.h"
 
 namespace cli {
@@ -51,7 +52,23 @@ core::Result<std::string> drain_body(const Call& call, core::Duration deadline) 
   return w.take();
 }
 
-// Waits with blocking queries until the drain is complete.
+// A drain that was canceled, or that has left something behind, is no reason to switch the node off.
+core::Result<int> tell_end_of_drain(const Call& call, const core::model::Node& node) {
+  const auto stamp = absolute_time(call.context.now()) + ": ";
+  const auto last = core::model::last_drain(node.events);
+  if (last && last->status == core::model::DrainStatus::canceled)
+    return call.err(stamp + "Drain canceled for node " + node.id.text), 1;
+  if (last && last->meta.contains(core::model::kLeftBehind)) {
+    call.err(stamp + "Drain of node " + node.id.text + " ended before its hand-over, because " +
+             (node.away() ? "the node does not respond" : "its deadline has passed") +
+             ". Left on the node: " + last->meta.at(core::model::kLeftBehind));
+    return 1;
+  }
+  call.say(stamp + "Drain complete for node " + node.id.text);
+  return 0;
+}
+
+// Waits with blocking queries until the drain is over.
 core::Result<int> watch_drain(const Call& call, const std::string& id) {
   constexpr auto kFailing = "Error monitoring node";
   std::uint64_t index = 0;
@@ -61,9 +78,7 @@ core::Result<int> watch_drain(const Call& call, const std::string& id) {
     TRY(const auto reply, call.get(kFailing, "/v1/node/" + path_id(id), wait));
     TRY(const auto node, call.shown<core::model::Node>(kFailing, reply.body.root()));
     index = reply.index;
-    if (node.drain) continue;
-    call.say(absolute_time(call.context.now()) + ": Drain complete for node " + id);
-    return 0;
+    if (!node.drain) return tell_end_of_drain(call, node);
   }
 }
 
@@ -175,7 +190,9 @@ Commands node_drain_commands() {
          flag("detach", "Do not wait for the drain to complete."),
          flag("yes", "Do not ask when the node was named by part of its id.")},
         "Drains a node: migrates its allocations to other nodes, and makes the node ineligible for new "
-        "allocations. 'nomad node-drain' migrates all allocations at once if its output is a pipe.",
+        "allocations. The drain is over when they have ended, their volumes are unmounted, and the data of "
+        "migrating disks has arrived. Exits with 1 if the drain is canceled, or leaves something behind at "
+        "its deadline. 'nomad node-drain' migrates all allocations at once if its output is a pipe.",
         {"node-drain"}},
        drain},
       {{"node eligibility",

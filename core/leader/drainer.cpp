@@ -14,12 +14,8 @@ using model::StateView;
 // A proposal may get lost on a busy leader; asking twice does no harm.
 constexpr Duration kAskAgainAfter = 30s;
 
-// Whether the drain has to wait for the allocation. A stopped one counts until its client reports its end,
-// unless the node is away and cannot report.
-bool remains(const model::Allocation& alloc, const model::Node& node) {
-  if (alloc.client_terminal()) return false;
-  return !(alloc.server_terminal() && node.away());
-}
+// Allocations that are stopped at the deadline can hand over only after it.
+constexpr Duration kOvertime = 15s;
 
 // `forced`: the drain's deadline has passed, so that waiting for a replacement is not enough.
 bool is_marked(const model::Allocation& alloc, bool forced) {
@@ -71,8 +67,8 @@ void Drainer::on_change(const model::Change& change) {
     void operator()(const model::DeploymentRemoved&) const {}
     void operator()(const model::ServiceChanged&) const {}
     void operator()(const model::ServiceRemoved&) const {}
-    void operator()(const model::RecordChanged&) const {}
-    void operator()(const model::RecordRemoved&) const {}
+    void operator()(const model::RecordChanged& c) const { record(*c.record); }
+    void operator()(const model::RecordRemoved& c) const { record(*c.record); }
     void operator()(const model::VariableChanged&) const {}
     void operator()(const model::RootKeyChanged&) const {}
     void operator()(const model::RequestSettled&) const {}
@@ -83,7 +79,16 @@ void Drainer::on_change(const model::Change& change) {
       job(of);
     }
     void job(const model::JobKey& key) const {
-      if (self.nodes_of_.contains(key)) self.dirty_jobs_.insert(key);
+      const auto nodes = self.nodes_of_.find(key);
+      if (nodes == self.nodes_of_.end()) return;
+      self.dirty_jobs_.insert(key);
+      for (const auto& node : nodes->second)
+        if (self.draining_.at(node).handing_over.contains(key)) self.dirty_nodes_.insert(node);
+    }
+    // A released claim is no longer in the record, so it does not say which node it was on.
+    void record(const model::Record& changed) const {
+      if (changed.kind != model::RecordKind::csi_volume) return;
+      for (const auto& [node, draining] : self.draining_) self.dirty_nodes_.insert(node);
     }
   };
   change.fact.visit(Note{*this});
@@ -123,33 +128,50 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   const auto node = view.node(id);
   if (!node || !node->drain) return forget(id);
   auto& draining = draining_[id];
-  std::vector<AllocPtr> remaining, system;
-  for (const auto& alloc : view.allocs_on(id)) {
-    if (is_marked(*alloc, false)) draining.asked.erase(alloc->id);
-    if (!remains(*alloc, *node)) continue;
-    if (!is_type(*alloc, "system"))
-      remaining.push_back(alloc);
-    else if (!node->drain->ignore_system_jobs)
-      system.push_back(alloc);
-  }
+  std::erase_if(draining.asked, [&](const AllocId& asked) {
+    const auto alloc = view.alloc(asked);
+    return !alloc || is_marked(*alloc, false);
+  });
   const bool forced = past_deadline(*node, now, wall);
-  std::set<model::JobKey> services;
-  for (const auto& alloc : remaining) {
+  if (!forced) draining.overtime_ends.reset();  // the operator may have moved the deadline
+  const auto rest = drain_rest(*node, view, draining.overtime_ends && *draining.overtime_ends <= now);
+  std::set<model::JobKey> jobs;
+  draining.movable.clear();
+  for (const auto& alloc : rest.work) {
     if (alloc->terminal()) continue;
+    draining.movable.insert(alloc->id);
     if (forced)
       force(*alloc, now, step);
     else if (is_type(*alloc, "service"))
-      services.insert(alloc->job_key());
+      jobs.insert(alloc->job_key());
   }
-  if (forced || remaining.empty())
-    for (const auto& alloc : system)
+  if (forced || rest.work.empty())
+    for (const auto& alloc : rest.system)
       if (!alloc->terminal()) mark(*alloc, now, step);
-  dirty_jobs_.insert(services.begin(), services.end());
-  watch_jobs(id, draining, std::move(services));
-  if (!remaining.empty() || !system.empty() || draining.done_asked) return;
+  dirty_jobs_.insert(jobs.begin(), jobs.end());
+  draining.handing_over.clear();
+  for (const auto* list : {&rest.copying, &rest.unplaced})
+    for (const auto& alloc : *list) draining.handing_over.insert(alloc->job_key());
+  jobs.insert(draining.handing_over.begin(), draining.handing_over.end());
+  watch_jobs(id, draining, std::move(jobs));
+  if (waits_for_hand_over(*node, rest, forced, now) || rest.runs() || draining.done_asked) return;
   draining.done_asked = true;
   ask_again_.set(id, now + kAskAgainAfter);
   step.done.push_back(id);
+  if (auto left = rest.left_behind(); !left.empty()) step.left_behind.emplace(id, std::move(left));
+}
+
+// Past the deadline, data that has nowhere to go is not waited for. Nothing can be fetched from a node that
+// is away.
+bool Drainer::waits_for_hand_over(const model::Node& node, const DrainRest& rest, bool forced, Instant now) {
+  if (node.away() || !rest.hands_over()) return false;
+  if (!forced || !rest.work.empty()) return true;
+  if (rest.copying.empty() && rest.attached.empty()) return false;
+  auto& ends = draining_.at(node.id).overtime_ends;
+  if (!ends) ends = now + kOvertime;
+  if (*ends <= now) return false;
+  deadlines_.set(node.id, *ends);
+  return true;
 }
 
 void Drainer::watch_jobs(const NodeId& id, Draining& draining, std::set<model::JobKey> jobs) {
@@ -188,7 +210,8 @@ void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocP
     if (is_running(*alloc) && !marked(*alloc) && !waits_for_verdict(*alloc, now, wall)) ++running;
   auto spare = running - (group.count.value_or(1) - max_parallel);
   for (const auto& alloc : allocs) {
-    if (!draining_.contains(alloc->node_id) || marked(*alloc)) continue;
+    const auto node = draining_.find(alloc->node_id);
+    if (node == draining_.end() || marked(*alloc) || !node->second.movable.contains(alloc->id)) continue;
     if (is_running(*alloc) && spare-- <= 0) continue;
     mark(*alloc, now, step);
     if (group.migrate && group.migrate->surge && is_running(*alloc) && !alloc->is_canary())

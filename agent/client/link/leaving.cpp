@@ -4,13 +4,14 @@
 #include <utility>
 
 #include "core/base/fields.h"
+#include "core/model/node/last_drain.h"
 
 namespace agent::client {
 namespace {
 
 using namespace std::chrono_literals;
 
-// After the drain's deadline the servers need a moment to stop the remaining allocations.
+// How long past the drain's deadline this node waits for servers that have not even begun the drain.
 constexpr core::Duration kGrace = 5s;
 // Each query waits this long, so that a lost server is noticed.
 constexpr core::Duration kAsk = 10s, kAskAgain = 1s;
@@ -18,9 +19,11 @@ constexpr core::Duration kAsk = 10s, kAskAgain = 1s;
 struct Drain {
   std::optional<core::model::DrainStrategy> under_way;
   core::model::Eligibility eligibility = core::model::Eligibility::eligible;
+  std::optional<core::model::LastDrain> last;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("DrainStrategy", &Drain::under_way);
+    visit("LastDrain", &Drain::last);
     visit("SchedulingEligibility", &Drain::eligibility);
   }
 };
@@ -53,10 +56,14 @@ Leaving::Leaving(net::uv::Loop& loop, RemoteGateway& gateway, ServerLink& link, 
     link_.mark_down(lifetime_.guard([this](core::Status down) { end(std::move(down)); }));
 }
 
+void Leaving::wait_past_deadline(core::Duration extra) {
+  if (drain_->force || drain_->deadline > core::Duration::zero())
+    patience_.arm(loop_.now() + extra + (drain_->force ? 0s : drain_->deadline));
+}
+
 void Leaving::drain() {
   LOG(log_, info, "draining this node before it leaves", {"deadline", drain_->deadline});
-  if (drain_->force || drain_->deadline > core::Duration::zero())
-    patience_.arm(loop_.now() + kGrace + (drain_->force ? 0s : drain_->deadline));
+  wait_past_deadline(kGrace);
   gateway_.query({core::server::GetNode{node_.text}},
                  lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) {
                    const auto node =
@@ -71,7 +78,10 @@ void Leaving::begin_drain() {
       core::server::DrainNode{
           .node = node_, .drain = strategy(*drain_), .mark_eligible = false, .secret_id = secret_},
       lifetime_.guard([this](const core::Result<core::server::Answer>& begun) {
-        if (begun.ok()) return look();
+        if (begun.ok()) {
+          wait_past_deadline(kPastDeadline);
+          return look();
+        }
         LOG(log_, warn, "this node cannot be drained", {"error", begun.error()});
         drained(false);
       }));
@@ -83,7 +93,12 @@ void Leaving::look() {
                  lifetime_.guard([this](const core::Result<core::server::QueryAnswer>& answer) {
                    if (!answer.ok() || answer->json == nullptr) return again_.arm(loop_.now() + kAskAgain);
                    const auto node = core::from_json<Drain>(*answer->json);
-                   if (node.ok() && !node->under_way) return drained(true);
+                   if (node.ok() && !node->under_way) {
+                     if (node->last && node->last->meta.contains(core::model::kLeftBehind))
+                       LOG(log_, warn, "the drain has ended before its hand-over",
+                           {"left_behind", node->last->meta.at(core::model::kLeftBehind)});
+                     return drained(!node->last || node->last->status != core::model::DrainStatus::canceled);
+                   }
                    seen_ = answer->index.value;
                    look();
                  }));

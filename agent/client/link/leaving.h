@@ -19,6 +19,9 @@ namespace agent::client {
 
 class Leaving {
  public:
+  // What is stopped at the drain's deadline has this long to end, to be unmounted and to be copied.
+  static constexpr core::Duration kPastDeadline = std::chrono::seconds(30);
+
   // `gateway` and `link` must outlive the object. `secret` is the node's secret. `done` gets an error if the
   // node could not be marked down.
   Leaving(net::uv::Loop& loop, RemoteGateway& gateway, ServerLink& link, core::NodeId node,
@@ -26,6 +29,7 @@ class Leaving {
           core::Logger logger);
 
  private:
+  void wait_past_deadline(core::Duration extra);
   void drain();
   void begin_drain();
   void look();

@@ -322,7 +322,8 @@ void ServerLink::on(const cc::Watch&) {
         on_epoch(assignment->epoch);
         tell_(cc::Assigned{.index = assignment->index,
                            .allocs = std::move(assignment->allocs),
-                           .waits = std::move(assignment->waits)});
+                           .waits = std::move(assignment->waits),
+                           .kept = std::move(assignment->kept)});
       },
       [this](core::Result<core::Unit> ended) {
         watch_ = 0;

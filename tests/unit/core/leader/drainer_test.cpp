@@ -3,6 +3,9 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/leader/gc.h"
+#include "core/model/alloc/hand_over.h"
+#include "core/model/volume/csi_rules.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
@@ -335,4 +338,154 @@ TEST_CASE("a deadline in centuries is looked at every day, and is never in the p
   w.put(node);
   CHECK(w.advance() == 0);
   CHECK(w.drainer.next_deadline() == kStart + 24h);
+}
+
+namespace {
+
+// An allocation with a migrating disk has run on a draining node, and has ended there.
+struct Moving : World {
+  NodePtr from, to = NodeBuilder(2).share();
+  JobPtr job = JobBuilder("db")
+                   .count(1)
+                   .with([](Job& j) { j.groups[0].ephemeral_disk.emplace().migrate = true; })
+                   .share();
+  AllocId source{test::uuid(1)};
+
+  explicit Moving(Duration deadline = 1h) : from(draining(1, deadline)) {
+    put(from);
+    put(to);
+    put(job);
+    put(running(job, from, 1));
+    start(source);
+    REQUIRE(advance() == 1);
+    edit(source, [](Allocation& a) {
+      a.desired_status = DesiredStatus::stop;
+      a.desired_description = std::string(desired::kMigrating);
+      a.client_status = ClientStatus::complete;
+    });
+  }
+  void edit(const AllocId& id, const std::function<void(Allocation&)>& change) {
+    auto alloc = *state.alloc(id);
+    change(alloc);
+    put(std::make_shared<const Allocation>(alloc));
+  }
+  void start(const AllocId& id) {
+    TaskStates tasks;
+    tasks["t"].started_at = {kWall};
+    edit(id, [&](Allocation& a) { a.task_states = tasks; });
+  }
+  AllocId replace(const AllocId& previous, const NodePtr& on, std::uint64_t n) {
+    const AllocId id{test::uuid(n)};
+    put(AllocBuilder(job, on, 1).id(id.text).client(ClientStatus::pending).share());
+    edit(id, [&](Allocation& a) { a.previous_allocation = previous; });
+    edit(previous, [&](Allocation& a) { a.next_allocation = id; });
+    return id;
+  }
+  bool done(Duration after = {}) { return advance(after), !step.done.empty(); }
+  bool collects_source() const {
+    return std::ranges::any_of(collect(core_job::kForceGc, state, kWall, {}), [&](const Event& event) {
+      const auto* reaped = event.get_if<Reaped>();
+      return reaped != nullptr && std::ranges::count(reaped->allocs, source) > 0;
+    });
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a drain ends when the data of a migrating disk has arrived", "[leader][drain]") {
+  Moving w;
+  CHECK(!w.done());  // there is no room for a replacement yet
+  CHECK(!w.collects_source());
+  const auto next = w.replace(w.source, w.to, 2);
+  CHECK(!w.done());
+  CHECK(!w.collects_source());
+  w.start(next);
+  CHECK(w.done());
+  CHECK(w.step.left_behind.empty());
+  CHECK(w.collects_source());
+}
+
+TEST_CASE("data stays with its source until some replacement has started", "[leader][drain]") {
+  Moving w;
+  const auto third = NodeBuilder(3).share();
+  w.put(third);
+  const auto failed = w.replace(w.source, w.to, 2);
+  w.set_client(failed, GENERATE(ClientStatus::lost, ClientStatus::failed));
+  const auto next = w.replace(failed, third, 3);
+  CHECK(!w.done());
+  CHECK(data_holder(*w.state.alloc(next), w.state)->id == w.source);
+  w.start(failed);
+  CHECK(data_holder(*w.state.alloc(next), w.state)->id == failed);
+  CHECK(w.done());
+}
+
+TEST_CASE("data that no job wants any more is not waited for", "[leader][drain]") {
+  Moving w;
+  REQUIRE(!w.done());
+  auto job = *w.job;
+  SECTION("it is stopped") { job.stop = true; }
+  SECTION("it is scaled down") { job.groups[0].count = 0; }
+  w.put(std::make_shared<const Job>(job));
+  CHECK(w.done());
+  CHECK(w.step.left_behind.empty());
+}
+
+TEST_CASE("a drain that runs out of time names the data that it leaves", "[leader][drain]") {
+  Moving w(1min);
+  SECTION("it has nowhere to go") { CHECK(w.done(1min)); }
+  SECTION("a copy gets overtime") {
+    w.replace(w.source, w.to, 2);
+    CHECK(!w.done(0s));
+    CHECK(!w.done(1min));
+    CHECK(w.drainer.next_deadline() == kStart + 75s);
+    CHECK(w.done(75s));
+  }
+  CHECK_THAT(w.step.left_behind[w.from->id], Catch::Contains("the data of allocation " + w.source.text));
+  CHECK(!w.collects_source());
+}
+
+TEST_CASE("a storage plugin stops only after its volumes are released", "[leader][drain]") {
+  World w;
+  const Duration deadline = GENERATE(Duration(1h), Duration(-1));
+  const auto type = GENERATE(JobType::system, JobType::service);
+  const auto node = draining(1, deadline);
+  const auto plugin =
+      JobBuilder("plugin")
+          .count(1)
+          .with([&](Job& j) {
+            j.type = type;
+            j.groups[0].tasks[0].csi_plugin_config = {R"({"ID": "paper", "Type": "monolith"})"};
+          })
+          .share();
+  const auto db = service(1);
+  const AllocId plugin_alloc{test::uuid(1)}, writer{test::uuid(2)};
+  CsiVolume volume;
+  volume.id = "disk";
+  volume.plugin_id = "paper";
+  volume.claims[writer].node = node->id;
+  const auto store = [&] { w.apply(RecordChanged{std::make_shared<const Record>(to_record(volume))}); };
+  w.put(plugin);
+  w.put(db);
+  w.put(running(plugin, node, 1));
+  w.put(running(db, node, 2));
+  store();
+  w.put(node);
+
+  REQUIRE(w.advance() == 1);
+  CHECK(w.step.migrate.contains(writer));
+  w.set_client(writer, ClientStatus::complete);
+  CHECK(w.advance(2h) == 0);  // it is still mounted
+  volume.claims[writer].state = CsiClaimState::node_detached;
+  store();
+  CHECK(w.advance(2h) == 0);
+  const bool detached = GENERATE(true, false);
+  if (detached) volume.claims.clear();
+  store();
+  REQUIRE(w.advance(detached ? 2h : 3h) == 1);
+  CHECK(w.step.migrate.contains(plugin_alloc));
+  CHECK(w.step.done.empty());
+  w.set_client(plugin_alloc, ClientStatus::complete);
+  w.advance(3h);
+  CHECK(w.step.done == std::vector{node->id});
+  CHECK(w.step.left_behind.empty() == detached);
 }

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/alloc/hand_over.h"
+
+#include <algorithm>
+
+#include "core/model/alloc/task_end.h"
+#include "core/model/view.h"
+
+namespace core::model {
+namespace {
+
+bool has_migrating_disk(const TaskGroup* group) {
+  return group != nullptr && group->ephemeral_disk && group->ephemeral_disk->migrate;
+}
+
+bool has_started_a_task(const Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states.unpack(),
+                             [](const auto& task) { return task.second.started_at.at.set(); });
+}
+
+bool node_responds(const Allocation& alloc, const StateView& view) {
+  const auto node = view.node(alloc.node_id);
+  return node && !node->away();
+}
+
+bool ended_to_be_replaced(const Allocation& alloc, const TaskGroup& group) {
+  const auto& why = *alloc.desired_description;
+  if (why == desired::kMigrating || why == desired::kLost || !alloc.preempted_by->empty()) return true;
+  if (alloc.server_terminal()) return false;
+  if (interrupted(alloc.task_states.unpack())) return true;
+  const auto& policy = group.reschedule_policy;
+  return alloc.client_status == ClientStatus::failed && policy &&
+         (policy->unlimited.value_or(false) || policy->attempts.value_or(0) > 0);
+}
+
+// Whether the scheduler will give this ended allocation a successor as soon as there is room.
+bool awaits_replacement(const Allocation& alloc, const StateView& view) {
+  const auto job = view.job(alloc.job_key());
+  if (!job || job->stop || job->everywhere() || job->create_index != alloc.job->create_index) return false;
+  const auto* group = job->group(alloc.task_group);
+  if (!has_migrating_disk(group) || !ended_to_be_replaced(alloc, *group)) return false;
+  if (job->status == JobStatus::dead && !alloc.server_terminal()) return false;
+  if (job->ends() && alloc.job_version != job->version) return false;  // its work begins anew
+  const auto placed = std::ranges::count_if(view.allocs_of(alloc.job_key()), [&](const AllocPtr& other) {
+    return other->task_group == alloc.task_group && !other->terminal() && !other->is_canary();
+  });
+  return placed < group->count.value_or(1);
+}
+
+}  // namespace
+
+bool disk_migrates(const Allocation& alloc) {
+  return alloc.job && has_migrating_disk(alloc.job->group(alloc.task_group));
+}
+
+// It is the replacement that asks for the data, so an update may turn `migrate` on for data that exists.
+HandOver hand_over_of(const Allocation& alloc, const StateView& view) {
+  if (!alloc.terminal()) return disk_migrates(alloc) ? HandOver::in_use : HandOver::none;
+  AllocPtr last;
+  for (const auto* at = &alloc; !at->next_allocation->empty(); at = last.get()) {
+    last = view.alloc(*at->next_allocation);
+    if (!last || !disk_migrates(*last) || has_started_a_task(*last)) return HandOver::none;
+  }
+  if (last && !last->terminal()) return node_responds(*last, view) ? HandOver::copying : HandOver::unplaced;
+  const auto& ended = last ? *last : alloc;
+  return disk_migrates(ended) && awaits_replacement(ended, view) ? HandOver::unplaced : HandOver::none;
+}
+
+// On one node the data is moved, so there the last of several allocations has it.
+AllocPtr data_holder(const Allocation& alloc, const StateView& view) {
+  AllocPtr holder;
+  NodeId node_of_successor;
+  for (auto at = view.alloc(*alloc.previous_allocation); at; at = view.alloc(*at->previous_allocation)) {
+    if (at->node_id != node_of_successor && node_responds(*at, view)) holder = at;
+    if (has_started_a_task(*at) || !disk_migrates(*at)) break;
+    node_of_successor = at->node_id;
+  }
+  return holder;
+}
+
+}  // namespace core::model

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MPL-2.0
+// The hand-over of an ephemeral disk with `migrate` from an allocation to its replacement. Nothing is stored:
+// the answers follow the state. The data counts as arrived when a task of the replacement has started,
+// because until then its client may have to copy it again.
+#pragma once
+
+#include "core/model/alloc/alloc.h"
+
+namespace core::model {
+
+class StateView;
+
+bool disk_migrates(const Allocation& alloc);
+
+enum class HandOver {
+  none,      // nobody needs the data, or it has arrived
+  in_use,    // the allocation has not been stopped yet
+  unplaced,  // a replacement is due, but there is none, or its node is away
+  copying    // a replacement is placed and has not started yet
+};
+// Unless this is `none`, neither the allocation nor its directory may be collected.
+HandOver hand_over_of(const Allocation& alloc, const StateView& view);
+
+// The allocation from whose directory `alloc` is to copy. That is its predecessor, unless that one never
+// started and an earlier one still has the data. Null if no node that responds has it.
+AllocPtr data_holder(const Allocation& alloc, const StateView& view);
+
+}  // namespace core::model
