@@ -2,21 +2,69 @@
 #include "core/leader/heartbeats.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace core::leader {
+namespace {
+
+// Nodes that return one by one put off the verdict on the others until this long after the election.
+constexpr Duration kLongestReturn = 5min;
+
+}  // namespace
+
+Duration HeartbeatTracker::ttl_for(std::size_t nodes) const {
+  const auto spread = static_cast<std::int64_t>(static_cast<double>(nodes) / config_.max_per_second * 1e9);
+  return std::max(config_.min_ttl, Duration(spread));
+}
 
 Duration HeartbeatTracker::beat(const NodeId& node, Instant now) {
-  const auto spread =
-      static_cast<std::int64_t>(static_cast<double>(deadlines_.size()) / config_.max_per_second * 1e9);
-  auto ttl = std::max(config_.min_ttl, Duration(spread));
+  if (unheard_.erase(node) > 0)
+    returning_until_ =
+        std::min(now + std::max(config_.min_ttl, config_.grace), expected_at_ + kLongestReturn);
+  auto ttl = ttl_for(deadlines_.size());
   ttl += rng_.jitter(ttl);
+  if (suspects_.contains(node)) ttl = short_ttl();
   deadlines_.set(node, now + ttl + config_.grace);
   return ttl;
 }
 
+void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant now) {
+  expected_at_ = now;
+  const auto ordinary = 2 * ttl_for(nodes.size()) + config_.grace;
+  for (const auto& [node, at_least] : nodes) {
+    unheard_[node] = std::max({at_least, config_.failover_ttl, ordinary});
+    set_first_deadline(node);
+  }
+}
+
+void HeartbeatTracker::set_first_deadline(const NodeId& node) {
+  const auto wait = unheard_.find(node);
+  if (wait == unheard_.end()) return;
+  deadlines_.set(node,
+                 expected_at_ + (suspects_.contains(node) ? short_ttl() + config_.grace : wait->second));
+}
+
+void HeartbeatTracker::suspect(std::set<NodeId> nodes) {
+  for (const auto& node : std::exchange(suspects_, std::move(nodes))) set_first_deadline(node);
+  for (const auto& node : suspects_) set_first_deadline(node);
+}
+
+void HeartbeatTracker::forget(const NodeId& node) {
+  deadlines_.erase(node);
+  unheard_.erase(node);
+}
+
 std::vector<NodeId> HeartbeatTracker::take_expired(Instant now, Duration retry_in) {
-  auto expired = deadlines_.take_due(now);
-  for (const auto& node : expired) deadlines_.set(node, now + retry_in);
+  std::vector<NodeId> expired;
+  for (auto& node : deadlines_.take_due(now)) {
+    if (now < returning_until_ && unheard_.contains(node) && !suspects_.contains(node)) {
+      deadlines_.set(node, returning_until_);
+      continue;
+    }
+    unheard_.erase(node);
+    deadlines_.set(node, now + retry_in);
+    expired.push_back(std::move(node));
+  }
   return expired;
 }
 

@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: MPL-2.0
 // Which nodes are alive. Each has to send a heartbeat within its time to live, which grows with the cluster
 // to limit the rate of heartbeats. A node that is late by more than `grace` is reported.
+//
+// A new leader does not know when nodes last sent heartbeats, and waits for each one's first:
+//   - for `failover_ttl`, and at least as long as an ordinary heartbeat may take;
+//   - longer while other nodes keep returning, because then the servers may be what holds it up;
+//   - only for a short TTL and the grace if the node is suspected to be dead.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "core/base/containers/deadlines.h"
@@ -26,9 +33,13 @@ class HeartbeatTracker {
   // The node sent a heartbeat. Returns the time to live that it is told: uniform in [ttl, 2 ttl) with ttl =
   // max(min_ttl, nodes / max_per_second); its deadline is that plus the grace.
   Duration beat(const NodeId& node, Instant now);
-  // A new leader does not know when nodes last sent heartbeats: each gets the failover time to find it.
-  void expect(const NodeId& node, Instant now) { deadlines_.set(node, now + config_.failover_ttl); }
-  void forget(const NodeId& node) { deadlines_.erase(node); }
+  // A new leader begins to wait for these nodes, each for at least the time given with it.
+  void expect(const std::map<NodeId, Duration>& nodes, Instant now);
+  // Replaces the set of nodes that are probably dead. This is a hint: it shortens only the wait for a node's
+  // first heartbeat. A suspect that does send heartbeats is told the short TTL, so that the next leader hears
+  // from it in time if it has the same hint.
+  void suspect(std::set<NodeId> nodes);
+  void forget(const NodeId& node);
   // The node is late, but is not to be reported again before `at`.
   void look_again(const NodeId& node, Instant at) { deadlines_.set(node, at); }
   // Nodes whose deadline passed, ordered by time, then id. They are due again after `retry_in`, so that a
@@ -38,9 +49,17 @@ class HeartbeatTracker {
   std::size_t size() const { return deadlines_.size(); }
 
  private:
+  Duration ttl_for(std::size_t nodes) const;
+  Duration short_ttl() const { return config_.min_ttl / 2; }
+  void set_first_deadline(const NodeId& node);
+
   HeartbeatConfig config_;
   Rng rng_;
   Deadlines<NodeId> deadlines_;
+  std::map<NodeId, Duration> unheard_;  // neither heard nor reported yet, with the time that each gets
+  std::set<NodeId> suspects_;
+  Instant expected_at_;
+  Instant returning_until_ = Instant::min();  // no unheard node is reported before, unless it is a suspect
 };
 
 }  // namespace core::leader

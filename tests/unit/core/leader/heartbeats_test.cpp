@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/client/contact.h"
 #include "tests/support/builders.h"
 #include "tests/support/printers.h"
 
@@ -13,6 +14,12 @@ namespace {
 
 constexpr Instant kStart{};
 NodeId node(std::uint64_t n) { return {test::uuid(n)}; }
+
+std::map<NodeId, Duration> nodes(std::uint64_t count, Duration at_least = {}) {
+  std::map<NodeId, Duration> out;
+  for (std::uint64_t n = 0; n < count; ++n) out[node(n)] = at_least;
+  return out;
+}
 
 }  // namespace
 
@@ -26,7 +33,7 @@ TEST_CASE("a node is told a time between once and twice the shortest", "[leader]
 
 TEST_CASE("the more nodes, the longer their time", "[leader][heartbeats]") {
   HeartbeatTracker tracker({.max_per_second = 10.0}, Rng(1));
-  for (std::uint64_t n = 0; n < 1000; ++n) tracker.expect(node(n), kStart);
+  tracker.expect(nodes(1000), kStart);
   const auto ttl = tracker.beat(node(0), kStart);
   CHECK(ttl >= 100s);
   CHECK(ttl < 200s);
@@ -49,7 +56,101 @@ TEST_CASE("who is late is told of again until heard of or forgotten", "[leader][
 
 TEST_CASE("those that expire together come in the order of their ids", "[leader][heartbeats]") {
   HeartbeatTracker tracker({}, Rng(1));
-  for (const auto n : {3, 1, 2}) tracker.expect(node(static_cast<std::uint64_t>(n)), kStart);
+  tracker.expect({{node(3), 0s}, {node(1), 0s}, {node(2), 0s}}, kStart);
   CHECK(tracker.next_deadline() == kStart + 300s);
   CHECK(tracker.take_expired(kStart + 300s, 5s) == std::vector{node(1), node(2), node(3)});
+}
+
+TEST_CASE("a new leader waits at least as long as for an ordinary heartbeat", "[leader][heartbeats]") {
+  HeartbeatTracker tracker({.failover_ttl = 1s}, Rng(1));
+  tracker.expect({{node(1), 0s}, {node(2), 10min}}, kStart);
+  CHECK(tracker.next_deadline() == kStart + 30s);
+  CHECK(tracker.take_expired(kStart + 10min - 1s, 1h) == std::vector{node(1)});
+  CHECK(tracker.take_expired(kStart + 10min, 1h) == std::vector{node(2)});
+}
+
+TEST_CASE("a suspect gets a short time for its first heartbeat", "[leader][heartbeats]") {
+  HeartbeatTracker tracker({}, Rng(1));
+  const bool before_election = GENERATE(true, false);
+  if (before_election) tracker.suspect({node(1)});
+  tracker.expect(nodes(3), kStart);
+  if (!before_election) tracker.suspect({node(1)});
+  CHECK(tracker.next_deadline() == kStart + 15s);
+
+  SECTION("it stays silent while others return") {
+    tracker.beat(node(0), kStart + 14s);
+    CHECK(tracker.take_expired(kStart + 15s, 5s) == std::vector{node(1)});
+  }
+  SECTION("the suspicion is taken back") {
+    tracker.suspect({});
+    CHECK(tracker.next_deadline() == kStart + 300s);
+  }
+  SECTION("its heartbeats win, and come often enough for the next leader") {
+    for (auto at = kStart + 14s; at < kStart + 2min; at = at + 5s) {
+      CHECK(tracker.beat(node(1), at) == 5s);
+      tracker.suspect({node(1)});
+      CHECK(tracker.take_expired(at + 5s, 5s).empty());
+    }
+  }
+}
+
+TEST_CASE("a suspicion takes no time from a node that the leader has heard", "[leader][heartbeats]") {
+  HeartbeatTracker tracker({}, Rng(1));
+  tracker.expect(nodes(1), kStart);
+  const auto ttl = tracker.beat(node(0), kStart + 1s);
+  tracker.suspect({node(0)});
+  CHECK(tracker.next_deadline() == kStart + 1s + ttl + 10s);
+}
+
+TEST_CASE("nodes that return one by one do not put off the verdict for ever", "[leader][heartbeats]") {
+  HeartbeatTracker tracker({.failover_ttl = 40s}, Rng(1));
+  tracker.expect(nodes(100), kStart);
+  auto at = kStart;
+  for (std::uint64_t n = 1; at < kStart + 5min; ++n, at = at + 5s) {
+    tracker.beat(node(n), at);
+    CHECK(std::ranges::count(tracker.take_expired(at, 1h), node(0)) == 0);
+  }
+  CHECK(std::ranges::count(tracker.take_expired(at, 1h), node(0)) == 1);
+}
+
+// The clients are the real ones. Their heartbeats fail until the election; then the leader takes only so many
+// new connections a second, and the others time out.
+TEST_CASE("5,000 clients find a new leader, and only the dead one is reported", "[leader][heartbeats]") {
+  constexpr std::uint64_t kClients = 5000;
+  const Duration outage = GENERATE(Duration(2s), Duration(3min));
+  const int connections_per_second = GENERATE(100, 5000);
+  const auto elected = kStart + outage;
+  Rng rng(7);
+  HeartbeatTracker tracker({.failover_ttl = 0s}, rng.fork());
+  std::vector<client::Contact> clients;
+  std::vector<client::Request> sent;
+  Deadlines<std::uint64_t> due;
+  for (std::uint64_t n = 0; n < kClients; ++n) {
+    auto& contact = clients.emplace_back(rng.fork());
+    const auto ttl = 10s + rng.jitter(10s);
+    contact.wake({kStart, {}}, sent);
+    contact.on_registered(ttl, {kStart, {}}, sent);
+    contact.on_heartbeat(ttl, {kStart, {}});
+    due.set(n, *contact.next_deadline());
+  }
+  std::vector<bool> connected(kClients);
+  std::map<NodeId, Instant> reported;
+  for (auto now = kStart; now < elected + 2min; now = now + 1s) {
+    if (now == elected) tracker.expect(nodes(kClients + 1), now);
+    int room = now < elected ? 0 : connections_per_second;
+    for (const auto n : due.take_due(now)) {
+      sent.clear();
+      clients[n].wake({now, {}}, sent);
+      connected[n] = connected[n] || room-- > 0;
+      if (connected[n])
+        clients[n].on_heartbeat(tracker.beat(node(n), now), {now, {}});
+      else
+        clients[n].on_heartbeat_failed({Errc::timeout, "no answer"}, {now, {}}, sent);
+      due.set(n, *clients[n].next_deadline());
+    }
+    for (const auto& late : tracker.take_expired(now, 1h)) reported.emplace(late, now);
+  }
+  REQUIRE(reported.size() == 1);
+  CHECK(reported.begin()->first == node(kClients));
+  CHECK(reported.begin()->second <= elected + (connections_per_second == 100 ? 100s : 35s));
 }

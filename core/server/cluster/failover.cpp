@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/cluster/failover.h"
+
+#include <algorithm>
+
+#include "core/model/node/advertised.h"
+#include "core/model/settings/epochs.h"
+#include "core/model/stored_record.h"
+#include "core/server/cluster/enrollment.h"
+
+namespace core::server {
+namespace {
+
+bool is_node_of(const model::Node& node, const FailedServer& server) {
+  if (const auto id = node.attributes.find(model::kServerAttribute)) return *id == server.id.text;
+  return node.name == server.name && (node.http_addr.starts_with(server.host + ":") ||
+                                      node.http_addr.starts_with("[" + server.host + "]:"));
+}
+
+}  // namespace
+
+std::set<NodeId> suspected_nodes(const model::StateView& view, const std::vector<FailedServer>& failed) {
+  std::set<NodeId> out;
+  const auto members = members_of(view);
+  for (const auto& member : members)
+    if (member.removed && !member.node.empty()) out.insert(member.node);
+  for (const auto& member : members)
+    if (!member.removed) out.erase(member.node);  // it has joined again with a new certificate
+  if (failed.empty()) return out;
+  view.each_node([&](const model::NodePtr& node) {
+    if (std::ranges::any_of(failed, [&](const FailedServer& server) { return is_node_of(*node, server); }))
+      out.insert(node->id);
+  });
+  return out;
+}
+
+bool revokes_node(const model::Record& record) {
+  if (record.kind != model::RecordKind::cluster || !record.name.starts_with(kMemberRecords)) return false;
+  const auto member = model::decode_record<ClusterMember>(record);
+  return member.ok() && member->removed && !member->node.empty();
+}
+
+// The first index of an epoch is the time of its restore in microseconds, or more if a clock was wrong.
+std::map<NodeId, Duration> expected_nodes(const model::StateView& view, Duration restore_ttl, WallTime now) {
+  const auto epoch = model::Epochs::of(view).current();
+  const bool restored = epoch != Index{};
+  const auto now_us = static_cast<std::uint64_t>(std::max<std::int64_t>(now.ns, 0) / 1000);
+  const std::chrono::microseconds since(now_us - std::min(now_us, epoch.value));
+  const auto left = restored ? std::max(Duration::zero(), restore_ttl - since) : Duration::zero();
+  std::map<NodeId, Duration> out;
+  view.each_node([&](const model::NodePtr& node) {
+    if (node->status != model::NodeStatus::down)
+      out.emplace_hint(out.end(), node->id, restored && node->modify_index <= epoch ? restore_ttl : left);
+  });
+  return out;
+}
+
+}  // namespace core::server
