@@ -103,7 +103,8 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
          .own_server = server_ ? server_->credentials() : nullptr,
          .own_cluster = [this] { return server_ ? server_->cluster_id() : std::string(); },
          .other_agents = [this] { return certificates_.other_agents; },
-         .rpc_tls = rpc_tls_},
+         .rpc_tls = rpc_tls_,
+         .own_server_id = server_ ? server_->id() : core::ServerId{}},
         on_failed, log_);
     if (!started.ok()) return core::within("client setup failed", std::move(started).error());
     client_ = std::move(*started);

@@ -217,9 +217,9 @@ class Run {
   // nullopt: no limit.
   std::optional<core::Duration> leave_time() const {
     const auto& drain = config_.client.drain_on_shutdown;
-    if (!config_.client.enabled || !drain || drain->force) return kLeaveTimeout;
-    if (drain->deadline == core::Duration::zero()) return std::nullopt;
-    return 2 * kLeaveTimeout + drain->deadline;
+    if (!config_.client.enabled || !drain) return kLeaveTimeout;
+    if (!drain->force && drain->deadline == core::Duration::zero()) return std::nullopt;
+    return 2 * kLeaveTimeout + client::Leaving::kPastDeadline + (drain->force ? 0s : drain->deadline);
   }
 
   void stop(int code) {

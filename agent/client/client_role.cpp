@@ -23,6 +23,7 @@
 #include "agent/client/strays.h"
 #include "agent/discovery/consul_options.h"
 #include "core/base/text/integer.h"
+#include "core/model/node/advertised.h"
 #include "net/secure/keys.h"
 #include "store/when_free.h"
 
@@ -175,6 +176,11 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   TRY(auto node, role->make_node(config, drivers, db, rng));
   TRY(auto meta, load_meta(db, config.client.meta));
   node.meta = core::model::StringMap(meta.merged());
+  if (!lent.own_server_id.empty()) {
+    auto attributes = node.attributes.to_map();
+    attributes[std::string(core::model::kServerAttribute)] = lent.own_server_id.text;
+    node.attributes = core::model::StringMap(attributes);
+  }
   role->node_id_ = node.id.text;
   TRY(role->connect(config, lent, node, rng.fork()));
   role->made_volumes_ = std::make_unique<HostVolumeRole>(

@@ -46,6 +46,7 @@ class ClientRole {
     HomeCluster::OwnServer own_cluster = {};                  // empty: this agent has no server
     std::function<net::tls::ContextPtr()> other_agents = {};  // for requests to those that speak https
     std::shared_ptr<const net::rpc::Tls> rpc_tls = {};        // null: RPC never uses TLS
+    core::ServerId own_server_id = {};                        // empty: this agent has no server
   };
   static core::Result<std::unique_ptr<ClientRole>> start(net::uv::Loop& loop, const config::Config& config,
                                                          Lent lent,

@@ -24,6 +24,7 @@ void server_defaults(Server& server) {
   server.eval_gc_threshold = server.deployment_gc_threshold = server.csi_plugin_gc_threshold = 1h;
   server.csi_volume_claim_gc_threshold = 5min;
   server.heartbeat_grace = server.min_heartbeat_ttl = 10s;
+  server.failover_heartbeat_ttl = server.restore_heartbeat_ttl = 5min;
   server.max_heartbeats_per_second = 2000;
   server.join.retry_interval = 30s;
   server.default_scheduler_config.algorithm = "binpack";

@@ -51,7 +51,6 @@ constexpr Later kLater[] = {
     {"server", "client_introduction", "1.11", kReliedOn},
     {"server", "csi_volume_claim_gc_interval", "1.5"},
     {"server", "deploy_query_rate_limit", "1.1"},
-    {"server", "failover_heartbeat_ttl", "1.2"},
     {"server", "job_default_priority", "1.5", kReliedOn},
     {"server", "job_max_count", "1.11", kReliedOn},
     {"server", "job_max_priority", "1.5", kReliedOn},

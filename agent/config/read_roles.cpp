@@ -40,6 +40,8 @@ void read_thresholds(BodyReader& in, Server& out) {
   in.attribute("csi_plugin_gc_threshold", out.csi_plugin_gc_threshold);
   in.attribute("heartbeat_grace", out.heartbeat_grace);
   in.attribute("min_heartbeat_ttl", out.min_heartbeat_ttl);
+  in.attribute("failover_heartbeat_ttl", out.failover_heartbeat_ttl);
+  in.attribute("restore_heartbeat_ttl", out.restore_heartbeat_ttl);
   in.attribute("max_heartbeats_per_second", out.max_heartbeats_per_second);
 }
 

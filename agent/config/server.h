@@ -69,7 +69,7 @@ struct Server {
   core::Duration node_gc_threshold{}, job_gc_interval{}, job_gc_threshold{}, eval_gc_threshold{},
       deployment_gc_threshold{};
   core::Duration csi_volume_claim_gc_threshold{}, csi_plugin_gc_threshold{};
-  core::Duration heartbeat_grace{}, min_heartbeat_ttl{};
+  core::Duration heartbeat_grace{}, min_heartbeat_ttl{}, failover_heartbeat_ttl{};
   double max_heartbeats_per_second = 0;
   ServerJoin join;      // server_join
   ServerJoin old_join;  // the same keys directly in `server`, as before server_join existed
@@ -86,6 +86,7 @@ struct Server {
   std::string oidc_issuer;  // the issuer that tokens of tasks name
   // Not in Nomad.
   Rebalance rebalance;
+  core::Duration restore_heartbeat_ttl{};
   Texts static_peers;               // host:port of servers that are contacted without gossip
   std::string cluster_name;         // part of every gossip packet: servers of other clusters are ignored
   std::string gossip_profile;       // "lan" or "wan"
@@ -115,6 +116,8 @@ struct Server {
     visit("CSIPluginGCThreshold", &Server::csi_plugin_gc_threshold);
     visit("HeartbeatGrace", &Server::heartbeat_grace);
     visit("MinHeartbeatTTL", &Server::min_heartbeat_ttl);
+    visit("FailoverHeartbeatTTL", &Server::failover_heartbeat_ttl);
+    visit("RestoreHeartbeatTTL", &Server::restore_heartbeat_ttl);
     visit("MaxHeartbeatsPerSecond", &Server::max_heartbeats_per_second);
     visit("ServerJoin", &Server::join);
     visit("DeprecatedServerJoin", &Server::old_join);

@@ -157,6 +157,8 @@ Status check_server(const Server& s) {
   if (s.job_gc_interval.count() <= 0) return broken("job_gc_interval should be greater than 0s");
   TRY(check_at_least("min_heartbeat_ttl", s.min_heartbeat_ttl, std::chrono::seconds(1)));
   TRY(check_at_least("heartbeat_grace", s.heartbeat_grace, core::Duration(0)));
+  TRY(check_at_least("failover_heartbeat_ttl", s.failover_heartbeat_ttl, core::Duration(0)));
+  TRY(check_at_least("restore_heartbeat_ttl", s.restore_heartbeat_ttl, core::Duration(0)));
   TRY(check_at_least("log_retention", s.log_retention, core::Duration(0)));
   if (const auto size = s.log_retention_size.bytes(); !size.ok())
     return core::within("log_retention_size", size.error());

@@ -119,6 +119,7 @@ class ServerDriver {
   void schedulers_missing(std::set<std::string> types) {
     feed(core::server::SchedulersMissing{std::move(types)});
   }
+  void servers_failed(core::server::ServersFailed failed) { feed(std::move(failed)); }
   void server_announced(core::server::ServerAnnounced server) { feed(std::move(server)); }
   // Workers that may schedule while this server leads, and whether one does now.
   std::uint32_t scheduler_workers() const { return options_.server.workers; }

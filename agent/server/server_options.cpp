@@ -44,6 +44,8 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.min_heartbeat_ttl = given.min_heartbeat_ttl;
   out.max_heartbeats_per_second = given.max_heartbeats_per_second;
   out.heartbeat_grace = given.heartbeat_grace;
+  out.failover_heartbeat_ttl = given.failover_heartbeat_ttl;
+  out.restore_heartbeat_ttl = given.restore_heartbeat_ttl;
   out.eval_gc_threshold = given.eval_gc_threshold;
   out.job_gc_threshold = given.job_gc_threshold;
   out.node_gc_threshold = given.node_gc_threshold;

@@ -122,7 +122,9 @@ void ServerRole::on_members(const std::vector<core::gossip::MemberEvent>& events
       formation_->forget(server->rpc_address());
   }
   if (departures_) departures_->look();
-  if (gossip_) look_for_schedulers();
+  if (!gossip_) return;
+  look_for_schedulers();
+  driver_->servers_failed({failed_servers(gossip_->members(), region_)});
 }
 
 void ServerRole::look_for_schedulers() {

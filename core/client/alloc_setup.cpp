@@ -13,7 +13,8 @@ bool asks_for_network(const model::Allocation& alloc) {
   return !network.is_host() || network.dns.filled();
 }
 
-AllocSetup::Output AllocSetup::step(const Input& input, Now) {
+AllocSetup::Output AllocSetup::step(const Input& input, Now now) {
+  now_ = now.at;
   std::visit([this](const auto& in) { on(in); }, input);
   out_.calls = outbox_.take();
   return std::exchange(out_, {});
@@ -32,10 +33,16 @@ void AllocSetup::on(const Stopping& in) {
   auto& entry = allocs_[in.alloc];
   if (!std::exchange(entry.stopping, true) && entry.stage == Stage::mounting)
     out_.abort_mounts.push_back(in.alloc);
+  entry.wants_data = in.hands_data_on;
+  if (!entry.wants_data && waits_.pending(in.alloc) && !waits_.in_call(in.alloc)) {
+    waits_.clear(in.alloc);
+    advance(entry);
+  }
 }
 
 void AllocSetup::on(const ReleaseAlloc& in) {
   ASSERT(!waits_.in_call(in.alloc));
+  waits_.clear(in.alloc);
   allocs_.erase(in.alloc);
   out_.release.push_back(in.alloc);
 }
@@ -52,17 +59,35 @@ void AllocSetup::on(const Replied& in) {
   const auto id = waits_.take_caller(in.call);
   ASSERT(id);
   auto& entry = allocs_.at(*id);
-  if (entry.stage != Stage::migrating)
-    return in.result.ok() ? advance(entry) : finish(entry, in.result.error());
+  if (entry.stage == Stage::migrating) return on_copied(entry, in);
+  if (!in.result.ok()) return finish(entry, in.result.error());
+  if (entry.stage == Stage::clearing && entry.wants_data && !entry.failure.empty())
+    return waits_.until(*id, now_ + entry.retry.next());
+  advance(entry);
+}
+
+void AllocSetup::on(const Woke&) {
+  for (const auto& id : waits_.take_due(now_)) enter(allocs_.at(id), Stage::migrating);
+}
+
+void AllocSetup::on_copied(Entry& entry, const Replied& in) {
   const auto& previous = entry.alloc->previous_allocation->text;
+  const auto failed_before = std::exchange(entry.failure, {});
   if (in.result.ok()) {
     entry.note = fmt::format("Migrated the data of allocation {}", previous);
     return advance(entry);
   }
-  LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", *id},
-      {"error", in.result.error()});
-  entry.note =
-      fmt::format("Starting without the data of allocation {}: {}", previous, in.result.error().detail);
+  const auto& error = in.result.error();
+  LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", entry.alloc->id},
+      {"error", error});
+  if (error.code == Errc::not_found) {
+    entry.note = fmt::format("Starting without the data of allocation {}: {}", previous, error.detail);
+  } else {
+    entry.failure =
+        fmt::format("Cannot copy the data of allocation {}, trying again: {}", previous, error.detail);
+    if (entry.failure != failed_before)
+      out_.remarks.push_back({{entry.alloc->id, ""}, "Waiting", entry.failure});
+  }
   enter(entry, Stage::clearing);
 }
 

@@ -3,8 +3,10 @@
 // in this order.
 //
 //   Building ─> [Migrating ─> [Clearing]] ─> [Connecting] ─> [Mounting] ─> AllocPrepared
+//                    ^─────────────┘
 //
-// If the data of the previous allocation cannot be copied, the allocation starts without it and reports that.
+// A failed copy of the previous allocation's data is repeated. Only if that data is gone, or its node is,
+// does the allocation start without it. Both are reported.
 #pragma once
 
 #include <map>
@@ -13,6 +15,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/backoff.h"
 #include "core/base/calls.h"
 #include "core/base/log.h"
 #include "core/client/io.h"
@@ -32,7 +35,7 @@ class AllocSetup {
     connecting,  // makes the group's network
     mounting     // mounts its CSI volumes; may wait until other allocations release them
   };
-  // Answered by Unit.
+  // Answered by Unit. For `migrating`, Errc::not_found says that no node that responds has the data.
   struct Request {
     Stage stage;
     model::AllocPtr alloc;
@@ -46,6 +49,7 @@ class AllocSetup {
   // The allocation is to stop. May come before its Prepare.
   struct Stopping {
     AllocId alloc;
+    bool hands_data_on = false;  // its replacement takes the data from it, so it still has to get them
   };
   using Input = std::variant<Prepare, Stopping, ReleaseAlloc, Replied, Woke>;
   using Wake = Woke;
@@ -54,6 +58,7 @@ class AllocSetup {
     Calls<Request> calls;
     std::vector<AllocId> abort_mounts;  // after `calls`; the mounting is still answered
     std::vector<AllocId> release;       // their networks and volumes
+    std::vector<TaskRemark> remarks;
     std::vector<AllocPrepared> prepared;
   };
 
@@ -62,7 +67,7 @@ class AllocSetup {
   AllocSetup& operator=(const AllocSetup&) = delete;
 
   [[nodiscard]] Output step(const Input& input, Now now);
-  std::optional<Instant> next_deadline() const { return std::nullopt; }
+  std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
   bool empty() const { return allocs_.empty(); }
 
  private:
@@ -70,6 +75,9 @@ class AllocSetup {
     model::AllocPtr alloc;  // null until its Prepare
     Stage stage = Stage::building;
     bool migrates = false, stopping = false;
+    bool wants_data = true;
+    Backoff retry{1s, 30s};
+    std::string failure;  // of the last copy; empty unless it is to be repeated
     std::string note;
   };
 
@@ -77,12 +85,14 @@ class AllocSetup {
   void on(const Stopping& in);
   void on(const ReleaseAlloc& in);
   void on(const Replied& in);
-  void on(const Woke&) {}
+  void on(const Woke&);
+  void on_copied(Entry& entry, const Replied& in);
   void enter(Entry& entry, Stage stage);
   void advance(Entry& entry);
   void finish(const Entry& entry, Status status);
 
   Logger log_;
+  Instant now_;
   Output out_;
   Outbox<Request> outbox_;
   Waits<AllocId, Request> waits_;

@@ -5,6 +5,7 @@
 
 #include "core/base/assert.h"
 #include "core/model/alloc/absence.h"
+#include "core/model/alloc/hand_over.h"
 
 namespace core::client {
 namespace {
@@ -106,7 +107,7 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
   }
   for (auto& record : runner->take_changed()) out.save.records.push_back(std::move(record));
   if (!runner->removing() || assignments_.listed(id)) reports_.put(runner->report(), now);
-  if (runner->done() && !runner->removing()) dead_.add(id, now.wall);
+  if (runner->done() && !runner->removing() && !is_kept(*runner)) dead_.add(id, now.wall);
   if (const auto next = runner->next_deadline())
     deadlines_.set(id, *next);
   else
@@ -145,6 +146,20 @@ bool Client::awaited(const AllocId& id) const {
     return *item.second.alloc()->previous_allocation == id && item.second.preparing() &&
            item.second.inherits();
   });
+}
+
+// A replacement on another node may need its data. Only the servers know.
+bool Client::is_kept(const AllocRunner& runner) const {
+  return kept_ ? kept_->contains(runner.alloc()->id) : model::disk_migrates(*runner.alloc());
+}
+
+void Client::keep(const std::vector<AllocId>& allocs) {
+  const std::set<AllocId> kept(allocs.begin(), allocs.end());
+  if (kept_ == kept) return;
+  for (const auto& [id, runner] : allocs_)
+    if (is_kept(runner) && !kept.contains(id)) touch(id);
+  for (const auto& id : kept) dead_.erase(id);
+  kept_ = kept;
 }
 
 void Client::forget(const AllocId& id, Output& out) {
@@ -222,6 +237,7 @@ void Client::on(const Assigned& in, Now now, Output& out) {
   }
   if (assignments_.seen().index != before) seen_unsaved_ = true;
   order_.on_assigned(in.waits);
+  keep(in.kept);
   remove_unlisted(now, out);
   for (auto& [id, runner] : allocs_)
     if (assignments_.confirmed(id) && runner.confirm(now, out.save.then)) touch(id);
@@ -362,7 +378,7 @@ void Client::on(const DiskMeasured& in, Now now, Output& out) {
 void Client::on(const CollectAsked& in, Now now, Output& out) {
   const auto ids = in.alloc.empty() ? dead_.all() : std::vector<AllocId>{in.alloc};
   for (const auto& id : ids)
-    if (dead_.contains(id)) remove(id, now, out);
+    if (const auto* runner = find(id); runner != nullptr && runner->done()) remove(id, now, out);
 }
 
 void Client::on(const LeaveAsked&, Now now, Output& out) {

@@ -83,6 +83,8 @@ class Client {
   void begin_again(const AllocId& id, Now now, Output& out);
   void begin_released(Now now, Output& out);
   bool awaited(const AllocId& id) const;
+  bool is_kept(const AllocRunner& runner) const;
+  void keep(const std::vector<AllocId>& allocs);
   void look_at(const AllocId& id, Now now, Output& out);
   void forget(const AllocId& id, Output& out);
   void collect(Now now, Output& out);
@@ -108,6 +110,7 @@ class Client {
   Deadlines<AllocId> deadlines_;    // of the runners
   Deadlines<AllocId> disconnects_;  // of allocations that must stop after a time without servers
   std::set<AllocId> touched_;       // by this step: their records, reports and deadlines may have changed
+  std::optional<std::set<AllocId>> kept_;  // Assigned::kept; unset until the first list
   std::size_t removing_ = 0;
   bool begun_ = false;
   bool measuring_ = false;

@@ -71,12 +71,13 @@ void Contact::on_heartbeat_failed(const Error& error, Now now, std::vector<Reque
 }
 
 // Retry early while the TTL has not expired, so that one lost packet does not mark the node as down. After
-// a long outage, spread the retries widely, so that the nodes do not overload a server that returns.
+// a long outage, spread the retries over the TTL, so that the nodes do not overload a server that returns.
+// Never over more: a new leader may wait no longer than for an ordinary heartbeat.
 Duration Contact::after_failure(Now now) {
   const auto left = heard_at_ ? *heard_at_ + ttl_ - now.at : Duration::zero();
   if (left < -kLongOutage) {
-    const auto spread = rng_.jitter(-left);
-    return std::clamp<Duration>(spread, 1s + rng_.jitter(1s), 25s + rng_.jitter(5s));
+    const auto spread = rng_.jitter(std::clamp<Duration>(ttl_, 1s, kLongOutage));
+    return std::max<Duration>(spread, 1s + rng_.jitter(1s));
   }
   if (left <= Duration::zero()) return 1s + rng_.jitter(1s);
   return std::min<Duration>(std::max<Duration>(rng_.jitter(left), 1s + rng_.jitter(1s)),

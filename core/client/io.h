@@ -56,6 +56,7 @@ struct Assigned {
   Index index;
   std::map<AllocId, Index> allocs;
   std::map<AllocId, model::Predecessor> waits = {};  // allocations that must not start yet
+  std::vector<AllocId> kept = {};                    // not to be collected: a replacement needs their data
 };
 struct WatchEnded {
   Error error;

@@ -2,6 +2,7 @@
 #include "core/leader/gc.h"
 
 #include "core/base/limits.h"
+#include "core/model/alloc/hand_over.h"
 #include "core/model/cluster/stopping.h"
 
 #include <algorithm>
@@ -99,7 +100,8 @@ class Collector {
     for (const auto& eval : evals)
       if (!eval->terminal() || !cutoff.reached(eval->modify_time)) return;
     for (const auto& alloc : allocs)
-      if (may_still_run(*alloc) || !collectable(*alloc, job, cutoff, now_)) return;
+      if (may_still_run(*alloc) || has_awaited_data(*alloc) || !collectable(*alloc, job, cutoff, now_))
+        return;
     for (const auto& alloc : allocs) allocs_.insert(alloc->id);
     for (const auto& eval : evals) evals_.insert(eval->id);
     for (const auto& deployment : view_.deployments_of(key(*job))) deployments_.insert(deployment->id);
@@ -115,7 +117,7 @@ class Collector {
   }
 
   bool try_alloc(const model::Allocation& alloc, const JobPtr& job, const Cutoff& cutoff) {
-    if (may_still_run(alloc)) return false;
+    if (may_still_run(alloc) || has_awaited_data(alloc)) return false;
     const bool may_go =
         keeps_results(job) ? of_older_job(alloc, *job, cutoff) : collectable(alloc, job, cutoff, now_);
     if (may_go) allocs_.insert(alloc.id);
@@ -126,6 +128,11 @@ class Collector {
   bool may_still_run(const model::Allocation& alloc) const {
     const auto node = model::is_stopping(alloc) ? view_.node(alloc.node_id) : nullptr;
     return node && !node->away();
+  }
+
+  // Its client deletes the directory of an allocation that the servers no longer know.
+  bool has_awaited_data(const model::Allocation& alloc) const {
+    return view_.node(alloc.node_id) && model::hand_over_of(alloc, view_) != model::HandOver::none;
   }
 
   static bool keeps_results(const JobPtr& job) {

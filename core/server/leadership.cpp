@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/model/alloc/absence.h"
+#include "core/model/node/last_drain.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/state.h"
 
@@ -128,6 +129,25 @@ void cancel_duplicates(State& s) {
   if (!event.evals.empty()) propose(s, std::move(event));
 }
 
+// The details of a drain's event replace those of the events before, so the operator's are repeated.
+void end_drain(State& s, const NodeId& node, const std::string& left_behind) {
+  model::NodeDrainChanged event{.node = node,
+                                .drain = std::nullopt,
+                                .mark_eligible = false,
+                                .event = "Node drain complete",
+                                .evals = {}};
+  if (left_behind.empty()) {
+    LOG(s.log, info, "node drain complete", {"node_id", node});
+    return propose(s, std::move(event));
+  }
+  LOG(s.log, warn, "node drain ended before its hand-over", {"node_id", node}, {"left_behind", left_behind});
+  if (model::cluster_level(*s.view) >= kLevel2) {
+    if (const auto last = model::last_drain(s.view->node(node)->events)) event.meta = last->meta;
+    event.meta[model::kLeftBehind] = left_behind;
+  }
+  propose(s, std::move(event));
+}
+
 void advance_drains(State& s) {
   auto step = s.duties->drainer.advance(*s.view, s.now, s.wall);
   auto context = setting(s);
@@ -140,14 +160,7 @@ void advance_drains(State& s) {
       event.evals.push_back(make_eval(*job, model::trigger::kNodeDrain, context));
     propose(s, std::move(event));
   }
-  for (const auto& node : step.done) {
-    LOG(s.log, info, "node drain complete", {"node_id", node});
-    propose(s, model::NodeDrainChanged{.node = node,
-                                       .drain = std::nullopt,
-                                       .mark_eligible = false,
-                                       .event = "Node drain complete",
-                                       .evals = {}});
-  }
+  for (const auto& node : step.done) end_drain(s, node, step.left_behind[node]);
 }
 
 model::DeploymentStatusSet failure_of(const leader::Deployments::Failure& failure) {
@@ -249,9 +262,8 @@ void begin_duties(State& s) {
     if (eval->status == model::EvalStatus::pending) duties.broker.enqueue(eval, s.now, s.wall);
     if (eval->status == model::EvalStatus::blocked) keep_blocked(s, eval);
   });
-  s.view->each_node([&](const model::NodePtr& node) {
-    if (node->status != model::NodeStatus::down) duties.heartbeats.expect(node->id, s.now);
-  });
+  duties.heartbeats.expect(expected_nodes(*s.view, s.config.restore_heartbeat_ttl, s.wall), s.now);
+  update_suspects(s);
   duties.drainer.rebuild(*s.view);
   duties.deployments.rebuild(*s.view);
   duties.health.rebuild(*s.view, s.now);
@@ -287,6 +299,10 @@ void drop_duties(State& s, Output& out) {
   LOG(s.log, info, "cluster leadership lost");
   s.duties.reset();
   for (const auto ticket : s.reads.take_all()) out.woken.push_back(ticket);
+}
+
+void update_suspects(State& s) {
+  if (s.duties) s.duties->heartbeats.suspect(suspected_nodes(*s.view, s.failed_servers));
 }
 
 void welcome_back(State& s, const std::set<NodeId>& nodes) {

@@ -78,6 +78,9 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(SchedulersMissing& in) const { on_schedulers_missing(s, std::move(in)); }
     void operator()(WorkersChanged& in) const { s.config.workers = in.workers; }
     void operator()(ServerAnnounced& in) const { s.levels.add(std::move(in)); }
+    void operator()(ServersFailed& in) const {
+      if (std::exchange(s.failed_servers, in.servers) != in.servers) update_suspects(s);
+    }
     void operator()(DiskMeasured& in) const {
       s.compaction.on_measured(in);
       out.take_snapshot = s.compaction.take_due(s.applied, false);

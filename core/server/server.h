@@ -33,6 +33,7 @@ struct Config {
   double max_heartbeats_per_second = 2000.0;
   Duration heartbeat_grace = 10s;
   Duration failover_heartbeat_ttl = 300s;
+  Duration restore_heartbeat_ttl = 300s;
   // Garbage collection: how old things must be, and how often to look.
   Duration eval_gc_threshold = 1h, job_gc_threshold = 4h, node_gc_threshold = 24h,
            deployment_gc_threshold = 1h;

@@ -83,6 +83,7 @@ struct State {
   std::optional<Term> elected;
   bool cluster_created = false;
   std::set<std::string> schedulers_missing = {};  // types of jobs
+  std::vector<FailedServer> failed_servers = {};
   Compaction compaction;
   ServerLevels levels;
   std::optional<Error> disk_full;  // the answer to writes while the disk is full
@@ -136,6 +137,8 @@ void renew_duties(State& s);
 void drop_duties(State& s, Output& out);
 // Marks nodes as ready that reconnected, once they have reported all their allocations that were unknown.
 void welcome_back(State& s, const std::set<NodeId>& nodes);
+// Tells the heartbeat tracker which nodes are probably dead. Does nothing on a follower.
+void update_suspects(State& s);
 // Does what is due by time.
 void advance_duties(State& s);
 std::optional<Instant> next_duty(const State& s);

@@ -15,6 +15,7 @@
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
 #include "core/server/applied.h"
+#include "core/server/cluster/failover.h"
 #include "core/server/commands/command.h"
 #include "core/server/compaction.h"
 #include "core/server/watch_key.h"
@@ -74,8 +75,13 @@ struct ServerAnnounced {
   std::string name;  // empty if it is not known
   FeatureLevel level;
 };
-using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
-                           Woke, DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured>;
+// All servers that gossip takes for dead now; replaces the last list.
+struct ServersFailed {
+  std::vector<FailedServer> servers;
+};
+using Input =
+    std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled, Woke,
+                 DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured, ServersFailed>;
 
 // ---- out ----
 

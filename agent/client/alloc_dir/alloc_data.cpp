@@ -145,4 +145,11 @@ Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t of
   return core::ok_status();
 }
 
+// One call for the file system costs far less than one for each of many small files.
+Status sync_data(const AllocDir& dir) {
+  const Descriptor root(::open(dir.path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (root.number() < 0 || ::syncfs(root.number()) != 0) return posix::failure("sync " + dir.path());
+  return core::ok_status();
+}
+
 }  // namespace agent::client

@@ -53,5 +53,7 @@ core::Result<core::Bytes> read_data(const AllocDir& dir, const std::string& path
 core::Status make_data(const AllocDir& dir, const DataEntry& entry);
 core::Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t offset,
                         core::ByteView piece);
+// Makes all that was copied durable.
+core::Status sync_data(const AllocDir& dir);
 
 }  // namespace agent::client

@@ -320,6 +320,8 @@ void allocation_checks(const Call& call) { with_alloc(call, checks); }
 void restart_tasks(const Call& call) { with_alloc(call, restart); }
 void signal_tasks(const Call& call) { with_alloc(call, signal); }
 void collect_allocation(const Call& call) { with_alloc(call, collect); }
-void alloc_snapshot(const Call& call) { with_alloc(call, client_snapshot); }
+void alloc_snapshot(const Call& call) {
+  if (!refuse_collected_data(call)) with_alloc(call, client_snapshot);
+}
 
 }  // namespace agent::http

@@ -42,13 +42,24 @@ void send_list(const Call& call, OwnNode& own, const core::model::AllocPtr& allo
   if (!submitted.ok()) call.fail(submitted.error());
 }
 
+bool has_data_token(const Call& call, OwnNode& own, const core::AllocId& alloc) {
+  const auto token = call.request().headers.find(client::kDataTokenHeader).value_or("");
+  return net::secure::same_secret(token, core::server::data_token(own.node.node().secret_id, alloc));
+}
+
 }  // namespace
+
+bool refuse_collected_data(const Call& call) {
+  const core::AllocId id{call.id()};
+  auto* own = call.api().own_node;
+  if (own == nullptr || own->node.alloc(id) || !has_data_token(call, *own, id)) return false;
+  call.fail(404, "the allocation's data is no longer on this node");
+  return true;
+}
 
 void client_snapshot(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc) {
   if (!call.is(net::http::Method::get)) return call.invalid_method();
-  const auto token = call.request().headers.find(client::kDataTokenHeader).value_or("");
-  if (!net::secure::same_secret(token, core::server::data_token(own.node.node().secret_id, alloc->id)))
-    return call.fail(403, "Permission denied");
+  if (!has_data_token(call, own, alloc->id)) return call.fail(403, "Permission denied");
   const auto states = own.node.task_states(alloc->id);
   if (std::any_of(states.begin(), states.end(),
                   [](const auto& item) { return item.second.state != core::model::TaskStatus::dead; }))

@@ -86,6 +86,19 @@ std::optional<ServerTags> server_in(const core::gossip::Member& member) {
   return out;
 }
 
+std::vector<core::server::FailedServer> failed_servers(const core::gossip::MemberTable& members,
+                                                       const std::string& region) {
+  std::vector<core::server::FailedServer> out;
+  members.for_each([&](const core::gossip::Member& member) {
+    const auto server = member.lives() ? std::nullopt : server_in(member);
+    if (server && server->region == region)
+      out.push_back({.id = server->id,
+                     .name = member.name.substr(0, member.name.rfind("." + region)),
+                     .host = member.endpoint.ip});
+  });
+  return out;
+}
+
 std::string member_json(const core::gossip::Member& member) {
   core::json::Writer w;
   encode_member(w, member);

@@ -9,6 +9,7 @@
 
 #include "core/base/id.h"
 #include "core/gossip/member_table.h"
+#include "core/server/cluster/failover.h"
 
 namespace agent::server {
 
@@ -27,6 +28,9 @@ core::gossip::Tags to_tags(const ServerTags& server);
 core::gossip::Tags with_schedulers_off(core::gossip::Tags tags, const std::set<std::string>& types);
 // nullopt: the member is not a server of ours.
 std::optional<ServerTags> server_in(const core::gossip::Member& member);
+// The servers of the region that have failed or left.
+std::vector<core::server::FailedServer> failed_servers(const core::gossip::MemberTable& members,
+                                                       const std::string& region);
 
 // JSON of one member, and of all as an array.
 std::string member_json(const core::gossip::Member& member);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Whether a node's agent speaks https at its HTTP address. The node says so in an attribute.
+// What a node says about its agent in attributes.
 #pragma once
 
 #include <string_view>
@@ -9,6 +9,8 @@
 namespace core::model {
 
 inline constexpr std::string_view kHttpsAttribute = "unique.advertise.https";
+// The id of the server that runs in the same agent; missing if there is none.
+inline constexpr std::string_view kServerAttribute = "unique.server.id";
 
 inline bool speaks_https(const Node& node) { return node.attributes.find(kHttpsAttribute) == "true"; }
 

@@ -27,6 +27,8 @@ struct LastDrain {
 using NodeEvents = std::vector<Shared<NodeEvent>>;
 
 std::optional<LastDrain> last_drain(const NodeEvents& events);
+// In LastDrain::meta: what was still on the node when its drain ended.
+inline constexpr const char* kLeftBehind = "left_behind";
 // Marks the drains of clients before v0.8, in LastDrain::meta. For those a drain is a mode of the node, which
 // stays on when the last allocation has left.
 inline constexpr const char* kDrainMode = "drain_mode";

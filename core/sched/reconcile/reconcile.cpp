@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/model/alloc/absence.h"
+#include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/task_end.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/everywhere.h"
@@ -125,7 +126,8 @@ class GroupPass {
       kept_.push_back(alloc);  // done, and stays done
     } else if (!alloc->server_terminal() && alloc->client_status == ClientStatus::failed) {
       sort_in_failed(alloc, kept_, failed_);
-    } else if (had_to_go(*alloc) && (stands_still(group_, setting_) || !is_older(*alloc, job_))) {
+    } else if (had_to_go(*alloc) &&
+               (stands_still(group_, setting_) || !is_older(*alloc, job_) || model::disk_migrates(*alloc))) {
       left_.push_back(alloc);
     }
   }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
+#include "core/model/alloc/hand_over.h"
 #include "core/model/settings/epochs.h"
 
 namespace core::server {
@@ -35,7 +36,14 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
   for (const auto& alloc : allocs)
     if (auto predecessor = model::awaited_predecessor(*alloc, view))
       waits.emplace(alloc->id, std::move(*predecessor));
-  if (only_added && of_new == 0 && waits == waits_ && sent_->host_volumes == host_volumes)
+  std::vector<AllocId> kept;
+  copying_ = false;
+  for (const auto& alloc : allocs) {
+    const auto data = model::hand_over_of(*alloc, view);
+    if (data != model::HandOver::none) kept.push_back(alloc->id);
+    copying_ = copying_ || data == model::HandOver::copying;
+  }
+  if (only_added && of_new == 0 && waits == waits_ && kept == kept_ && sent_->host_volumes == host_volumes)
     return std::nullopt;
   Assignment out{
       .index = view.index(), .allocs = {}, .host_volumes = host_volumes, .added = only_added && additions_};
@@ -44,6 +52,8 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
       out.allocs.emplace_hint(out.allocs.end(), alloc->id, alloc->alloc_modify_index);
   out.waits = waits;
   out.epoch = epoch;
+  out.kept = kept;
+  kept_ = std::move(kept);
   waits_ = std::move(waits);
   sent_ = {view.index(), of_old + of_new, host_volumes};
   return out;

@@ -21,9 +21,10 @@ class AssignmentStream {
   // No value if the assignment is as it was last time. `host_volumes`: see Assignment.
   std::optional<Assignment> next(const model::StateView& view, const std::string& host_volumes);
 
-  // Whether the last item held allocations back. Their predecessors end on other nodes, or without a change
-  // of any assignment, so next() is to be called every kWaitsPoll as long as this is true.
-  bool waiting() const { return !waits_.empty(); }
+  // Whether the last item held allocations back, or kept data that is being copied. That ends on other nodes,
+  // or without a change of any assignment, so next() is to be called every kWaitsPoll as long as this is
+  // true.
+  bool waiting() const { return !waits_.empty() || copying_; }
   static constexpr Duration kWaitsPoll = std::chrono::milliseconds(200);
 
  private:
@@ -36,6 +37,8 @@ class AssignmentStream {
   bool additions_;
   std::optional<Sent> sent_;
   std::map<AllocId, model::Predecessor> waits_;  // of the last item
+  std::vector<AllocId> kept_;                    // likewise
+  bool copying_ = false;
 };
 
 // The allocations that answer the request. A client of an earlier release starts whatever it gets, so it does

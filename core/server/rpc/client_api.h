@@ -35,6 +35,7 @@ struct Assignment {
   bool added = false;               // `allocs` are the new ones; those of the stream's last item hold too
   std::map<AllocId, model::Predecessor> waits = {};  // all allocations that must not start yet
   Index epoch = {};                                  // model::Epochs::current()
+  std::vector<AllocId> kept = {};  // all allocations whose data a replacement needs, or will need
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Index", &Assignment::index);
@@ -43,6 +44,7 @@ struct Assignment {
     visit("Added", &Assignment::added);
     visit("Waits", &Assignment::waits);
     visit("Epoch", &Assignment::epoch);
+    visit("Kept", &Assignment::kept);
   }
 };
 

@@ -2,6 +2,7 @@
 #include "core/server/rpc/data_source.h"
 
 #include "core/base/digests/digest.h"
+#include "core/model/alloc/hand_over.h"
 #include "core/model/node/advertised.h"
 
 namespace core::server {
@@ -9,17 +10,13 @@ namespace core::server {
 DataSources data_sources(const std::vector<model::AllocPtr>& allocs, const model::StateView& view) {
   DataSources out;
   for (const auto& alloc : allocs) {
-    const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
-    if (alloc->previous_allocation->empty() || group == nullptr || !group->ephemeral_disk ||
-        !group->ephemeral_disk->migrate)
+    if (!model::disk_migrates(*alloc)) continue;
+    const auto previous = model::data_holder(*alloc, view);
+    if (!previous || (previous->id == *alloc->previous_allocation && previous->node_id == alloc->node_id))
       continue;
-    const auto previous = view.alloc(*alloc->previous_allocation);
-    const auto node =
-        previous && previous->node_id != alloc->node_id ? view.node(previous->node_id) : nullptr;
-    if (node && node->status != model::NodeStatus::down)
-      out.sources.push_back({alloc->id, previous->id,
-                             (speaks_https(*node) ? "https://" : "") + node->http_addr,
-                             data_token(node->secret_id, previous->id), node->id});
+    const auto node = view.node(previous->node_id);
+    out.sources.push_back({alloc->id, previous->id, (speaks_https(*node) ? "https://" : "") + node->http_addr,
+                           data_token(node->secret_id, previous->id), node->id});
   }
   return out;
 }

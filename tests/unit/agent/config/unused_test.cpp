@@ -111,6 +111,8 @@ const std::set<std::string> kActs{
     "server.csi_volume_claim_gc_threshold",
     "server.heartbeat_grace",
     "server.min_heartbeat_ttl",
+    "server.failover_heartbeat_ttl",
+    "server.restore_heartbeat_ttl",
     "server.max_heartbeats_per_second",
     "server.rebalance.enabled",
     "server.rebalance.interval",

@@ -111,3 +111,28 @@ TEST_CASE("an agent that leaves takes its work with it", "[client]") {
   node.assign({place(Spec{}, "a2")}, 22);
   CHECK(!node.take<PrepareAlloc>());
 }
+
+TEST_CASE("data that a replacement needs is collected only by name, and holds up no other", "[client]") {
+  Config config;
+  config.collection.allocs_max = 2;
+  Node node({}, config);
+  node.join();
+  const auto allocs = batch(2);
+  finish(node, allocs);
+  Assigned list{Index{21}, {}};
+  for (const auto& alloc : allocs) list.allocs[alloc->id] = alloc->alloc_modify_index;
+  list.kept = {{"a0"}};
+  node.feed(list);
+  node.feed(CollectAsked{});
+  const auto removed = node.take_all<RemoveAlloc>();
+  REQUIRE(removed.size() == 1);
+  CHECK(removed[0].alloc.text == "a1");
+
+  SECTION("by name") { node.feed(CollectAsked{{"a0"}}); }
+  SECTION("after it has arrived") {
+    list.kept.clear();
+    node.feed(list);
+    node.feed(CollectAsked{});
+  }
+  CHECK(node.take_all<RemoveAlloc>().size() == 1);
+}
