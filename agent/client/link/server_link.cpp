@@ -8,6 +8,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/version.h"
+#include "core/model/node/instance.h"
 #include "core/server/retries.h"
 #include "core/server/rpc/assignment_stream.h"
 #include "core/server/rpc/cluster_identity.h"
@@ -220,6 +221,7 @@ void ServerLink::call(const Request& request, net::uv::Done<core::Bytes> done) {
 
 void ServerLink::ask(std::uint16_t method, core::Bytes body, core::Duration timeout,
                      net::uv::Done<core::Bytes> done) {
+  if (duplicate_) return loop_.defer(lifetime_.guard([error = *duplicate_, done] { done(error); }));
   if (names_.looking())
     return unsent_.push_back([this, method, body = std::move(body), timeout, done = std::move(done)] {
       ask(method, body, timeout, done);
@@ -291,26 +293,32 @@ void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> d
                 });
 }
 
-void ServerLink::on(const cc::Register&) {
-  report_life(cs::RegisterNode{node_}, [this](core::Result<cs::Answer> answer) {
+void ServerLink::on(const cc::Register& request) {
+  report_life(cs::RegisterNode{node_, request.was_duplicate}, [this](core::Result<cs::Answer> answer) {
+    if (answer.ok()) duplicate_.reset();
+    if (!answer.ok() && answer.error().code == core::Errc::in_use) duplicate_ = answer.error();
     if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
     tell_(cc::Registered{.ttl = answer->heartbeat_ttl, .cluster_id = std::move(answer->cluster_id)});
   });
 }
 
 void ServerLink::on(const cc::Heartbeat&) {
-  report_life(
-      cs::UpdateNodeStatus{
-          .node = node_.id, .secret_id = node_.secret_id, .status = core::model::NodeStatus::ready},
-      [this](const core::Result<cs::Answer>& answer) {
-        if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
-        tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl});
-      });
+  report_life(cs::UpdateNodeStatus{.node = node_.id,
+                                   .secret_id = node_.secret_id,
+                                   .status = core::model::NodeStatus::ready,
+                                   .instance = core::model::instance_of(node_)},
+              [this](const core::Result<cs::Answer>& answer) {
+                if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
+                tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl});
+              });
 }
 
 void ServerLink::on(const cc::Watch&) {
   if (watch_ != 0) pool_.cancel(watch_);
-  const cs::WatchAssignment request{.node = node_.id, .secret_id = node_.secret_id, .additions = true};
+  const cs::WatchAssignment request{.node = node_.id,
+                                    .secret_id = node_.secret_id,
+                                    .additions = true,
+                                    .instance = core::model::instance_of(node_)};
   watch_ = pool_.open(
       servers(), cs::kMethodOf<cs::WatchAssignment>, core::to_compact_json(request),
       {.timeout = core::Duration::zero()},
@@ -366,15 +374,16 @@ void ServerLink::on(const cc::Report& report) {
 }
 
 void ServerLink::mark_down(net::uv::Done<core::Unit> done) {
-  call(
-      cs::UpdateNodeStatus{
-          .node = node_.id, .secret_id = node_.secret_id, .status = core::model::NodeStatus::down},
-      [done = std::move(done)](core::Result<core::Bytes> body) {
-        if (body.ok())
-          done(core::Unit{});
-        else
-          done(body.error());
-      });
+  call(cs::UpdateNodeStatus{.node = node_.id,
+                            .secret_id = node_.secret_id,
+                            .status = core::model::NodeStatus::down,
+                            .instance = core::model::instance_of(node_)},
+       [done = std::move(done)](core::Result<core::Bytes> body) {
+         if (body.ok())
+           done(core::Unit{});
+         else
+           done(body.error());
+       });
 }
 
 }  // namespace agent::client

@@ -85,6 +85,8 @@ class ServerLink {
   // Checks that the server in use reaches a leader, and moves to another one if it does not. For failures
   // that RPC does not show as such.
   void search();
+  // Whether the servers refuse this agent because another machine holds the node. ask() then sends nothing.
+  bool duplicate() const { return duplicate_.has_value(); }
   // Marks this node down, for a graceful shutdown.
   void mark_down(net::uv::Done<core::Unit> done);
 
@@ -151,6 +153,7 @@ class ServerLink {
   std::function<void()> restored_;
   std::function<void(const std::vector<std::string>&)> keep_;
   std::optional<core::Index> epoch_;  // the newest of any assignment
+  std::optional<core::Error> duplicate_;
   net::uv::Lifetime lifetime_;
 };
 
