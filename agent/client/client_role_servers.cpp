@@ -139,6 +139,7 @@ void ClientRole::reload_key(const config::Config& fresh) {
 }
 
 void ClientRole::leave(net::uv::Done<core::Unit> done) {
+  if (link_->duplicate()) return done(core::Unit{});  // it must not drain the node of another machine
   leaving_ = std::make_unique<Leaving>(loop_, *gateway_, *link_, core::NodeId{node_id_},
                                        driver_->node().secret_id, drain_, std::move(done), log_);
 }
