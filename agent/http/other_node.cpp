@@ -95,6 +95,14 @@ void remove_framing(net::http::Headers& headers) {
     headers.remove(name);
 }
 
+// A redirect would lead the caller to the node with its token, and a page of the node's making could read
+// the token that the web pages have stored.
+void distrust_answer(net::http::Headers& headers) {
+  remove_framing(headers);
+  for (const auto name : {"Location", "Refresh", "Set-Cookie"}) headers.remove(name);
+  headers.set("Content-Security-Policy", "sandbox allow-downloads");
+}
+
 // One request on its way. Streams keeps it until the answer is complete or the client is gone.
 class Passing : public std::enable_shared_from_this<Passing> {
  public:
@@ -129,7 +137,7 @@ class Passing : public std::enable_shared_from_this<Passing> {
     started_ = true;
     auto own = Response::empty(head.status);
     own.headers = head.headers;
-    remove_framing(own.headers);
+    distrust_answer(own.headers);
     call_.start(std::move(own));
     call_.responder().on_drained([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->client_.resume(self->id_);
@@ -144,7 +152,7 @@ class Passing : public std::enable_shared_from_this<Passing> {
     if (started_) {
       if (end.ok()) call_.responder().finish();
     } else if (end.ok()) {
-      remove_framing(end->headers);
+      distrust_answer(end->headers);
       call_.send(std::move(*end));
     } else {
       call_.fail(500, "No path to node: " + end.error().detail);
