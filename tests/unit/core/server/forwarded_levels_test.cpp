@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a server refuses to forward to a leader of an earlier release.
+#include <catch2/catch.hpp>
+
+#include "core/server/server_levels.h"
+#include "tests/support/builders.h"
+
+using namespace core;
+using namespace core::server;
+
+namespace {
+
+const ServerId kOldLeader{"b"};
+
+ServerLevels under_leader_of(std::optional<FeatureLevel> level) {
+  raft::Configuration servers;
+  for (const std::string id : {"a", "b"})
+    servers.put({.id = ServerId{id}, .address = id + ":4647", .voter = true});
+  ServerLevels levels(ServerId{"a"}, servers);
+  if (level) levels.add({kOldLeader, "old.global", *level});
+  return levels;
+}
+
+RegisterJob queue_of(std::int64_t max_running) {
+  RegisterJob command;
+  command.job = test::JobBuilder("import").type("batch").build();
+  command.job.parameterized.emplace().max_running = max_running;
+  return command;
+}
+
+}  // namespace
+
+TEST_CASE("a job key that the leader would drop is refused, also in a plan", "[server][level]") {
+  const auto levels = under_leader_of(kLevel2);
+  const std::string refusal =
+      "MaxRunning needs release 0.3 on all servers, and server old.global (b:4647) runs release 0.2: upgrade "
+      "or "
+      "remove it first";
+  CHECK(levels.check_forwarded(queue_of(1), kOldLeader).error().detail == refusal);
+  CHECK(levels.check_job(queue_of(1).job).error().detail == refusal);
+  CHECK(levels.check_forwarded(queue_of(0), kOldLeader).ok());
+  CHECK(levels.check_job(queue_of(0).job).ok());
+  CHECK(under_leader_of(kLevel3).check_forwarded(queue_of(1), kOldLeader).ok());
+}
+
+TEST_CASE("a command of this release is refused under a leader of the last one", "[server][level]") {
+  const auto newest = *Command::first_where(
+      []<class T>(std::type_identity<T>) { return CommandKinds::kIndexOf<T> == CommandKinds::kCount - 1; });
+  CHECK_THAT(under_leader_of(kLevel3).check_forwarded(newest, kOldLeader).error().detail,
+             Catch::Contains("needs release 0.4 on all servers, and server old.global"));
+  CHECK(under_leader_of(kLevel4).check_forwarded(newest, kOldLeader).ok());
+  CHECK(under_leader_of(kLevel3).check_forwarded(TakeTurn{}, kOldLeader).ok());
+  STATIC_REQUIRE(CommandKinds::kIndexOf<TakeTurn> == 38);  // release 0.3 has 39 commands
+}
+
+TEST_CASE("a command waits for the leader to announce its level", "[server][level]") {
+  CHECK(under_leader_of(std::nullopt).check_forwarded(queue_of(1), kOldLeader).error().code ==
+        Errc::no_leader);
+}
+
+TEST_CASE("a node's report is forwarded to any leader", "[server][level]") {
+  UpdateAllocs report;
+  report.allocs.emplace_back().task_states["t"].checks.emplace_back().service = "web";
+  CHECK(under_leader_of(kLevel2).check_forwarded(report, kOldLeader).ok());
+}
