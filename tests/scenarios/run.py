@@ -8,6 +8,7 @@ import breakages
 import changes
 import cluster
 import containers
+import guards
 import guide
 import images
 import moving
@@ -15,7 +16,7 @@ import reaching
 import recipes
 import runner
 
-MODULES = [cluster, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -127,3 +127,15 @@ TEST_CASE("a tunnel leads only to the routes of a node", "[http]") {
   for (const auto* other : {"/v1/jobs", "/v1/agent/self", "/v1/agent/servers", "/v1/operator/snapshot"})
     CHECK(rig.get(other).status == 404);
 }
+
+TEST_CASE("a node cannot redirect the caller, or serve it a page with scripts", "[http]") {
+  TwoAgents rig([](auto, const net::http::Responder& responder) {
+    auto answer = net::http::Response::text(307, "");
+    answer.headers.set("Location", "http://127.0.0.1:1/");
+    responder.send(std::move(answer));
+  });
+  const auto answer = rig.get("/v1/client/fs/cat/far?path=a");
+  CHECK(answer.status == 307);
+  CHECK_FALSE(answer.headers.find("Location").has_value());
+  CHECK(answer.headers.find("Content-Security-Policy") == "sandbox allow-downloads");
+}
