@@ -100,7 +100,7 @@ void remove_framing(net::http::Headers& headers) {
 void distrust_answer(net::http::Headers& headers) {
   remove_framing(headers);
   for (const auto name : {"Location", "Refresh", "Set-Cookie"}) headers.remove(name);
-  headers.set("Content-Security-Policy", "sandbox allow-downloads");
+  headers.set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox");
 }
 
 // One request on its way. Streams keeps it until the answer is complete or the client is gone.
