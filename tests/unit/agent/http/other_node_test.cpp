@@ -137,5 +137,5 @@ TEST_CASE("a node cannot redirect the caller, or serve it a page with scripts", 
   const auto answer = rig.get("/v1/client/fs/cat/far?path=a");
   CHECK(answer.status == 307);
   CHECK_FALSE(answer.headers.find("Location").has_value());
-  CHECK(answer.headers.find("Content-Security-Policy") == "sandbox allow-downloads");
+  CHECK(answer.headers.find("Content-Security-Policy").value_or("").ends_with("; sandbox"));
 }
