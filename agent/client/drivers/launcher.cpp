@@ -32,15 +32,6 @@ namespace {
 
 constexpr int kTrialMs = 30'000;  // a mount that hangs must not prevent the agent's start
 
-// The agent's environment contains credentials, and supervisors run for a long time. So they get only the
-// variables that are needed to load the program.
-std::vector<std::string> loader_environment() {
-  std::vector<std::string> out;
-  for (char** entry = environ; *entry != nullptr; ++entry)
-    if (std::string_view(*entry).starts_with("LD_")) out.emplace_back(*entry);
-  return out;
-}
-
 std::vector<char*> to_vector(std::vector<std::string>& words) {
   std::vector<char*> out;
   for (auto& word : words) out.push_back(word.data());
@@ -67,6 +58,13 @@ Result<std::string> read_all(const Descriptor& from) {
 }
 
 }  // namespace
+
+std::vector<std::string> loader_environment() {
+  std::vector<std::string> out;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (std::string_view(*entry).starts_with("LD_")) out.emplace_back(*entry);
+  return out;
+}
 
 net::uv::ProcessOptions inside_options(const TaskProcess& task, const std::string& how,
                                        const std::vector<std::string>& words,

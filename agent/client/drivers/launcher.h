@@ -15,6 +15,10 @@
 
 namespace agent::client {
 
+// The agent's environment contains credentials, and supervisors run for a long time. So they get only the
+// variables that are needed to load the program.
+std::vector<std::string> loader_environment();
+
 struct TaskProcess {
   std::int32_t pid = 0;
   std::string cgroup;            // relative to "nomad/"; empty if it has none

@@ -3,6 +3,9 @@
 
 #include <unistd.h>
 
+#include <csignal>
+
+#include "agent/client/drivers/signals.h"
 #include "agent/client/users.h"
 #include "net/uv/loop.h"
 
@@ -69,6 +72,11 @@ Launch supervision_of(const TaskSpec& spec) {
   if (logs.disabled.value_or(false)) launch.log_files_max = 0;
   launch.log_file_bytes_max = static_cast<std::uint64_t>(std::max<std::int64_t>(logs.max_file_size_mb, 1))
                               << 20;
+  launch.kill_signal = signal_number(spec.task->kill_signal).value_or(SIGINT);
+  if (const auto lease = spec.current_lease()) {
+    launch.lease_ends_ns = static_cast<std::uint64_t>(lease->ends.time_since_epoch().count());
+    launch.lease_grace_ns = static_cast<std::uint64_t>(lease->grace.count());
+  }
   return launch;
 }
 

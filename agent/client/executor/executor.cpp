@@ -16,11 +16,13 @@
 #include <cstdio>
 #include <cstring>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "agent/client/executor/descriptors.h"
 #include "agent/client/executor/inherited.h"
 #include "agent/client/executor/inside.h"
+#include "agent/client/executor/lease/guard.h"
 #include "agent/client/executor/signals.h"
 #include "agent/client/executor/supervisor.h"
 #include "agent/client/executor/trial.h"
@@ -59,6 +61,7 @@ int executor_main(int argc, char** argv) {
     return std::fflush(stdout) == 0 ? 0 : 1;
   }
   if (argc > 2 && std::strcmp(argv[2], kInside) == 0) return run_inside(argc - 2, argv + 2);
+  if (argc > 2 && std::strcmp(argv[2], kGuard) == 0) return run_guard(argc - 2, argv + 2);
   if (::fcntl(kAgentSocket, F_GETFD) < 0) {
     std::fputs("nomad executor is started by the agent, not by hand\n", stderr);
     return 1;
@@ -82,12 +85,15 @@ int executor_main(int argc, char** argv) {
   const auto tree = find_cgroup_tree();
   let_go_of_code();
   int descriptors[kDescriptors];
-  for (;;) {
-    pollfd ready[] = {{kAgentSocket, POLLIN, 0}, {signals, POLLIN, 0}};
+  for (int agent = kAgentSocket; agent >= 0 || !children().empty();) {
+    pollfd ready[] = {{agent, POLLIN, 0}, {signals, POLLIN, 0}};
     if (::poll(ready, 2, -1) < 0 && errno != EINTR) return 1;
     if (ready[1].revents != 0) look_after_the_dead(supervisors, signals);
     if (ready[0].revents == 0) continue;
-    if (!receive_descriptors(kAgentSocket, descriptors)) return 0;  // the agent has ended
+    if (!receive_descriptors(kAgentSocket, descriptors)) {  // the agent has ended
+      ::close(std::exchange(agent, -1));
+      continue;
+    }
     const int pid = ::fork();
     if (pid > 0) supervisors.push_back(pid);
     if (pid == 0) {
@@ -98,6 +104,7 @@ int executor_main(int argc, char** argv) {
     // If the fork failed, closing the connection tells the agent.
     for (const int fd : descriptors) ::close(fd);
   }
+  return 0;
 }
 
 }  // namespace agent::client

@@ -5,8 +5,8 @@
 //
 // Forking from one small process keeps supervisors small, because they share its memory pages and load
 // nothing. If a supervisor is killed, its children are reparented to this process, which kills them too; this
-// works without control groups and for processes in other sessions. The process ends with its agent;
-// supervisors continue.
+// works without control groups and for processes in other sessions. So the process ends only when its
+// agent and all its supervisors have.
 #pragma once
 
 namespace agent::client {

@@ -4,13 +4,11 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -23,6 +21,8 @@
 #include "agent/client/executor/child.h"
 #include "agent/client/executor/container.h"
 #include "agent/client/executor/isolation.h"
+#include "agent/client/executor/lease/lease_socket.h"
+#include "agent/client/executor/lease/tether.h"
 #include "agent/client/executor/rotating_log.h"
 #include "agent/client/executor/signals.h"
 #include "agent/client/executor/wire.h"
@@ -35,6 +35,7 @@ using core::Errc;
 using core::Error;
 using core::Result;
 using core::Status;
+using core::client::LeaseKeeper;
 using posix::Descriptor;
 
 constexpr std::size_t kAgentsMax = 4;  // normally one; the connection of the previous agent may still be open
@@ -49,11 +50,7 @@ Result<PipePair> make_pipe() {
   return PipePair{Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-std::int64_t now_ms() {
-  timespec t{};
-  ::clock_gettime(CLOCK_MONOTONIC, &t);
-  return static_cast<std::int64_t>(t.tv_sec) * 1000 + t.tv_nsec / 1'000'000;
-}
+std::int64_t now_ms() { return boot_time().time_since_epoch() / std::chrono::milliseconds(1); }
 
 void set_nonblocking(int fd) { ::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK); }
 
@@ -91,6 +88,7 @@ class Supervisor {
   void accept_agent();
   void hear(Peer& peer);
   void obey(const Message& message);
+  void keep_lease();
   void on_signal();
   void hear_signals();
   void collect_children();
@@ -98,6 +96,7 @@ class Supervisor {
   void signal_group(int number);
   void kill_all();
   void finish();
+  void record_end() const;
   static void drain(Stream& stream);
   void tell(const Message& message);
   int wait_ms() const;
@@ -107,14 +106,18 @@ class Supervisor {
   std::vector<Peer> peers_;
   Launch launch_;
   std::optional<Cgroup> cgroup_;
-  Descriptor listener_{-1}, signals_{-1}, status_{-1};
+  Descriptor listener_{-1}, signals_{-1}, status_{-1}, lease_socket_{-1};
   std::vector<Stream> streams_;
   PipePair input_;  // of a container that has an open standard input; nothing is written
   Begun begun_;
   int child_ = -1;  // the task, or the first process of its PID namespace
   std::optional<Ended> ended_;
   std::optional<std::int64_t> kill_at_ms_;  // when the grace period ends
-  bool interrupted_ = false;                // told to end by SIGTERM, not by an agent
+  bool interrupted_ = false;                // told to end by SIGTERM or by its lease, not by an agent
+  bool lease_signaled_ = false;
+  LeaseKeeper lease_;
+  bool tethered_ = false;
+  std::optional<GroupTether> group_tether_;
   bool stands_still_ = false;
 };
 
@@ -132,10 +135,11 @@ int Supervisor::run() {
     refuse(status.error());
     return 1;
   }
+  keep_lease();
   tell(begun_);
   launch_.args = {};
   launch_.env = {};
-  launch_.container.reset();
+  if (launch_.container) launch_.container = ContainerLaunch{};
   let_go_of_code();
   loop();
   finish();
@@ -198,6 +202,12 @@ Status Supervisor::start() {
   signals_ = Descriptor(::signalfd(-1, &heard, SFD_CLOEXEC | SFD_NONBLOCK));
   if (signals_.number() < 0) return posix::failure("signalfd");
   TRY(listen());
+  TRY(lease_socket_, open_lease_socket(launch_.control_dir));
+  const auto lease = LeaseNote{static_cast<std::int64_t>(launch_.lease_ends_ns),
+                               static_cast<std::int64_t>(launch_.lease_grace_ns)}
+                         .lease();
+  if (lease && lease->ends <= boot_time()) return Error{Errc::io, "the task's lease ran out before it began"};
+  (void)lease_.step(LeaseKeeper::Renewed{lease}, boot_time());
   TRY(auto out, open_stream("stdout"));
   TRY(auto err, open_stream("stderr"));
   if (launch_.container) return start_container(std::move(out), std::move(err));
@@ -275,18 +285,21 @@ void Supervisor::refuse(const Error& error) {
 // ---- while it runs -------------------------------------------------------------------------------
 
 int Supervisor::wait_ms() const {
-  if (!kill_at_ms_) return -1;
-  return static_cast<int>(std::max<std::int64_t>(0, *kill_at_ms_ - now_ms()));
+  const int lease = lease_wait_ms(lease_);
+  if (!kill_at_ms_) return lease;
+  const int kill = static_cast<int>(std::max<std::int64_t>(0, *kill_at_ms_ - now_ms()));
+  return lease < 0 ? kill : std::min(lease, kill);
 }
 
 void Supervisor::loop() {
   std::vector<pollfd> ready;
   while (!ended_) {
-    ready = {{signals_.number(), POLLIN, 0}, {listener_.number(), POLLIN, 0}};
+    ready = {
+        {signals_.number(), POLLIN, 0}, {listener_.number(), POLLIN, 0}, {lease_socket_.number(), POLLIN, 0}};
     for (const auto& stream : streams_) ready.push_back({stream.pipe.number(), POLLIN, 0});
     for (const auto& peer : peers_) ready.push_back({peer.fd.number(), POLLIN, 0});
     if (::poll(ready.data(), ready.size(), wait_ms()) < 0 && errno != EINTR) return;
-    std::size_t i = 2;
+    std::size_t i = 3;
     for (auto& stream : streams_)
       if (ready[i++].revents != 0 && stream.log.drain(stream.pipe.number()) == RotatingLog::State::ended)
         stream.pipe = Descriptor(-1);  // poll skips negative descriptors
@@ -295,7 +308,8 @@ void Supervisor::loop() {
     std::erase_if(peers_, [](const Peer& peer) { return peer.fd.number() < 0; });
     if (ready[1].revents != 0) accept_agent();
     if (ready[0].revents != 0) on_signal();
-    if (kill_at_ms_ && wait_ms() == 0) {
+    if (!ended_ && (ready[2].revents != 0 || lease_.next_deadline())) keep_lease();
+    if (kill_at_ms_ && *kill_at_ms_ <= now_ms()) {
       kill_at_ms_.reset();
       signal_task(SIGKILL);
     }
@@ -329,11 +343,30 @@ void Supervisor::hear(Peer& peer) {
 
 void Supervisor::obey(const Message& message) {
   if (const auto* stop = std::get_if<Stop>(&message)) {
-    signal_task(stop->signal);
+    // Many programs take a second kill signal as an order to end at once.
+    if (!std::exchange(lease_signaled_, false) || stop->signal == SIGKILL) signal_task(stop->signal);
     if (stands_still_) signal_group(SIGCONT);  // a stopped process cannot handle the signal
     kill_at_ms_ = now_ms() + stop->grace_ms;
   }
   if (const auto* deliver = std::get_if<Deliver>(&message)) signal_task(deliver->signal);
+}
+
+// The task of a lease must also end if this process is killed together with the agent and the executor.
+void Supervisor::keep_lease() {
+  while (const auto note = receive_lease_note(lease_socket_.number()))
+    (void)lease_.step(LeaseKeeper::Renewed{note->lease()}, boot_time());
+  if (lease_.next_deadline() && !std::exchange(tethered_, true)) {
+    if (launch_.container) (void)tether_container(child_);
+    group_tether_.emplace(child_);
+  }
+  const auto due = lease_.step(LeaseKeeper::Woke{}, boot_time());
+  if (due == LeaseKeeper::Output::nothing) return;
+  if (!kill_at_ms_) interrupted_ = true;
+  if (due == LeaseKeeper::Output::kill) return signal_task(SIGKILL);
+  if (kill_at_ms_) return;  // it has got a kill signal
+  lease_signaled_ = true;
+  signal_task(launch_.kill_signal);
+  if (stands_still_) signal_group(SIGCONT);
 }
 
 void Supervisor::signal_task(int number) {
@@ -373,7 +406,12 @@ void Supervisor::hear_signals() {
 void Supervisor::collect_children() {
   siginfo_t info{};
   while (!ended_ && ::waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid != 0) {
-    if (info.si_pid != child_) {
+    if (info.si_code == CLD_TRAPPED) {
+      // Only the stop is taken, even if the task has been killed since.
+      siginfo_t stop{};
+      if (::waitid(P_PID, static_cast<id_t>(info.si_pid), &stop, WSTOPPED | WNOHANG) == 0 && stop.si_pid != 0)
+        resume_tethered(stop.si_pid, stop.si_status);
+    } else if (info.si_pid != child_) {
       ::waitpid(info.si_pid, nullptr, 0);
     } else {
       const bool returned = info.si_code == CLD_EXITED;
@@ -424,9 +462,19 @@ void Supervisor::finish() {
   }
   hear_signals();  // at a shutdown the task may get the signal before us
   ended_->interrupted = interrupted_ && !ended_->oom_killed;
-  (void)posix::replace_file(launch_.control_dir, kExitFile, ended_text(*ended_), true);
+  record_end();
   ::unlink((launch_.control_dir + "/" + kControlSocket).c_str());
   tell(*ended_);
+}
+
+// On a full disk the file `begun` becomes the exit file: writing over it needs no space.
+void Supervisor::record_end() const {
+  const auto text = ended_text(*ended_), begun = launch_.control_dir + "/" + kBegunFile;
+  if (posix::replace_file(launch_.control_dir, kExitFile, text, true).ok()) return;
+  const Descriptor file(::open(begun.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+  if (posix::write_all(file.number(), text, begun).ok() &&
+      ::ftruncate(file.number(), static_cast<off_t>(text.size())) == 0 && ::fsync(file.number()) == 0)
+    ::rename(begun.c_str(), (launch_.control_dir + "/" + kExitFile).c_str());
 }
 
 // Reads what is still in the pipe; there are no writers any more.
@@ -442,44 +490,6 @@ void Supervisor::drain(Stream& stream) {
 
 int supervise(Descriptor agent, Descriptor lock, const CgroupTree& tree) {
   return Supervisor(std::move(agent), std::move(lock), tree).run();
-}
-
-namespace {
-
-std::vector<int> read_children(const std::string& path) {
-  std::vector<int> pids;
-  const auto text = posix::read_file(path);
-  if (!text.ok()) return pids;
-  for (const char* at = text->c_str(); *at != '\0';) {
-    char* end = nullptr;
-    const long pid = std::strtol(at, &end, 10);
-    if (end == at) break;
-    if (pid > 0) pids.push_back(static_cast<int>(pid));
-    at = end;
-  }
-  return pids;
-}
-
-}  // namespace
-
-std::vector<int> children() { return read_children("/proc/thread-self/children"); }
-
-std::vector<int> children_of(int pid) {
-  const auto number = std::to_string(pid);
-  return read_children("/proc/" + number + "/task/" + number + "/children");
-}
-
-// Releases only executable mappings: others may have been changed by the dynamic linker.
-void let_go_of_code() {
-  const auto maps = posix::read_file("/proc/self/maps");
-  if (!maps.ok()) return;
-  for (std::size_t at = 0; at < maps->size(); at = maps->find('\n', at) + 1) {
-    char* end = nullptr;
-    const auto from = std::strtoull(maps->c_str() + at, &end, 16);
-    const auto to = std::strtoull(end + 1, &end, 16);
-    if (std::strncmp(end, " r-xp", 5) == 0 && from < to)
-      ::madvise(reinterpret_cast<void*>(from), to - from, MADV_DONTNEED);
-  }
 }
 
 }  // namespace agent::client

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // The supervisor process of one task: starts the task, owns its control group and namespaces, moves its
-// output to log files, stops it on request, and records how it ended. It continues when the agent ends. If
-// the supervisor dies, the kernel kills the task.
+// output to log files, stops it on request or when its lease runs out, and records how it ended. It continues
+// when the agent ends. If the supervisor dies, the kernel kills the task.
 //
-// Uses little memory: no threads, no timers, and hardly any heap while the task runs.
+// Uses little memory: no threads, and hardly any heap while the task runs.
 #pragma once
 
 #include "agent/client/executor/cgroup.h"

@@ -133,6 +133,8 @@ struct Launch {
   std::string cores;               // cores that the task may use, "0-3"; empty: all
   std::int32_t oom_score_adj = 0;  // 0 to 1000: the higher, the sooner the kernel kills the task for memory
   std::optional<ContainerLaunch> container = {};  // instead of command, user, isolation, limits and network
+  std::int32_t kill_signal = 0;                   // for the end of a lease
+  std::uint64_t lease_ends_ns = 0, lease_grace_ns = 0;  // as in a LeaseNote
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("run", &Launch::run);
@@ -156,6 +158,9 @@ struct Launch {
     visit("oom_score_adj", &Launch::oom_score_adj);
     visit("alloc_dir", &Launch::alloc_dir);
     visit("container", &Launch::container);
+    visit("kill_signal", &Launch::kill_signal);
+    visit("lease_ends_ns", &Launch::lease_ends_ns);
+    visit("lease_grace_ns", &Launch::lease_grace_ns);
   }
 };
 
@@ -202,7 +207,7 @@ struct Ended {
   std::int32_t exit_code = 0;
   std::int32_t signal = 0;
   bool oom_killed = false;
-  bool interrupted = false;  // the machine is shutting down; earlier releases do not send this
+  bool interrupted = false;  // by a shutdown or the end of its lease; earlier releases do not send this
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("run", &Ended::run);

@@ -50,6 +50,7 @@ ContainerTask::ContainerTask(Hub& hub, TaskSpec spec, Options options, Tell tell
       spec_(std::move(spec)),
       options_(std::move(options)),
       tell_(std::move(tell)),
+      guard_(hub.loop, hub.engine.endpoint(), spec_),
       machine_(
           hub.loop, [this](Container::Output& out) { carry_out(out); },
           Container::Spec{.task = spec_.id,
@@ -91,10 +92,19 @@ std::unique_ptr<RunningTask> ContainerTask::attach(Hub& hub, TaskSpec spec, Opti
 }
 
 void ContainerTask::kill(int signal, core::Duration grace) {
+  guard_.on_signaled();
   machine_.tell(Container::KillAsked{signal, grace});
 }
 
 void ContainerTask::give_up_start() { machine_.tell(Container::AbortStart{}); }
+
+void ContainerTask::guard_lease() {
+  if (!running()) return;
+  if (const auto started = guard_.start(running()->id); !started.ok())
+    LOG(hub_.log, warn, "cannot start the guard of a container's lease", {"container", running()->id},
+        {"error", started.error()});
+  guard_.on_running(*running());
+}
 
 // ---- carrying out --------------------------------------------------------------------------------
 
@@ -104,13 +114,18 @@ void ContainerTask::carry_out(Container::Output& out) {
   if (const auto& held = out.uses_image)
     hub_.images.use(image_user_ = held->container, {held->image, held->image_name, held->fetched});
   if (out.began_to_run) follow_logs(*running());
+  if (out.began_to_run) guard_.on_running(*running());
   if (out.ended_unseen && !logs_) follow_logs(*out.ended_unseen);
   const bool ended = machine_.machine().finished() && !out.to_client.empty();
   if (out.began_to_run || ended) release_pins();
   if (ended && !image_user_.empty()) hub_.images.release(std::exchange(image_user_, {}));
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
-  for (auto& input : out.to_client) tell_client(std::move(input));
+  const bool lapsed = ended && guard_.finish();
+  for (auto& input : out.to_client) {
+    if (auto* exited = std::get_if<cc::TaskExited>(&input)) exited->result.interrupted |= lapsed;
+    tell_client(std::move(input));
+  }
 }
 
 // In the next turn of the loop: the client may destroy this object.
@@ -125,6 +140,7 @@ void ContainerTask::reply(CallId call, Result<life::Response> response) {
 void ContainerTask::cancel_call() {
   if (call_) hub_.engine.cancel(*std::exchange(call_, std::nullopt));
   if (ticket_) hub_.images.give_up(*std::exchange(ticket_, std::nullopt));
+  held_start_.reset();
   call_lifetime_.renew();
 }
 
@@ -215,10 +231,16 @@ void ContainerTask::release_pins() {
                           [](const core::Status&) {});
 }
 
+// The guard comes first: the engine starts the container even if the agent dies meanwhile.
 void ContainerTask::begin(CallId call, const life::Start& request) {
-  ask(call, {.method = Method::post,
-             .target = "/containers/" + request.id + "/start",
-             .timeout = std::chrono::minutes(5)});
+  const auto go = [this, call, id = request.id] {
+    if (const auto guarded = guard_.start(id); !guarded.ok()) return reply(call, guarded.error());
+    ask(call, {.method = Method::post,
+               .target = "/containers/" + id + "/start",
+               .timeout = std::chrono::minutes(5)});
+  };
+  held_start_ = spec_.await_launch(go);
+  if (!held_start_) go();
 }
 
 void ContainerTask::begin(CallId call, const life::Inspect& request) {

@@ -11,6 +11,7 @@
 #include "agent/client/drivers/docker/engine.h"
 #include "agent/client/drivers/docker/holders.h"
 #include "agent/client/drivers/docker/images/images.h"
+#include "agent/client/drivers/docker/lease_guard.h"
 #include "agent/client/drivers/docker/log_stream.h"
 #include "agent/client/drivers/docker/options.h"
 #include "core/client/container/container.h"
@@ -46,6 +47,7 @@ class ContainerTask final : public RunningTask {
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
   void give_up_start() override;
+  void guard_lease() override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::optional<TaskAddress> address() const override;
@@ -88,6 +90,8 @@ class ContainerTask final : public RunningTask {
   TaskSpec spec_;
   Options options_;
   Tell tell_;
+  LeaseGuard guard_;
+  std::unique_ptr<SetupStep> held_start_;
   bool attached_ = false;
   std::string joins_;       // the network of its group
   std::string image_user_;  // the id under which it holds its image; empty: it does not

@@ -62,7 +62,7 @@ void OciTask::give_up_start() { machine_.tell(Run::AbortStart{}); }
 // ---- carrying out
 
 void OciTask::carry_out(Run::Output& out) {
-  if (!out.calls.cancelled.empty()) pull_.reset();
+  if (!out.calls.cancelled.empty()) step_.reset();
   for (const auto& call : out.calls.started) {
     if (call.request == Run::Request::fetch_image) fetch_image(call.id);
     if (call.request == Run::Request::prepare) prepare(call.id);
@@ -72,13 +72,14 @@ void OciTask::carry_out(Run::Output& out) {
   if (out.attach)
     supervised_ = Supervised::attach(hub_.loop(), spec_.id, spec_.run, spec_.dirs.control,
                                      cgroup_name(spec_.id), handle_, to_machine());
-  if (out.kill) {
-    const auto of_image = record_ ? signal_number(record_->image.config.stop_signal) : std::nullopt;
-    const bool own = !spec_.task->kill_signal.empty() || out.kill->signal == SIGKILL;
-    supervised_->kill(own ? out.kill->signal : of_image.value_or(SIGTERM), out.kill->grace);
-  }
+  if (out.kill) supervised_->kill(stop_signal(out.kill->signal), out.kill->grace);
   if (out.began_to_run) release_pins();
   for (auto& input : out.to_client) tell_client(std::move(input));
+}
+
+int OciTask::stop_signal(int own) const {
+  if (!spec_.task->kill_signal.empty() || own == SIGKILL) return own;
+  return (record_ ? signal_number(record_->image.config.stop_signal) : std::nullopt).value_or(SIGTERM);
 }
 
 Tell OciTask::to_machine() {
@@ -93,13 +94,13 @@ void OciTask::tell_client(core::client::Input input) {
 void OciTask::fetch_image(core::CallId call) {
   auto wanted = docker::wanted_image(spec_, options_, settings_);
   if (!wanted.ok()) return machine_.tell_soon(Run::Replied{call, wanted.error()});
-  pull_ = hub_.images().get(
+  step_ = hub_.images().get(
       std::move(*wanted),
       [this](const std::string& text) {
         tell_client(core::client::TaskRemark{spec_.id, "Driver", text});
       },
       [this, call](const core::Result<images::ImageStore::Held>& image) {
-        pull_.reset();
+        step_.reset();
         if (!image.ok()) return machine_.tell(Run::Replied{call, image.error()});
         image_ = *image;
         machine_.tell(Run::Replied{call, core::ok_status()});
@@ -157,7 +158,9 @@ void OciTask::prepare(core::CallId call) {
   const auto prepared = [this, call](core::Result<ContainerLaunch> container) {
     if (!container.ok()) return machine_.tell_soon(Run::Replied{call, container.error()});
     prepared_ = std::move(*container);
-    machine_.tell(Run::Replied{call, core::ok_status()});
+    const auto go = [this, call] { machine_.tell(Run::Replied{call, core::ok_status()}); };
+    step_ = spec_.await_launch(go);
+    if (!step_) go();
   };
   if (!wanted.ok()) return prepared(wanted.error());
   const auto submitted = hub_.worker(id_).submit(
@@ -174,6 +177,7 @@ void OciTask::launch() {
   order.container = std::exchange(prepared_, std::nullopt);
   if (!settings_.collect_logs || options_.logging.type == "none") order.log_files_max = 0;
   record_ = hub_.containers().record(id_);
+  order.kill_signal = stop_signal(order.kill_signal);
   supervised_ = Supervised::start(hub_.loop(), hub_.launcher(), spec_.id, std::move(order), to_machine());
 }
 

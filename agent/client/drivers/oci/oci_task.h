@@ -44,6 +44,7 @@ class OciTask final : public RunningTask {
   void release(core::CallId call);
   void release_pins();
   void launch();
+  int stop_signal(int own) const;
   Tell to_machine();
   void tell_client(core::client::Input input);
   bool running() const { return machine_.machine().running(); }
@@ -55,7 +56,7 @@ class OciTask final : public RunningTask {
   Tell tell_;
   std::string id_;
   core::json::Raw handle_;
-  std::unique_ptr<SetupStep> pull_;
+  std::unique_ptr<SetupStep> step_;  // the pull, or the wait before the launch
   images::ImageStore::Held image_;
   std::optional<ContainerLaunch> prepared_;
   std::optional<Record> record_;  // once it runs

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a client may run without word from the servers: the leases of tasks, and starts after a pause.
+#include "core/client/client.h"
+#include "core/model/alloc/absence.h"
+#include "core/model/alloc/stop_time.h"
+
+namespace core::client {
+namespace {
+
+std::optional<Duration> time_without_servers(const AllocRunner& runner) {
+  return runner.done() ? std::nullopt : model::absence(*runner.alloc()).stop_after;
+}
+
+bool has_run(const AllocRunner& runner) {
+  bool ran = false;
+  runner.each_task([&](const std::string&, const model::TaskState& state) {
+    ran = ran || state.started_at.at.set() || state.restarts > 0;
+  });
+  return ran;
+}
+
+}  // namespace
+
+// A job may limit how long it runs on a node that has lost contact to the servers, because they will have
+// replaced it on another node by then.
+std::optional<Instant> Client::disconnect_deadline(const AllocRunner& runner) const {
+  const auto after = runner.stopping() ? std::nullopt : time_without_servers(runner);
+  return after ? std::optional(presence_.to_step_clock(presence_.lapses_at(*after))) : std::nullopt;
+}
+
+void Client::stop_disconnected(Now now, Output& out) {
+  for (const auto& id : disconnects_.take_due(now.at)) {
+    LOG(log_, warn, "stopping an allocation: no server was reachable for too long", {"alloc", id});
+    find(id)->stop(now, out.save.then);
+    touch(id);
+  }
+}
+
+// The lease ends just after an agent would send the kill signal at the latest, so that an agent that runs can
+// stop the tasks in their order. The servers' heartbeat_grace covers the difference.
+std::optional<Lease> Client::lease(const TaskId& id) const {
+  const auto* runner = alloc(id.alloc);
+  const auto after = runner == nullptr ? std::nullopt : time_without_servers(*runner);
+  const auto* task = after ? task_of(*runner->alloc(), id.task) : nullptr;
+  if (task == nullptr || role_of(*task) == Role::poststop) return std::nullopt;
+  constexpr Duration kAgentFirst = 500ms;
+  return Lease{
+      presence_.lapses_at(*after) + model::signal_delay(*group_of(*runner->alloc()), *task) + kAgentFirst,
+      std::min(task->kill_timeout, config_.allocs.max_kill_timeout)};
+}
+
+// An agent that no server has answered yet leaves the leases of the last one as they are.
+void Client::renew_leases(const AllocId& id, Output& out) {
+  const auto& runner = allocs_.at(id);
+  if (const auto next = disconnect_deadline(runner))
+    disconnects_.set(id, *next);
+  else
+    disconnects_.erase(id);
+  if (time_without_servers(runner))
+    leased_.insert(id);
+  else if (leased_.erase(id) == 0)
+    return;
+  if (!presence_.heard()) return;
+  runner.each_task([&](const std::string& name, const model::TaskState& state) {
+    if (state.state != model::TaskStatus::dead) out.leases.push_back({{id, name}, lease({id, name})});
+  });
+}
+
+void Client::renew_leases(Output& out) {
+  for (const auto& id : std::set(leased_)) renew_leases(id, out);
+}
+
+// Comes before the step's input: an answer that waited during a pause must not revive what has run out.
+void Client::catch_up(Now now, Output& out) {
+  if (presence_.begin_step(now)) renew_leases(out);
+  stop_disconnected(now, out);
+}
+
+// What was received before or during a pause may be out of date. The answer to a fetch that is sent after the
+// servers have heard of the node again is not.
+void Client::confirm_after_pause() {
+  if (const auto by = presence_.beat_by()) contact_.beat_by(*by);
+  if (!presence_.heard_again() || !assignments_.contacted() || assignments_.fetching()) return;
+  LOG(log_, info, "the agent was paused: asking the servers which allocations it still has");
+  presence_.settle();
+  assignments_.doubt();
+  for (const auto& [id, runner] : allocs_) refetching_.insert(id);
+}
+
+bool Client::may_launch(const TaskId& id, Now now) const {
+  const auto* runner = alloc(id.alloc);
+  const auto* task = runner == nullptr ? nullptr : task_of(*runner->alloc(), id.task);
+  if (task == nullptr) return false;
+  if (role_of(*task) == Role::poststop) return true;
+  if (runner->ending()) return false;  // GiveUpStart follows
+  const bool confirmed =
+      presence_.present(now) && !refetching_.contains(id.alloc) && assignments_.confirmed(id.alloc);
+  if (const auto after = time_without_servers(*runner))
+    return confirmed && now.since_boot() < presence_.lapses_at(*after);
+  return confirmed || (presence_.waited_for_servers(now) && has_run(*runner));
+}
+
+}  // namespace core::client

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MPL-2.0
+// How long an orderly stop of a task group can take. The leader is stopped first, then the other tasks, then
+// the sidecars, each after its shutdown delay. Poststop tasks do not count.
+#pragma once
+
+#include "core/model/job/job.h"
+
+namespace core::model {
+
+// The latest time, counted from the beginning of the stop, at which the task gets its kill signal.
+Duration signal_delay(const TaskGroup& group, const Task& task);
+// The latest time at which the last task is killed.
+Duration stop_time(const TaskGroup& group);
+
+}  // namespace core::model
