@@ -7,6 +7,7 @@
 #include "agent/client/alloc_dir/task_result.h"
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/drivers/signals.h"
+#include "agent/client/executor/lease/lease_socket.h"
 #include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/users.h"
 #include "core/client/env/host_env.h"
@@ -39,9 +40,10 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
       host_env_(cc::host_env(environ, options_.env_denied)),
       link_(link),
       client_(options_.client, std::move(restored), core::Rng(options_.seed), log_, now()),
+      gate_([this](const cc::TaskId& task) { return client_.may_launch(task, now()); }),
       timer_(loop, [this] { tell(cc::Woke{}); }),
       disk_(loop, {.name = "client-disk", .queue_max = kDiskJobsMax}),
-      saves_(loop, disk_, db_, log_, options_.on_failed),
+      saves_(loop, disk_, db_, DiskReserve(options_.state_dir), log_, save_outlets()),
       removals_(loop, {.name = "client-remove", .queue_max = kDiskJobsMax, .threads = 2}),
       networks_(loop, options_.networks, log_),
       cores_(options_.cores),
@@ -52,7 +54,16 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
     const std::string name(driver->name());
     drivers_.emplace(name, std::move(driver));
   }
+  options_.steps.push_back([](TaskSpec& spec, const SetupOutlets& outlets) {
+    return spec.await_launch([done = outlets.done] { done(std::nullopt); });
+  });
   link_.set_node(options_.node);
+}
+
+cc::Now NodeDriver::now() const {
+  const auto since_boot = boot_time();  // read first: a pause between the two must not look like a suspension
+  const auto at = loop_.now();
+  return {at, loop_.wall(), since_boot - at};
 }
 
 NodeDriver::~NodeDriver() = default;
@@ -133,6 +144,7 @@ void NodeDriver::tell(cc::Input input) {
     timer_.arm(*deadline);
   else
     timer_.disarm();
+  gate_.look();
   end_collections();
   if (when_empty_ && client_.allocs().empty()) std::exchange(when_empty_, {})();
 }
@@ -143,11 +155,20 @@ void NodeDriver::tell_soon(cc::Input input) {
 
 void NodeDriver::carry_out(cc::Output& out) {
   for (const auto& request : out.send) link_.send(request);
-  saves_.add(std::move(out.save.records));
-  if (out.save.then.empty()) return;
-  saves_.after([this, actions = std::move(out.save.then)]() mutable {
-    for (auto& action : actions) std::visit([this](auto& a) { on(a); }, action);
-  });
+  for (const auto& renewed : out.leases) hand_over(renewed);
+  saves_.add(std::move(out.save));
+}
+
+// A task that is not launched yet gets its lease with the launch.
+void NodeDriver::hand_over(const cc::TaskLease& renewed) {
+  const auto sent = send_lease_note(directory(renewed.task.alloc).dirs_of(renewed.task.task).control,
+                                    LeaseNote::of(renewed.lease));
+  if (sent.ok() || !renewed.lease) return;
+  if (sent.error().code != core::Errc::not_found)
+    LOG(log_, warn, "cannot renew the lease of a task", {"alloc_id", renewed.task.alloc},
+        {"task", renewed.task.task}, {"error", sent.error()});
+  else if (const auto it = tasks_.find(renewed.task); it != tasks_.end())
+    it->second->guard_lease();
 }
 
 void NodeDriver::ask(cc::Input wish, std::function<void()> done) {
@@ -274,7 +295,9 @@ TaskSpec NodeDriver::spec(const cc::TaskId& id, std::uint64_t run, const core::m
           .own_root = driver != nullptr && driver->has_own_root(),
           .volumes = {},
           .network = network == nullptr ? TaskNetwork{} : *network,
-          .cores = cores_.idle() ? "" : cores_.of(*alloc, id.task)};
+          .cores = cores_.idle() ? "" : cores_.of(*alloc, id.task),
+          .current_lease = [this, id] { return client_.lease(id); },
+          .await_launch = [this, id](std::function<void()> go) { return gate_.await(id, std::move(go)); }};
 }
 
 Driver* NodeDriver::driver_of(const core::model::AllocPtr& alloc, const std::string& task_name) {

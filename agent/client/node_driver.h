@@ -20,6 +20,7 @@
 #include "agent/client/alloc_dir/alloc_volumes.h"
 #include "agent/client/core_shares.h"
 #include "agent/client/driver.h"
+#include "agent/client/launch_gate.h"
 #include "agent/client/link/server_link.h"
 #include "agent/client/local_node.h"
 #include "agent/client/migration.h"
@@ -47,6 +48,7 @@ class NodeDriver final : public LocalNode {
     core::model::Node node;
     NodeMeta meta = {};
     std::uint64_t seed = 0;
+    std::string state_dir;     // has the database
     std::string alloc_root;    // directories of allocations
     std::string control_root;  // directory for files about tasks that tasks cannot see
     // Agent variables that are not passed on to tasks; unset: only the agent's credentials are withheld.
@@ -144,6 +146,10 @@ class NodeDriver final : public LocalNode {
   };
 
   void carry_out(core::client::Output& out);
+  void carry_out(SaveQueue::Actions actions);
+  SaveQueue::Outlets save_outlets();
+  void on_disk_full(bool full);
+  void hand_over(const core::client::TaskLease& renewed);
   void on(core::client::PrepareAlloc& action);
   void on(core::client::ReleaseAlloc& action);
   void on(core::client::RemoveAlloc& action);
@@ -171,7 +177,7 @@ class NodeDriver final : public LocalNode {
   bool being_removed(const core::AllocId& id) const;
   void end_collections();
   void share_cores(const std::vector<core::AllocId>& looked_at);
-  core::client::Now now() const { return {loop_.now(), loop_.wall()}; }
+  core::client::Now now() const;
 
   net::uv::Loop& loop_;
   Options options_;
@@ -180,6 +186,7 @@ class NodeDriver final : public LocalNode {
   std::map<std::string, std::string> host_env_;
   ServerLink& link_;
   core::client::Client client_;
+  LaunchGate gate_;
   std::deque<core::client::Input> inputs_;
   bool stepping_ = false;
   core::Duration ttl_{};

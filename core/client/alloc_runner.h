@@ -55,6 +55,11 @@ class AllocRunner {
   RestoredAlloc next_life(Now now) const;
   // Stop all tasks; the allocation stays until remove().
   void stop(Now now, std::vector<Action>& then);
+  // Poststop tasks that have not started are given up. REQUIRES: stopping().
+  void skip_poststop(Now now, std::vector<Action>& then) {
+    ran_out_ = true;
+    settle(now, then);
+  }
   // Stop all tasks, then have the directories removed.
   void remove(Now now, std::vector<Action>& then);
   void restart(const std::string& task, const std::string& reason, Now now, std::vector<Action>& then);

@@ -228,6 +228,8 @@ Status ClientDb::put_task_handle(std::string_view alloc_id, std::string_view tas
   return upsert(state_->db, kTaskTable, {.alloc_id = alloc_id, .task = task, .handle = handle}, {"handle"});
 }
 
+Status ClientDb::reuse_log() { return state_->db.execute("PRAGMA wal_checkpoint(PASSIVE)"); }
+
 Status ClientDb::together(const std::function<Status()>& puts) {
   if (state_->db.in_transaction()) return puts();  // part of an outer together()
   TRY(auto transaction, Transaction::begin(state_->db, Transaction::Kind::write));

@@ -88,6 +88,8 @@ class ClientDb {
 
   // All puts inside `puts` become durable together, or none if it returns an error.
   Status together(const std::function<Status()>& puts);
+  // Moves the write-ahead log into the database, so that the next puts write over it and need no new space.
+  Status reuse_log();
 
  private:
   struct State;

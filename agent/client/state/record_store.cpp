@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "agent/client/state/reserve.h"
 #include "core/base/digests/digest.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
@@ -62,6 +63,15 @@ core::Result<std::map<std::string, core::model::JobPtr>> restore_jobs(ClientDb& 
 }
 
 }  // namespace
+
+core::Result<ClientDb> open_records(store::Env& env, const std::string& state_dir) {
+  const DiskReserve reserve(state_dir);
+  for (;;) {
+    auto db = ClientDb::open(env, state_dir);
+    if (db.ok()) (void)reserve.refill();
+    if (db.ok() || !reserve.is_full(db.error()) || !reserve.spend_on_start()) return db;
+  }
+}
 
 core::Status put_records(ClientDb& db, const std::vector<cc::Record>& records) {
   if (records.empty()) return core::ok_status();

@@ -10,6 +10,8 @@
 
 namespace agent::client {
 
+// Opens the database, on a full disk with the help of the reserve, and then fills the reserve.
+core::Result<store::client_state::ClientDb> open_records(store::Env& env, const std::string& state_dir);
 // Writes all records in one transaction; durable on return. Blocking.
 core::Status put_records(store::client_state::ClientDb& db, const std::vector<core::client::Record>& records);
 // A document that cannot be decoded is logged and skipped, so that one damaged allocation does not stop the

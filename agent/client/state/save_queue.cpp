@@ -8,19 +8,42 @@
 #include "agent/client/state/record_store.h"
 
 namespace agent::client {
+namespace {
+
+// Runs on the worker. `full`: whether the disk is, before and after.
+core::Status put_with_reserve(store::client_state::ClientDb& db, const DiskReserve& reserve,
+                              const std::vector<core::client::Record>& records, bool& full) {
+  for (bool first = true;; first = false) {
+    auto status = put_records(db, records);
+    if (status.ok() && first && full) full = !reserve.refill();
+    if (status.ok() || !reserve.is_full(status.error())) return status;
+    full = true;
+    if (!first && !reserve.spend_on_save()) return core::Error{core::Errc::no_space, status.error().detail};
+    (void)db.reuse_log();  // if this fails, so does the next try
+  }
+}
+
+}  // namespace
 
 SaveQueue::SaveQueue(net::uv::Loop& loop, net::uv::Worker& disk,
-                     std::shared_ptr<store::client_state::ClientDb> db, core::Logger logger,
-                     std::function<void(const core::Error&)> on_failed)
+                     std::shared_ptr<store::client_state::ClientDb> db, DiskReserve reserve,
+                     core::Logger logger, Outlets outlets)
     : disk_(disk),
       db_(std::move(db)),
+      reserve_(std::move(reserve)),
       log_(std::move(logger)),
-      on_failed_(std::move(on_failed)),
+      outlets_(std::move(outlets)),
       save_soon_(loop, [this] { save(); }) {}
 
-void SaveQueue::add(std::vector<core::client::Record> records) {
-  if (records.empty()) return;
-  std::move(records.begin(), records.end(), std::back_inserter(waiting_.records));
+void SaveQueue::Batch::append(Batch later) {
+  std::ranges::move(later.records, std::back_inserter(records));
+  std::ranges::move(later.actions, std::back_inserter(actions));
+  std::ranges::move(later.then, std::back_inserter(then));
+}
+
+void SaveQueue::add(core::client::Save save) {
+  if (save.empty()) return;
+  waiting_.append({std::move(save.records), std::move(save.then), {}});
   if (!saving_) save_soon_.schedule();
 }
 
@@ -29,40 +52,51 @@ void SaveQueue::after(std::function<void()> then) {
   if (!saving_) save_soon_.schedule();
 }
 
+void SaveQueue::finish(Batch& batch) const {
+  outlets_.carry_out(std::move(batch.actions));
+  for (const auto& then : batch.then) then();
+}
+
+// While the disk is full, a batch without records goes to the worker too, which tries to refill the reserve.
 void SaveQueue::save() {
   if (saving_) return;
   auto batch = std::make_shared<Batch>(std::exchange(waiting_, {}));  // a worker's job must be copyable
-  if (batch->records.empty()) {
-    for (const auto& then : batch->then) then();
-    return;
-  }
+  if (batch->records.empty() && (!full_ || batch->actions.empty())) return finish(*batch);
   saving_ = true;
+  batch->full = full_;
   const auto submitted =
-      disk_.submit([db = db_, batch]() -> core::Status { return put_records(*db, batch->records); },
+      disk_.submit([db = db_, reserve = reserve_,
+                    batch] { return put_with_reserve(*db, reserve, batch->records, batch->full); },
                    lifetime_.guard([this, batch](const core::Status& status) { saved(*batch, status); }));
-  if (!submitted.ok()) on_failed_(core::within("client state", submitted.error()));
+  if (!submitted.ok()) outlets_.on_failed(core::within("client state", submitted.error()));
 }
 
+// Of failures in a row the 1st, 2nd, 4th ... are logged.
 void SaveQueue::saved(Batch& batch, const core::Status& status) {
+  if (std::exchange(full_, batch.full) != batch.full) outlets_.on_disk_full(full_);
   saving_ = false;
-  if (!status.ok() && status.error().code == core::Errc::busy) return save_again(batch, status.error());
-  if (!status.ok()) return on_failed_(core::within("client state", status.error()));
-  saves_in_vain_ = 0;
-  for (const auto& then : batch.then) then();
-  save();
-}
-
-// Another program has the database locked, maybe for long. Each try waits for the database's busy timeout.
-// Logs the 1st, 2nd, 4th ... failed try.
-void SaveQueue::save_again(Batch& batch, const core::Error& error) {
+  if (status.ok()) {
+    saves_in_vain_ = 0;
+    finish(batch);
+    return save();
+  }
+  const bool locked = status.error().code == core::Errc::busy;
+  if (!locked && status.error().code != core::Errc::no_space)
+    return outlets_.on_failed(core::within("client state", status.error()));
   ++saves_in_vain_;
-  if ((saves_in_vain_ & (saves_in_vain_ - 1)) == 0)
-    LOG(log_, warn, "another program has the client's state locked: changes of tasks wait for the lock",
-        {"error", error});
-  std::move(waiting_.records.begin(), waiting_.records.end(), std::back_inserter(batch.records));
-  std::move(waiting_.then.begin(), waiting_.then.end(), std::back_inserter(batch.then));
+  const bool logged = (saves_in_vain_ & (saves_in_vain_ - 1)) == 0;
+  batch.append(std::move(waiting_));
   waiting_ = std::move(batch);
-  save();
+  if (locked) {  // maybe for long; each try waits for the database's busy timeout
+    if (logged)
+      LOG(log_, warn, "another program has the client's state locked: changes of tasks wait for the lock",
+          {"error", status.error()});
+    return save();
+  }
+  if (logged)
+    LOG(log_, error, "cannot save the client's state: no task starts until the disk has room",
+        {"error", status.error()});
+  outlets_.overtake(waiting_.actions)();
 }
 
 }  // namespace agent::client

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MPL-2.0
+// What follows a save of the client's state, or its failure on a full disk.
+#include <utility>
+
+#include "agent/client/node_driver.h"
+#include "core/client/unsaved.h"
+
+namespace agent::client {
+
+namespace cc = core::client;
+
+SaveQueue::Outlets NodeDriver::save_outlets() {
+  const auto overtake = [this](SaveQueue::Actions& waiting) -> std::function<void()> {
+    return [this, first = cc::overtake_save(waiting, client_)] {
+      carry_out(first.actions);
+      for (const auto& answer : first.answers) tell(answer);
+    };
+  };
+  return {.carry_out = [this](SaveQueue::Actions actions) { carry_out(std::move(actions)); },
+          .overtake = overtake,
+          .on_disk_full = [this](bool full) { on_disk_full(full); },
+          .on_failed = options_.on_failed};
+}
+
+void NodeDriver::carry_out(SaveQueue::Actions actions) {
+  for (auto& action : actions) std::visit([this](auto& a) { on(a); }, action);
+}
+
+void NodeDriver::on_disk_full(bool full) {
+  if (full)
+    LOG(log_, error, "the disk is full: the client uses its reserve, and stops and collects allocations",
+        {"state_dir", options_.state_dir});
+  else
+    LOG(log_, info, "the disk has room again", {"state_dir", options_.state_dir});
+  tell(cc::DiskChanged{full});
+  change_node([&](core::model::Node& node) {
+    constexpr const char* kFull = "unique.storage.full";
+    auto attributes = node.attributes.to_map();
+    if (full)
+      attributes[kFull] = "true";
+    else
+      attributes.erase(kFull);
+    node.attributes = core::model::StringMap(attributes);
+    return true;
+  });
+}
+
+}  // namespace agent::client
