@@ -134,7 +134,7 @@ void NodeDriver::tell(cc::Input input) {
     for (const auto& id : out.looked_at)
       if (const auto* runner = client_.alloc(id);
           runner != nullptr && runner->preparing() && runner->stopping())
-        setup_.tell(AllocSetup::Stopping{id});
+        setup_.tell(AllocSetup::Stopping{id, runner->hands_data_on()});
     share_cores(out.looked_at);
     for (const auto& id : out.looked_at)
       for (const auto& follower : alloc_followers_) follower(id, client_.alloc(id));

@@ -57,6 +57,7 @@ void NodeDriver::carry_out(AllocSetup::Output& out) {
     if (options_.volumes != nullptr) options_.volumes->unmount(alloc);
     networks_.release(alloc);
   }
+  for (auto& remark : out.remarks) tell(std::move(remark));
   for (auto& prepared : out.prepared) tell(std::move(prepared));
 }
 
