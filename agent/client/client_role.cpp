@@ -153,7 +153,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   core::Rng rng(net::secure::random_seed());
   TRY(auto db,
       store::when_free(
-          [&] { return store::client_state::ClientDb::open(role->env_, config.client.state_dir); },
+          [&] { return open_records(role->env_, config.client.state_dir); },
           [&](const core::Error& error) {
             LOG(log, warn,
                 "another program has the client's state locked: waiting for the lock before starting",
@@ -196,6 +196,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   options.node = std::move(node);
   options.meta = std::move(meta);
   options.seed = rng.next();
+  options.state_dir = config.client.state_dir;
   options.alloc_root = config.client.alloc_dir;
   options.control_root = config.client.state_dir + "/tasks";
   options.client = rules_of(config.client);

@@ -66,6 +66,12 @@ struct TaskNetwork {
   std::vector<std::string> cluster_dns = {};
 };
 
+// A setup step that is running. Destroying the object cancels it.
+class SetupStep {
+ public:
+  virtual ~SetupStep() = default;
+};
+
 struct TaskSpec {
   core::client::TaskId id;
   std::uint64_t run = 0;
@@ -81,6 +87,13 @@ struct TaskSpec {
   // The task does not start: what it needs is fetched, while the allocation's older version still runs.
   bool prefetching = false;
   std::string previous_control = {};  // of the task that it replaces, if that was on this node
+  // The lease that the task has at the time of the call.
+  std::function<std::optional<core::client::Lease>()> current_lease = [] {
+    return std::optional<core::client::Lease>();
+  };
+  // For a driver whose start takes long: call this before the last step. See LaunchGate::await().
+  std::function<std::unique_ptr<SetupStep>(std::function<void()> go)> await_launch =
+      [](const std::function<void()>&) { return std::unique_ptr<SetupStep>(); };
 };
 
 // Whether a text of a task, with `replaced` as its value, would be the same for another allocation.
@@ -152,6 +165,8 @@ class RunningTask {
   // The task need not start any more. A driver whose start takes long should soon report TaskStartFailed;
   // others may ignore this.
   virtual void give_up_start() {}
+  // The task has a lease, and no process holds it. A driver without supervisors starts one.
+  virtual void guard_lease() {}
   // Restricts the task to these processor cores.
   virtual void confine(const std::string& /*cores*/) {}
   // Null if the task is not running.
@@ -173,11 +188,6 @@ class RunningTask {
   static constexpr const char* kNoCommands = "the task's driver does not support exec";
 };
 
-// A setup step that is running. Destroying the object cancels it.
-class SetupStep {
- public:
-  virtual ~SetupStep() = default;
-};
 struct SetupFailure {
   core::Error error;
   bool recoverable = false;                          // a retry may succeed

@@ -69,6 +69,10 @@ core::Status TaskStart::signal(int signal) {
   return task_ ? task_->signal(signal) : core::Error{core::Errc::not_found, "task is not running"};
 }
 
+void TaskStart::guard_lease() {
+  if (task_) task_->guard_lease();
+}
+
 void TaskStart::confine(const std::string& cores) {
   if (task_)
     task_->confine(cores);

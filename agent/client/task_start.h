@@ -27,6 +27,7 @@ class TaskStart final : public RunningTask {
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
   void give_up_start() override;
+  void guard_lease() override;
   void confine(const std::string& cores) override;
   ReadUse use() const override;
   std::optional<TaskAddress> address() const override;

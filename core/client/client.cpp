@@ -4,11 +4,13 @@
 #include <algorithm>
 
 #include "core/base/assert.h"
-#include "core/model/alloc/absence.h"
 #include "core/model/alloc/hand_over.h"
 
 namespace core::client {
 namespace {
+
+// Each measurement is an action, for which a save that has failed is tried again.
+constexpr Duration kMeasureFullDisk = 1s;
 
 bool tells_an_end(const Report& report) {
   return std::any_of(report.updates.begin(), report.updates.end(), [](const auto& update) {
@@ -23,7 +25,7 @@ Client::Client(Config config, Restored restored, Rng rng, Logger logger, Now now
     : config_(config),
       rng_(rng),
       log_(std::move(logger)),
-      started_at_(now.at),
+      presence_(now),
       contact_(rng_.fork()),
       assignments_(rng_.fork(), restored.seen),
       reports_(rng_.fork()),
@@ -43,9 +45,12 @@ Output Client::step(const Input& input, Now now) {
     begun_ = true;
     for (const auto& [id, runner] : allocs_) begin(id, now, out);
   }
+  catch_up(now, out);
   std::visit([&](const auto& in) { on(in, now, out); }, input);
   look_at_touched(now, out);
+  confirm_after_pause();
   contact_.wake(now, out.send);
+  if (!out.send.empty()) presence_.on_sent(now);  // so far only Contact has sent
   assignments_.wake(now, contact_.registered(), out.send);
   if (auto report = reports_.take_due(now, contact_.registered())) {
     if (tells_an_end(*report))
@@ -54,6 +59,7 @@ Output Client::step(const Input& input, Now now) {
       out.send.push_back(std::move(*report));
   }
   save_seen(out);
+  presence_.end_step(next_deadline(), now);
   return out;
 }
 
@@ -69,6 +75,7 @@ std::optional<Instant> Client::next_deadline() const {
   auto next = earlier(contact_.next_deadline(), assignments_.next_deadline(contact_.registered()));
   next = earlier(next, reports_.next_deadline(contact_.registered()));
   next = earlier(next, earlier(deadlines_.next(), disconnects_.next()));
+  next = earlier(next, presence_.next_deadline());
   return earlier(next, begun_ ? collect_at_ : Instant::min());
 }
 
@@ -112,10 +119,7 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
     deadlines_.set(id, *next);
   else
     deadlines_.erase(id);
-  if (const auto next = disconnect_deadline(*runner))
-    disconnects_.set(id, *next);
-  else
-    disconnects_.erase(id);
+  renew_leases(id, out);
 }
 
 // An allocation of which no task has run yet begins when order_ releases it.
@@ -170,6 +174,8 @@ void Client::forget(const AllocId& id, Output& out) {
     reports_.forget(id);
   deadlines_.erase(id);
   disconnects_.erase(id);
+  leased_.erase(id);
+  refetching_.erase(id);
   dead_.erase(id);
   order_.erase(id);
   allocs_.erase(id);
@@ -194,10 +200,13 @@ void Client::on(const Registered& in, Now now, Output& out) {
   LOG(log_, info, "node registered", {"heartbeat_ttl", in.ttl});
   if (contact_.registered()) assignments_.doubt();  // the servers may have lost more than the registration
   contact_.on_registered(in.ttl, now, out.send);
+  presence_.on_answered(in.ttl);
+  renew_leases(out);
   if (assignments_.on_cluster(in.cluster_id)) out.save.records.push_back(assignments_.seen());
 }
 
 void Client::on(const RegisterFailed& in, Now now, Output& out) {
+  presence_.on_failed();
   if (in.error.code == Errc::in_use) return yield_node(in.error, now, out);
   LOG(log_, warn, "registration failed", {"error", in.error});
   contact_.on_register_failed(now);
@@ -214,17 +223,18 @@ void Client::yield_node(const Error& refusal, Now now, Output& out) {
   }
 }
 
-void Client::on(const HeartbeatAnswered& in, Now now, Output&) {
+void Client::on(const HeartbeatAnswered& in, Now now, Output& out) {
   if (const auto heard = contact_.heard_at(); heard && now.at - *heard > 2 * in.ttl)
     LOG(log_, warn, "missed heartbeat", {"since_last", now.at - *heard}, {"heartbeat_ttl", in.ttl});
   contact_.on_heartbeat(in.ttl, now);
-  for (const auto& [id, runner] : allocs_)
-    if (const auto next = disconnect_deadline(runner)) disconnects_.set(id, *next);
+  presence_.on_answered(in.ttl);
+  renew_leases(out);
 }
 
 void Client::on(const HeartbeatFailed& in, Now now, Output& out) {
   LOG(log_, warn, "heartbeat failed", {"error", in.error});
   contact_.on_heartbeat_failed(in.error, now, out.send);
+  presence_.on_failed();
 }
 
 void Client::on(const NodeChanged&, Now now, Output&) { contact_.on_node_changed(now); }
@@ -255,6 +265,7 @@ void Client::on(const Fetched& in, Now now, Output& out) {
     ASSERT(fetched != nullptr);
     if (!assignments_.accept(*fetched)) continue;
     ++accepted;
+    refetching_.erase(fetched->id);
     const auto alloc = jobs_.share(fetched);
     if (auto* runner = find(alloc->id)) {
       reports_.learn(*alloc);
@@ -375,6 +386,11 @@ void Client::on(const DiskMeasured& in, Now now, Output& out) {
   collect(now, out);
 }
 
+void Client::on(const DiskChanged& in, Now now, Output&) {
+  disk_full_ = in.full;
+  if (disk_full_) collect_at_ = now.at;
+}
+
 void Client::on(const CollectAsked& in, Now now, Output& out) {
   const auto ids = in.alloc.empty() ? dead_.all() : std::vector<AllocId>{in.alloc};
   for (const auto& id : ids)
@@ -419,9 +435,8 @@ void Client::on(const Woke&, Now now, Output& out) {
     find(id)->wake(now, out.save.then);
     touch(id);
   }
-  stop_disconnected(now, out);
   if (collect_at_ > now.at) return;
-  collect_at_ = now.at + config_.collection.interval;
+  collect_at_ = now.at + (disk_full_ ? kMeasureFullDisk : config_.collection.interval);
   measure(out);
 }
 
@@ -430,29 +445,6 @@ void Client::measure(Output& out) {
   dead_.set_disk({});
   if (!measuring_) out.save.then.push_back(MeasureDisk{});
   measuring_ = true;
-}
-
-// ---- without servers -----------------------------------------------------------------------------
-
-// A job may limit how long it runs on a node that has lost contact to the servers, because they will have
-// replaced it on another node by then. Between two heartbeats no contact is lost, however short the limit is.
-// The servers begin to count only when the heartbeat is overdue, so the tasks still stop first.
-std::optional<Instant> Client::disconnect_deadline(const AllocRunner& runner) const {
-  if (runner.done() || runner.stopping() || runner.alloc()->job == nullptr) return std::nullopt;
-  const auto* group = runner.alloc()->job->group(runner.alloc()->task_group);
-  const auto after = group == nullptr ? std::nullopt : model::absence(*group).stop_after;
-  if (!after) return std::nullopt;
-  constexpr Duration kAnswerWithin = 5s;
-  const auto overdue = contact_.ttl() + std::min(*after, kAnswerWithin);
-  return contact_.heard_at().value_or(started_at_) + std::max(*after, overdue);
-}
-
-void Client::stop_disconnected(Now now, Output& out) {
-  for (const auto& id : disconnects_.take_due(now.at)) {
-    LOG(log_, warn, "stopping an allocation: no server was reachable for too long", {"alloc", id});
-    find(id)->stop(now, out.save.then);
-    touch(id);
-  }
 }
 
 }  // namespace core::client

@@ -22,6 +22,7 @@
 #include "core/client/contact.h"
 #include "core/client/dead_allocs.h"
 #include "core/client/io.h"
+#include "core/client/lease/presence.h"
 #include "core/client/reports.h"
 #include "core/client/shared_jobs.h"
 #include "core/client/start_order.h"
@@ -47,6 +48,11 @@ class Client {
   const std::map<AllocId, AllocRunner>& allocs() const { return allocs_; }
   bool registered() const { return contact_.registered(); }
   std::optional<Instant> heard_at() const { return contact_.heard_at(); }
+  // Whether the process of a task that is being started may begin now. Not while the servers may have given
+  // its allocation to another node without this agent noticing. Ask again after each step.
+  bool may_launch(const TaskId& id, Now now) const;
+  // The lease to launch the task with; Output::leases renews it.
+  std::optional<Lease> lease(const TaskId& id) const;
 
  private:
   void on(const Registered& in, Now now, Output& out);
@@ -66,6 +72,7 @@ class Client {
   void on(const ChecksReported& in, Now now, Output& out);
   void on(const PrefetchEnded& in, Now now, Output& out);
   void on(const DiskMeasured& in, Now now, Output& out);
+  void on(const DiskChanged& in, Now now, Output& out);
   void on(const Woke& in, Now now, Output& out);
   void on(const RestartAsked& in, Now now, Output& out);
   void on(const SignalAsked& in, Now now, Output& out);
@@ -93,13 +100,19 @@ class Client {
   void look_at_touched(Now now, Output& out);
   void save_seen(Output& out);
   void yield_node(const Error& refusal, Now now, Output& out);
+
+  // client_leases.cpp
+  void catch_up(Now now, Output& out);
+  void confirm_after_pause();
+  void renew_leases(Output& out);
+  void renew_leases(const AllocId& id, Output& out);
   void stop_disconnected(Now now, Output& out);
   std::optional<Instant> disconnect_deadline(const AllocRunner& runner) const;
 
   Config config_;
   Rng rng_;
   Logger log_;
-  Instant started_at_;
+  Presence presence_;
   Contact contact_;
   Assignments assignments_;
   Reports reports_;
@@ -111,9 +124,12 @@ class Client {
   Deadlines<AllocId> disconnects_;  // of allocations that must stop after a time without servers
   std::set<AllocId> touched_;       // by this step: their records, reports and deadlines may have changed
   std::optional<std::set<AllocId>> kept_;  // Assigned::kept; unset until the first list
+  std::set<AllocId> leased_;               // those whose tasks have leases
+  std::set<AllocId> refetching_;           // not confirmed since the agent was paused
   std::size_t removing_ = 0;
   bool begun_ = false;
   bool measuring_ = false;
+  bool disk_full_ = false;
   bool seen_unsaved_ = false;
   bool leaving_ = false;
   Instant collect_at_ = Instant::min();

@@ -91,6 +91,10 @@ void Contact::on_node_changed(Now now) {
     deadline_ = std::min(deadline_.value_or(Instant::max()), now.at + kNodeChangeDelay);
 }
 
+void Contact::beat_by(Instant latest) {
+  if (known_ && deadline_) deadline_ = std::min(*deadline_, latest);
+}
+
 void Contact::wake(Now now, std::vector<Request>& send) {
   if (!deadline_ || *deadline_ > now.at) return;
   ASSERT(waiting_ == Waiting::nothing);

@@ -23,6 +23,8 @@ class Contact {
   void on_heartbeat_failed(const Error& error, Now now, std::vector<Request>& send);
   // Register again soon; several changes in a short time lead to one registration.
   void on_node_changed(Now now);
+  // Brings the next heartbeat forward, if it is planned for later.
+  void beat_by(Instant latest);
   void wake(Now now, std::vector<Request>& send);
 
   std::optional<Instant> next_deadline() const { return deadline_; }

@@ -2,12 +2,14 @@
 // The inputs and outputs of a step of the client.
 //
 // The node does no I/O. Its driver feeds it Inputs, one at a time, and carries out each Output so:
-//   1. send `send` at once: nothing in it depends on this step's save;
+//   1. send `send` and pass on `leases` at once: nothing in them depends on this step's save;
 //   2. write `save.records` in one transaction, in order; when they are written carry out
 //      `save.then` in order. Saves are carried out in the order given.
 // So every action is recorded on disk before it is carried out: if the agent dies between the two, the next
 // one finds a record of what was about to happen. Every action that names an input as its answer gets that
-// input exactly once, whatever happens.
+// input exactly once, whatever happens. For a save that fails on a full disk, see unsaved.h.
+//
+// The last step of a StartTask waits until Client::may_launch() allows it.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +21,7 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
+#include "core/client/lease/lease.h"
 #include "core/client/records.h"
 #include "core/client/task_life.h"
 #include "core/model/alloc/alloc.h"
@@ -31,6 +34,9 @@ namespace core::client {
 struct Now {
   Instant at;
   WallTime wall;
+  Duration suspended{};  // for how long `at` has stood still since the boot, while the machine was suspended
+
+  Instant since_boot() const { return at + suspended; }
 };
 
 // ---- in: the servers -----------------------------------------------------------------------------
@@ -164,6 +170,10 @@ struct DiskMeasured {
   double used_percent = 0;
   double inodes_used_percent = 0;
 };
+// A save has found the disk full, or the disk has room again.
+struct DiskChanged {
+  bool full = false;
+};
 // The time that next_deadline() gave has come. Also the first input of all.
 struct Woke {};
 
@@ -193,7 +203,7 @@ using Input =
                  WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed, AllocPrepared, AllocRemoved,
                  TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
                  TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, TemplateChanged, PrefetchEnded,
-                 DiskMeasured, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked>;
+                 DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 
@@ -278,11 +288,18 @@ struct Save {
   bool empty() const { return records.empty() && then.empty(); }
 };
 
+// For the supervisor of the task's current run, if there is one. No value: the task has no lease any more.
+struct TaskLease {
+  TaskId task;
+  std::optional<Lease> lease;
+};
+
 struct Output {
   std::vector<Request> send;
   Save save;
   std::vector<TaskTransition> transitions;  // to be passed on before `save.then` is carried out
-  std::vector<AllocId> looked_at;           // allocations that may have changed or are gone
+  std::vector<TaskLease> leases;
+  std::vector<AllocId> looked_at;  // allocations that may have changed or are gone
 };
 
 }  // namespace core::client

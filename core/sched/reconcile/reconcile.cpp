@@ -9,6 +9,7 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/hand_over.h"
+#include "core/model/alloc/stop_time.h"
 #include "core/model/alloc/task_end.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/everywhere.h"
@@ -224,18 +225,19 @@ class GroupPass {
   }
 
   // The node is gone, so the servers cannot stop the allocation. If its client stops it after some time
-  // without servers (stop_on_client_after), it keeps its place until then.
+  // without servers (stop_on_client_after), it keeps its place until its tasks have ended.
   void sort_in_gone(const AllocPtr& alloc) {
     if (may_come_back(alloc, setting_, out_)) return sort_in_away(alloc);
     const auto node = setting_.view().node(alloc->node_id);
     const auto after = model::absence(group_).stop_after.value_or(Duration{});
-    if (!node || after <= Duration::zero() ||
-        node->status_updated_at + after - setting_.now <= kRescheduleWindow) {
+    const auto* placed = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
+    const auto ended = after + model::stop_time(placed != nullptr ? *placed : group_);
+    if (!node || after <= Duration::zero() || node->status_updated_at + ended <= setting_.now) {
       lost_.push_back(alloc);
       return;
     }
     kept_.push_back(alloc);
-    if (!awaited(*alloc)) out_.later.push_back({alloc, node->status_updated_at + after});
+    if (!awaited(*alloc)) out_.later.push_back({alloc, node->status_updated_at + ended + kRescheduleWindow});
   }
 
   // A failed allocation that may not be rescheduled, or not yet, keeps its place.
