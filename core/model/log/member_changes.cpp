@@ -63,13 +63,16 @@ bool is_free_name(const std::string& name, const MemberState& state) {
                                          }).empty();
 }
 
-// A machine whose data directory was wiped comes back as a new node, once its old one is down.
+// A machine whose data directory was wiped comes back as a new node, once its old one is down. A copy of the
+// certificate at another address does not: it would lock out the original during a reboot.
 Status check_own_node(const ClusterMember& member, const Node& node, const MemberState& state) {
   const auto own = member.node.empty() || member.node == node.id ? nullptr : state.node(member.node);
-  if (!own || own->away()) return ok_status();
-  return Error{Errc::rejected, "the certificate of member " + quoted(member.name) + " belongs to node " +
-                                   own->id.text +
-                                   ", which is not down: another machine needs a ticket of its own"};
+  if (!own || (own->away() && own->http_addr == node.http_addr)) return ok_status();
+  return Error{
+      Errc::rejected,
+      "the certificate of member " + quoted(member.name) + " belongs to node " + own->id.text + ": " +
+          (own->http_addr == node.http_addr ? "this machine can register a new node once that one is down"
+                                            : "this machine needs a ticket of its own")};
 }
 
 }  // namespace

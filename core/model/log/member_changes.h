@@ -36,7 +36,7 @@ Result<RecordsChanged> changes_of(const MemberRevoked& event, const MemberState&
 
 // The holder of this certificate speaks for the node, whose secret it has shown. Binds the two, so that at
 // most one member names a node. Changes nothing if they are bound and have one name. Errc::rejected if the
-// certificate has another live node, the node has another valid certificate, or the pool is not the ticket's.
+// certificate has another node, the node has another valid certificate, or the pool is not the ticket's.
 Result<RecordsChanged> binding(const CertifiedMember& sender, const Node& node, const MemberState& state);
 
 }  // namespace core::model

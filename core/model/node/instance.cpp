@@ -36,7 +36,7 @@ Status check_instance(const Node& stored, std::string_view instance) {
 Error duplicate_of(const Node& stored) {
   return {Errc::in_use, "this machine is a duplicate: another machine, at " + stored.http_addr +
                             ", is registered as node " + stored.id.text +
-                            ". If this machine is a clone, run `nomad cluster leave` or empty its data_dir"};
+                            ". Empty the data_dir of the clone, then restart this agent"};
 }
 
 }  // namespace core::model

@@ -170,9 +170,12 @@ Result<std::optional<model::CertifiedMember>> check_registration(RegisterNode& c
                                                                  const Setting& s) {
   const auto& seen = command.witnessed;
   auto& node = command.node;
+  // A known duplicate has an outdated copy of the node's data. It must not take over when the original
+  // reboots.
+  if (stored != nullptr && command.was_duplicate)
+    TRY(model::check_instance(*stored, model::instance_of(node)));
   if (stored != nullptr && model::contests(node, *stored)) {
-    // A known duplicate waits until the node is down. Else it would take over whenever the original restarts.
-    if (seen.holder == Holder::answers || command.was_duplicate) return model::duplicate_of(*stored);
+    if (seen.holder == Holder::answers) return model::duplicate_of(*stored);
     TRY(model::check_holder_settled(node, *stored, s.now));
     // The server was behind the leader. One of an earlier release never asks.
     if (seen.holder == Holder::unasked && has_member_events(s.view))
