@@ -39,14 +39,20 @@ core::Result<std::unique_ptr<Authority>> Authority::open(Dependencies deps, cons
                                                          core::Logger logger) {
   std::unique_ptr<Authority> out(new Authority(deps, config, std::move(logger)));
   if (config.tls.ca_key_file.empty()) return out;
-  TRY(out->own_.certificate, net::tls::read_pem(config.tls.ca_file));
-  TRY(out->own_.key, net::tls::read_pem(config.tls.ca_key_file));
-  if (const auto tried = net::tls::make_certificate({.name = "trial", .names = {"trial.nomad"}}, out->own_);
-      !tried.ok())
-    return core::within("tls.ca_key_file", tried.error());
-  TRY(const auto facts, net::tls::read_certificate(out->own_.certificate));
-  out->fingerprint_ = facts.fingerprint;
+  net::tls::Certificate own;
+  TRY(own.certificate, net::tls::read_pem(config.tls.ca_file));
+  TRY(own.key, net::tls::read_pem(config.tls.ca_key_file));
+  if (const auto used = out->use(std::move(own)); !used.ok())
+    return core::within("tls.ca_key_file", used.error());
   return out;
+}
+
+core::Status Authority::use(net::tls::Certificate own) {
+  TRY(net::tls::make_certificate({.name = "trial", .names = {"trial.nomad"}}, own));
+  TRY(const auto facts, net::tls::read_certificate(own.certificate));
+  own_ = std::move(own);
+  fingerprint_ = facts.fingerprint;
+  return core::ok_status();
 }
 
 core::server::ServerSecrets Authority::secrets() const {

@@ -32,6 +32,9 @@ class Authority {
   static core::Result<std::unique_ptr<Authority>> open(Dependencies deps, const config::Config& config,
                                                        core::Logger logger);
 
+  // Signs with this CA from now on. Fails, and changes nothing, if the key does not fit the certificate.
+  core::Status use(net::tls::Certificate own);
+
   bool signs() const { return !own_.key.empty(); }
   const std::string& certificate() const { return own_.certificate; }
   // The secrets that a joining server needs.
