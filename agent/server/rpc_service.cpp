@@ -125,7 +125,7 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
   auto asked = decode_query(body, acl_.enforced());
   if (!asked.ok()) return done(asked.error());
   if (asked->is<cs::ResolveToken>())
-    return identities_.report(std::string(asked->id()),
+    return identities_.report(*asked,
                               [&driver = driver_, done](const core::Result<core::acl::Report>& report) {
                                 if (!report.ok()) return done(report.error());
                                 done(core::to_compact_json(cs::QueryReply{.found = true,
