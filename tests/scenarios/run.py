@@ -10,13 +10,14 @@ import cluster
 import containers
 import guards
 import guide
+import identity
 import images
 import moving
 import reaching
 import recipes
 import runner
 
-MODULES = [cluster, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, identity, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
