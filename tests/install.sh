@@ -35,5 +35,8 @@ check "the example configuration is valid" "$to/bin/nomad" config validate "$roo
 echo '# mine' >"$root/etc/nomad.d/nomad.hcl"
 put
 check "a configuration that is there stays" grep -qx '# mine' "$root/etc/nomad.d/nomad.hcl"
+mv "$root/etc/nomad.d/nomad.hcl" "$root/etc/nomad.d/cluster.hcl"
+put
+check "another configuration gets no nomad.hcl beside it" test ! -e "$root/etc/nomad.d/nomad.hcl"
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]
