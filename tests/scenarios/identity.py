@@ -29,6 +29,7 @@ def cloned_client(results: Results) -> None:
     host.until('the clone is refused', lambda: logged('clone', 'this machine is a duplicate'))
     host.until('the node has an event', lambda: 'Refused a duplicate' in api.command('node', 'status', node)[1])
     results.check(logged('s0', 'duplicate') > 0, 'the server does not log the duplicate')
+    results.check('duplicate of node c0' in api.command('doctor')[1], 'doctor does not name the duplicate')
 
     # The original restarts with a new instance, as after a reboot: its state directory has another inode.
     original.stop()

@@ -17,6 +17,16 @@ namespace {
 // A duplicate tries again and again. It must not push everything else out of the node's events.
 constexpr Duration kDuplicateReportedEvery = std::chrono::hours(1);
 
+// The address of the last duplicate of the node that was reported in this time.
+std::optional<std::string> duplicate_within(const model::Node& node, Duration time, WallTime now) {
+  std::optional<std::string> address;
+  for (const auto& event : node.events)
+    if (const auto found = event->details.find(model::kDuplicateDetail);
+        found != event->details.end() && now - event->timestamp.at < time)
+      address = found->second;
+  return address;
+}
+
 bool has_member_events(const model::StateView& view) { return model::cluster_level(view) >= kLevel4; }
 
 Status check_stores_members(const model::StateView& view) {
@@ -119,10 +129,7 @@ Result<Prepared> prepare(const StoreLedger& command, Setting& s) { return prepar
 Result<Prepared> prepare(const ReportDuplicate& command, Setting& s) {
   const auto node = s.view.node(command.node);
   if (!node) return Error{Errc::not_found, "node not found"};
-  const bool reported = std::ranges::any_of(node->events, [&](const auto& event) {
-    return event->details.contains(model::kDuplicateDetail) &&
-           s.now - event->timestamp.at < kDuplicateReportedEvery;
-  });
+  const bool reported = duplicate_within(*node, kDuplicateReportedEvery, s.now).has_value();
   if (reported || !has_member_events(s.view)) return Prepared(Answer{});
   return Prepared(Write{model::DuplicateRefused{command.node, command.address}, Answer{}});
 }
@@ -201,6 +208,15 @@ Result<std::optional<model::MemberBound>> check_heartbeat(const UpdateNodeStatus
       if (member->node == node.id && !member->removed) return Bind();
   TRY(const auto change, model::binding(sender, node, model::member_state(s.view, s.now)));
   return change.records.empty() ? Bind() : Bind({sender, node.id});
+}
+
+std::vector<std::string> recent_duplicates(const model::StateView& view, WallTime now) {
+  std::vector<std::string> out;
+  view.each_node([&](const model::NodePtr& node) {
+    if (const auto address = duplicate_within(*node, kDuplicateReportedEvery + std::chrono::minutes(1), now))
+      out.push_back("refused a duplicate of node " + node->name + " at " + *address);
+  });
+  return out;
 }
 
 }  // namespace core::server

@@ -26,5 +26,7 @@ Result<std::optional<model::CertifiedMember>> check_registration(RegisterNode& c
 // The same for a heartbeat. Returns the event that binds the node to its member, if that is still to do.
 Result<std::optional<model::MemberBound>> check_heartbeat(const UpdateNodeStatus& command,
                                                           const model::Node& node, const Setting& s);
+// For `doctor`: one sentence for each node whose duplicate may still be trying to register.
+std::vector<std::string> recent_duplicates(const model::StateView& view, WallTime now);
 
 }  // namespace core::server

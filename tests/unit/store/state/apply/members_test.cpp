@@ -270,4 +270,6 @@ TEST_CASE("a duplicate is in the node's events once an hour", "[server][members]
   CHECK(events_after(0s) == 2);
   CHECK(events_after(59min) == 2);
   CHECK(events_after(2min) == 3);
+  CHECK(recent_duplicates(c.view(), c.feed.time() + 1h).size() == 1);
+  CHECK(recent_duplicates(c.view(), c.feed.time() + 2h).empty());
 }
