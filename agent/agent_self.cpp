@@ -13,6 +13,7 @@
 #include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/base/version.h"
+#include "core/server/commands/members.h"
 
 namespace agent {
 namespace {
@@ -47,17 +48,21 @@ void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
       ports.push_back({member.name, other->rpc_address()});
       ports.push_back({member.name, to_string(member.endpoint)});
     });
-  find_closed_ports(loop_, ports,
-                    lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) {
-                      const auto gather = [config = config_, closed = std::move(closed), now = loop_.wall()] {
-                        auto facts = facts_of(config);
-                        facts.closed_ports = closed;
-                        facts.time = {now};
-                        return core::Result<core::server::AgentFacts>(std::move(facts));
-                      };
-                      if (const auto submitted = streams_->worker.submit(gather, done); !submitted.ok())
-                        done(submitted.error());
-                    }));
+  find_closed_ports(
+      loop_, ports, lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) {
+        std::vector<std::string> duplicates;
+        if (server_ && server_->leads())
+          duplicates = core::server::recent_duplicates(*server_->state(), loop_.wall());
+        const auto gather = [config = config_, closed = std::move(closed), duplicates, now = loop_.wall()] {
+          auto facts = facts_of(config);
+          facts.closed_ports = closed;
+          facts.duplicates = duplicates;
+          facts.time = {now};
+          return core::Result<core::server::AgentFacts>(std::move(facts));
+        };
+        if (const auto submitted = streams_->worker.submit(gather, done); !submitted.ok())
+          done(submitted.error());
+      }));
 }
 
 void Agent::offer_rendezvous(http::Self& self) {

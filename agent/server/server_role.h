@@ -126,6 +126,7 @@ class ServerRole {
   bool has_leader() const { return driver_->status().leader.has_value(); }
   // The Raft configuration as /v1/operator/raft/configuration shows it.
   std::string raft_json() const;
+  std::shared_ptr<const core::model::StateView> state() const { return driver_->view(); }
   bool unformed() const { return driver_->configuration().peers.empty(); }
   const config::Schedulers& schedulers() const { return schedulers_; }
   // Holds until the agent is restarted. REQUIRES: their check() passes.

@@ -27,6 +27,7 @@ struct AgentFacts {
   std::string cgroups;                    // why tasks get no limits; empty: they do
   std::vector<std::string> packages;      // the packages that a client lacks
   std::vector<std::string> closed_ports;  // of other servers, each with its error
+  std::vector<std::string> duplicates;    // from the leader: recent_duplicates()
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &AgentFacts::name);
@@ -45,6 +46,7 @@ struct AgentFacts {
     visit("Cgroups", &AgentFacts::cgroups);
     visit("MissingPackages", &AgentFacts::packages);
     visit("ClosedPorts", &AgentFacts::closed_ports);
+    visit("Duplicates", &AgentFacts::duplicates);
   }
 };
 
