@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
-// Makes the backups of `snapshot_schedule` while this server leads, and any server's on request.
-//
-//   make sure of a root key ─> seal the servers' keys into the state ─> save a snapshot
-//     ─> store it, read it back ─> delete the surplus ─> note the outcome in the state
+// The I/O of backups: does what core/server/cluster/backup_duty.h asks for.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "agent/server/archives.h"
 #include "agent/server/enrollment/authority.h"
 #include "agent/server/keys/wrapping_keys.h"
 #include "core/metrics/registry.h"
-#include "net/uv/timer.h"
 #include "net/uv/worker.h"
 
 namespace agent::server {
@@ -34,32 +30,37 @@ class Backups {
           core::Logger logger);
 
   // The status of backups, as far as this server has applied the log.
-  core::server::BackupStatus status() const;
+  core::server::BackupStatus status() const { return deps_.driver.backup_status(); }
   // Errc::busy while a backup is in progress; unsupported without a schedule.
   void save(net::uv::Done<core::server::BackupStatus> done);
   // Later backups have the keys, sealed for the holder of this key. `public_key`: in base64.
   void seal_for(const std::string& public_key, net::uv::Done<core::Unit> done);
+  // Seals the present keys for the present recovery key. Succeeds if there is none.
+  void seal_keys(net::uv::Done<core::Unit> done);
   void set_gauges();
 
  private:
-  void save_if_due();
-  void seal_keys(net::uv::Done<core::Unit> done);
-  void write_kit(const std::string& public_key, std::optional<core::Index> only_if,
-                 net::uv::Done<core::Unit> done);
-  void store(SavedState state);
-  void note(core::server::BackupStatus outcome);
-  void failed(const core::Error& error);
+  void carry_out(core::server::backup::Output& out);
+  void start(const core::server::backup::GatherKeys& work);
+  void start(const core::server::backup::SealKit& work);
+  void start(const core::server::backup::Submit& work);
+  void start(const core::server::backup::SaveState& work);
+  void start(const core::server::backup::DropState& work);
+  void start(const core::server::backup::Store& work);
+  void start(const core::server::backup::Prune& work);
+  void answer(core::server::backup::Done done) { deps_.driver.tell_backups({std::move(done)}); }
+  void on_worker(std::function<core::Result<core::server::backup::Done>()> work);
+  void write_kit(const std::string& public_key, core::Index renews, net::uv::Done<core::Unit> done);
+  core::Result<std::string> sealed_kit(const std::string& public_key) const;
 
   Dependencies deps_;
   std::optional<core::server::BackupPlan> plan_;
-  std::string name_;
   core::Logger log_;
   core::metrics::Gauge age_, failing_;
-  core::WallTime leading_since_;
-  std::optional<core::server::BackupStatus> unnoted_;  // an outcome that the state could not take
-  net::uv::Done<core::server::BackupStatus> saving_;   // set while a backup is being made
+  SavedState state_;  // between SaveState and Store
+  std::map<core::server::Ticket, net::uv::Done<core::server::BackupStatus>> asking_;
+  core::server::Ticket last_ticket_ = 0;
   std::optional<net::uv::Worker> worker_;
-  net::uv::Timer timer_;
   net::uv::Lifetime lifetime_;
 };
 

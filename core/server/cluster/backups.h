@@ -9,12 +9,14 @@
 
 #include "core/base/fields.h"
 #include "core/base/time.h"
-#include "core/model/record.h"
+#include "core/model/log/event_backups.h"
 
 namespace core::server {
 
-inline const model::RecordKey kBackupRecord{model::RecordKind::cluster, "backup"};
-inline const model::RecordKey kRecoveryRecord{model::RecordKind::cluster, "recovery"};
+using model::BackupStatus;
+using model::kBackupRecord;
+using model::kRecoveryRecord;
+using model::RecoveryRecord;
 
 inline model::Record cluster_record(const model::RecordKey& key, std::string json) {
   return {
@@ -36,37 +38,6 @@ struct BackupPlan {
     visit("S3Region", &BackupPlan::s3_region);
     visit("S3AccessKey", &BackupPlan::s3_access_key);
     visit("S3SecretKey", &BackupPlan::s3_secret_key);
-  }
-};
-
-struct BackupStatus {
-  Duration every{};  // 0: the server that answers has no schedule
-  Timestamp saved;   // the newest good backup, and the following four
-  std::string where, server;
-  std::uint64_t bytes = 0;
-  bool has_keys = false;
-  Timestamp attempted;
-  std::string error;  // of that attempt
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Every", &BackupStatus::every);
-    visit("Saved", &BackupStatus::saved);
-    visit("Where", &BackupStatus::where);
-    visit("Server", &BackupStatus::server);
-    visit("Bytes", &BackupStatus::bytes);
-    visit("HasKeys", &BackupStatus::has_keys);
-    visit("Attempted", &BackupStatus::attempted);
-    visit("Error", &BackupStatus::error);
-  }
-};
-
-struct RecoveryRecord {  // both in base64
-  std::string public_key;
-  std::string sealed;  // a RecoveryKit (enrollment.h)
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("PublicKey", &RecoveryRecord::public_key);
-    visit("Sealed", &RecoveryRecord::sealed);
   }
 };
 

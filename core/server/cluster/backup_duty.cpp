@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/cluster/backup_duty.h"
+
+#include <utility>
+
+#include "core/model/settings/cluster_level.h"
+#include "core/model/stored_record.h"
+#include "core/server/cluster/backups.h"
+
+namespace core::server {
+namespace {
+
+// The schedule follows the wall clock and the state, and both may jump.
+constexpr Duration kBackupLooksApart = std::chrono::seconds(1);
+constexpr int kBackupRounds = 3;
+constexpr const char* kSealingFailed = "encrypting the keys for the backup: ";
+
+Index kit_index(const model::StateView& view) {
+  const auto record = view.record(kRecoveryRecord);
+  return record ? record->modify_index : Index{};
+}
+
+Command noting_command(const model::StateView& view, const BackupStatus& before,
+                       const BackupStatus& attempt) {
+  if (model::cluster_level(view) >= kLevel4) return NoteBackup{{attempt}};
+  ChangeRecords command;
+  command.change.records.push_back(cluster_record(kBackupRecord, to_json(before.after(attempt))));
+  return command;
+}
+
+}  // namespace
+
+Command sealing_command(const model::StateView& view, model::RecoveryKitSealed sealed) {
+  if (model::cluster_level(view) >= kLevel4) return SealRecoveryKit{std::move(sealed)};
+  ChangeRecords command;
+  if (sealed.renews != Index{}) command.change.only_if.push_back({kRecoveryRecord, sealed.renews});
+  command.change.records.push_back(cluster_record(kRecoveryRecord, to_json(sealed.kit)));
+  return command;
+}
+
+BackupStatus BackupDuty::status(const model::StateView& view) const {
+  const auto record = view.record(kBackupRecord);
+  const auto* stored = record ? model::contents_of<BackupStatus>(*record) : nullptr;
+  auto out = stored != nullptr ? *stored : BackupStatus{};
+  if (unnoted_ && unnoted_->attempted > out.attempted) out = out.after(*unnoted_);
+  out.every = schedule_.every;
+  return out;
+}
+
+void BackupDuty::advance(const Moment& at, backup::Output& out) {
+  if (!at.leads || schedule_.every <= Duration::zero()) return leading_.reset();
+  if (!leading_) leading_ = Leading{at.wall, at.now};
+  if (run_ || at.now < leading_->look_at) return;
+  leading_->look_at = at.now + kBackupLooksApart;
+  if (backup_due(status(at.view), schedule_.every, leading_->since, at.wall)) on(backup::Asked{}, at, out);
+}
+
+std::optional<Instant> BackupDuty::next_deadline() const {
+  return leading_ && !run_ ? std::optional(leading_->look_at) : std::nullopt;
+}
+
+void BackupDuty::step(const backup::Input& input, const Moment& at, backup::Output& out) {
+  std::visit([&](const auto& in) { on(in, at, out); }, input.what);
+}
+
+void BackupDuty::on(const backup::Asked& in, const Moment&, backup::Output& out) {
+  if (schedule_.every <= Duration::zero())
+    return out.ended.push_back({in.ticket, Error{Errc::unsupported, "this server has no snapshot_schedule"}});
+  if (run_) return out.ended.push_back({in.ticket, Error{Errc::busy, "another backup is in progress"}});
+  run_ = Run{.ticket = in.ticket};
+  enter(Stage::gathering, backup::GatherKeys{}, out);
+}
+
+void BackupDuty::enter(Stage stage, backup::Work work, backup::Output& out) {
+  run_->stage = stage;
+  out.work.push_back(std::move(work));
+}
+
+void BackupDuty::on(const backup::Done& in, const Moment& at, backup::Output& out) {
+  ASSERT(run_);
+  auto& run = *run_;
+  const bool ok = in.status.ok();
+  const auto error = ok ? std::string() : in.status.error().detail;
+  switch (run.stage) {
+    case Stage::gathering:
+      return ok ? seal(at, out) : note(kSealingFailed + error, at, out);
+    case Stage::sealing:
+      if (!ok) return note(kSealingFailed + error, at, out);
+      return enter(Stage::writing_kit,
+                   backup::Submit{sealing_command(at.view, {{run.public_key, in.text}, run.kit})}, out);
+    case Stage::writing_kit:
+      if (!ok && in.status.error().code == Errc::conflict) return begin_again(at, out);
+      if (!ok) return note(kSealingFailed + error, at, out);
+      run.kit = in.index;
+      return enter(Stage::saving, backup::SaveState{}, out);
+    case Stage::saving:
+      if (!ok) return note(error, at, out);
+      // A new recovery key or a restore came between: the snapshot may have a kit that lacks its keys.
+      if (kit_index(at.view) != run.kit) return enter(Stage::dropping, backup::DropState{}, out);
+      run.attempt.attempted = {at.wall};
+      return enter(Stage::storing, backup::Store{at.wall}, out);
+    case Stage::dropping:
+      return begin_again(at, out);
+    case Stage::storing:
+      if (!ok) return note(error, at, out);
+      run.attempt.saved = run.attempt.attempted;
+      run.attempt.where = in.text;
+      run.attempt.server = schedule_.server;
+      run.attempt.bytes = in.bytes;
+      run.attempt.has_keys = run.kit != Index{};
+      return enter(Stage::pruning, backup::Prune{run.attempt.saved.at, schedule_.keep}, out);
+    case Stage::pruning:
+      return note(ok ? "" : "deleting old backups: " + error, at, out);
+    case Stage::noting:
+      out.ended.push_back({run.ticket, status(at.view).after(run.attempt)});
+      return run_.reset();
+  }
+  UNREACHABLE();
+}
+
+void BackupDuty::seal(const Moment& at, backup::Output& out) {
+  const auto record = at.view.record(kRecoveryRecord);
+  run_->kit = kit_index(at.view);
+  if (!record) return enter(Stage::saving, backup::SaveState{}, out);
+  const auto recovery = model::decode_record<RecoveryRecord>(*record);
+  if (!recovery.ok()) return note(kSealingFailed + recovery.error().detail, at, out);
+  run_->public_key = recovery->public_key;
+  enter(Stage::sealing, backup::SealKit{run_->public_key}, out);
+}
+
+void BackupDuty::begin_again(const Moment& at, backup::Output& out) {
+  if (++run_->rounds > kBackupRounds)
+    return note("the recovery kit changed during each attempt to save the state", at, out);
+  enter(Stage::gathering, backup::GatherKeys{}, out);
+}
+
+void BackupDuty::note(std::string error, const Moment& at, backup::Output& out) {
+  auto& attempt = run_->attempt;
+  attempt.every = schedule_.every;
+  if (!attempt.saved.at.set()) attempt.attempted = {at.wall};
+  attempt.error = std::move(error);
+  auto command = noting_command(at.view, status(at.view), attempt);
+  unnoted_ = attempt;
+  enter(Stage::noting, backup::Submit{std::move(command)}, out);
+}
+
+}  // namespace core::server

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: MPL-2.0
+// What a server's backups ask of its driver, and what they are told (backup_duty.h).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/server/commands/command.h"
+#include "core/server/watch_key.h"
+
+namespace core::server::backup {
+
+struct Schedule {
+  Duration every{};  // 0: this server makes no backups
+  std::int64_t keep = 1;
+  std::string server;  // its name
+};
+
+// ---- out: each is answered by one Done, and none is asked before the last is answered ----
+
+// Make sure that there is a root key, and get the wrapping keys that other servers have.
+struct GatherKeys {};
+// Encrypt the cluster's keys for this public key, into Done::text. Fails unless they decrypt all variables.
+struct SealKit {
+  std::string public_key;
+};
+// Submit this to the leader; Done::index is that of the answer.
+struct Submit {
+  Command command;
+};
+// Save the current state, and keep it for Store.
+struct SaveState {};
+// Drop what SaveState has kept.
+struct DropState {};
+// Store it under the cluster's name for this time, read it back and compare. Done::text says where it is,
+// and Done::bytes how large.
+struct Store {
+  WallTime at;
+};
+// Delete the cluster's backups that surplus_backups() names.
+struct Prune {
+  WallTime newest;
+  std::int64_t keep = 1;
+};
+using Work = std::variant<GatherKeys, SealKit, Submit, SaveState, DropState, Store, Prune>;
+
+// An attempt is over. `ticket`: of who asked for it; 0 for the schedule.
+struct Ended {
+  Ticket ticket = 0;
+  Result<model::BackupStatus> status;  // an error if none was made
+};
+struct Output {
+  std::vector<Work> work;
+  std::vector<Ended> ended;
+};
+
+// ---- in ----
+
+// Make a backup now, whether or not this server leads.
+struct Asked {
+  Ticket ticket = 0;
+};
+struct Done {
+  Status status = Unit{};
+  std::string text = {};
+  std::uint64_t bytes = 0;
+  Index index = {};
+};
+struct Input {
+  std::variant<Asked, Done> what;
+};
+
+}  // namespace core::server::backup

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MPL-2.0
+// The writes of a backup (core/server/cluster/backup_duty.h). Only servers send them, from kLevel4 on.
+#pragma once
+
+#include "core/model/log/event_backups.h"
+
+namespace core::server {
+
+struct NoteBackup {
+  static constexpr const char* kName = "Cluster.NoteBackup";
+  model::BackupNoted noted;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Noted", &NoteBackup::noted);
+  }
+};
+struct SealRecoveryKit {
+  static constexpr const char* kName = "Cluster.SealRecoveryKit";
+  model::RecoveryKitSealed sealed;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Sealed", &SealRecoveryKit::sealed);
+  }
+};
+
+}  // namespace core::server
