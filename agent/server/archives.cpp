@@ -82,6 +82,7 @@ Status check_space(store::Env& env, const std::string& directory, std::uint64_t 
 struct CheckedUpload {
   store::snapshot::Trailer trailer;
   core::FeatureLevel level;
+  std::shared_ptr<const core::model::StateView> view;
 };
 
 // The first database_bytes of a snapshot are the database.
@@ -100,7 +101,7 @@ Result<CheckedUpload> check_upload(store::Env& env, store::File& file, const Arc
   TRY(const auto image, store::state::open_image(next, {.scratch_path = options.directory + "/upload.check",
                                                         .digest = core::to_hex(trailer->digest),
                                                         .region = options.region}));
-  return CheckedUpload{std::move(*trailer), image.level};
+  return CheckedUpload{std::move(*trailer), image.level, image.view};
 }
 
 }  // namespace
@@ -112,15 +113,19 @@ struct Archives::Coming {
   std::unique_ptr<store::File> file;  // used on the worker only
   std::uint64_t size = 0, sent = 0;   // bytes of its database
   std::string digest;
-  net::uv::Done<core::Index> done;
+  RestoreOptions options;
+  core::server::RestorePlan plan;
+  net::uv::Done<Restoration> done;
 };
 
 Archives::Archives(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, Forwarder& forwarder,
-                   Queries& queries, Options options, core::Rng rng, core::Logger logger)
+                   Queries& queries, WrappingKeys& wrapping, Options options, core::Rng rng,
+                   core::Logger logger)
     : env_(env),
       driver_(driver),
       forwarder_(forwarder),
       queries_(queries),
+      wrapping_(wrapping),
       options_(std::move(options)),
       rng_(rng),
       log_(std::move(logger)),
@@ -151,12 +156,13 @@ void Archives::make(net::uv::Done<SavedState> done) {
   }));
 }
 
-void Archives::restore(ByteSource snapshot, net::uv::Done<core::Index> done) {
+void Archives::restore(ByteSource snapshot, RestoreOptions options, net::uv::Done<Restoration> done) {
   if (restoring_) return done(Error{Errc::busy, "another snapshot is being restored; try again later"});
   restoring_ = true;
   auto coming = std::make_shared<Coming>();
   coming->name = core::make_uuid(rng_);
   coming->source = std::move(snapshot);
+  coming->options = options;
   coming->done = std::move(done);
   receive(coming);
 }
@@ -197,16 +203,39 @@ void Archives::check(const ComingPtr& coming) {
         coming->size = checked.trailer.database_bytes;
         coming->digest = core::to_hex(checked.trailer.digest);
         // The level in force is the leader's, which this server may not have applied yet.
-        queries_.confirm(lifetime_.guard([this, coming, level = checked.level](
-                                             const Result<core::server::QueryAnswer>& current) {
-          if (!current.ok()) return finish(coming, current.error());
-          if (level <= core::model::cluster_level(*driver_.view())) return send_next(coming);
-          finish(coming,
-                 Error{Errc::rejected,
-                       "the snapshot needs release " + release_of(level) +
-                           " on all servers, and one runs an earlier release or has not been reached yet"});
-        }));
+        queries_.confirm(
+            lifetime_.guard([this, coming, checked](const Result<core::server::QueryAnswer>& current) {
+              if (!current.ok()) return finish(coming, current.error());
+              wrapping_.reread(lifetime_.guard([this, coming, checked](const Status& read) {
+                read.ok() ? judge(coming, *checked.view, checked.level) : finish(coming, read.error());
+              }));
+            }));
       });
+}
+
+void Archives::judge(const ComingPtr& coming, const core::model::StateView& snapshot,
+                     core::FeatureLevel level) {
+  if (level > core::model::cluster_level(*driver_.view()))
+    return finish(coming,
+                  Error{Errc::rejected,
+                        "the snapshot needs release " + release_of(level) +
+                            " on all servers, and one runs an earlier release or has not been reached yet"});
+  const auto unreadable = unreadable_variables(snapshot, wrapping_.keys());
+  if (coming->options.plan) {
+    coming->plan = core::server::plan_restore(driver_.view().get(), snapshot);
+    coming->plan.unreadable = unreadable;
+    return finish(coming, core::Index{});
+  }
+  if (unreadable == 0 || coming->options.without_keys) return send_next(coming);
+  finish(
+      coming,
+      Error{Errc::rejected,
+            "these servers lack the key that decrypts " + std::to_string(unreadable) +
+                " of the snapshot's variables, so nothing was changed. Copy the file secrets.keyring from a "
+                "server of the snapshot's cluster to " +
+                wrapping_.path() +
+                " on this server, and restore again. To restore without those variables, use -without-keys "
+                "(the parameter without_keys=true)"});
 }
 
 void Archives::send_next(const ComingPtr& coming) {
@@ -260,11 +289,14 @@ void Archives::await_outcome(const ComingPtr& coming, const Error& unknown) {
 
 void Archives::finish(const ComingPtr& coming, Result<core::Index> result) {
   restoring_ = false;
-  if (result.ok())
-    LOG(log_, warn, "restored a snapshot; it replaces the state", {"index", *result});
-  else
+  const auto done = std::exchange(coming->done, nullptr);
+  if (!result.ok()) {
     LOG(log_, warn, "a snapshot was not restored", {"error", result.error()});
-  std::exchange(coming->done, nullptr)(std::move(result));
+    return done(result.error());
+  }
+  if (!coming->options.plan)
+    LOG(log_, warn, "restored a snapshot; it replaces the state", {"index", *result});
+  done(Restoration{*result, std::move(coming->plan)});
 }
 
 }  // namespace agent::server

@@ -3,8 +3,8 @@
 // the format of a server's own snapshots (docs/formats/snapshot.md), checksums included.
 //
 //   save:    confirm that the state is current (unless `stale`) ─> store it ─> write the file on a thread
-//   restore: receive it into a file ─> check the file ─> send it piece by piece through the log
-//            ─> RestoreSnapshot
+//   restore: receive it into a file ─> check the file and its keys ─> send it piece by piece through
+//            the log ─> RestoreSnapshot. A plan ends after the checks.
 //
 // Neither holds more than a few pieces of the snapshot in memory.
 //
@@ -16,6 +16,7 @@
 
 #include "agent/gateway.h"
 #include "agent/server/forwarder.h"
+#include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/queries/queries.h"
 #include "core/base/log.h"
 #include "core/base/rng.h"
@@ -33,11 +34,11 @@ class Archives {
 
   // All outlive this.
   Archives(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, Forwarder& forwarder, Queries& queries,
-           Options options, core::Rng rng, core::Logger logger);
+           WrappingKeys& wrapping, Options options, core::Rng rng, core::Logger logger);
 
   // See Gateway. Errc::busy while another save, or another restore, is running.
   void save(bool stale, net::uv::Done<SavedState> done);
-  void restore(ByteSource snapshot, net::uv::Done<core::Index> done);
+  void restore(ByteSource snapshot, RestoreOptions options, net::uv::Done<Restoration> done);
 
  private:
   struct Coming;
@@ -49,6 +50,7 @@ class Archives {
   void run(const ComingPtr& coming, Work work, Then then);
   void receive(const ComingPtr& coming);
   void check(const ComingPtr& coming);
+  void judge(const ComingPtr& coming, const core::model::StateView& snapshot, core::FeatureLevel level);
   void send_next(const ComingPtr& coming);
   void replace_state(const ComingPtr& coming);
   void await_outcome(const ComingPtr& coming, const core::Error& unknown);
@@ -58,6 +60,7 @@ class Archives {
   ServerDriver& driver_;
   Forwarder& forwarder_;
   Queries& queries_;
+  WrappingKeys& wrapping_;
   Options options_;
   core::Rng rng_;
   core::Logger log_;

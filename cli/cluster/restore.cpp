@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "agent/run.h"
+#include "cli/common/restore_text.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
 #include "core/model/stored_record.h"
@@ -50,15 +51,18 @@ core::Result<std::vector<std::string>> send_hints(const std::vector<core::server
   return missed;
 }
 
+core::Error has_no_keys(const std::string& path) {
+  return core::invalid(
+      path + " has no keys: its cluster had no recovery key. Use `nomad operator snapshot restore`.");
+}
+
 }  // namespace
 
 core::Result<Backup> open_backup(const Call& call, const std::string& path) {
   TRY(const auto file, agent::inspect_snapshot(path));
   TRY(const auto state, agent::load_snapshot(path));
   const auto record = state.view->record(core::server::kRecoveryRecord);
-  if (!record)
-    return core::invalid(
-        path + " has no keys: its cluster had no recovery key. Use `nomad operator snapshot restore`.");
+  if (!record) return has_no_keys(path);
   TRY(const auto recovery, core::model::decode_record<core::server::RecoveryRecord>(*record));
   auto typed = call.context.env("NOMAD_RECOVERY_KEY");
   if (typed.empty()) typed = call.context.ui.ask("Recovery key: ").value_or("");
@@ -69,15 +73,33 @@ core::Result<Backup> open_backup(const Call& call, const std::string& path) {
   Backup out{path, state.region, file.bytes, {}, core::server::members_of(*state.view)};
   TRY(out.kit, core::from_json<core::server::RecoveryKit>(*opened));
   // A snapshot that an operator saved before the first backup has the keys of the cluster's first moment.
-  if (out.kit.wrapping_keys.empty() && !state.view->root_keys().empty())
-    return core::invalid(path +
-                         " is older than its cluster's first backup, and lacks the key of the variables");
+  const auto unreadable = agent::unreadable_variables(*state.view, out.kit.wrapping_keys);
+  out.without_keys = unreadable > 0;
+  if (out.without_keys && !call.has("without-keys"))
+    return core::invalid(fmt::format(
+        "{} lacks the key that decrypts {} of its variables, so nothing was changed. The key is in the file "
+        "secrets.keyring of the cluster's servers, and in each scheduled backup. To restore without those "
+        "variables, use -without-keys.",
+        path, unreadable));
   return out;
+}
+
+core::Result<int> print_backup_plan(const Call& call) {
+  if (!call.has("restore")) return call.misused("-plan needs -restore");
+  const auto path = call.text("restore");
+  TRY(agent::inspect_snapshot(path));
+  TRY(const auto state, agent::load_snapshot(path));
+  if (!state.view->record(core::server::kRecoveryRecord)) return has_no_keys(path);
+  call.out(restore_plan_text(core::server::plan_restore(nullptr, *state.view)));
+  return 0;
 }
 
 core::Status upload_backup(const Api& api, const Backup& backup) {
   std::ifstream file(backup.path, std::ios::binary);
-  return api.upload("/v1/operator/snapshot", backup.bytes, file);
+  Api::Parameters parameters;
+  if (backup.without_keys) parameters.emplace_back("without_keys", "true");
+  TRY(api.upload("/v1/operator/snapshot", backup.bytes, file, parameters));
+  return core::ok_status();
 }
 
 core::Status recall_clients(const Call& call, const Api& api, const Backup& backup, const Machine& machine) {

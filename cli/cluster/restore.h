@@ -13,9 +13,12 @@ struct Backup {
   std::uint64_t bytes = 0;
   core::server::RecoveryKit kit;
   std::vector<core::server::ClusterMember> members;
+  bool without_keys = false;  // some of its variables cannot be decrypted, and the user has accepted that
 };
 // Checks the file, and opens its keys with the recovery key from the environment or the user.
 core::Result<Backup> open_backup(const Call& call, const std::string& path);
+// `-plan`: prints what the file alone tells. Needs no recovery key.
+core::Result<int> print_backup_plan(const Call& call);
 core::Status upload_backup(const Api& api, const Backup& backup);
 // Revokes the lost servers, so that none can come back and split the cluster, and tells the clients where the
 // new one is. REQUIRES: the agent runs with the backup's state.

@@ -14,6 +14,7 @@
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "cli/common/restore_text.h"
 #include "core/base/limits.h"
 
 namespace cli {
@@ -101,13 +102,26 @@ core::Result<int> inspect_saved(Call& call) {
   return 0;
 }
 
+core::Result<int> print_restore_plan(Call& call, std::uint64_t bytes, std::istream& file) {
+  constexpr std::string_view kFailing = "Error planning the restore";
+  const auto answer = call.api.upload("/v1/operator/snapshot/plan", bytes, file);
+  if (!answer.ok()) return core::within(kFailing, answer.error());
+  TRY(const auto document, core::json::parse(*answer, {.bytes = answer->size()}));
+  TRY(const auto plan, call.shown<core::server::RestorePlan>(kFailing, document.root()));
+  call.out(restore_plan_text(plan));
+  return 0;
+}
+
 core::Result<int> restore_snapshot(Call& call) {
   const auto path = call.word(0);
   const auto sound = ::agent::inspect_snapshot(path);
   if (!sound.ok()) return core::within("Error verifying snapshot", sound.error());
   std::ifstream file(path, std::ios::binary);
   if (!file) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
-  if (auto restored = call.api.upload(kPath, sound->bytes, file); !restored.ok())
+  if (call.has("plan")) return print_restore_plan(call, sound->bytes, file);
+  Api::Parameters parameters;
+  if (call.has("without-keys")) parameters.emplace_back("without_keys", "true");
+  if (auto restored = call.api.upload(kPath, sound->bytes, file, parameters); !restored.ok())
     return core::within("Error restoring snapshot", std::move(restored).error());
   call.out("Snapshot Restored");
   return 0;
@@ -146,11 +160,12 @@ Commands operator_snapshot_commands() {
       {{"operator snapshot restore",
         "Restores the cluster's state from a snapshot",
         {"file"},
-        {},
+        {flag("plan", "List the allocations that the restore would stop and start, and change nothing."),
+         flag("without-keys", "Restore even if the servers cannot decrypt the snapshot's variables.")},
         "Replaces the state of the running cluster with a snapshot, on all its servers. Everything written "
         "since the "
-        "snapshot is lost. The cluster's membership does not change. A damaged file, or one of another "
-        "region, is refused and changes "
+        "snapshot is lost. The cluster's membership does not change. A damaged file, one of another "
+        "region, or one whose variables the servers cannot decrypt is refused and changes "
         "nothing."},
        restore_snapshot},
       {{"operator snapshot save",

@@ -7,6 +7,8 @@
 #include "agent/server/keys/keyring_file.h"
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/base/text/base64.h"
+#include "core/server/cluster/restore_plan.h"
 #include "core/server/rpc/methods.h"
 #include "net/secure/at_rest.h"
 
@@ -27,6 +29,16 @@ std::vector<std::string> spelled(const std::optional<net::secure::Keyring>& keys
 }
 
 }  // namespace
+
+std::uint64_t unreadable_variables(const core::model::StateView& view,
+                                   const std::optional<net::secure::Keyring>& keys) {
+  return core::server::unreadable_variables(view, [&](const core::model::RootKey& root) {
+    const auto sealed = core::from_base64(root.sealed).value_or("");
+    return keys && std::ranges::any_of(keys->keys(), [&](const net::secure::Key& key) {
+             return net::secure::open(key, root_context(root.id), sealed).ok();
+           });
+  });
+}
 
 struct WrappingKeys::Round {
   std::size_t asked = 0, answered = 0, kept = 0;
@@ -92,6 +104,24 @@ void WrappingKeys::gather(net::uv::Done<core::Unit> done) {
   });
 }
 
+void WrappingKeys::use(const net::secure::Key& key, net::uv::Done<core::Unit> done) {
+  if (!wanted_) wanted_.emplace(key);
+  wanted_->add(key);
+  (void)wanted_->use(key);
+  secure_ = false;
+  adopt({}, std::move(done));
+}
+
+void WrappingKeys::reread(net::uv::Done<core::Unit> done) {
+  const auto there = lent_.env.exists(path_);
+  if (!there.ok() || !*there) return gather(std::move(done));
+  const auto stored = read_keyring(lent_.env, path_);
+  if (!stored.ok()) return done(stored.error());
+  adopt(spelled(*stored), lifetime_.guard([this, done](const core::Status& adopted) {
+    adopted.ok() ? gather(done) : done(adopted);
+  }));
+}
+
 void WrappingKeys::share(net::uv::Done<std::size_t> done) {
   auto round = std::make_shared<Round>();  // kept by the callbacks of the requests
   round->done = std::move(done);
@@ -138,7 +168,7 @@ void WrappingKeys::adopt(const std::vector<std::string>& keys, net::uv::Done<cor
     else
       more.emplace(*key);
   }
-  if (!more || (keys_ && more->keys().size() == keys_->keys().size())) return done(core::Unit{});
+  if (!more || more == keys_) return done(core::Unit{});
   if (const auto fits = check_size(*more); !fits.ok()) return done(fits);
   wanted_ = more;
   if (!worker_)

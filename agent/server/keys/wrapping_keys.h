@@ -27,6 +27,12 @@
 
 namespace agent::server {
 
+// What a root key is bound to when it is encrypted.
+inline std::string root_context(const std::string& id) { return "root key\n" + id; }
+// The number of variables in `view` that these wrapping keys do not decrypt.
+std::uint64_t unreadable_variables(const core::model::StateView& view,
+                                   const std::optional<net::secure::Keyring>& keys);
+
 class WrappingKeys {
  public:
   struct Lent {  // must outlive this object
@@ -46,6 +52,12 @@ class WrappingKeys {
   void secure(net::uv::Done<core::Unit> done);
   // Asks the other servers for keys that this one lacks. Done when all have answered or timed out.
   void gather(net::uv::Done<core::Unit> done);
+  // Stores the key, and encrypts new root keys with it.
+  void use(const net::secure::Key& key, net::uv::Done<core::Unit> done);
+  // Adds the keys of the file, which an operator may have replaced, and exchanges keys with the other
+  // servers.
+  void reread(net::uv::Done<core::Unit> done);
+  const std::string& path() const { return path_; }
   // Registers the handler for other servers' requests.
   void serve(net::rpc::Dispatcher& dispatcher);
 
