@@ -5,6 +5,7 @@
 
 #include "core/base/containers/deadlines.h"
 #include "core/base/limits.h"
+#include "core/model/settings/epochs.h"
 
 namespace core::client {
 
@@ -55,6 +56,8 @@ void Assignments::doubt() {
 bool Assignments::accept(const model::Allocation& alloc) {
   const auto listed = listed_.find(alloc.id);
   if (listed == listed_.end() || alloc.alloc_modify_index < listed->second) return false;
+  // It may be of a restored state, whose list will say whether it may start.
+  if (alloc.alloc_modify_index.value >= seen_.index.value + model::kEpochGap / 2) return false;
   missing_.erase(alloc.id);
   const bool doubted = doubted_.erase(alloc.id) > 0;
   auto& known = known_[alloc.id];

@@ -4,6 +4,7 @@
 // servers no longer know.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -32,6 +33,8 @@ class Assignments {
   void on_fetched(std::size_t accepted, Now now);
   void on_fetch_failed(Now now);
   void on_watch_ended(Now now);
+  // A server has answered, so a watch that ended during an outage is begun again without more delay.
+  void on_heard(Now now) { watch_at_ = std::min(watch_at_, now.at + 1s); }
   // The version of an allocation that an earlier agent acted on.
   void restore(const AllocId& alloc, Index index) { known_[alloc] = index; }
   void forget(const AllocId& alloc) { known_.erase(alloc); }

@@ -5,8 +5,8 @@
 
 namespace core::client {
 
-void DeadAllocs::add(const AllocId& alloc, WallTime since) {
-  if (since_.emplace(alloc, since).second) by_age_.emplace(since, alloc);
+void DeadAllocs::add(const AllocId& alloc, WallTime since, bool kept) {
+  if (since_.emplace(alloc, since).second && !kept) by_age_.emplace(since, alloc);
 }
 
 void DeadAllocs::erase(const AllocId& alloc) {
@@ -40,6 +40,8 @@ std::vector<AllocId> DeadAllocs::pick(std::size_t on_node, std::size_t removing)
 std::vector<AllocId> DeadAllocs::all() const {
   std::vector<AllocId> out;
   for (const auto& [since, alloc] : by_age_) out.push_back(alloc);
+  for (const auto& [alloc, since] : since_)
+    if (!by_age_.contains({since, alloc})) out.push_back(alloc);
   return out;
 }
 

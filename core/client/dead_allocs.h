@@ -24,8 +24,9 @@ class DeadAllocs {
  public:
   explicit DeadAllocs(CollectionRules rules) : rules_(rules) {}
 
-  // `since`: when it was found dead. Does nothing if the allocation is known already.
-  void add(const AllocId& alloc, WallTime since);
+  // `since`: when it was found dead. Does nothing if the allocation is known already. `kept`: pick()
+  // leaves it out.
+  void add(const AllocId& alloc, WallTime since, bool kept = false);
   void erase(const AllocId& alloc);
   bool contains(const AllocId& alloc) const { return since_.contains(alloc); }
   bool disk_short() const;

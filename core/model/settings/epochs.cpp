@@ -11,8 +11,6 @@ namespace {
 
 // Earlier epochs are forgotten. No server keeps a history that long.
 constexpr std::size_t kEpochsKept = 256;
-// The writes after a snapshot that an epoch skips whatever the clock says.
-constexpr std::uint64_t kEpochGap = 1'000'000;
 
 }  // namespace
 

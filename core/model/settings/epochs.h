@@ -19,6 +19,9 @@ class StateView;
 
 inline const RecordKey kEpochsRecord{RecordKind::cluster, "epochs"};
 
+// The writes after a snapshot that an epoch skips whatever the clock says.
+inline constexpr std::uint64_t kEpochGap = 1'000'000;
+
 struct Epoch {
   Index entry;          // the position in the log of the entry that restored the snapshot
   Index index;          // the index that this entry gave to the state

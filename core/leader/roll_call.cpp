@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/leader/roll_call.h"
+
+#include <algorithm>
+
+#include "core/base/containers/deadlines.h"
+#include "core/model/settings/restore_roll.h"
+#include "core/model/stored_record.h"
+
+namespace core::leader {
+namespace {
+
+// Each write stores the whole list of nodes.
+constexpr Duration kRollWritesApart = std::chrono::milliseconds(250);
+constexpr Duration kRollWriteAgain = std::chrono::seconds(2);
+
+}  // namespace
+
+void RollCall::rebuild(const model::StateView& view, Instant now) {
+  *this = {};
+  const auto record = view.record(model::kRestoreRollRecord);
+  if (!record) return;
+  epoch_ = record->create_index;
+  gathered_at_ = now + kGathering;
+  look_at_ = now;
+}
+
+void RollCall::on_heartbeat(const model::StateView& view, const NodeId& node, std::optional<Index> settled,
+                            Instant now) {
+  if (epoch_ == Index{} || !model::is_awaited_after_restore(view, node)) return;
+  if (settled && *settled != epoch_) {
+    released_at_.erase(node);
+    return;
+  }
+  const auto at = settled ? now : now + kUnreported;
+  auto& released = released_at_.try_emplace(node, at).first->second;
+  released = std::min(released, at);
+  look_at_ = earlier(look_at_, released);
+}
+
+std::optional<model::RestoreRollCalled> RollCall::advance(const model::StateView& view, Instant now) {
+  if (const auto due = next_deadline(); !due || now < *due) return std::nullopt;
+  const auto record = view.record(model::kRestoreRollRecord);
+  const auto* roll = record ? model::contents_of<model::RestoreRoll>(*record) : nullptr;
+  if (roll == nullptr) {
+    *this = {};
+    return std::nullopt;
+  }
+  if (!roll->gathering) gathered_at_.reset();
+  std::erase_if(released_at_, [&](const auto& one) { return !roll->awaited.contains(one.first); });
+  model::RestoreRollCalled event{
+      .epoch = epoch_, .released = {}, .gathered = gathered_at_ && *gathered_at_ <= now};
+  look_at_ = event.gathered ? std::nullopt : gathered_at_;
+  for (const auto& [node, at] : released_at_) {
+    if (at <= now)
+      event.released.push_back(node);
+    else
+      look_at_ = earlier(look_at_, at);
+  }
+  if (event.released.empty() && !event.gathered && !roll->over()) return std::nullopt;
+  not_before_ = now + kRollWritesApart;
+  look_at_ = earlier(look_at_, now + kRollWriteAgain);
+  return event;
+}
+
+std::optional<Instant> RollCall::next_deadline() const {
+  return look_at_ ? std::optional(std::max(*look_at_, not_before_)) : std::nullopt;
+}
+
+}  // namespace core::leader

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: MPL-2.0
+// The leader's part of the roll call after a restore (core/model/settings/restore_roll.h): collects the
+// reports in heartbeats, writes them in batches, and ends the time in which nodes may find the servers. Every
+// heartbeat repeats its node's report, so a new leader misses none.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "core/model/log/event_backups.h"
+#include "core/model/view.h"
+
+namespace core::leader {
+
+class RollCall {
+ public:
+  // A client without servers tries again after 30 seconds at the latest.
+  static constexpr Duration kGathering = std::chrono::seconds(35);
+  // A client of release 0.3 does not report. It gets this long from its first heartbeat: the default of
+  // max_kill_timeout, and time to learn of the restore.
+  static constexpr Duration kUnreported = std::chrono::seconds(45);
+
+  void rebuild(const model::StateView& view, Instant now);
+  // `settled`: the epoch of the node's report; no value if its release sends none.
+  void on_heartbeat(const model::StateView& view, const NodeId& node, std::optional<Index> settled,
+                    Instant now);
+  // What is to be written now. It is returned again later, unless the state has it by then.
+  std::optional<model::RestoreRollCalled> advance(const model::StateView& view, Instant now);
+  std::optional<Instant> next_deadline() const;
+
+ private:
+  Index epoch_;  // 0: no roll call is open
+  std::optional<Instant> gathered_at_;
+  std::map<NodeId, Instant> released_at_;
+  std::optional<Instant> look_at_;
+  Instant not_before_ = Instant::min();
+};
+
+}  // namespace core::leader
