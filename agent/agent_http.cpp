@@ -103,15 +103,18 @@ core::Status Agent::start_http() {
   net::http::ServerOptions options;
   options.connections_per_address_max = static_cast<std::size_t>(
       config_.limits.http_max_conns_per_client.value_or(core::limits::kHttpConnectionsPerClient));
+  static constexpr auto takes_snapshot = [](std::string_view path) {
+    return path == "/v1/operator/snapshot" || path == "/v1/operator/snapshot/plan";
+  };
   options.limits.body_bytes_for = [server = server_ != nullptr](net::http::Method, std::string_view path) {
-    return server && path == "/v1/operator/snapshot" ? core::limits::kSnapshotUploadBytesMax
-                                                     : core::limits::kHttpBodyBytesMax;
+    return server && takes_snapshot(path) ? core::limits::kSnapshotUploadBytesMax
+                                          : core::limits::kHttpBodyBytesMax;
   };
   // A request for another region is passed on as one message, so it cannot be streamed.
   options.limits.streams_body = [server = server_ != nullptr,
                                  region = config_.region](const net::http::Request& head) {
     const auto asked = head.query.get("region").value_or("");
-    return server && head.path == "/v1/operator/snapshot" && (asked.empty() || asked == region);
+    return server && takes_snapshot(head.path) && (asked.empty() || asked == region);
   };
   options.request_timeout = config::limit_of(config_.limits.http_request_timeout);
   options.tls = certificates_.port;

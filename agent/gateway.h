@@ -10,6 +10,7 @@
 
 #include "core/acl/identity.h"
 #include "core/server/cluster/peer_api.h"
+#include "core/server/cluster/restore_plan.h"
 #include "core/server/commands/command.h"
 #include "core/server/queries/query.h"
 #include "net/uv/done.h"
@@ -28,6 +29,15 @@ struct SavedState {
 
 // Gives its next bytes at each call, and none at its end.
 using ByteSource = std::function<void(net::uv::Done<core::Bytes>)>;
+
+struct RestoreOptions {
+  bool plan = false;          // change nothing
+  bool without_keys = false;  // restore even if variables cannot be decrypted
+};
+struct Restoration {
+  core::Index index;                    // at which the state was replaced
+  core::server::RestorePlan plan = {};  // only if that was asked for
+};
 
 struct LogPage;  // agent/gateway_log.h
 
@@ -50,7 +60,8 @@ class Gateway {
   virtual void save_state(bool stale, net::uv::Done<SavedState> done) = 0;
   // Replaces the state of the whole cluster by the snapshot's. Answers with the index at which that happened.
   // Errc::rejected: the snapshot is damaged or of something else, and nothing was changed.
-  virtual void restore_state(ByteSource snapshot, net::uv::Done<core::Index> done) = 0;
+  virtual void restore_state(ByteSource snapshot, RestoreOptions options,
+                             net::uv::Done<Restoration> done) = 0;
   // Committed entries of this server's own log, from `from` on, or from its first one if that is 0. Empty: no
   // entry from there on is committed yet. not_found: the log begins later.
   virtual void read_log(core::Index from, net::uv::Done<LogPage> done) = 0;

@@ -69,6 +69,8 @@ struct SnapshotState {
 };
 // The state in the snapshot, in memory. Errors as above.
 core::Result<SnapshotState> load_snapshot(const std::string& path);
+// The number of its variables that these keys of a secrets.keyring do not decrypt.
+std::uint64_t unreadable_variables(const core::model::StateView& view, const std::vector<std::string>& keys);
 // Runs an SQL statement as /v1/operator/sql does, and returns the same JSON. `path` is a snapshot, a state
 // database, or the data directory of a server, which may be running.
 core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed);

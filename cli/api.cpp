@@ -194,9 +194,10 @@ core::Status Api::stream(std::string_view path, Parameters parameters,
   return refusal(*response);
 }
 
-core::Status Api::upload(std::string_view path, std::size_t bytes, std::istream& body) const {
+core::Result<std::string> Api::upload(std::string_view path, std::size_t bytes, std::istream& body,
+                                      Parameters parameters) const {
   TRY(const auto url, this->url());
-  auto outgoing = request(Method::put, path, {});
+  auto outgoing = request(Method::put, path, std::move(parameters));
   outgoing.more = [&body] {
     std::string piece(core::limits::kMiB, '\0');
     piece.resize(static_cast<std::size_t>(body.read(piece.data(), std::ssize(piece)).gcount()));
@@ -207,7 +208,8 @@ core::Status Api::upload(std::string_view path, std::size_t bytes, std::istream&
   const auto shown = method_name(Method::put) + " \"" + address_ + outgoing.target + "\": ";
   const auto response = net::http::fetch(url, std::move(outgoing));
   if (!response.ok()) return Error{Errc::unavailable, shown + response.error().detail};
-  return refusal(*response);
+  TRY(refusal(*response));
+  return response->body.text();
 }
 
 core::Result<net::http::Response> Api::raw(Method method, std::string_view path, std::string body,

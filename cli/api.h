@@ -65,8 +65,9 @@ class Api {
   // Check-and-set: changes the object only if the conditions in `parameters` hold. An empty body deletes it.
   core::Result<Reply> change(std::string_view path, std::string body, Parameters parameters) const;
   // Sends a body that is not JSON, of `bytes` in all, which is read piece by piece. Waits as long as
-  // that takes, and ignores the response's body.
-  core::Status upload(std::string_view path, std::size_t bytes, std::istream& body) const;
+  // that takes, and returns the response's body.
+  core::Result<std::string> upload(std::string_view path, std::size_t bytes, std::istream& body,
+                                   Parameters parameters = {}) const;
   // Returns the whole response, whatever its status. `headers` are added to the common ones.
   core::Result<net::http::Response> raw(net::http::Method method, std::string_view path, std::string body,
                                         const HeaderLines& headers) const;

@@ -293,7 +293,8 @@ core::Status get_scheduler_config(const Call& call);
 core::Status set_scheduler_config(const Call& call);
 // agent/http/operator/operator.cpp, agent/http/operator/log.cpp, agent/http/operator/sql.cpp
 void save_snapshot(const Call& call);
-void restore_snapshot(const Call& call);
+core::Status restore_snapshot(const Call& call);
+void plan_snapshot_restore(const Call& call);
 core::Status operator_log(const Call& call);
 core::Status operator_sql(const Call& call);
 // routing.cpp: "/v1/job/web/restart" may name the job "web/restart", or an action that does not exist.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/offline/write_state.h"
 #include "agent/run.h"
+#include "agent/server/keys/keyring_file.h"
+#include "agent/server/keys/wrapping_keys.h"
 #include "agent/server/queries/sql_queries.h"
 #include "store/env_posix.h"
 #include "store/snapshot/snapshots.h"
@@ -64,6 +66,11 @@ core::Result<SnapshotState> load_snapshot(const std::string& path) {
   state::Books books;
   TRY(state::load_rows(db, cluster, books));
   return SnapshotState{.view = cluster.snapshot(), .region = books.position.region};
+}
+
+std::uint64_t unreadable_variables(const core::model::StateView& view, const std::vector<std::string>& keys) {
+  auto keyring = server::decode_keyring(core::to_json(keys));
+  return server::unreadable_variables(view, keyring.ok() ? std::optional(std::move(*keyring)) : std::nullopt);
 }
 
 core::Result<std::string> query_state(const std::string& path, std::string_view sql, core::Duration allowed) {

@@ -32,8 +32,9 @@ void LocalGateway::save_state(bool stale, net::uv::Done<SavedState> done) {
   archives_.save(stale, std::move(done));
 }
 
-void LocalGateway::restore_state(ByteSource snapshot, net::uv::Done<core::Index> done) {
-  archives_.restore(std::move(snapshot), std::move(done));
+void LocalGateway::restore_state(ByteSource snapshot, RestoreOptions options,
+                                 net::uv::Done<Restoration> done) {
+  archives_.restore(std::move(snapshot), options, std::move(done));
 }
 
 void LocalGateway::read_log(core::Index from, net::uv::Done<LogPage> done) {

@@ -35,7 +35,7 @@ class LocalGateway final : public Gateway {
   void query(core::server::Query query, net::uv::Done<core::server::QueryAnswer> done) override;
   void leader(bool stale, net::uv::Done<std::string> done) override;
   void save_state(bool stale, net::uv::Done<SavedState> done) override;
-  void restore_state(ByteSource snapshot, net::uv::Done<core::Index> done) override;
+  void restore_state(ByteSource snapshot, RestoreOptions options, net::uv::Done<Restoration> done) override;
   void read_log(core::Index from, net::uv::Done<LogPage> done) override;
   void remove_server(core::server::ServerName which, net::uv::Done<core::Unit> done) override;
   void hand_over(core::server::ServerName to, net::uv::Done<core::server::HandedOver> done) override;

@@ -19,7 +19,6 @@ using core::server::QueryAnswer;
 
 constexpr core::Duration kRootKeyWatch = std::chrono::minutes(10);
 
-std::string root_context(const std::string& id) { return "root key\n" + id; }
 std::string variable_context(const std::string& ns, const std::string& path) {
   return "variable\n" + ns + "\n" + path;
 }

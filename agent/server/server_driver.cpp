@@ -295,6 +295,7 @@ void ServerDriver::carry_out(core::server::Output& out) {
   }
   for (auto& batch : out.schedule) schedulers_.run(std::move(batch));  // after the answers
   if (out.take_snapshot) take_snapshot();
+  if (on_backups_ && (!out.backups.work.empty() || !out.backups.ended.empty())) on_backups_(out.backups);
   tell_leadership(out.leadership);
 }
 

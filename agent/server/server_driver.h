@@ -112,6 +112,12 @@ class ServerDriver {
   void on_events(std::function<void()> tell) { on_events_ = std::move(tell); }
   // `tell` is called with each applied batch, while view() is still the state before it.
   void on_applied(std::function<void(const core::server::Applied&)> tell) { on_applied_ = std::move(tell); }
+  // `carry_out` does the I/O of backups, and answers with tell_backups().
+  void on_backups(std::function<void(core::server::backup::Output&)> carry_out) {
+    on_backups_ = std::move(carry_out);
+  }
+  void tell_backups(core::server::backup::Input input) { feed(std::move(input)); }
+  core::model::BackupStatus backup_status() const { return server_.backup_status(); }
   // Ends this server. The next start rebuilds the damaged state.
   void state_damaged(const core::Error& error);
 
@@ -203,6 +209,7 @@ class ServerDriver {
   bool led_ = false, had_leader_ = false;  // before the current step
   std::function<void()> on_leader_, on_write_, on_events_;
   std::function<void(const core::server::Applied&)> on_applied_;
+  std::function<void(core::server::backup::Output&)> on_backups_;
   core::server::EventRing events_;
   RaftTimes raft_times_;
   std::optional<core::Error> log_full_, state_full_;

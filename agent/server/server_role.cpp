@@ -223,7 +223,7 @@ core::Status ServerRole::start_services(const config::Config& config, const Hist
   service_ = std::make_unique<RpcService>(loop_, *driver_, *forwarder_, *queries_, *identities_, *acl_,
                                           *secrets_, *vault_, identity_settings(config));
   archives_ = std::make_unique<Archives>(
-      loop_, env_, *driver_, *forwarder_, *queries_,
+      loop_, env_, *driver_, *forwarder_, *queries_, *wrapping_,
       Archives::Options{.directory = config.server.data_dir + "/archives", .region = config.region},
       rng.fork(), logger.named("server"));
   membership_ = std::make_unique<Membership>(loop_, *driver_, *peers_, *wire_);

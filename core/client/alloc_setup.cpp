@@ -26,7 +26,8 @@ void AllocSetup::on(const Prepare& in) {
   ASSERT(entry.alloc == nullptr);
   entry.alloc = alloc;
   entry.migrates = in.order.inherits && !in.previous_is_here && group_of(*alloc)->ephemeral_disk->migrate;
-  enter(entry, in.order.inherits && in.previous_is_here ? Stage::inheriting : Stage::building);
+  enter(entry, in.order.inherits && in.previous_is_here ? Stage::inheriting : Stage::building,
+        in.order.survivors);
 }
 
 void AllocSetup::on(const Stopping& in) {
@@ -49,9 +50,9 @@ void AllocSetup::on(const ReleaseAlloc& in) {
 
 // The volumes of a stopping allocation are asked for all the same: those that an earlier agent has mounted
 // are answered at once, and its poststop tasks need them.
-void AllocSetup::enter(Entry& entry, Stage stage) {
+void AllocSetup::enter(Entry& entry, Stage stage, std::vector<AllocId> survivors) {
   entry.stage = stage;
-  waits_.call(entry.alloc->id, Request{stage, entry.alloc});
+  waits_.call(entry.alloc->id, Request{stage, entry.alloc, std::move(survivors)});
   if (stage == Stage::mounting && entry.stopping) out_.abort_mounts.push_back(entry.alloc->id);
 }
 

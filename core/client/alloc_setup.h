@@ -39,6 +39,7 @@ class AllocSetup {
   struct Request {
     Stage stage;
     model::AllocPtr alloc;
+    std::vector<AllocId> survivors = {};  // PrepareAlloc's, for `building` and `inheriting`
   };
   using Replied = Reply<std::variant<Unit>>;
 
@@ -87,7 +88,7 @@ class AllocSetup {
   void on(const Replied& in);
   void on(const Woke&);
   void on_copied(Entry& entry, const Replied& in);
-  void enter(Entry& entry, Stage stage);
+  void enter(Entry& entry, Stage stage, std::vector<AllocId> survivors = {});
   void advance(Entry& entry);
   void finish(const Entry& entry, Status status);
 

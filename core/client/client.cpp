@@ -47,6 +47,7 @@ Output Client::step(const Input& input, Now now) {
   }
   catch_up(now, out);
   std::visit([&](const auto& in) { on(in, now, out); }, input);
+  follow_restore(now, out);
   look_at_touched(now, out);
   confirm_after_pause();
   contact_.wake(now, out.send);
@@ -73,7 +74,7 @@ void Client::save_seen(Output& out) {
 
 std::optional<Instant> Client::next_deadline() const {
   auto next = earlier(contact_.next_deadline(), assignments_.next_deadline(contact_.registered()));
-  next = earlier(next, reports_.next_deadline(contact_.registered()));
+  next = earlier(next, earlier(reports_.next_deadline(contact_.registered()), restore_at_));
   next = earlier(next, earlier(deadlines_.next(), disconnects_.next()));
   next = earlier(next, presence_.next_deadline());
   return earlier(next, begun_ ? collect_at_ : Instant::min());
@@ -114,7 +115,8 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
   }
   for (auto& record : runner->take_changed()) out.save.records.push_back(std::move(record));
   if (!runner->removing() || assignments_.listed(id)) reports_.put(runner->report(), now);
-  if (runner->done() && !runner->removing() && !is_kept(*runner)) dead_.add(id, now.wall);
+  if (runner->done() && !runner->removing() && !is_kept(*runner))
+    dead_.add(id, now.wall, keeps_data(*runner->alloc()));
   if (const auto next = runner->next_deadline())
     deadlines_.set(id, *next);
   else
@@ -136,7 +138,7 @@ void Client::begin_released(Now now, Output& out) {
   for (auto& [id, waits] : order_.take_verdicts(allocs_, assignments_)) {
     touch(id);
     if (!waits) {
-      find(id)->begin(now, out.save.then);
+      begin_fresh(*find(id), now, out);
       continue;
     }
     LOG(log_, info, "allocation waits", {"alloc", id}, {"reason", *waits});
@@ -229,6 +231,7 @@ void Client::on(const HeartbeatAnswered& in, Now now, Output& out) {
   contact_.on_heartbeat(in.ttl, now);
   presence_.on_answered(in.ttl);
   renew_leases(out);
+  assignments_.on_heard(now);
 }
 
 void Client::on(const HeartbeatFailed& in, Now now, Output& out) {
@@ -246,11 +249,12 @@ void Client::on(const Assigned& in, Now now, Output& out) {
     return;
   }
   if (assignments_.seen().index != before) seen_unsaved_ = true;
+  epoch_ = in.epoch;
   order_.on_assigned(in.waits);
   keep(in.kept);
   remove_unlisted(now, out);
   for (auto& [id, runner] : allocs_)
-    if (assignments_.confirmed(id) && runner.confirm(now, out.save.then)) touch(id);
+    if (assignments_.confirmed(id) && confirm(runner, now, out)) touch(id);
 }
 
 void Client::on(const WatchEnded& in, Now now, Output&) {
@@ -274,7 +278,7 @@ void Client::on(const Fetched& in, Now now, Output& out) {
         out.save.records.push_back(AllocSaved{alloc});
         runner->update(alloc, now, out.save.then);
       }
-      runner->confirm(now, out.save.then);
+      confirm(*runner, now, out);
     } else if (!alloc->client_terminal() && !leaving_) {
       add(alloc, now, out);
     }
@@ -317,10 +321,14 @@ void Client::remove(const AllocId& id, Now now, Output& out) {
   touch(id);
 }
 
-// Allocations that the servers no longer know are removed.
+// Allocations that the servers no longer know are removed, unless a restore has dropped them.
 void Client::remove_unlisted(Now now, Output& out) {
   for (const auto& [id, runner] : allocs_) {
     if (assignments_.listed(id) || runner.removing()) continue;
+    if (dropped_by_restore(runner)) {
+      if (runner.done()) stop_stray(*find(id), now, out);  // follow_restore() stops the others
+      continue;
+    }
     LOG(log_, info, "allocation is no longer assigned", {"alloc", id});
     find(id)->dismiss();
     remove(id, now, out);
@@ -341,6 +349,7 @@ void Client::on(const AllocPrepared& in, Now now, Output& out) {
   if (!in.status.ok())
     LOG(log_, error, "preparing an allocation failed", {"alloc", in.alloc}, {"error", in.status.error()});
   runner->on_prepared(in, now, out.save.then);
+  took_over(in, now, out);
   touch(in.alloc);
 }
 

@@ -73,6 +73,7 @@ class Client {
   void on(const PrefetchEnded& in, Now now, Output& out);
   void on(const DiskMeasured& in, Now now, Output& out);
   void on(const DiskChanged& in, Now now, Output& out);
+  void on(const MountsChanged& in, Now now, Output& out);
   void on(const Woke& in, Now now, Output& out);
   void on(const RestartAsked& in, Now now, Output& out);
   void on(const SignalAsked& in, Now now, Output& out);
@@ -109,6 +110,18 @@ class Client {
   void stop_disconnected(Now now, Output& out);
   std::optional<Instant> disconnect_deadline(const AllocRunner& runner) const;
 
+  // client_restore.cpp
+  static bool keeps_data(const model::Allocation& alloc);
+  bool dropped_by_restore(const AllocRunner& runner) const;
+  void rewrite(AllocRunner& runner, model::Allocation alloc, Now now, Output& out);
+  void stop_stray(AllocRunner& runner, Now now, Output& out);
+  bool lingers(AllocRunner& runner, Now now, Output& out);
+  void follow_restore(Now now, Output& out);
+  bool confirm(AllocRunner& runner, Now now, Output& out);
+  std::vector<AllocId> survivors_for(const model::Allocation& alloc) const;
+  void begin_fresh(AllocRunner& runner, Now now, Output& out);
+  void took_over(const AllocPrepared& in, Now now, Output& out);
+
   Config config_;
   Rng rng_;
   Logger log_;
@@ -133,6 +146,11 @@ class Client {
   bool seen_unsaved_ = false;
   bool leaving_ = false;
   Instant collect_at_ = Instant::min();
+  Index epoch_;  // of the newest assignments
+  std::set<AllocId> mounted_;
+  std::map<AllocId, Instant> idle_since_;  // of allocations that a restore waits for and that have no process
+  std::optional<Instant> restore_at_;
+  std::map<AllocId, std::vector<AllocId>> taking_over_;  // PrepareAlloc::survivors, until it is answered
 };
 
 }  // namespace core::client

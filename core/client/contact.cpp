@@ -25,7 +25,8 @@ void Contact::send_register(std::vector<Request>& send) {
 void Contact::send_heartbeat(std::vector<Request>& send) {
   waiting_ = Waiting::for_heartbeat;
   deadline_.reset();
-  send.push_back(Heartbeat{});
+  told_ = settled_;
+  send.push_back(Heartbeat{settled_});
 }
 
 void Contact::on_registered(Duration ttl, Now now, std::vector<Request>& send) {
@@ -59,6 +60,7 @@ void Contact::on_heartbeat(Duration ttl, Now now) {
   ttl_ = ttl;
   heard_at_ = now.at;
   deadline_ = stale_ ? std::clamp(register_at_, now.at, now.at + ttl) : now.at + ttl;
+  if (told_ != settled_) deadline_ = now.at;
 }
 
 void Contact::on_heartbeat_failed(const Error& error, Now now, std::vector<Request>& send) {
@@ -93,6 +95,11 @@ void Contact::on_node_changed(Now now) {
 
 void Contact::beat_by(Instant latest) {
   if (known_ && deadline_) deadline_ = std::min(*deadline_, latest);
+}
+
+void Contact::on_settled(Index epoch, Now now) {
+  settled_ = epoch;
+  if (known_ && waiting_ == Waiting::nothing) deadline_ = now.at;
 }
 
 void Contact::wake(Now now, std::vector<Request>& send) {

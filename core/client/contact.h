@@ -25,6 +25,9 @@ class Contact {
   void on_node_changed(Now now);
   // Brings the next heartbeat forward, if it is planned for later.
   void beat_by(Instant latest);
+  // Heartbeats carry this epoch from now on, and the next is sent at once.
+  void on_settled(Index epoch, Now now);
+  Index settled() const { return settled_; }
   void wake(Now now, std::vector<Request>& send);
 
   std::optional<Instant> next_deadline() const { return deadline_; }
@@ -48,6 +51,7 @@ class Contact {
   bool known_ = false;  // registered, and no server has denied it since
   bool duplicate_ = false;
   Instant register_at_ = Instant::min();  // after a failed registration, the time of the next
+  Index settled_, told_;                  // the second is that of the last heartbeat
   Duration ttl_{};
   std::optional<Instant> heard_at_;
   std::optional<Instant> deadline_ = Instant::min();

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -63,6 +64,7 @@ struct Assigned {
   std::map<AllocId, Index> allocs;
   std::map<AllocId, model::Predecessor> waits = {};  // allocations that must not start yet
   std::vector<AllocId> kept = {};                    // not to be collected: a replacement needs their data
+  Index epoch = {};                                  // model::Epochs::current()
 };
 struct WatchEnded {
   Error error;
@@ -174,6 +176,10 @@ struct DiskMeasured {
 struct DiskChanged {
   bool full = false;
 };
+// The allocations that have CSI volumes mounted, or may have; sent when that changes.
+struct MountsChanged {
+  std::set<AllocId> allocs;
+};
 // The time that next_deadline() gave has come. Also the first input of all.
 struct Woke {};
 
@@ -198,21 +204,23 @@ struct CollectAsked {
 // Stop and remove all allocations and take on no new ones, for an agent whose tasks must not outlive it.
 struct LeaveAsked {};
 
-using Input =
-    std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged, Assigned,
-                 WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed, AllocPrepared, AllocRemoved,
-                 TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
-                 TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, TemplateChanged, PrefetchEnded,
-                 DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked>;
+using Input = std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged,
+                           Assigned, WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed,
+                           AllocPrepared, AllocRemoved, TaskStarted, TaskStartFailed, TaskAttached,
+                           TaskNeverStarted, TaskLost, TaskExited, TaskRemark, TaskUnhealthy, ChecksJudged,
+                           ChecksReported, TemplateChanged, PrefetchEnded, DiskMeasured, DiskChanged, Woke,
+                           RestartAsked, SignalAsked, CollectAsked, LeaveAsked, MountsChanged>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 
 struct Register {              // the node as it is now; answered by Registered or RegisterFailed
   bool was_duplicate = false;  // for RegisterNode
 };
-struct Heartbeat {};  // status ready; answered by HeartbeatAnswered or HeartbeatFailed
-struct Watch {};      // subscribe; any number of Assigned, then WatchEnded
-struct Fetch {        // answered by Fetched or FetchFailed
+struct Heartbeat {     // status ready; answered by HeartbeatAnswered or HeartbeatFailed
+  Index settled = {};  // the newest epoch in which all that a restore dropped has ended here
+};
+struct Watch {};  // subscribe; any number of Assigned, then WatchEnded
+struct Fetch {    // answered by Fetched or FetchFailed
   std::vector<AllocId> allocs;
 };
 // The state of allocations on this node; answered by ReportAccepted or ReportFailed. One is in flight at a
@@ -231,6 +239,9 @@ struct PrepareAlloc {
   model::AllocPtr alloc;
   bool inherits =
       false;  // also fetch the data of the previous allocation; if that was on this node, it has ended
+  // After that, take over the data of these ended allocations on this node, in this order
+  // (client_restore.cpp).
+  std::vector<AllocId> survivors = {};
 };
 // Its tasks are dead: free everything it had except its directories. Ordered again by each agent that
 // starts.

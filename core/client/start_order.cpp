@@ -59,6 +59,11 @@ void StartOrder::on_assigned(std::map<AllocId, model::Predecessor> waits) {
   due_ = true;
 }
 
+const std::string* StartOrder::held_by_restore(const AllocId& alloc) const {
+  const auto named = predecessors_.find(alloc);
+  return named != predecessors_.end() && named->second.alloc.empty() ? &named->second.text : nullptr;
+}
+
 std::vector<StartOrder::Verdict> StartOrder::take_verdicts(const Runners& runners,
                                                            const Assignments& assignments) {
   std::vector<Verdict> out;

@@ -32,6 +32,8 @@ class StartOrder {
   void erase(const AllocId& alloc) { waiting_.erase(alloc); }
   bool holds(const AllocId& alloc) const { return waiting_.contains(alloc); }
   void on_assigned(std::map<AllocId, model::Predecessor> waits);
+  // What the servers hold it back for after a restore; null if they do not.
+  const std::string* held_by_restore(const AllocId& alloc) const;
   // An allocation has ended, is stopped or was confirmed.
   void on_change() { due_ = true; }
 

@@ -270,6 +270,7 @@ void begin_duties(State& s) {
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
+  duties.roll_call.rebuild(*s.view, s.now);
 }
 
 }  // namespace
@@ -354,6 +355,7 @@ void advance_duties(State& s) {
       !verdicts.records.empty() || !verdicts.removed.empty())
     propose(s, std::move(verdicts));
   release_csi_claims(s);
+  if (auto called = duties.roll_call.advance(*s.view, s.now)) propose(s, std::move(*called));
   for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
 }
 
@@ -362,7 +364,7 @@ std::optional<Instant> next_duty(const State& s) {
   const auto& duties = *s.duties;
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
-  next = earlier(next, duties.health.next_deadline());
+  next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
   next = earlier(next, duties.ca_rotator.next_deadline());
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));

@@ -10,6 +10,10 @@ namespace {
 // Works on a copy of the generator, so that the caller's sequence does not advance.
 std::uint32_t begin_of_ids(Rng rng) { return static_cast<std::uint32_t>(rng.next()); }
 
+BackupDuty::Moment backup_moment(const State& s) {
+  return {*s.view, s.duties && !s.restoring, s.now, s.wall};
+}
+
 }  // namespace
 
 void read_settings(State& s) {
@@ -49,6 +53,7 @@ Server::Server(Config config, raft::Recovered recovered, std::shared_ptr<const m
                          .restoring = false,
                          .now = {},
                          .wall = {}});
+  state_->backups = BackupDuty(state_->config.backups);
   read_settings(*state_);
 }
 
@@ -81,6 +86,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(ServersFailed& in) const {
       if (std::exchange(s.failed_servers, in.servers) != in.servers) update_suspects(s);
     }
+    void operator()(backup::Input& in) const { s.backups.step(in, backup_moment(s), out.backups); }
     void operator()(DiskMeasured& in) const {
       s.compaction.on_measured(in);
       out.take_snapshot = s.compaction.take_due(s.applied, false);
@@ -97,12 +103,13 @@ Output Server::step(Input input, Instant now, WallTime wall) {
   flush_proposals(s, out);
   if (s.restoring && s.proposals.in_flight() == 0) s.restoring = false;
   if (!s.restoring) hand_out_evals(s, out);
+  s.backups.advance(backup_moment(s), out.backups);
   return out;
 }
 
 std::optional<Instant> Server::next_deadline() const {
   const auto waiting = earlier(state_->reads.next_deadline(), state_->proposals_due);
-  const auto next = earlier(state_->raft.next_deadline(), waiting);
+  const auto next = earlier(earlier(state_->raft.next_deadline(), state_->backups.next_deadline()), waiting);
   return state_->restoring ? next : earlier(next, next_duty(*state_));
 }
 
@@ -114,6 +121,7 @@ bool Server::applying() const { return state_->applied < state_->raft.commit(); 
 Index Server::applied() const { return state_->applied; }
 const std::shared_ptr<const model::StateView>& Server::view() const { return state_->view; }
 const model::SchedulerConfig& Server::scheduler_config() const { return state_->scheduler; }
+model::BackupStatus Server::backup_status() const { return state_->backups.status(*state_->view); }
 
 Server::DutyCounts Server::counts() const {
   DutyCounts counts{.proposals = state_->proposals.in_flight(), .watches = state_->reads.watching()};

@@ -53,6 +53,7 @@ struct Config {
   std::uint64_t snapshot_every = 65536;
   // Whether the recovered state holds the cluster's first event (ClusterCreated).
   bool cluster_created = false;
+  backup::Schedule backups = {};
 };
 
 class ServerLevels;
@@ -78,6 +79,7 @@ class Server {
   const std::shared_ptr<const model::StateView>& view() const;
   // The settings in force.
   const model::SchedulerConfig& scheduler_config() const;
+  model::BackupStatus backup_status() const;
   const ServerLevels& levels() const;
 
   struct DutyCounts {  // for telemetry; zero unless we lead

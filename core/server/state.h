@@ -19,8 +19,10 @@
 #include "core/leader/launches.h"
 #include "core/leader/plan_check.h"
 #include "core/leader/plan_queue.h"
+#include "core/leader/roll_call.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
+#include "core/server/cluster/backup_duty.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
 #include "core/server/proposals.h"
@@ -60,6 +62,7 @@ struct Duties {
   std::optional<Instant> rebalance_at = {};
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
+  leader::RollCall roll_call = {};
 };
 
 struct State {
@@ -92,6 +95,7 @@ struct State {
   bool restoring = false;
   Instant now;
   WallTime wall;
+  BackupDuty backups = {};  // not among the duties: any server makes a backup on request
 };
 
 // server.cpp: reads the scheduler's settings and the feature level from the state.

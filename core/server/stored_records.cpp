@@ -10,6 +10,7 @@
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
@@ -67,6 +68,7 @@ std::any contents_by_kind(const model::Record& record) {
       if (key(record) == model::kEpochsRecord) return contents_as<model::Epochs>(record);
       if (key(record) == model::kCaRotationRecord) return contents_as<model::CaRotation>(record);
       if (record.name.starts_with(model::kCaProgressRecords)) return contents_as<model::CaProgress>(record);
+      if (key(record) == model::kRestoreRollRecord) return contents_as<model::RestoreRoll>(record);
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);

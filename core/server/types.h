@@ -15,6 +15,7 @@
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
 #include "core/server/applied.h"
+#include "core/server/cluster/backup_io.h"
 #include "core/server/cluster/failover.h"
 #include "core/server/commands/command.h"
 #include "core/server/compaction.h"
@@ -79,9 +80,9 @@ struct ServerAnnounced {
 struct ServersFailed {
   std::vector<FailedServer> servers;
 };
-using Input =
-    std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled, Woke,
-                 DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured, ServersFailed>;
+using Input = std::variant<Requested, BarrierAsked, WatchAsked, WatchDropped, RaftInput, Applied, Scheduled,
+                           Woke, DiskFull, SchedulersMissing, WorkersChanged, ServerAnnounced, DiskMeasured,
+                           ServersFailed, backup::Input>;
 
 // ---- out ----
 
@@ -100,6 +101,7 @@ struct Output {
   std::optional<raft::LeadershipChanged> leadership;
   std::vector<raft::Outcome> operations;  // TransferDone, PeerChangeDone: asked for through RaftInput
   std::optional<raft::Configuration> configuration;  // in force from now on
+  backup::Output backups;
 };
 
 }  // namespace core::server

@@ -7,6 +7,7 @@
 #include "core/model/cluster/cluster.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
+#include "core/model/settings/restore_roll.h"
 #include "store/snapshot/format.h"
 #include "store/state/tables/rows.h"
 #include "store/state/tables/schema.h"
@@ -47,7 +48,7 @@ Status check_schema(Connection& image) {
   return Error{Errc::corrupt, "its tables are not those of a state database"};
 }
 
-Result<core::FeatureLevel> check_restorable(Connection& image, std::string_view region) {
+Result<std::shared_ptr<const model::StateView>> check_restorable(Connection& image, std::string_view region) {
   TRY(image.quick_check());
   TRY(const auto page, image.get_integer("PRAGMA page_size"));
   if (page != kPageBytes)
@@ -62,7 +63,7 @@ Result<core::FeatureLevel> check_restorable(Connection& image, std::string_view 
   if (!region.empty() && own != region)
     return Error{Errc::rejected,
                  "it is of region \"" + own + "\", and this is region \"" + std::string(region) + "\""};
-  return model::cluster_level(*cluster.snapshot());
+  return std::shared_ptr<const model::StateView>(cluster.snapshot());
 }
 
 // Passes the bytes on in the pieces of which a snapshot's digest is made, and fails at their end unless they
@@ -105,8 +106,8 @@ Error without_path(Error error, const std::string& path) {
 Result<Image> copy_and_check(const ScratchDatabase::NextBytes& database, const ImageOptions& options) {
   TRY(auto scratch,
       ScratchDatabase::make(options.scratch_path, VerifiedBytes(database, options.digest), kApplicationId));
-  TRY(const auto level, check_restorable(scratch.db(), options.region));
-  return Image{std::move(scratch), level};
+  TRY(const auto view, check_restorable(scratch.db(), options.region));
+  return Image{std::move(scratch), model::cluster_level(*view), view};
 }
 
 Status move_position(Connection& image, const Position& at, std::uint64_t offset) {
@@ -157,6 +158,15 @@ Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView
   return core::ok_status();
 }
 
+Status begin_roll_call(Connection& image, const model::RestoreRoll& roll, core::Index epoch) {
+  auto record = roll.record();
+  record.create_index = record.modify_index = epoch;
+  const auto now = roll.over() ? nullptr : std::make_shared<const model::Record>(std::move(record));
+  RowWriter rows(image);
+  TRY(write_record(rows, model::kRestoreRollRecord, {.now = now, .fresh = false, .whole = true}));
+  return rows.finish();
+}
+
 }  // namespace
 
 ScratchDatabase::NextBytes stored_pieces(Connection& db, std::string restore) {
@@ -185,8 +195,11 @@ Result<Image> open_image(const ScratchDatabase::NextBytes& database, const Image
   return is_fault_of_image(error) ? without_path(std::move(error), options.scratch_path) : error;
 }
 
-Status move_to(Connection& image, const Position& to, const model::StateView& replaced,
-               const std::string& restore) {
+Status move_to(Image& restored, const Position& to, const model::StateView& replaced,
+               const model::SnapshotRestored& event) {
+  auto& image = restored.scratch.db();
+  const auto roll = model::RestoreRoll::between(replaced, *restored.view);
+  restored.view.reset();
   TRY(const auto own, load_position(image));
   auto at = to;
   if (at.cluster_id.empty()) at.cluster_id = own.cluster_id;
@@ -196,7 +209,8 @@ Status move_to(Connection& image, const Position& to, const model::StateView& re
   TRY(auto transaction, Transaction::begin(image, Transaction::Kind::write));
   TRY(move_position(image, at, index.value - at.applied.index.value));
   TRY(move_indexes(image, index.value));
-  if (has_epochs) TRY(begin_epoch(image, {at.applied.index, index, restore}, replaced, at.time));
+  if (has_epochs) TRY(begin_epoch(image, {at.applied.index, index, event.restore}, replaced, at.time));
+  if (event.roll_call) TRY(begin_roll_call(image, roll, index));
   TRY(prove_rows(image));
   return transaction.commit();
 }

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "core/base/feature_level.h"
+#include "core/model/log/event.h"
 #include "core/model/view.h"
 #include "store/sqlite_scratch.h"
 #include "store/state/books.h"
@@ -22,6 +23,7 @@ ScratchDatabase::NextBytes stored_pieces(Connection& db, std::string restore);
 struct Image {
   ScratchDatabase scratch;
   core::FeatureLevel level;  // in force when the snapshot was made
+  std::shared_ptr<const model::StateView> view;
 };
 struct ImageOptions {
   std::string scratch_path;
@@ -35,8 +37,8 @@ core::Result<Image> open_image(const ScratchDatabase::NextBytes& database, const
 bool is_fault_of_image(const core::Error& error);
 
 // Moves the state in `image` to the log position `at`, where it replaces `replaced`. If `at` has no cluster
-// id, the image keeps its own.
-core::Status move_to(Connection& image, const Position& at, const model::StateView& replaced,
-                     const std::string& restore);
+// id, the image keeps its own. Resets `image.view`.
+core::Status move_to(Image& image, const Position& at, const model::StateView& replaced,
+                     const model::SnapshotRestored& event);
 
 }  // namespace store::state

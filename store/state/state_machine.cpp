@@ -229,7 +229,7 @@ struct StateMachine::State {
       if (entry.request.set()) draft->settle(settled(entry, applied));
       return core::ok_status();
     }
-    TRY(move_to(image->scratch.db(), place_of_restored(), *view, event.restore));
+    TRY(move_to(*image, place_of_restored(), *view, event));
     TRY(take_over(image->scratch.db(), entry, applied));
     settle(batch);
     draft.reset();  // it is in the file

@@ -109,6 +109,22 @@ Status move_data(int root, const std::string& from, const std::string& to, const
   return core::ok_status();
 }
 
+bool has_files(int root, const std::string& path) {
+  const auto directory = paths::find_directory(root, path);
+  return directory.ok() && !paths::list(directory->number()).empty();
+}
+
+Status replace_data(int root, const std::string& from, const std::string& to, const std::string& name,
+                    const std::string& suffix) {
+  if (!has_files(root, from + "/" + name)) return core::ok_status();
+  if (has_files(root, to + "/" + name)) {
+    TRY(const auto own, paths::find_directory(root, to));
+    if (::renameat(own.number(), name.c_str(), own.number(), (name + suffix).c_str()) != 0)
+      return posix::failure("set aside " + to + "/" + name);
+  }
+  return move_data(root, from, to, name.c_str());
+}
+
 // Root in a container can leave set-user-id programs and device files, which other users of the node could
 // use. Where mounts are not allowed, there are no containers either.
 Status disarm(const std::string& path) {
@@ -174,6 +190,17 @@ Status AllocDir::inherit(const AllocDir& previous, const std::vector<std::string
   TRY(const auto root, paths::without_mounts(above));
   TRY(move_data(root.number(), from + "/" + kShared, to + "/" + kShared, "data"));
   for (const auto& task : tasks) TRY(move_data(root.number(), from + "/" + task, to + "/" + task, "local"));
+  return core::ok_status();
+}
+
+Status AllocDir::take_over(const AllocDir& newer, const std::vector<std::string>& tasks) const {
+  const auto [above, to] = paths::split_last(path_);
+  const auto from = paths::split_last(newer.path_).second;
+  const auto suffix = ".before-" + from;
+  TRY(const auto root, paths::without_mounts(above));
+  TRY(replace_data(root.number(), from + "/" + kShared, to + "/" + kShared, "data", suffix));
+  for (const auto& task : tasks)
+    TRY(replace_data(root.number(), from + "/" + task, to + "/" + task, "local", suffix));
   return core::ok_status();
 }
 

@@ -48,6 +48,9 @@ class AllocDir {
   // Takes over alloc/data and <task>/local of a previous allocation on this node that has ended. Directories
   // that no longer exist there are skipped: an earlier call has moved them. REQUIRES: build().
   core::Status inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const;
+  // The same for an allocation that ran after this one. Its empty directories are left out. Files that this
+  // one has are not deleted: their directory gets the other's id at the end of its name.
+  core::Status take_over(const AllocDir& newer, const std::vector<std::string>& tasks) const;
   // Replaces the data directories by empty ones.
   core::Status clear_data(const std::vector<std::string>& tasks) const;
   // Unmounts what is mounted inside, then removes the directory. No error if it does not exist.

@@ -44,6 +44,8 @@ void MountDriver::carry_out(Mounts::Output& out) {
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { start(call.id, request); }, call.request);
   for (const auto& remark : out.remarks) hooks_.emit(remark);
+  if (auto now = machine_.machine().allocs(); now != mounted_ && hooks_.changed)
+    hooks_.changed({mounted_ = std::move(now)});
   for (const auto& [alloc, records] : out.mounted) {
     auto result = records.ok() ? core::Result<MountedVolumes>(MountedVolumes{}) : records.error();
     if (records.ok())

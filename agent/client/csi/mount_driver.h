@@ -23,6 +23,7 @@ class MountDriver final : public AllocVolumes {
   struct Hooks {
     Mounts::FindPlugin plugin;
     std::function<void(const core::client::TaskRemark&)> emit;
+    std::function<void(const core::client::MountsChanged&)> changed = {};
   };
   // `servers` must outlive the object.
   MountDriver(net::uv::Loop& loop, Servers& servers, Places places, Hooks hooks, core::Logger logger);
@@ -49,6 +50,7 @@ class MountDriver final : public AllocVolumes {
   Hooks hooks_;
   std::map<core::AllocId, net::uv::Done<MountedVolumes>> waiting_;
   std::map<core::CallId, std::unique_ptr<Calls>> plugin_calls_;
+  std::set<core::AllocId> mounted_;  // as Hooks::changed was told
   net::uv::LazyWorker disk_;
   net::uv::StepDriver<Mounts> machine_;
   net::uv::Lifetime lifetime_;

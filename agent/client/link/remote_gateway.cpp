@@ -105,7 +105,7 @@ void RemoteGateway::save_state(bool, net::uv::Done<SavedState> done) {
   done(core::Error{core::Errc::unsupported, "this agent is not a server: save the snapshot from a server"});
 }
 
-void RemoteGateway::restore_state(ByteSource, net::uv::Done<core::Index> done) {
+void RemoteGateway::restore_state(ByteSource, RestoreOptions, net::uv::Done<Restoration> done) {
   done(core::Error{core::Errc::unsupported, "this agent is not a server: restore the snapshot on a server"});
 }
 

@@ -32,7 +32,7 @@ class RemoteGateway final : public Gateway {
   void read_log(core::Index from, net::uv::Done<LogPage> done) override;
   void remove_server(core::server::ServerName which, net::uv::Done<core::Unit> done) override;
   void hand_over(core::server::ServerName to, net::uv::Done<core::server::HandedOver> done) override;
-  void restore_state(ByteSource snapshot, net::uv::Done<core::Index> done) override;
+  void restore_state(ByteSource snapshot, RestoreOptions options, net::uv::Done<Restoration> done) override;
   void peers(net::uv::Done<std::vector<std::string>> done) override;
   void identify(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) override;
 

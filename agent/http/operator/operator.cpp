@@ -43,6 +43,19 @@ class SavedSource final : public FileSource {
   std::uint64_t at_ = 0;
 };
 
+void send_snapshot(const Call& call, RestoreOptions options) {
+  if (call.request().body.empty() && !call.request().body_continues)
+    return call.fail(500, "failed to restore from snapshot: the request has no body");
+  auto body = [call, begun = call.request().body.empty()](const net::uv::Done<core::Bytes>& done) mutable {
+    if (!std::exchange(begun, true)) return done(call.request().body);
+    call.request().body_continues ? call.responder().read_body(done) : done(core::Bytes());
+  };
+  call.gateway().restore_state(std::move(body), options, [call, options](core::Result<Restoration> restored) {
+    if (!restored.ok()) return call.fail(core::within("failed to restore from snapshot", restored.error()));
+    options.plan ? call.ok(core::to_json(restored->plan)) : call.ok_empty(restored->index);
+  });
+}
+
 }  // namespace
 
 void save_snapshot(const Call& call) {
@@ -58,17 +71,13 @@ void save_snapshot(const Call& call) {
   });
 }
 
-void restore_snapshot(const Call& call) {
-  if (call.request().body.empty() && !call.request().body_continues)
-    return call.fail(500, "failed to restore from snapshot: the request has no body");
-  auto body = [call, begun = call.request().body.empty()](const net::uv::Done<core::Bytes>& done) mutable {
-    if (!std::exchange(begun, true)) return done(call.request().body);
-    call.request().body_continues ? call.responder().read_body(done) : done(core::Bytes());
-  };
-  call.gateway().restore_state(std::move(body), [call](core::Result<core::Index> index) {
-    if (!index.ok()) return call.fail(core::within("failed to restore from snapshot", index.error()));
-    call.ok_empty(*index);
-  });
+core::Status restore_snapshot(const Call& call) {
+  TRY(const auto without_keys, bool_parameter(call.request(), "without_keys", false));
+  send_snapshot(call, {.plan = false, .without_keys = without_keys});
+  return core::ok_status();
 }
+
+// Not a parameter of the restore: a server of an earlier release would ignore it, and restore.
+void plan_snapshot_restore(const Call& call) { send_snapshot(call, {.plan = true, .without_keys = false}); }
 
 }  // namespace agent::http

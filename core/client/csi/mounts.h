@@ -102,6 +102,12 @@ class Mounts {
   std::optional<Instant> next_deadline() const { return waits_.next_deadline(); }
   // The number of volumes that are or may be mounted.
   std::size_t size() const { return volumes_.size(); }
+  // The allocations that have them.
+  std::set<AllocId> allocs() const {
+    std::set<AllocId> out;
+    for (const auto& [key, volume] : volumes_) out.insert(key.first);
+    return out;
+  }
 
  private:
   using Key = std::pair<AllocId, std::string>;  // with the volume's name in its group

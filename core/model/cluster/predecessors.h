@@ -15,7 +15,7 @@ namespace core::model {
 class StateView;
 
 struct Predecessor {
-  AllocId alloc;
+  AllocId alloc;     // empty: it waits for nodes, after a restore (core/model/settings/restore_roll.h)
   std::string text;  // for users: "Waiting for ..."
 
   template <class Visit>

@@ -26,6 +26,7 @@
 #include "core/model/job/derived/children.h"
 #include "core/model/job/job.h"
 #include "core/model/job/resources/csi.h"
+#include "core/model/log/event_backups.h"
 #include "core/model/log/event_ca_rotation.h"
 #include "core/model/log/event_host_volumes.h"
 #include "core/model/log/event_jobs.h"
@@ -260,12 +261,14 @@ struct SnapshotRestored {
   static constexpr const char* kName = "SnapshotRestored";
   std::string restore;
   std::uint64_t size = 0;
-  std::string digest;  // SHA-256 of the database in hex, from the snapshot's trailer
+  std::string digest;      // SHA-256 of the database in hex, from the snapshot's trailer
+  bool roll_call = false;  // begin one: core/model/settings/restore_roll.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Restore", &SnapshotRestored::restore);
     visit("Size", &SnapshotRestored::size);
     visit("Digest", &SnapshotRestored::digest);
+    visit("RollCall", &SnapshotRestored::roll_call, kLevel4);
   }
 };
 
@@ -426,15 +429,16 @@ struct CsiVolumesChanged {
   }
 };
 
-struct EventKinds : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
-                          NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
-                          AllocsUpdatedByClient, AllocTransitionsSet, ClusterCreated, SnapshotPieceSent,
-                          SnapshotRestored, PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged,
-                          RecordsChanged, DeploymentStatusSet, DeploymentPromoted, AllocHealthSet,
-                          VariableSet, VariableDeleted, RootKeyAdded, RootKeyRemoved, CsiVolumesChanged,
-                          JobVersionTagged, JobScalingNoted, VariableLocked, VariableUnlocked,
-                          HostVolumesChanged, CaRotationChanged, CaStepCompleted, TicketIssued, TicketRevoked,
-                          MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound, DuplicateRefused> {};
+struct EventKinds
+    : Kinds<JobRegistered, JobDeregistered, NodeRegistered, NodeStatusChanged, NodeDrainChanged,
+            NodeEligibilityChanged, NodesDeregistered, EvalsUpdated, Reaped, PlansApplied,
+            AllocsUpdatedByClient, AllocTransitionsSet, ClusterCreated, SnapshotPieceSent, SnapshotRestored,
+            PeriodicLaunched, JobDispatched, JobStabilitySet, ServicesChanged, RecordsChanged,
+            DeploymentStatusSet, DeploymentPromoted, AllocHealthSet, VariableSet, VariableDeleted,
+            RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
+            VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted,
+            TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound,
+            DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

@@ -12,6 +12,7 @@
 #include "core/model/log/event.h"
 #include "core/model/log/origin.h"
 #include "core/model/request.h"
+#include "core/server/commands/backup_commands.h"
 #include "core/server/commands/ca_commands.h"
 #include "core/server/commands/csi_api.h"
 #include "core/server/commands/host_volume_api.h"
@@ -50,6 +51,8 @@ struct UpdateNodeStatus {  // a client's heartbeat
   NodeId node;
   std::string secret_id;
   model::NodeStatus status = model::NodeStatus::ready;
+  // The newest epoch in which the node has stopped all that a restore dropped. Clients of 0.3 send none.
+  std::optional<Index> settled = {};
   std::string instance = {};  // core/model/node/instance.h
   Witnessed witnessed = {};
   template <class Visit>
@@ -57,6 +60,7 @@ struct UpdateNodeStatus {  // a client's heartbeat
     visit("NodeID", &UpdateNodeStatus::node);
     visit("SecretID", &UpdateNodeStatus::secret_id);
     visit("Status", &UpdateNodeStatus::status);
+    visit("SettledEpoch", &UpdateNodeStatus::settled);
     visit("Instance", &UpdateNodeStatus::instance);
     visit("Witnessed", &UpdateNodeStatus::witnessed);
   }
@@ -255,7 +259,7 @@ struct CommandKinds
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
             ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
             RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
-            StoreLedger> {};
+            StoreLedger, NoteBackup, SealRecoveryKit> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

@@ -60,6 +60,8 @@ Result<Prepared> prepare(const StopAlloc& command, Setting& s);
 Result<Prepared> prepare(const MoveAllocs& command, Setting& s);
 Result<Prepared> prepare(const SendSnapshotPiece& command, Setting& s);
 Result<Prepared> prepare(const RestoreSnapshot& command, Setting& s);
+Result<Prepared> prepare(NoteBackup&& command, Setting& s);
+Result<Prepared> prepare(SealRecoveryKit&& command, Setting& s);
 Result<Prepared> prepare(const ChangeDeployment& command, Setting& s);
 Result<Prepared> prepare(SetAllocHealth&& command, Setting& s);
 Result<Prepared> prepare(const UpdateServices& command, Setting& s);

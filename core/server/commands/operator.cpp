@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-// The pieces of a restore are written as they are: the state machine checks whether they are complete.
+// Backups and restores. The pieces of a restore are written as they are: the state machine checks whether
+// they are complete.
+#include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
@@ -9,9 +11,22 @@ Result<Prepared> prepare(const SendSnapshotPiece& command, Setting&) {
   return Prepared(Write{command.piece, {}});
 }
 
-Result<Prepared> prepare(const RestoreSnapshot& command, Setting&) {
+Result<Prepared> prepare(const RestoreSnapshot& command, Setting& s) {
   if (command.snapshot.restore.empty()) return Error{Errc::invalid, "the restore request has no restore ID"};
-  return Prepared(Write{command.snapshot, {}});
+  auto event = command.snapshot;
+  event.roll_call = model::cluster_level(s.view) >= kLevel4;
+  return Prepared(Write{std::move(event), {}});
+}
+
+Result<Prepared> prepare(NoteBackup&& command, Setting&) {
+  if (!command.noted.attempt.attempted.at.set()) return invalid("the attempt at a backup has no time");
+  return Prepared(Write{std::move(command.noted), {}});
+}
+
+Result<Prepared> prepare(SealRecoveryKit&& command, Setting&) {
+  const auto& kit = command.sealed.kit;
+  if (kit.public_key.empty() || kit.sealed.empty()) return invalid("the recovery kit is empty");
+  return Prepared(Write{std::move(command.sealed), {}});
 }
 
 }  // namespace core::server

@@ -7,6 +7,7 @@
 #include "core/base/limits.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/settings/epochs.h"
+#include "core/model/settings/restore_roll.h"
 
 namespace core::server {
 namespace {
@@ -17,6 +18,12 @@ std::uint64_t digest_of(const model::Allocation& alloc) {
   const std::array parts{alloc.create_index.value, alloc.alloc_modify_index.value,
                          static_cast<std::uint64_t>(alloc.create_time.ns)};
   return std::hash<std::string_view>{}({reinterpret_cast<const char*>(parts.data()), sizeof parts});
+}
+
+std::optional<model::Predecessor> wait_of(const model::Allocation& alloc, const model::RestoreHold& hold,
+                                          const model::StateView& view) {
+  auto held = hold.of(alloc);
+  return held ? held : model::awaited_predecessor(alloc, view);
 }
 
 }  // namespace
@@ -33,9 +40,9 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
   const auto epoch = epochs ? epochs->create_index : Index{};
   const bool only_added = sent_ && sent_->digest == of_old && epoch <= sent_->index;
   std::map<AllocId, model::Predecessor> waits;
+  const model::RestoreHold hold(view, node_);
   for (const auto& alloc : allocs)
-    if (auto predecessor = model::awaited_predecessor(*alloc, view))
-      waits.emplace(alloc->id, std::move(*predecessor));
+    if (auto predecessor = wait_of(*alloc, hold, view)) waits.emplace(alloc->id, std::move(*predecessor));
   std::vector<AllocId> kept;
   copying_ = false;
   for (const auto& alloc : allocs) {
@@ -63,11 +70,12 @@ std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const mode
   // A full request would come back unchanged, and the client would never ask for the order to stop that is
   // awaited.
   const bool hold_back = !asked.waits && asked.allocs.size() < limits::kAllocFetchMax;
+  const model::RestoreHold hold(view, asked.node);
   std::vector<model::AllocPtr> out;
   for (const auto& id : asked.allocs) {
     auto alloc = view.alloc(id);
     if (!alloc || alloc->node_id != asked.node) continue;
-    if (!hold_back || !model::awaited_predecessor(*alloc, view)) out.push_back(std::move(alloc));
+    if (!hold_back || !wait_of(*alloc, hold, view)) out.push_back(std::move(alloc));
   }
   return out;
 }

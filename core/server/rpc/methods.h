@@ -175,6 +175,11 @@ template <>
 inline constexpr std::uint16_t kMethodOf<CancelCaRotation> = 133;
 template <>
 inline constexpr std::uint16_t kMethodOf<CompleteCaStep> = 134;
+// Backups.
+template <>
+inline constexpr std::uint16_t kMethodOf<NoteBackup> = 120;
+template <>
+inline constexpr std::uint16_t kMethodOf<SealRecoveryKit> = 121;
 // A notice that carries one message of Raft: the sender's id and address, then the message
 // (docs/protocols/raft.md).
 inline constexpr std::uint16_t kRaftMessage = 50;

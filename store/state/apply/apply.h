@@ -89,6 +89,13 @@ void remove_volume_claims(const std::set<model::JobKey>& jobs, Draft& draft);
 // gc.cpp
 Status apply(model::Reaped event, Draft& draft, Applied& applied);
 Status apply(model::ClusterCreated event, Draft& draft, Applied& applied);
+// backups.cpp
+Status apply(model::RestoreRollCalled event, Draft& draft, Applied& applied);
+Status apply(model::BackupNoted event, Draft& draft, Applied& applied);
+Status apply(model::RecoveryKitSealed event, Draft& draft, Applied& applied);
+// Both do nothing unless the roll call after a restore is open.
+void add_to_roll(const model::Node& node, Draft& draft);
+void remove_from_roll(const std::vector<core::NodeId>& nodes, Draft& draft);
 // restore.cpp
 Status apply(model::SnapshotPieceSent event, Draft& draft, Applied& applied);
 // Only checks that the pieces match the event. The state machine restores the state.

@@ -58,6 +58,7 @@ Status apply(model::NodeRegistered event, Draft& draft, Applied& applied) {
   } else {
     node.events.clear();
     add_event(node, "Node registered", "Cluster", draft);
+    add_to_roll(node, draft);
   }
   draft.put(std::move(node), Extent::whole);
   applied.node_modify_index = draft.index();
@@ -147,6 +148,8 @@ Status apply(model::NodesDeregistered event, Draft& draft, Applied& applied) {
     draft.count_collection(event.collected_by, removed);
   else if (removed.nodes == 0)
     return kNodeNotFound;
+  else
+    remove_from_roll(event.nodes, draft);
   applied.node_modify_index = draft.index();
   put_node_evals(std::move(event.evals), draft, applied);
   return core::ok_status();

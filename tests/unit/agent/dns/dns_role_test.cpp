@@ -43,7 +43,7 @@ class Catalogue final : public agent::Gateway {
   void leader(bool, net::uv::Done<std::string>) override {}
   void peers(net::uv::Done<std::vector<std::string>>) override {}
   void save_state(bool, net::uv::Done<agent::SavedState>) override {}
-  void restore_state(agent::ByteSource, net::uv::Done<core::Index>) override {}
+  void restore_state(agent::ByteSource, agent::RestoreOptions, net::uv::Done<agent::Restoration>) override {}
   void read_log(core::Index, net::uv::Done<agent::LogPage>) override {}
   void remove_server(core::server::ServerName, net::uv::Done<core::Unit>) override {}
   void hand_over(core::server::ServerName, net::uv::Done<core::server::HandedOver>) override {}

@@ -48,10 +48,11 @@ class FakeGateway : public agent::Gateway {
   void save_state(bool, net::uv::Done<agent::SavedState> done) override {
     done(core::Error{core::Errc::no_leader, "No cluster leader"});
   }
-  void restore_state(agent::ByteSource snapshot, net::uv::Done<core::Index> done) override {
+  void restore_state(agent::ByteSource snapshot, agent::RestoreOptions,
+                     net::uv::Done<agent::Restoration> done) override {
     snapshot([done](const core::Result<core::Bytes>& bytes) {
       if (*bytes != "sound") return done(core::Error{core::Errc::rejected, "no trailer at the end"});
-      done(core::Index{9});
+      done(agent::Restoration{core::Index{9}});
     });
   }
 
