@@ -71,6 +71,24 @@ std::string private_pem(EVP_PKEY* key) {
   return written(out.get());
 }
 
+std::string certificate_pem(X509* certificate) {
+  const OwnedBio out(BIO_new(BIO_s_mem()));
+  PEM_write_bio_X509(out.get(), certificate);
+  return written(out.get());
+}
+
+core::Result<OwnedKey> matching_key(X509* certificate, const std::string& keys) {
+  if (auto first = key_in(keys); !first.ok()) return core::within("CA key", std::move(first).error());
+  const OwnedBio in(BIO_new_mem_buf(keys.data(), static_cast<int>(keys.size())));
+  OwnedKey key;
+  do {
+    key.reset(PEM_read_bio_PrivateKey(in.get(), nullptr, no_passphrase, nullptr));
+  } while (key != nullptr && X509_check_private_key(certificate, key.get()) != 1);
+  take_error();
+  if (key == nullptr) return core::invalid("the CA key does not match the CA certificate");
+  return key;
+}
+
 core::WallTime wall_time(const ASN1_TIME* time) {
   constexpr std::time_t kLast = std::numeric_limits<std::int64_t>::max() / std::nano::den;
   std::tm parts{};
@@ -123,9 +141,7 @@ core::Result<Certificate> sign(X509* certificate, EVP_PKEY* own_key, EVP_PKEY* s
   const bool needs_none = EVP_PKEY_get_default_digest_nid(signer, &digest) == 2 && digest == NID_undef;
   if (X509_sign(certificate, signer, needs_none ? nullptr : EVP_sha256()) == 0)
     return core::invalid("cannot sign with the CA key: " + error_text(take_error()));
-  const OwnedBio shown(BIO_new(BIO_s_mem()));
-  PEM_write_bio_X509(shown.get(), certificate);
-  return Certificate{written(shown.get()), own_key != nullptr ? private_pem(own_key) : ""};
+  return Certificate{certificate_pem(certificate), own_key != nullptr ? private_pem(own_key) : ""};
 }
 
 std::string joined(const std::vector<std::string>& words, const std::string& before) {
@@ -184,12 +200,7 @@ core::Result<Certificate> make_authority(const AuthorityPlan& plan) {
 core::Result<Certificate> make_certificate(const CertificatePlan& plan, const Certificate& authority) {
   auto issuer = certificate_in(authority.certificate);
   if (!issuer.ok()) return core::within("CA certificate", std::move(issuer).error());
-  auto signer = key_in(authority.key);
-  if (!signer.ok()) return core::within("CA key", std::move(signer).error());
-  if (X509_check_private_key(issuer->get(), signer->get()) != 1) {
-    take_error();
-    return core::invalid("the CA key does not match the CA certificate");
-  }
+  TRY(const auto signer, matching_key(issuer->get(), authority.key));
   if (X509_check_ca(issuer->get()) == 0)
     return core::invalid("the certificate given as CA is not a CA certificate");
   TRY(const auto key, plan.public_key.empty() ? key_in(make_key()) : public_key_in(plan.public_key));
@@ -206,7 +217,7 @@ core::Result<Certificate> make_certificate(const CertificatePlan& plan, const Ce
   TRY(extend(own, issuer->get(), NID_authority_key_identifier, "keyid"));
   TRY(extend(own, issuer->get(), NID_subject_alt_name,
              joined(plan.names, "DNS:") + (addresses.empty() ? "" : "," + addresses)));
-  return sign(own, plan.public_key.empty() ? key.get() : nullptr, signer->get());
+  return sign(own, plan.public_key.empty() ? key.get() : nullptr, signer.get());
 }
 
 core::Result<CertificateFacts> read_certificate(const std::string& pem) {
@@ -220,19 +231,41 @@ core::Result<CertificateFacts> read_certificate(const std::string& pem) {
   std::strftime(expires.data(), expires.size(), "%Y-%m-%d %H:%M:%S +0000 UTC", &expiry);
   core::Bytes fingerprint(32, '\0');
   X509_digest(certificate.get(), EVP_sha256(), reinterpret_cast<unsigned char*>(fingerprint.data()), nullptr);
-  const OwnedBio alone(BIO_new(BIO_s_mem()));
-  PEM_write_bio_X509(alone.get(), certificate.get());
-  return CertificateFacts{
-      .serial_number = digits(X509_get0_serialNumber(certificate.get())),
-      .issuer = common_name(X509_get_issuer_name(certificate.get())),
-      .subject = written(subject.get()),
-      .expires = expires.data(),
-      .names = std::move(names),
-      .addresses = std::move(addresses),
-      .issued = wall_time(X509_get0_notBefore(certificate.get())) + std::chrono::seconds(kClocksDiffer),
-      .not_after = wall_time(X509_get0_notAfter(certificate.get())),
-      .fingerprint = std::move(fingerprint),
-      .pem = written(alone.get())};
+  const auto not_before = wall_time(X509_get0_notBefore(certificate.get()));
+  return CertificateFacts{.serial_number = digits(X509_get0_serialNumber(certificate.get())),
+                          .issuer = common_name(X509_get_issuer_name(certificate.get())),
+                          .subject = written(subject.get()),
+                          .expires = expires.data(),
+                          .names = std::move(names),
+                          .addresses = std::move(addresses),
+                          .not_before = not_before,
+                          .issued = not_before + std::chrono::seconds(kClocksDiffer),
+                          .not_after = wall_time(X509_get0_notAfter(certificate.get())),
+                          .fingerprint = std::move(fingerprint),
+                          .pem = certificate_pem(certificate.get())};
+}
+
+std::vector<std::string> certificates_in(const std::string& pem) {
+  const OwnedBio in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  std::vector<std::string> out;
+  while (const OwnedCertificate one{PEM_read_bio_X509(in.get(), nullptr, no_passphrase, nullptr)})
+    out.push_back(certificate_pem(one.get()));
+  take_error();
+  return out;
+}
+
+bool signed_by(const std::string& certificate, const std::string& authority) {
+  const auto own = certificate_in(certificate), issuer = certificate_in(authority);
+  const bool verified =
+      own.ok() && issuer.ok() && X509_verify(own->get(), X509_get0_pubkey(issuer->get())) == 1;
+  take_error();
+  return verified;
+}
+
+core::Result<std::string> key_for(const std::string& certificate, const std::string& keys) {
+  TRY(const auto parsed, certificate_in(certificate));
+  TRY(const auto key, matching_key(parsed.get(), keys));
+  return private_pem(key.get());
 }
 
 }  // namespace net::tls

@@ -42,16 +42,23 @@ struct CertificatePlan {
   core::Duration life{};        // besides the days
   std::string public_key = {};  // in PEM; empty: a new key is made, and returned
 };
+// The first certificate of `authority` signs, with that of its keys which matches.
 // Errors say what is wrong with a name, or with the authority's files.
 core::Result<Certificate> make_certificate(const CertificatePlan& plan, const Certificate& authority);
 
 struct CertificateFacts {
   std::string serial_number, issuer, subject, expires;
   std::vector<std::string> names, addresses;
-  core::WallTime issued, not_after;
+  core::WallTime not_before, issued, not_after;
   core::Bytes fingerprint;  // SHA-256
   std::string pem;          // of this certificate alone: the text may have more
 };
 core::Result<CertificateFacts> read_certificate(const std::string& pem);
+// Each certificate of a text, as CertificateFacts::pem has it.
+std::vector<std::string> certificates_in(const std::string& pem);
+// Checks the signature only, whatever the time.
+bool signed_by(const std::string& certificate, const std::string& authority);
+// Of the private keys in `keys`, that of the certificate. Errc::invalid if there is none.
+core::Result<std::string> key_for(const std::string& certificate, const std::string& keys);
 
 }  // namespace net::tls
