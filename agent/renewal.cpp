@@ -1,74 +1,97 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/renewal.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "net/tls/member_certificate.h"
-#include "store/env_posix.h"
-#include "store/replace_file.h"
+#include "agent/client/client_role.h"
+#include "agent/own_certificate.h"
+#include "agent/server/enrollment/authority.h"
+#include "agent/server/enrollment/ca_rotation.h"
+#include "agent/server/keys/pem_file.h"
+#include "agent/server/server_role.h"
+#include "core/server/rpc/methods.h"
 
 namespace agent {
-namespace {
 
-constexpr core::Duration kRenewalFirstPause = std::chrono::milliseconds(20);
-// Shorter failures are usual while a cluster starts.
-constexpr core::Duration kRenewalQuiet = std::chrono::seconds(2);
-// The wall clock may jump, and the files may be replaced.
-constexpr core::Duration kRenewalCheckInterval = std::chrono::hours(1);
-
-}  // namespace
-
-Renewal::Renewal(net::uv::Loop& loop, const config::Config& config, Hooks hooks, core::Logger logger)
-    : loop_(loop), config_(config), hooks_(std::move(hooks)), log_(std::move(logger)), timer_(loop, [this] {
-        check_certificate();
-      }) {
-  timer_.arm(loop_.now());
+Renewal::Renewal(net::uv::Loop& loop, const config::Config& config, Roles roles,
+                 std::function<core::Status()> reload, core::Logger logger)
+    : config_(config),
+      roles_(roles),
+      reload_(std::move(reload)),
+      log_(std::move(logger)),
+      machine_(
+          loop,
+          [this](const Machine::Output& calls) {
+            for (const auto& call : calls.started)
+              std::visit([&](const auto& request) { start(call.id, request); }, call.request);
+          },
+          [this] { return held_certificate(config_); }, log_) {
+  machine_.tell_soon(Machine::Changed{});
 }
 
-void Renewal::check_certificate() {
-  if (asking_ || !config_.tls.auto_renew) return;
-  if (const auto begun = renew_if_due(); !begun.ok()) ended(begun);
+bool Renewal::listed() const {
+  if (roles_.server == nullptr) return true;
+  const auto member = own_member(config_);
+  return member.ok() && roles_.server->authority().knows(*member);
 }
 
-core::Status Renewal::renew_if_due() {
-  TRY(const auto certificate, net::tls::read_pem(config_.tls.cert_file));
-  TRY(const auto facts, net::tls::read_certificate(certificate));
-  TRY(const auto key, net::tls::read_pem(config_.tls.key_file));
-  TRY(const auto public_key, net::tls::public_key_of(key));
-  TRY(key_id_, net::tls::key_id(key));
-  pause_max_ = std::clamp<core::Duration>((facts.not_after - facts.issued) / 20, std::chrono::seconds(1),
-                                          std::chrono::minutes(10));
-  const auto left = core::server::renewal_time(facts.issued, facts.not_after) - loop_.wall();
-  if (left.count() > 0 && listed()) {
-    timer_.arm(loop_.now() + std::min(left, kRenewalCheckInterval));
-    return core::ok_status();
+core::Status Renewal::install(const core::Result<std::string>& certificate) {
+  if (!certificate.ok()) return certificate.error();
+  TRY(store_certificate(config_, *certificate, log_));
+  return reload_();
+}
+
+core::Status Renewal::trust(const std::vector<std::string>& authorities) {
+  TRY(const auto held, held_certificate(config_));
+  if (held.authorities != authorities) {
+    std::string text;
+    for (const auto& authority : authorities) text += authority;
+    TRY(server::replace_pem(config_.tls.ca_file, text));
+    LOG(log_, info, "changed the trusted CAs", {"path", config_.tls.ca_file}, {"count", authorities.size()});
   }
-  asking_ = true;
-  hooks_.issue(
-      {.secret = {}, .name = config_.node_name, .address = config_.advertise.http, .public_key = public_key},
-      lifetime_.guard([this](const core::Result<std::string>& issued) {
-        asking_ = false;
-        ended(issued.ok() ? install(*issued) : issued.error());
-      }));
-  return core::ok_status();
+  return reload_();
 }
 
-core::Status Renewal::install(const std::string& certificate) {
-  TRY(const auto facts, net::tls::read_certificate(certificate));
-  store::PosixEnv env;
-  TRY(store::replace_file(env, config_.tls.cert_file, certificate));
-  TRY(hooks_.reload());
-  LOG(log_, info, "renewed the certificate", {"expires", facts.expires});
-  return core::ok_status();
+void Renewal::start(core::CallId call, const Machine::Sign&) {
+  machine_.reply_to<Machine::Replied>(call)(install(sign_own_certificate(config_)));
 }
 
-// A pause follows a success too: with a wrong clock the new certificate may be due at once.
-void Renewal::ended(const core::Status& status) {
-  pause_ = status.ok() ? core::Duration{} : std::clamp(2 * pause_, kRenewalFirstPause, pause_max_);
-  if (!status.ok() && pause_ >= std::min(kRenewalQuiet, pause_max_))
-    LOG(log_, warn, "cannot renew the certificate", {"error", status.error()});
-  timer_.arm(loop_.now() + (status.ok() ? pause_max_ : pause_));
+// A server signs here even then, since only it knows its `tls.subject_alt_names`.
+void Renewal::start(core::CallId call, const Machine::Ask&) {
+  const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
+  const auto public_key = own_public_key(config_);
+  if (!public_key.ok()) return done(public_key.error());
+  const core::server::AskCertificate ask{
+      .secret = {}, .name = config_.node_name, .address = config_.advertise.http, .public_key = *public_key};
+  const auto issued = lifetime_.guard([this, done](const core::Result<std::string>& certificate) {
+    done(install(certificate.ok() && roles_.server != nullptr ? sign_own_certificate(config_) : certificate));
+  });
+  if (roles_.server != nullptr)
+    return roles_.server->authority().renew(ask, core::server::MemberRole::server, issued);
+  roles_.client->ask_servers(core::server::kRenewCertificate, core::to_compact_json(ask), issued);
+}
+
+void Renewal::start(core::CallId call, const core::server::AskStanding& ask) {
+  const net::uv::Done<core::server::Standing> done = machine_.reply_to<Machine::Replied>(call);
+  if (roles_.server == nullptr)
+    return roles_.client->ask_servers(
+        core::server::kAskStanding, core::to_compact_json(ask),
+        [done](const core::Result<core::Bytes>& body) {
+          done(body.ok() ? core::from_json<core::server::Standing>(*body) : body.error());
+        });
+  const auto member = own_member(config_);
+  member.ok() ? roles_.server->ca_rotation().standing(*member, true, ask, done) : done(member.error());
+}
+
+void Renewal::start(core::CallId call, const Machine::Adopt& adopt) {
+  const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
+  if (roles_.server == nullptr) return done(trust(adopt.authorities));
+  roles_.server->ca_rotation().adopt(
+      adopt.standing,
+      lifetime_.guard([this, authorities = adopt.authorities](const net::uv::Done<core::Unit>& next) {
+        next(trust(authorities));
+      }),
+      done);
 }
 
 }  // namespace agent

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Renews the agent's certificate when half of its life is over (`tls.auto_renew`). The key stays, so one file
-// changes, and no crash can leave a certificate beside the wrong key.
+// Does the I/O for core/server/cluster/renewal.h, which keeps the agent's certificate usable
+// (`tls.auto_renew`).
 #pragma once
 
 #include <functional>
@@ -8,43 +8,49 @@
 
 #include "agent/config/config.h"
 #include "core/base/log.h"
-#include "core/server/cluster/enrollment.h"
+#include "core/server/cluster/renewal.h"
 #include "net/uv/done.h"
 #include "net/uv/lifetime.h"
-#include "net/uv/loop.h"
-#include "net/uv/timer.h"
+#include "net/uv/step_driver.h"
 
 namespace agent {
+namespace client {
+class ClientRole;
+}
+namespace server {
+class ServerRole;
+}
 
 class Renewal {
  public:
-  struct Hooks {
-    std::function<void(const core::server::AskCertificate&, net::uv::Done<std::string>)> issue;
-    // Whether the cluster lists this key. The certificate of an unlisted key is renewed at once, which lists
-    // the key.
-    std::function<bool(const std::string& key_id)> listed;
-    std::function<core::Status()> reload;  // makes new connections use the files
+  struct Roles {  // one at least is there, and outlives the object
+    server::ServerRole* server;
+    client::ClientRole* client;
   };
-  // `config` must outlive the object.
-  Renewal(net::uv::Loop& loop, const config::Config& config, Hooks hooks, core::Logger logger);
+  // `config` must outlive the object. `reload` makes the agent use its files.
+  Renewal(net::uv::Loop& loop, const config::Config& config, Roles roles,
+          std::function<core::Status()> reload, core::Logger logger);
 
-  // Reads the files again.
-  void check_certificate();
-  bool listed() const { return !key_id_.empty() && hooks_.listed(key_id_); }
+  // Call when the files, the settings or the address may have changed.
+  void check_certificate() { machine_.tell(Machine::Changed{}); }
+  // False for a server whose cluster does not list it yet.
+  bool listed() const;
 
  private:
-  core::Status renew_if_due();
-  core::Status install(const std::string& certificate);
-  void ended(const core::Status& status);
+  using Machine = core::server::CertificateRenewal;
 
-  net::uv::Loop& loop_;
+  void start(core::CallId call, const Machine::Sign&);
+  void start(core::CallId call, const Machine::Ask&);
+  void start(core::CallId call, const core::server::AskStanding& ask);
+  void start(core::CallId call, const Machine::Adopt& adopt);
+  core::Status install(const core::Result<std::string>& certificate);
+  core::Status trust(const std::vector<std::string>& authorities);
+
   const config::Config& config_;
-  Hooks hooks_;
+  Roles roles_;
+  std::function<core::Status()> reload_;
   core::Logger log_;
-  std::string key_id_;
-  bool asking_ = false;
-  core::Duration pause_{}, pause_max_ = std::chrono::minutes(1);
-  net::uv::Timer timer_;
+  net::uv::StepDriver<Machine> machine_;
   net::uv::Lifetime lifetime_;
 };
 
