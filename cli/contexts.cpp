@@ -34,12 +34,12 @@ core::Status write_contexts(const std::string& path, const StoredContexts& conte
   return write_whole(path, text, 0600);
 }
 
-core::Result<std::optional<StoredContext>> chosen_context(const Context& context) {
+core::Result<std::optional<NamedContext>> chosen_context(const Context& context) {
   TRY(const auto contexts, read_contexts(contexts_path(context)));
   const auto named = context.env("NOMAD_CONTEXT");
   const auto found = contexts.all.find(named.empty() ? contexts.current : named);
-  if (found != contexts.all.end()) return std::optional(found->second);
-  if (named.empty()) return std::optional<StoredContext>();
+  if (found != contexts.all.end()) return std::optional<NamedContext>(*found);
+  if (named.empty()) return std::optional<NamedContext>();
   return core::invalid("$NOMAD_CONTEXT is " + core::quoted(named) +
                        ", but no such context exists; see `nomad context list`");
 }

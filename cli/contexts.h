@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/command.h"
 #include "core/base/fields.h"
@@ -14,6 +15,15 @@ namespace cli {
 
 struct StoredContext {
   std::string address, authority, token, ns, region;
+  std::vector<std::string> fallbacks = {};  // tried in turn if `address` accepts no connection
+  std::string tls_server_name = {};
+  bool follows_members = false;  // the addresses come from the cluster's list of its servers
+
+  std::vector<std::string> addresses() const {
+    auto out = fallbacks;
+    out.insert(out.begin(), address);
+    return out;
+  }
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Address", &StoredContext::address);
@@ -21,6 +31,9 @@ struct StoredContext {
     visit("Token", &StoredContext::token);
     visit("Namespace", &StoredContext::ns);
     visit("Region", &StoredContext::region);
+    visit("Fallbacks", &StoredContext::fallbacks);
+    visit("TLSServerName", &StoredContext::tls_server_name);
+    visit("FollowsMembers", &StoredContext::follows_members);
   }
 };
 
@@ -42,7 +55,8 @@ core::Result<StoredContexts> read_contexts(const std::string& path);
 // Only the owner can read the file.
 core::Status write_contexts(const std::string& path, const StoredContexts& contexts);
 // Returns the context that $NOMAD_CONTEXT names, or else the current one.
-core::Result<std::optional<StoredContext>> chosen_context(const Context& context);
+using NamedContext = std::pair<std::string, StoredContext>;
+core::Result<std::optional<NamedContext>> chosen_context(const Context& context);
 
 // Replaces a file or makes it, durably and with this mode whatever the umask.
 core::Status write_whole(const std::string& path, std::string_view text, mode_t mode);

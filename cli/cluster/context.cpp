@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // `context list`, `use`, `set` and `delete`.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "cli/call.h"
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
@@ -22,12 +25,13 @@ void warn_of_variables(const Call& call) {
 
 core::Result<int> list_contexts(Call& call) {
   TRY(const auto contexts, read_contexts(contexts_path(call.context)));
-  std::vector<Row> rows{{"Name", "Current", "Address", "Namespace", "Token"}};
+  std::vector<Row> rows{{"Name", "Current", "Address", "Namespace", "Token", "Fallbacks"}};
   for (const auto& [name, context] : contexts.all)
     rows.push_back({name, name == contexts.current ? "true" : "false", context.address, context.ns,
                     context.token.empty()     ? ""
                     : call.has("show-tokens") ? context.token
-                                              : "stored"});
+                                              : "stored",
+                    fmt::to_string(fmt::join(context.fallbacks, ","))});
   call.out(contexts.all.empty() ? "No contexts" : call.table(std::move(rows)));
   return 0;
 }
@@ -51,7 +55,16 @@ core::Result<int> set_context(Call& call) {
   if (name.empty()) return call.misused("No context is in use: give a context name as the argument");
   TRY(core::server::check_member_name(name));
   auto& context = contexts.all[name];
-  if (call.has("address")) context.address = call.text("address");
+  if (call.has("address")) {
+    const auto given = call.text("address");
+    const auto addresses = core::ascii::split(given, ',');
+    if (std::ranges::count(addresses, std::string_view()) > 0)
+      return call.misused("-address has an empty address");
+    context.address = addresses.front();
+    context.fallbacks = {addresses.begin() + 1, addresses.end()};
+    context.follows_members = false;
+  }
+  if (call.has("tls-server-name")) context.tls_server_name = call.text("tls-server-name");
   if (call.has("namespace")) context.ns = call.text("namespace");
   if (call.has("region")) context.region = call.text("region");
   if (call.has("token"))
@@ -63,7 +76,8 @@ core::Result<int> set_context(Call& call) {
       return core::within(call.text("ca-cert"), read.error());
   }
   if (context.address.empty()) return call.misused("A new context needs -address");
-  TRY(Api::direct(context.address, "", {.ca_pem = context.authority}));
+  for (const auto& address : context.addresses())
+    TRY(Api::direct(address, "", {.ca_pem = context.authority}));
   if (contexts.current.empty()) contexts.current = name;
   TRY(write_contexts(path, contexts));
   call.out("Stored context " + name);
@@ -107,14 +121,18 @@ Commands context_commands() {
           {{"context set",
             "Creates or updates a context",
             {"[name]"},
-            {option("address", "url", "The agent's address."),
+            {option("address", "url",
+                    "The agent's address, or several with commas. Commands use the first that accepts a "
+                    "connection."),
+             option("tls-server-name", "name",
+                    "The name in the agents' certificates, if it differs from their addresses."),
              option("ca-cert", "file", "The CA certificate that verifies the agent."),
              option("token", "secret", "The ACL token; \"-\" reads it from standard input."),
              option("namespace", "name", "The namespace to work in."),
              option("region", "name", "The region that handles requests.")},
             "Creates or updates a context: a stored agent address with its token and defaults. Contexts are "
             "kept in ~/.config/nomad/contexts.json. Flags and NOMAD_ variables override a context. "
-            "A context's token is sent only to the context's address.",
+            "A context's token is sent only to the context's addresses.",
             {},
             {},
             Asks::no_agent},

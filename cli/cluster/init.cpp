@@ -16,7 +16,6 @@ namespace {
 
 using core::server::MemberRole;
 
-constexpr int kAuthorityDays = 30 * 365;  // the CA is not renewed automatically
 constexpr const char* kOwnPorts = "A firewall may block this machine's own ports.";
 
 core::Status choose_backups(const Call& call, core::server::ServerSecrets& secrets) {
@@ -38,7 +37,7 @@ core::Status choose_backups(const Call& call, core::server::ServerSecrets& secre
 // A backup of a cluster that was configured by hand has no CA, and may have no gossip key.
 core::Status make_keys(const Call& call, core::server::RecoveryKit kit, Machine& machine) {
   if (kit.secrets.authority_key.empty()) {
-    TRY(auto made, net::tls::make_authority({.name = "", .days = kAuthorityDays}));
+    TRY(auto made, net::tls::make_authority({.name = "", .days = net::tls::kAuthorityDays}));
     kit.authority = std::move(made.certificate);
     kit.secrets.authority_key = std::move(made.key);
   }
@@ -50,9 +49,9 @@ core::Status make_keys(const Call& call, core::server::RecoveryKit kit, Machine&
   TRY(const auto public_key, net::tls::public_key_of(machine.key));
   TRY(const auto id, net::tls::key_id(public_key));
   TRY(machine.certificate,
-      net::tls::certify_member(
-          {public_key, machine.region, core::server::member_name(id, machine.region), true, machine.ip},
-          {kit.authority, kit.secrets.authority_key}));
+      net::tls::certify_member({public_key, machine.region, core::server::member_name(id, machine.region),
+                                true, machine.ip, net::tls::kMemberCertificateLife, machine.alt_names},
+                               {kit.authority, kit.secrets.authority_key}));
   return core::ok_status();
 }
 

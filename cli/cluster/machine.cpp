@@ -13,7 +13,8 @@
 
 #include "cli/contexts.h"
 #include "core/base/digests/digest.h"
-#include "net/tls/certificates.h"
+#include "core/base/text/ascii.h"
+#include "net/tls/member_certificate.h"
 #include "net/uv/addresses/interfaces.h"
 #include "net/uv/tcp.h"
 
@@ -105,6 +106,7 @@ std::string server_block(const Machine& machine) {
       "\n# Keeps the cluster's state, and places jobs. The key of gossip is in server/serf.keyring.\n"
       "server {\n  enabled            = true\n  require_encryption = true\n";
   if (machine.bootstraps) out += "  bootstrap_expect   = 1\n";
+  out += "\n  # How long a new leader waits for nodes to find it.\n  failover_heartbeat_ttl = \"40s\"\n";
   if (!machine.gossip.empty())
     out += "\n  server_join {\n    retry_join     = " + core::to_json(machine.gossip) +
            "\n    retry_interval = \"2s\"\n  }\n";
@@ -137,6 +139,9 @@ std::vector<Flag> with_machine_flags(std::vector<Flag> others) {
   others.insert(
       others.end(),
       {option("advertise", "ip", "The address at which the other machines reach this one."),
+       option(
+           "san", "name",
+           "A DNS name or public IP address to add to a server's certificate. Repeat the flag for several."),
        option("name", "name", "The machine's name. Default: the host name."),
        option("dc", "name", "The machine's datacenter. Default: dc1."),
        number("port",
@@ -159,6 +164,12 @@ core::Result<Machine> choose_machine(const Call& call, bool server, const std::s
   for (const auto& name : {out.name, out.datacenter}) TRY(core::server::check_member_name(name));
   out.client = !call.has("no-client");
   if (!out.client && !server) return call.misused("-no-client can be used only for a server");
+  for (const auto& given : call.all("san"))
+    for (const auto name : core::ascii::split(given, ',')) {
+      if (!server) return call.misused("-san can be used only for a server");
+      if (const auto fit = net::tls::check_alt_name(out.alt_names.emplace_back(name)); !fit.ok())
+        return call.misused("-san: " + fit.error().detail);
+    }
   const auto port = call.number("port", 4646);
   if (port < 1 || port > 65528) return call.misused("-port must be from 1 to 65528");
   out.port = static_cast<std::uint16_t>(port);
@@ -187,6 +198,8 @@ std::string configuration_text(const Machine& machine, const std::string& data_d
   const auto reached = [&](int offset) {
     return literal(core::join_host_port(machine.ip, static_cast<std::uint16_t>(machine.port + offset)));
   };
+  const auto alt_names =
+      machine.alt_names.empty() ? "" : "\n  subject_alt_names = " + core::to_json(machine.alt_names) + "\n";
   return fmt::format(
              R"(# Written by `nomad cluster`; edit it as you like, or add files beside it. `nomad help -settings` lists all keys.
 
@@ -229,7 +242,7 @@ tls {{
              literal(machine.name), literal(machine.region), literal(machine.datacenter), literal(data_dir),
              bind, machine.port, machine.port + 1, machine.port + 2, reached(0), reached(1), reached(2),
              file("ca.pem"), file("agent.pem"), file("agent-key.pem"),
-             machine.server ? "  ca_key_file = " + file("ca-key.pem") + "\n" : "") +
+             machine.server ? "  ca_key_file = " + file("ca-key.pem") + "\n" + alt_names : "") +
          (machine.server ? server_block(machine) : "") + (machine.client ? client_block(machine) : "");
 }
 
@@ -251,7 +264,10 @@ std::string own_contexts(const Call& call) {
 core::Status store_context(const Call& call, const Machine& machine, const std::string& address,
                            const std::string& token) {
   TRY(const auto name, context_name(machine.authority));
-  const StoredContext context{"https://" + address, machine.authority, token, "", ""};
+  StoredContext context{"https://" + address, machine.authority, token, "", ""};
+  context.follows_members = true;
+  for (const auto& server : machine.servers)
+    if (server != address) context.fallbacks.push_back("https://" + server);
   TRY(add_context(own_contexts(call), name, context));
   const auto* user = ::geteuid() == 0 ? ::getpwnam(call.context.env("SUDO_USER").c_str()) : nullptr;
   if (user == nullptr || user->pw_uid == 0) return core::ok_status();

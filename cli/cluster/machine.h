@@ -20,6 +20,8 @@ struct Machine {
   std::string authority, certificate, key;
   std::optional<core::server::ServerSecrets> server;
   std::vector<std::string> rpc, gossip;  // of the other servers
+  std::vector<std::string> servers;      // their HTTP addresses, for the context
+  std::vector<std::string> alt_names;    // for the certificate of a server
 
   std::string address() const { return core::join_host_port(ip, port); }
   // 4653. Consul has the default, 8600, and `nomad login` listens on 4649.

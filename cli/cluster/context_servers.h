@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MPL-2.0
+// Keeps the context that a command uses up to date with its cluster.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/call.h"
+#include "core/server/cluster/enrollment.h"
+
+namespace cli::enroll {
+
+// Stores the servers' addresses in the context, if the command uses one that asks a member directly. A
+// failure is a warning.
+void remember_servers(const Call& call, const std::vector<core::server::ClusterMember>& members);
+// Replaces the CA certificates of the context. False if the command uses no context's.
+core::Result<bool> remember_authority(const Call& call, const std::string& authority);
+
+}  // namespace cli::enroll
