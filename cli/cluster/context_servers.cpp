@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/contexts.h"
+#include "net/tls/certificates.h"
 
 namespace cli::enroll {
 namespace {
@@ -42,13 +43,18 @@ void remember_servers(const Call& call, const std::vector<core::server::ClusterM
   if (!stored.ok()) call.err("Warning: the context was not updated: " + stored.error().detail);
 }
 
-core::Result<bool> remember_authority(const Call& call, const std::string& authority) {
-  bool has_one = false;
+core::Result<bool> remember_authority(const Call& call, const core::model::CaRotation& rotation) {
+  using core::model::CaPhase;
+  bool concerned = false;
   TRY(change_used_context(call, [&](StoredContext& context) {
-    has_one = !context.authority.empty();
-    if (has_one) context.authority = authority;
+    auto others = net::tls::certificates_in(context.authority);
+    concerned = std::erase(others, rotation.old_authority) + std::erase(others, rotation.new_authority) > 0;
+    if (!concerned) return;
+    context.authority = (rotation.phase != CaPhase::cancelled ? rotation.new_authority : "") +
+                        (rotation.phase != CaPhase::done ? rotation.old_authority : "");
+    for (const auto& other : others) context.authority += other;
   }));
-  return has_one;
+  return concerned;
 }
 
 }  // namespace cli::enroll

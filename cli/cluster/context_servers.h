@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/call.h"
+#include "core/model/settings/ca_rotation.h"
 #include "core/server/cluster/enrollment.h"
 
 namespace cli::enroll {
@@ -13,7 +14,8 @@ namespace cli::enroll {
 // Stores the servers' addresses in the context, if the command uses one that asks a member directly. A
 // failure is a warning.
 void remember_servers(const Call& call, const std::vector<core::server::ClusterMember>& members);
-// Replaces the CA certificates of the context. False if the command uses no context's.
-core::Result<bool> remember_authority(const Call& call, const std::string& authority);
+// Gives the context the CA certificates of the rotation's phase, and keeps its others. False if the command
+// uses no context, or one that has neither CA: a restored state may have a rotation that is long over.
+core::Result<bool> remember_authority(const Call& call, const core::model::CaRotation& rotation);
 
 }  // namespace cli::enroll

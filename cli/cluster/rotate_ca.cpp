@@ -84,18 +84,6 @@ void print_left_behind(const Call& call, const CaRotationStatus& status) {
   if (!late.empty()) call.out("Trusting the old CA until they are back: " + straggler_names(late));
 }
 
-// A server that lags shows a certificate of the old CA until the rotation has ended.
-core::Status trust_rotation(Call& call, const CaRotationStatus& status) {
-  const auto authority = status.phase == CaPhase::done        ? status.new_authority
-                         : status.phase == CaPhase::cancelled ? status.old_authority
-                                                              : status.new_authority + status.old_authority;
-  TRY(call.api.trust(authority));
-  TRY(const bool stored, remember_authority(call, authority));
-  if (!stored && status.phase == CaPhase::done)
-    call.err("Warning: this command used no context's CA certificate. Replace the file that it used.");
-  return core::ok_status();
-}
-
 core::Result<CaRotationStatus> follow_rotation(Call& call, CaRotationStatus status) {
   auto answered = call.context.now(), phase_began = answered;
   std::string told;
@@ -140,17 +128,20 @@ core::Result<int> rotate_ca(Call& call) {
           looks     ? call.api.get(kRotationPath)
           : cancels ? call.api.remove(kRotationPath)
                     : call.api.put(kRotationPath, fmt::format(R"({{"Force":{}}})", call.has("force")))));
-  // A finished rotation may be that of a restored state, so it counts only for a context that has its CA.
-  if (under_way(status.phase) || (!status.new_authority.empty() && call.api.trusts(status.new_authority)))
-    TRY(trust_rotation(call, status));
+  TRY(const bool stored, remember_authority(call, status));
+  if (!stored && !looks && !cancels)
+    call.err(
+        "Warning: no context has got the new CA certificate. Copy tls/ca.pem from a server when the rotation "
+        "has ended.");
   if (looks || cancels || call.has("detach")) {
     call.out(phase_sentence(status.phase));
     if (!status.waiting.empty()) call.out(waiting_sentence(status));
     print_left_behind(call, status);
     return 0;
   }
+  TRY(call.api.trust(status.new_authority));
   TRY(status, follow_rotation(call, status));
-  TRY(trust_rotation(call, status));
+  TRY(remember_authority(call, status));
   if (status.phase != CaPhase::done) return 1;
   print_left_behind(call, status);
   call.out(kAfterRotation);

@@ -41,6 +41,8 @@ class CaRotation {
   CaRotation(Dependencies deps, const config::Config& config, core::Logger logger)
       : deps_(deps), region_(config.region), tls_(config.tls), log_(std::move(logger)) {}
 
+  void reload(const config::Tls& tls) { tls_ = tls; }
+
   // Begins a rotation, unless one is under way.
   void begin(bool force, Report done);
   void cancel(Report done);
