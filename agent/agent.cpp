@@ -9,6 +9,7 @@
 #include "agent/client/networks/cni_list.h"
 #include "agent/client/networks/task_dns.h"
 #include "agent/diagnosis.h"
+#include "agent/own_certificate.h"
 #include "agent/server/enrollment/backups.h"
 #include "core/base/fields.h"
 #include "core/server/rpc/methods.h"
@@ -48,6 +49,9 @@ core::Result<std::unique_ptr<Agent>> Agent::start(net::uv::Loop& loop, const con
                                                   std::function<void(const core::Error&)> on_failed,
                                                   core::Logger logger) {
   std::unique_ptr<Agent> agent(new Agent(loop, config, telemetry, logger));
+  if (const auto repaired = repair_certificate(agent->config_, loop.wall(), logger.named("tls"));
+      !repaired.ok())
+    LOG(logger, warn, "cannot renew the certificate", {"error", repaired.error()});
   TRY(agent->certificates_, load_certificates(config));
   if (const auto& why = agent->certificates_.unusable)
     LOG(logger, warn, "cannot set up HTTPS requests to other agents", {"error", *why});
@@ -155,16 +159,9 @@ void Agent::start_discovery() {
 }
 
 void Agent::start_renewal() {
-  namespace cs = core::server;
-  Renewal::Hooks hooks{
-      .issue =
-          [this](const cs::AskCertificate& ask, net::uv::Done<std::string> done) {
-            if (server_) return server_->authority().renew(ask, cs::MemberRole::server, std::move(done));
-            client_->ask_servers(cs::kRenewCertificate, core::to_compact_json(ask), std::move(done));
-          },
-      .listed = [this](const std::string& key) { return !server_ || server_->authority().knows(key); },
-      .reload = [this] { return use_tls(config::Config(config_)); }};
-  renewal_ = std::make_unique<Renewal>(loop_, config_, std::move(hooks), log_.named("tls"));
+  renewal_ = std::make_unique<Renewal>(
+      loop_, config_, Renewal::Roles{server_.get(), client_.get()},
+      [this] { return use_tls(config::Config(config_)); }, log_.named("tls"));
 }
 
 // The address where others reach this agent has changed, so those that were announced are wrong.
@@ -172,6 +169,7 @@ void Agent::moved(const config::Addresses& advertise) {
   config_.advertise = advertise;
   if (server_) server_->move(config_);
   if (client_) client_->move(config_);
+  renewal_->check_certificate();
   discovery_->stop([this] { loop_.defer(lifetime_.guard([this] { start_discovery(); })); });
 }
 

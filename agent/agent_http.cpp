@@ -95,6 +95,7 @@ core::Status Agent::start_http() {
     api_->history = &server_->history();
     api_->authority = &server_->authority();
     api_->backups = &server_->backups();
+    api_->ca_rotation = &server_->ca_rotation();
     api_->alerts = &server_->alerts();
   }
   for (const auto& [name, value] : config_.http_api_response_headers) api_->extra_headers.add(name, value);

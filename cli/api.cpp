@@ -9,6 +9,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
 #include "net/http/client/client.h"
+#include "net/tls/certificates.h"
 
 namespace cli {
 namespace {
@@ -18,6 +19,7 @@ using core::Error;
 using net::http::Method;
 
 constexpr std::uint16_t kHttpPort = 4646;
+constexpr core::Duration kNextServerAfter = std::chrono::seconds(2);
 
 std::string method_name(Method method) {
   switch (method) {
@@ -117,13 +119,45 @@ core::Status Api::connect(const Context& context, Target target) {
                  "Error initializing client: invalid address '" + address_ + "': " + parsed.error().detail};
   if (auto ready = use_tls(); !ready.ok())
     return core::within("Error initializing client", std::move(ready).error());
+  choose_server();
   return core::ok_status();
 }
 
+// If none accepts, the request goes to the first, and fails with the cause.
+void Api::choose_server() {
+  if (servers_.size() < 2) return;
+  for (const auto& server : servers_) {
+    address_ = server;
+    if (use_tls().ok() && net::http::reach(*url(), tls_, kNextServerAfter).ok()) return;
+  }
+  address_ = servers_.front();
+  (void)use_tls();
+}
+
+core::Status Api::trust(const std::string& authorities) {
+  auto& own = tls_options_;
+  if ((own.ca_pem + own.ca_file + own.ca_path).empty()) return core::ok_status();
+  if (own.ca_pem.empty() && !own.ca_file.empty()) {
+    TRY(own.ca_pem, net::tls::read_pem(own.ca_file));
+  }
+  own.ca_pem += "\n" + authorities;
+  return use_tls();
+}
+
 core::Status Api::use_stored_context(const Context& context) {
-  TRY(const auto stored, chosen_context(context));
-  if (!stored || (!address_.empty() && address_ != stored->address)) return core::ok_status();
-  address_ = stored->address;
+  TRY(const auto chosen, chosen_context(context));
+  if (!chosen) return core::ok_status();
+  const auto* stored = &chosen->second;
+  const auto servers = stored->addresses();
+  if (address_.empty()) {
+    address_ = stored->address;
+    servers_ = servers;
+  } else if (std::ranges::find(servers, address_) == servers.end()) {
+    return core::ok_status();
+  }
+  context_name_ = chosen->first;
+  server_name_is_stored_ = tls_options_.names.empty() && !stored->tls_server_name.empty();
+  if (server_name_is_stored_) tls_options_.names = {stored->tls_server_name};
   token_is_stored_ = token_.empty() && !stored->token.empty();
   if (token_.empty()) token_ = stored->token;
   if (namespace_.empty()) namespace_ = stored->ns;
@@ -159,7 +193,9 @@ core::Status Api::use_tls() {
 Api Api::at(std::string address) const {
   auto other = *this;
   other.address_ = std::move(address);
-  const auto& own = tls_options_;
+  other.servers_.clear();
+  if (server_name_is_stored_) other.tls_options_.names.clear();
+  const auto& own = other.tls_options_;
   other.tls_options_.any_name = own.names.empty() && !(own.ca_file + own.ca_path + own.ca_pem).empty();
   // It fails only if the files are gone since connect(): then the request does, too.
   (void)other.use_tls();

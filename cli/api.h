@@ -92,6 +92,14 @@ class Api {
   // The same settings with another agent's address. With https, any certificate of the authority that the
   // user has named will do, since agents are reached by address.
   Api at(std::string address) const;
+  // Of the context's addresses, uses the first that accepts a connection. No request is sent, so none is
+  // repeated.
+  void choose_server();
+  // Trusts these CA certificates too, unless the system's CAs verify the agent.
+  core::Status trust(const std::string& authorities);
+  // Of the stored context that gave the address; empty if none did.
+  const std::string& context_name() const { return context_name_; }
+  bool names_region() const { return !region_.empty(); }
   void use_timeout(core::Duration timeout) { timeout_ = timeout; }
   bool has_token() const { return !token_.empty(); }
   bool token_is_stored() const { return token_is_stored_; }
@@ -111,9 +119,11 @@ class Api {
   core::Status use_stored_context(const Context& context);
 
   std::string address_, region_, namespace_, token_, moment_;
+  std::string context_name_;
+  std::vector<std::string> servers_;  // to choose the address from
   std::size_t columns_ = 0;
   core::Duration timeout_ = std::chrono::minutes(10);  // longer than any blocking query
-  bool token_is_stored_ = false;
+  bool token_is_stored_ = false, server_name_is_stored_ = false;
   std::string basic_;  // "user:password" for a proxy before the agent; empty: none
   net::tls::ClientOptions tls_options_;
   net::tls::ContextPtr tls_;  // null: the address is not https

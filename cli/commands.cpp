@@ -24,6 +24,7 @@ Commands cluster_init_commands();
 Commands cluster_join_commands();
 Commands cluster_member_commands();
 Commands cluster_remove_commands();
+Commands cluster_rotate_commands();
 Commands context_commands();
 Commands doctor_commands();
 Commands operator_import_commands();
@@ -95,6 +96,7 @@ const Commands& commands() {
                              cluster_join_commands,
                              cluster_member_commands,
                              cluster_remove_commands,
+                             cluster_rotate_commands,
                              context_commands,
                              doctor_commands,
                              operator_import_commands,

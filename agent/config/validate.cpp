@@ -21,6 +21,7 @@
 #include "net/http/client/transfer.h"
 #include "net/http/headers.h"
 #include "net/secure/keys.h"
+#include "net/tls/member_certificate.h"
 
 namespace agent::config {
 
@@ -344,6 +345,13 @@ Status check_authority(const Config& c) {
     return broken(
         "tls.auto_renew needs tls.http, tls.rpc and tls.verify_server_hostname, and on a server "
         "tls.ca_key_file");
+  if (!t.subject_alt_names.empty() && (t.ca_key_file.empty() || !t.auto_renew))
+    return broken(
+        "tls.subject_alt_names needs tls.ca_key_file and tls.auto_renew: only a server that signs its own "
+        "certificate can add names to it");
+  for (const auto& name : t.subject_alt_names)
+    if (const auto fit = net::tls::check_alt_name(name); !fit.ok())
+      return broken("tls.subject_alt_names: " + fit.error().detail);
   if (t.certificate_ttl.count() == 0) return Unit{};
   if (t.ca_key_file.empty())
     return broken(

@@ -32,6 +32,7 @@ namespace agent::server {
 class Alerts;
 class Authority;
 class Backups;
+class CaRotation;
 }  // namespace agent::server
 namespace agent::sign_in {
 class SignIn;
@@ -144,8 +145,9 @@ struct Api {
   sign_in::SignIn* sign_in = nullptr;      // null: no server here
   net::http::Headers extra_headers;        // http_api_response_headers
   History* history = nullptr;              // null: no server here
-  server::Authority* authority = nullptr;  // this and the next two are null if there is no server here
+  server::Authority* authority = nullptr;  // this and the next three are null if there is no server here
   server::Backups* backups = nullptr;
+  server::CaRotation* ca_rotation = nullptr;
   server::Alerts* alerts = nullptr;
   ClusterAcl* cluster_acl = nullptr;  // null: only `acl` counts
 

@@ -281,6 +281,9 @@ constexpr Route kRoutes[] = {
     {"/v1/cluster/member/:member", kDelete, Right::management, remove_cluster_member, "", For::server},
     {"/v1/cluster/backup", kGet, Right::operator_read, backup_status, "", For::server},
     {"/v1/cluster/backup", kWrite, Right::management, make_backup, "", For::server},
+    {"/v1/cluster/ca-rotation", kGet, Right::operator_read, read_ca_rotation, "", For::server},
+    {"/v1/cluster/ca-rotation", kWrite, Right::management, begin_ca_rotation, "", For::server},
+    {"/v1/cluster/ca-rotation", kDelete, Right::management, cancel_ca_rotation, "", For::server},
     {"/v1/cluster/recovery-key", kWrite, Right::management, set_recovery_key, "", For::server},
 
     {"/v1/status/leader", kGet, Right::none, status_leader},

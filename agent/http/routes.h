@@ -267,6 +267,9 @@ void remove_cluster_member(const Call& call);
 void backup_status(const Call& call);
 void make_backup(const Call& call);
 core::Status set_recovery_key(const Call& call);
+void read_ca_rotation(const Call& call);
+core::Status begin_ca_rotation(const Call& call);
+void cancel_ca_rotation(const Call& call);
 void agent_diagnosis(const Call& call);
 // agent/http/operator/keyring.cpp
 void list_keys(const Call& call);

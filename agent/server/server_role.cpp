@@ -6,6 +6,7 @@
 #include "agent/config/keys.h"
 #include "agent/server/alerts/alerts.h"
 #include "agent/server/enrollment/backups.h"
+#include "agent/server/enrollment/ca_rotation.h"
 #include "agent/server/history/historian.h"
 #include "agent/server/keys/keyring_file.h"
 #include "agent/server/rpc_options.h"
@@ -106,6 +107,10 @@ core::Status ServerRole::start_enrollment(const config::Config& config, core::me
   backups_ = std::make_unique<Backups>(Backups::Dependencies{loop_, env_, *driver_, *forwarder_, *queries_,
                                                              *archives_, *wrapping_, *authority_},
                                        config, metrics, logger.named("backup"));
+  ca_rotation_ = std::make_unique<CaRotation>(
+      CaRotation::Dependencies{*driver_, *forwarder_, *peers_, *wire_, *gossip_, own_keyring_.get(),
+                               *wrapping_, *authority_, *backups_},
+      config, logger.named("authority"));
   const auto problems = [this] {
     auto own = own_certificate_ ? own_certificate_() : core::server::AgentFacts{};
     own.time = {loop_.wall()};
@@ -254,6 +259,13 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
                        identities_->serve(dispatcher);
                        serve_replication(dispatcher, *driver_, *queries_, *identities_);
                        serve_passed(dispatcher);
+                       dispatcher.on_request(core::server::kAskStanding, net::rpc::kClients,
+                                             [this](const net::rpc::Inbound& inbound) {
+                                               ca_rotation_->answer_standing(inbound);
+                                             });
+                       dispatcher.on_request(
+                           core::server::kFetchAuthorityKey, net::rpc::kServers,
+                           [this](const net::rpc::Inbound& inbound) { ca_rotation_->answer_key(inbound); });
                        dispatcher.on_request(
                            core::server::kRenewCertificate, net::rpc::kClients,
                            [this](const net::rpc::Inbound& inbound) { authority_->renew_for_peer(inbound); });
@@ -265,6 +277,7 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
 void ServerRole::reload(const config::Config& fresh) {
   listener_->close_unfit();
   alerts_->reload(fresh);
+  ca_rotation_->reload(fresh.tls);
   if (replicator_) replicator_->use_token(fresh.acl.replication_token.text);
   const auto* gossip = gossip_->keys();
   const auto keys = config::rpc_keys(fresh, gossip ? std::optional(*gossip) : std::nullopt);

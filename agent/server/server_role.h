@@ -56,6 +56,7 @@ struct HistoryOptions;
 class Alerts;
 class Authority;
 class Backups;
+class CaRotation;
 
 class ServerRole {
  public:
@@ -113,6 +114,7 @@ class ServerRole {
   NodeTunnels& tunnels() { return *tunnels_; }
   Authority& authority() { return *authority_; }
   Backups& backups() { return *backups_; }
+  CaRotation& ca_rotation() { return *ca_rotation_; }
   Alerts& alerts() { return *alerts_; }
   core::FeatureLevel level() const;
   Keyrings& keyrings() { return *keyrings_; }
@@ -206,6 +208,7 @@ class ServerRole {
   std::unique_ptr<Keyrings> keyrings_;
   std::unique_ptr<Authority> authority_;
   std::unique_ptr<Backups> backups_;
+  std::unique_ptr<CaRotation> ca_rotation_;
   std::unique_ptr<Alerts> alerts_;
   net::uv::Loop& loop_;
   core::Logger log_;

@@ -5,6 +5,7 @@ import sys
 
 import alerts
 import breakages
+import certificates
 import changes
 import cluster
 import containers
@@ -17,7 +18,7 @@ import reaching
 import recipes
 import runner
 
-MODULES = [cluster, identity, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, certificates, identity, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

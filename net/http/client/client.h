@@ -85,6 +85,8 @@ enum class Schemes { http, http_and_https };
 core::Result<Url> parse_url(std::string_view text, std::uint16_t default_port,
                             Schemes schemes = Schemes::http);
 
+// Whether the server accepts a connection, with `tls` also its handshake. Sends no request.
+core::Status reach(const Url& url, const tls::ContextPtr& tls, core::Duration timeout);
 // Sends one request and waits for the response, on a loop of its own.
 core::Result<Response> fetch(const Url& url, Outgoing request);
 // The same, but passes the body to `on_body` as it arrives; if `on_body` returns false, reading stops and the

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "net/http/client/client.h"
+#include "net/http/client/connect.h"
 #include "net/http/client/proxy.h"
+#include "net/uv/timer.h"
 
 namespace net::http {
 namespace {
@@ -42,6 +44,20 @@ static core::Result<Response> exchange(uv::Loop& loop, const uv::HostPort& serve
   loop.run();
   ASSERT(outcome.has_value());
   return std::move(*outcome);
+}
+
+core::Status reach(const Url& url, const tls::ContextPtr& tls, core::Duration timeout) {
+  uv::Loop loop;
+  core::Status outcome =
+      core::Error{core::Errc::timeout, "no connection within " + core::format_duration(timeout)};
+  uv::Timer patience(loop, [&] { loop.stop(); });
+  patience.arm(loop.now() + timeout);
+  const Connect connect(loop, url.server, {.tls = tls}, timeout, [&](const core::Result<uv::Stream>& stream) {
+    outcome = stream.ok() ? core::ok_status() : stream.error();
+    loop.stop();
+  });
+  loop.run();
+  return outcome;
 }
 
 core::Result<Response> fetch(const Url& url, Outgoing request) {
