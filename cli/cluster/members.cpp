@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `cluster ticket`, `members`, `backup` and `recovery-key`.
 #include "cli/call.h"
+#include "cli/cluster/context_servers.h"
 #include "cli/cluster/requests.h"
 #include "core/base/digests/digest.h"
 
@@ -59,6 +60,7 @@ core::Result<int> list_members(Call& call) {
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto members,
       call.shown<std::vector<core::server::ClusterMember>>("Error listing members", reply.body.root()));
+  remember_servers(call, members);
   std::vector<Row> rows{{"Name", "Role", "Address", "Certificate Ends", "Node ID"}};
   for (const auto& member : members)
     rows.push_back({member.name, std::string(core::to_word(member.role)), member.address,

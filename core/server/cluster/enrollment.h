@@ -130,7 +130,4 @@ std::set<std::string> revoked_names(const model::StateView& view, std::string_vi
 std::string ticket_digest(std::string_view secret);
 JoinTicket new_ticket(std::string_view secret, MemberRole role, WallTime expires, std::uint64_t uses_max);
 
-// Half of a certificate's life leaves as much time to notice that renewals fail.
-inline WallTime renewal_time(WallTime issued, WallTime expires) { return issued + (expires - issued) / 2; }
-
 }  // namespace core::server
