@@ -136,6 +136,8 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
 }
 
 core::Result<int> init_cluster(Call& call) {
+  if (call.has("plan")) return print_backup_plan(call);
+  if (call.has("without-keys") && !call.has("restore")) return call.misused("-without-keys needs -restore");
   Installation installation(call);
   if (installation.complete()) return init_again(call, installation);
   std::optional<Backup> backup;
@@ -163,25 +165,31 @@ core::Result<int> init_cluster(Call& call) {
 namespace cli {
 
 Commands cluster_init_commands() {
-  return {{{"cluster init",
-            "Makes this machine the first of a secured cluster",
-            {},
-            enroll::with_machine_flags({option("region", "name", "The cluster's region. Default: global."),
-                                        option("backup-to", "place",
-                                               "Where backups are stored: a directory that all servers have, "
-                                               "or s3://bucket/prefix. S3 uses the keys, region and endpoint "
-                                               "of the AWS_ variables. Default: each server's own disk."),
-                                        option("restore", "file",
-                                               "Restore the cluster from this backup. The recovery key is "
-                                               "read from $NOMAD_RECOVERY_KEY or standard input.")}),
-            "Sets up this machine as the first server of a secured cluster. Creates a CA, keys and the first "
-            "token. Writes a configuration, and starts the agent as server "
-            "and client. Stores a context, and prints the commands for the other machines. A failed run "
-            "leaves nothing behind. A repeated run only starts the agent.",
-            {},
-            {},
-            Asks::no_agent},
-           enroll::init_cluster}};
+  return {
+      {{"cluster init",
+        "Makes this machine the first of a secured cluster",
+        {},
+        enroll::with_machine_flags(
+            {option("region", "name", "The cluster's region. Default: global."),
+             option("backup-to", "place",
+                    "Where backups are stored: a directory that all servers have, "
+                    "or s3://bucket/prefix. S3 uses the keys, region and endpoint "
+                    "of the AWS_ variables. Default: each server's own disk."),
+             option("restore", "file",
+                    "Restore the cluster from this backup. The recovery key is "
+                    "read from $NOMAD_RECOVERY_KEY or standard input."),
+             flag("plan",
+                  "With -restore: list the allocations that the restore would start, and change nothing."),
+             flag("without-keys",
+                  "With -restore: go on even if the backup lacks the key of its variables.")}),
+        "Sets up this machine as the first server of a secured cluster. Creates a CA, keys and the first "
+        "token. Writes a configuration, and starts the agent as server "
+        "and client. Stores a context, and prints the commands for the other machines. A failed run "
+        "leaves nothing behind. A repeated run only starts the agent.",
+        {},
+        {},
+        Asks::no_agent},
+       enroll::init_cluster}};
 }
 
 }  // namespace cli
