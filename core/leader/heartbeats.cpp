@@ -4,13 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace core::leader {
-namespace {
-
-// Nodes that return one by one put off the verdict on the others until this long after the election.
-constexpr Duration kLongestReturn = 5min;
-
-}  // namespace
 
 Duration HeartbeatTracker::ttl_for(std::size_t nodes) const {
   const auto spread = static_cast<std::int64_t>(static_cast<double>(nodes) / config_.max_per_second * 1e9);
@@ -20,7 +16,7 @@ Duration HeartbeatTracker::ttl_for(std::size_t nodes) const {
 Duration HeartbeatTracker::beat(const NodeId& node, Instant now) {
   if (unheard_.erase(node) > 0)
     returning_until_ =
-        std::min(now + std::max(config_.min_ttl, config_.grace), expected_at_ + kLongestReturn);
+        std::min(now + std::max(config_.min_ttl, config_.grace), expected_at_ + limits::kNodesReturnMax);
   auto ttl = ttl_for(deadlines_.size());
   ttl += rng_.jitter(ttl);
   if (suspects_.contains(node)) ttl = short_ttl();
@@ -30,9 +26,9 @@ Duration HeartbeatTracker::beat(const NodeId& node, Instant now) {
 
 void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant now) {
   expected_at_ = now;
-  const auto ordinary = 2 * ttl_for(nodes.size()) + config_.grace;
+  ordinary_ = 2 * ttl_for(nodes.size()) + config_.grace;
   for (const auto& [node, at_least] : nodes) {
-    unheard_[node] = std::max({at_least, config_.failover_ttl, ordinary});
+    unheard_[node] = std::max({at_least, config_.failover_ttl, ordinary_});
     set_first_deadline(node);
   }
 }
@@ -40,11 +36,12 @@ void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant n
 void HeartbeatTracker::set_first_deadline(const NodeId& node) {
   const auto wait = unheard_.find(node);
   if (wait == unheard_.end()) return;
-  deadlines_.set(node,
-                 expected_at_ + (suspects_.contains(node) ? short_ttl() + config_.grace : wait->second));
+  const auto as_suspect = leased_.contains(node) ? ordinary_ : short_ttl() + config_.grace;
+  deadlines_.set(node, expected_at_ + (suspects_.contains(node) ? as_suspect : wait->second));
 }
 
-void HeartbeatTracker::suspect(std::set<NodeId> nodes) {
+void HeartbeatTracker::suspect(std::set<NodeId> nodes, std::set<NodeId> leased) {
+  leased_ = std::move(leased);
   for (const auto& node : std::exchange(suspects_, std::move(nodes))) set_first_deadline(node);
   for (const auto& node : suspects_) set_first_deadline(node);
 }

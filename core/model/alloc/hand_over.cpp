@@ -24,10 +24,8 @@ bool node_responds(const Allocation& alloc, const StateView& view) {
 }
 
 bool ended_to_be_replaced(const Allocation& alloc, const TaskGroup& group) {
-  const auto& why = *alloc.desired_description;
-  if (why == desired::kMigrating || why == desired::kLost || !alloc.preempted_by->empty()) return true;
+  if (had_to_go(alloc)) return true;
   if (alloc.server_terminal()) return false;
-  if (interrupted(alloc.task_states.unpack())) return true;
   const auto& policy = group.reschedule_policy;
   return alloc.client_status == ClientStatus::failed && policy &&
          (policy->unlimited.value_or(false) || policy->attempts.value_or(0) > 0);
@@ -39,8 +37,8 @@ bool awaits_replacement(const Allocation& alloc, const StateView& view) {
   if (!job || job->stop || job->everywhere() || job->create_index != alloc.job->create_index) return false;
   const auto* group = job->group(alloc.task_group);
   if (!has_migrating_disk(group) || !ended_to_be_replaced(alloc, *group)) return false;
-  if (job->status == JobStatus::dead && !alloc.server_terminal()) return false;
-  if (job->ends() && alloc.job_version != job->version) return false;  // its work begins anew
+  if (job->status == JobStatus::dead && !had_to_go(alloc)) return false;  // it has used up its attempts
+  if (job->ends() && alloc.job_version != job->version) return false;     // its work begins anew
   const auto placed = std::ranges::count_if(view.allocs_of(alloc.job_key()), [&](const AllocPtr& other) {
     return other->task_group == alloc.task_group && !other->terminal() && !other->is_canary();
   });
@@ -48,6 +46,12 @@ bool awaits_replacement(const Allocation& alloc, const StateView& view) {
 }
 
 }  // namespace
+
+bool had_to_go(const Allocation& alloc) {
+  const auto& why = *alloc.desired_description;
+  return why == desired::kMigrating || why == desired::kLost || !alloc.preempted_by->empty() ||
+         interrupted(alloc.task_states.unpack());
+}
 
 bool disk_migrates(const Allocation& alloc) {
   return alloc.job && has_migrating_disk(alloc.job->group(alloc.task_group));

@@ -11,6 +11,8 @@ namespace core::model {
 class StateView;
 
 bool disk_migrates(const Allocation& alloc);
+// Whether the allocation was moved, lost, preempted or interrupted, so that its place has to be filled again.
+bool had_to_go(const Allocation& alloc);
 
 enum class HandOver {
   none,      // nobody needs the data, or it has arrived

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/alloc/absence.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
@@ -32,6 +33,15 @@ std::set<NodeId> suspected_nodes(const model::StateView& view, const std::vector
       out.insert(node->id);
   });
   return out;
+}
+
+std::set<NodeId> leased_nodes(const model::StateView& view, std::set<NodeId> nodes) {
+  std::erase_if(nodes, [&](const NodeId& node) {
+    return std::ranges::none_of(view.allocs_on(node), [](const model::AllocPtr& alloc) {
+      return !alloc->client_terminal() && model::absence(*alloc).stop_after.has_value();
+    });
+  });
+  return nodes;
 }
 
 bool revokes_node(const model::Record& record) {

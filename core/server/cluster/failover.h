@@ -23,6 +23,9 @@ struct FailedServer {
 // The nodes of these servers, and those whose certificate is revoked. A node names the server of its agent in
 // an attribute. Without that, as in release 0.3, both the name and the address must be the server's.
 std::set<NodeId> suspected_nodes(const model::StateView& view, const std::vector<FailedServer>& failed);
+// Those of the nodes that run a group with `stop_on_client_after`.
+std::set<NodeId> leased_nodes(const model::StateView& view, std::set<NodeId> nodes);
+
 // Whether the record is that of a member whose certificate is revoked.
 bool revokes_node(const model::Record& record);
 

@@ -81,6 +81,10 @@ TEST_CASE("a suspect gets a short time for its first heartbeat", "[leader][heart
     tracker.beat(node(0), kStart + 14s);
     CHECK(tracker.take_expired(kStart + 15s, 5s) == std::vector{node(1)});
   }
+  SECTION("its tasks count on the TTL that it was told") {
+    tracker.suspect({node(1)}, {node(1)});
+    CHECK(tracker.next_deadline() == kStart + 30s);
+  }
   SECTION("the suspicion is taken back") {
     tracker.suspect({});
     CHECK(tracker.next_deadline() == kStart + 300s);
