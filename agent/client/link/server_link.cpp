@@ -302,10 +302,11 @@ void ServerLink::on(const cc::Register& request) {
   });
 }
 
-void ServerLink::on(const cc::Heartbeat&) {
+void ServerLink::on(const cc::Heartbeat& request) {
   report_life(cs::UpdateNodeStatus{.node = node_.id,
                                    .secret_id = node_.secret_id,
                                    .status = core::model::NodeStatus::ready,
+                                   .settled = request.settled,
                                    .instance = core::model::instance_of(node_)},
               [this](const core::Result<cs::Answer>& answer) {
                 if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
@@ -331,7 +332,8 @@ void ServerLink::on(const cc::Watch&) {
         tell_(cc::Assigned{.index = assignment->index,
                            .allocs = std::move(assignment->allocs),
                            .waits = std::move(assignment->waits),
-                           .kept = std::move(assignment->kept)});
+                           .kept = std::move(assignment->kept),
+                           .epoch = assignment->epoch});
       },
       [this](core::Result<core::Unit> ended) {
         watch_ = 0;
