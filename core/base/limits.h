@@ -360,6 +360,8 @@ inline constexpr uint64_t kHistoryFreeBytesMin = 512 * kMiB;
 inline constexpr Duration kTimeTableKept = 72h;
 /// Interval of garbage collection on servers | at least {}; a shorter one counts as this
 inline constexpr Duration kGcIntervalMin = 1s;
+/// A new leader's wait for silent nodes while others keep returning
+inline constexpr Duration kNodesReturnMax = 5min;
 /// One write to the log
 inline constexpr size_t kEventBytesMax = 8 * kMiB;  // a body plus what the leader adds to it
 // The heartbeat of a node that is not ready is a write, and other writes must not keep the node down.

@@ -303,7 +303,9 @@ void drop_duties(State& s, Output& out) {
 }
 
 void update_suspects(State& s) {
-  if (s.duties) s.duties->heartbeats.suspect(suspected_nodes(*s.view, s.failed_servers));
+  if (!s.duties) return;
+  const auto suspects = suspected_nodes(*s.view, s.failed_servers);
+  s.duties->heartbeats.suspect(suspects, leased_nodes(*s.view, suspects));
 }
 
 void welcome_back(State& s, const std::set<NodeId>& nodes) {

@@ -9,6 +9,7 @@ import certificates
 import changes
 import cluster
 import containers
+import database
 import guards
 import guide
 import identity
@@ -18,7 +19,7 @@ import reaching
 import recipes
 import runner
 
-MODULES = [cluster, certificates, identity, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, database, certificates, identity, guards, recipes, guide, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -33,13 +33,6 @@ bool node_gone(const Fleet& fleet, const NodeId& id) {
   return !host || fleet.hosts()[*host].away;
 }
 
-// Whether the allocation was moved, lost, preempted or interrupted, so that its place has to be filled again.
-bool had_to_go(const Allocation& alloc) {
-  const auto& why = *alloc.desired_description;
-  return why == model::desired::kMigrating || why == model::desired::kLost || !alloc.preempted_by->empty() ||
-         model::interrupted(alloc.task_states.unpack());
-}
-
 // Whether the allocation is of an older version, or of an earlier job with the same name.
 bool is_older(const Allocation& alloc, const Job& job) {
   return alloc.job_version < job.version || is_of_purged_job(alloc, job);
@@ -127,7 +120,7 @@ class GroupPass {
       kept_.push_back(alloc);  // done, and stays done
     } else if (!alloc->server_terminal() && alloc->client_status == ClientStatus::failed) {
       sort_in_failed(alloc, kept_, failed_);
-    } else if (had_to_go(*alloc) &&
+    } else if (model::had_to_go(*alloc) &&
                (stands_still(group_, setting_) || !is_older(*alloc, job_) || model::disk_migrates(*alloc))) {
       left_.push_back(alloc);
     }
