@@ -53,14 +53,15 @@ int lock_directory(const fs::path& path) {
 
 }  // namespace
 
-Installation::Installation(const Call& call)
-    : call_(call), settings_("/etc/nomad.d"), data_("/var/lib/nomad") {
-  if (call.has("dir")) {
-    std::error_code ignored;
-    const auto directory = fs::absolute(call.text("dir"), ignored).lexically_normal();
-    settings_ = directory / "config";  // of its own, since the agent reads every .hcl file in it
-    data_ = directory / "data";
-  }
+std::pair<fs::path, fs::path> machine_directories(const Call& call) {
+  if (!call.has("dir")) return {"/etc/nomad.d", "/var/lib/nomad"};
+  std::error_code ignored;
+  const auto directory = fs::absolute(call.text("dir"), ignored).lexically_normal();
+  return {directory / "config", directory / "data"};  // apart, since the agent reads every .hcl file
+}
+
+Installation::Installation(const Call& call) : call_(call) {
+  std::tie(settings_, data_) = machine_directories(call);
   launcher_ = make_launcher(call, settings_);
   lock_ = lock_directory(settings_);
   if (lock_ >= 0 && is_there(marker())) undo();
@@ -138,17 +139,54 @@ core::Status Installation::write_configuration(const Machine& machine) const {
   return write_whole(configuration(), configuration_text(machine, data_, settings_ / "tls"), 0600);
 }
 
-core::Status Installation::write(const Machine& machine) {
-  std::error_code absent;
-  fs::rename(settings_ / "nomad.hcl", settings_ / "nomad.hcl.unused", absent);
+core::Status Installation::write_keys(const Machine& machine) {
   TRY(write_whole(settings_ / "tls/ca.pem", machine.authority, 0644));
-  TRY(write_whole(settings_ / "tls/agent.pem", machine.certificate, 0644));
   TRY(write_whole(settings_ / "tls/agent-key.pem", machine.key, 0600));
   if (machine.server) {
     TRY(write_whole(settings_ / "tls/ca-key.pem", machine.server->authority_key, 0600));
     TRY(make_directory(data_ / "server", 0700, made_));
     TRY(write_whole(server_file("serf.keyring"), core::to_json(machine.server->gossip_keys), 0600));
   }
+  return write_whole(settings_ / "tls/agent.pem", machine.certificate, 0644);
+}
+
+core::Status Installation::check_restart() const {
+  if (::access((settings_ / "tls").c_str(), W_OK) != 0)
+    return core::invalid("Cannot write to " + (settings_ / "tls").string() + ": " + std::strerror(errno));
+  return launcher_->runs() ? core::ok_status() : launcher_->check();
+}
+
+// If this is interrupted, the cluster still refuses the files, so that the next `cluster join` does it again.
+core::Status Installation::replace_identity(const Machine& machine, const std::string& data_dir) {
+  TRY(stop_agent(settings_, false));
+  // A command that ran the agent in the foreground ends with it.
+  const auto end = call_.context.now() + kReadyWithin;
+  TRY(poll_progress(kReadyPollInterval, [&]() -> core::Result<bool> {
+    if (lock_ < 0) lock_ = lock_directory(settings_);
+    if (lock_ >= 0 || call_.context.now() < end) return lock_ >= 0;
+    return core::Error{core::Errc::in_use, "Another command is setting up " + settings_.string()};
+  }));
+  catch_signals();
+  data_ = data_dir;
+  std::error_code failed;
+  if (machine.server) fs::remove_all(data_ / "server", failed);
+  if (failed)
+    return core::Error{core::Errc::io, "Cannot delete " + server_file("") + ": " + failed.message()};
+  const auto servers = machine.server
+                           ? "server {\n  server_join {\n    retry_join = " + core::to_json(machine.gossip) +
+                                 "\n    retry_interval = \"2s\"\n  }\n}\n"
+                           : "client {\n  servers = " + core::to_json(machine.rpc) + "\n}\n";
+  TRY(write_whole(settings_ / kServersFile, "# Written by `nomad cluster join`.\n" + servers, 0600));
+  TRY(write_keys(machine));
+  made_.clear();
+  TRY(start(machine, "`nomad cluster leave` resets this machine for a new join."));
+  return launcher_->keep();
+}
+
+core::Status Installation::write(const Machine& machine) {
+  std::error_code absent;
+  fs::rename(settings_ / "nomad.hcl", settings_ / "nomad.hcl.unused", absent);
+  TRY(write_keys(machine));
   TRY(write_configuration(machine));
   TRY(agent::check_configuration({configuration()}));
   return core::ok_status();

@@ -6,11 +6,17 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "cli/cluster/launcher.h"
 #include "cli/cluster/machine.h"
 
 namespace cli::enroll {
+
+// The directories of the configuration and of the data: the defaults, or those below -dir.
+std::pair<std::filesystem::path, std::filesystem::path> machine_directories(const Call& call);
+// Written when a machine joins again, so that its cluster.hcl need not be changed.
+inline constexpr const char* kServersFile = "cluster_servers.hcl";
 
 class Installation {
  public:
@@ -24,6 +30,13 @@ class Installation {
   core::Result<std::string> authority() const;
   // Starts the agent of that run if it is stopped; returns as follow().
   core::Result<int> resume();
+  bool agent_is_running() const { return agent_runs(settings_); }
+  // Stops that agent, gives the machine a new certificate, and starts the agent again. The configuration and
+  // the client's state stay, so the node and its volumes come back. A server starts without its old state.
+  core::Status replace_identity(const Machine& machine, const std::string& data_dir);
+  // Whether replace_identity() could start an agent. Changes nothing.
+  core::Status check_restart() const;
+  std::string settings() const { return settings_; }
 
   // Refuses a machine that has another agent's files, and one on which no agent can be started.
   core::Status begin();
@@ -42,6 +55,7 @@ class Installation {
  private:
   std::filesystem::path marker() const { return settings_ / "cluster.unfinished"; }
   core::Status check_unused() const;
+  core::Status write_keys(const Machine& machine);
   core::Error with_log(const std::string& text);
   void undo();
 

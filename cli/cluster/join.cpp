@@ -2,8 +2,10 @@
 // `cluster join`: checks a server against the ticket's fingerprint, and only then shows it the secret.
 #include <fmt/format.h>
 
+#include "agent/run.h"
 #include "cli/cluster/installation.h"
 #include "cli/cluster/requests.h"
+#include "cli/cluster/standing.h"
 #include "cli/text/plain_text.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
@@ -112,6 +114,75 @@ core::Status request_admission(const Contact& server, const TicketText& ticket, 
   return core::ok_status();
 }
 
+void announce_join(const Call& call, const TicketText& ticket, const Contact& found, Machine& machine) {
+  const auto address =
+      machine.server ? machine.address() : core::join_host_port(found.server.host, found.server.port);
+  if (const auto stored = store_context(call, machine, address, ""); !stored.ok())
+    call.err("Warning: no context was stored: " + stored.error().detail);
+  call.say(fmt::format(
+      "{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set -token <token>",
+      machine.name, core::to_word(ticket.role), machine.ip));
+}
+
+// A file may hold two authorities while the cluster replaces its own.
+bool trusts_issuer(std::string_view authorities, const TicketText& ticket) {
+  constexpr std::string_view kBegin = "-----BEGIN";
+  for (auto at = authorities.find(kBegin); at != authorities.npos; at = authorities.find(kBegin, at + 1))
+    if (has_fingerprint(std::string(authorities.substr(at)), ticket)) return true;
+  return false;
+}
+
+void warn_of_unused_flags(const Call& call, const Installation& installation, const Machine& machine) {
+  for (const auto& [flag, value] :
+       {std::pair{"name", machine.name}, {"advertise", machine.ip}, {"port", std::to_string(machine.port)}})
+    if (call.has(flag) && call.text(flag) != value)
+      call.err(fmt::format("Warning: -{} has no effect, since {} sets {}", flag, installation.configuration(),
+                           value));
+}
+
+// The cluster has refused the machine's certificate, for `why`.
+core::Result<int> join_with_new_key(const Call& call, const TicketText& ticket, const Contact& found,
+                                    Installation& installation, const std::string& why) {
+  TRY(const auto setup, agent::read_setup(installation.settings()));
+  if (setup.server != (ticket.role == core::server::MemberRole::server))
+    return core::invalid(fmt::format("{}. It was a {}: to change its role, run `nomad cluster leave` first.",
+                                     why, setup.server ? "server" : "client"));
+  TRY(const auto address, core::parse_host_port(setup.http_address, 0));
+  Machine machine;
+  machine.name = setup.name;
+  machine.ip = address.host;
+  machine.port = address.port;
+  warn_of_unused_flags(call, installation, machine);
+  TRY(installation.check_restart());
+  if (const auto admitted = request_admission(found, ticket, machine); !admitted.ok())
+    return core::Error{admitted.error().code, why + ". " + admitted.error().detail};
+  call.say(why + ". It gets a new certificate, and keeps its configuration and its volumes.");
+  TRY(installation.replace_identity(machine, setup.data_dir));
+  announce_join(call, ticket, found, machine);
+  return installation.follow();
+}
+
+core::Result<int> join_again(const Call& call, const TicketText& ticket, Installation& installation) {
+  TRY(const auto authority, installation.authority());
+  if (!trusts_issuer(authority, ticket))
+    return core::invalid("This machine belongs to another cluster, or has missed a change of its CA: see " +
+                         installation.configuration() + ". `nomad cluster leave` resets it for a new join.");
+  const auto found = contact_any(call, ticket);
+  const auto refusal = found.ok() ? certificate_refusal(call, installation.settings() + "/tls",
+                                                        found->server.host, found->info)
+                                  : found.error();
+  if (refusal.ok() && *refusal) return join_with_new_key(call, ticket, *found, installation, **refusal);
+  if (refusal.ok()) {
+    call.say("This machine is a member of the cluster already: the servers accept its certificate.");
+    return installation.resume();
+  }
+  const auto doubt = "Cannot tell whether this machine is still a member: " + refusal.error().detail;
+  if (installation.agent_is_running()) return core::Error{core::Errc::unavailable, doubt};
+  // A service manager may run this command at every boot, also while the servers are down.
+  call.err("Warning: " + doubt);
+  return installation.resume();
+}
+
 core::Result<int> join_cluster(Call& call) {
   const auto typed = call.word(0) == "-" ? call.context.ui.ask("").value_or("") : call.word(0);
   TRY(const auto ticket, core::server::parse_ticket(core::ascii::trim(typed)));
@@ -121,11 +192,7 @@ core::Result<int> join_cluster(Call& call) {
         server ? "This ticket is for servers: add -server"
                : "This ticket is for clients; `nomad cluster ticket -server` makes one for servers");
   Installation installation(call);
-  if (installation.complete()) {
-    TRY(const auto authority, installation.authority());
-    if (has_fingerprint(authority, ticket)) return installation.resume();
-    return core::invalid("This machine belongs to another cluster: see " + installation.configuration());
-  }
+  if (installation.complete()) return join_again(call, ticket, installation);
   TRY(installation.begin());
   TRY(const auto found, contact_any(call, ticket));
   TRY(auto machine, choose_machine(call, server, found.server.host));
@@ -136,13 +203,7 @@ core::Result<int> join_cluster(Call& call) {
                                     machine.ip, machine.port + 1, machine.port + 2)
                       : "The servers may have no leader."));
   TRY(installation.commit());
-  const auto address =
-      server ? machine.address() : core::join_host_port(found.server.host, found.server.port);
-  if (const auto stored = store_context(call, machine, address, ""); !stored.ok())
-    call.err("Warning: no context was stored: " + stored.error().detail);
-  call.say(fmt::format(
-      "{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set -token <token>",
-      machine.name, core::to_word(ticket.role), machine.ip));
+  announce_join(call, ticket, found, machine);
   return installation.follow();
 }
 
@@ -152,18 +213,20 @@ core::Result<int> join_cluster(Call& call) {
 namespace cli {
 
 Commands cluster_join_commands() {
-  return {{{"cluster join",
-            "Adds this machine to a cluster",
-            {"ticket"},
-            enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
-            "Adds this machine to a cluster. Verifies the cluster with the join ticket, gets a certificate "
-            "for a private key that stays on this machine, writes a configuration and starts the agent. "
-            "\"-\" reads the ticket from standard input. A "
-            "failed run leaves nothing behind. A repeated run only starts the agent.",
-            {},
-            {},
-            Asks::no_agent},
-           enroll::join_cluster}};
+  return {
+      {{"cluster join",
+        "Adds this machine to a cluster",
+        {"ticket"},
+        enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
+        "Adds this machine to a cluster. Verifies the cluster with the join ticket, gets a certificate "
+        "for a private key that stays on this machine, writes a configuration and starts the agent. "
+        "\"-\" reads the ticket from standard input. A "
+        "failed run leaves nothing behind. On a member, a repeated run only starts the agent. A machine that "
+        "was removed, or whose certificate has expired, gets a new certificate and keeps its volumes.",
+        {},
+        {},
+        Asks::no_agent},
+       enroll::join_cluster}};
 }
 
 }  // namespace cli

@@ -9,18 +9,24 @@
 
 #include <array>
 #include <csignal>
+#include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <utility>
 
 #include "agent/run.h"
 #include "cli/common/job_file.h"
+#include "cli/common/progress.h"
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/integer.h"
 
 namespace cli::enroll {
 namespace {
 
 constexpr int kLogPipeBytes = 1 << 20, kChildPollMs = 100;
+constexpr core::Duration kAgentEndPoll = std::chrono::milliseconds(50);
+constexpr int kAgentEndPolls = 1200;
 constexpr std::size_t kLastLines = 8;
 constexpr std::string_view kOwnUnitMark = "# Written by `nomad cluster`.\n";
 constexpr const char* kUnitPath = "/etc/systemd/system/nomad.service";
@@ -209,7 +215,63 @@ class Service final : public Launcher {
   std::string configuration_;
 };
 
+// Paths are resolved as the process sees them, since it may have other mounts or another directory.
+bool is_agent_of(const std::filesystem::path& process, const std::string& configuration) {
+  std::ifstream file(process / "cmdline");
+  std::vector<std::string> words;
+  for (std::string word; std::getline(file, word, '\0');) words.push_back(std::move(word));
+  if (words.size() < 3 || words[1] != "agent") return false;
+  for (std::size_t i = 2; i < words.size(); ++i) {
+    const auto equals = words[i].find('=');
+    if (const auto flag = words[i].substr(0, equals); flag != "-config" && flag != "--config") continue;
+    const auto path = equals != std::string::npos ? words[i].substr(equals + 1)
+                      : i + 1 < words.size()      ? words[i + 1]
+                                                  : "";
+    const auto seen = process.string() + (path.starts_with('/') ? "/root" : "/cwd/") + path;
+    std::error_code ignored;
+    for (const auto& ours : {configuration, configuration + "/cluster.hcl"})
+      if (std::filesystem::equivalent(seen, ours, ignored)) return true;
+  }
+  return false;
+}
+
+std::vector<pid_t> agents_of(const std::string& configuration) {
+  std::vector<pid_t> out;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator at("/proc", failed), end; !failed && at != end;
+       at.increment(failed))
+    if (const auto pid = core::parse_integer<pid_t>(at->path().filename().string());
+        pid && is_agent_of(*at, configuration))
+      out.push_back(*pid);
+  return out;
+}
+
+bool is_service_of(const std::string& configuration) {
+  if (::access("/run/systemd/system", F_OK) != 0) return false;
+  const auto unit = run_program({"systemctl", "show", "-p", "ExecStart", "nomad"});
+  return unit.ok() && unit->find(" agent -config " + configuration + " ;") != std::string::npos;
+}
+
 }  // namespace
+
+bool agent_runs(const std::string& configuration) { return !agents_of(configuration).empty(); }
+
+core::Status stop_agent(const std::string& configuration, bool for_good) {
+  if (is_service_of(configuration)) {
+    TRY(run_program({"systemctl", "stop", "nomad"}));
+    if (for_good) Service(configuration).undo();
+  }
+  for (const auto pid : agents_of(configuration))
+    if (::kill(pid, SIGTERM) != 0 && errno != ESRCH)
+      return core::Error{core::Errc::permission, "Cannot stop the agent, process " + std::to_string(pid) +
+                                                     ": " + std::strerror(errno)};
+  return poll_progress(kAgentEndPoll, [&, polls = 0]() mutable -> core::Result<bool> {
+    const auto left = agents_of(configuration);
+    if (left.empty() || ++polls < kAgentEndPolls) return left.empty();
+    return core::Error{core::Errc::timeout,
+                       "The agent, process " + std::to_string(left.front()) + ", does not stop"};
+  });
+}
 
 std::unique_ptr<Launcher> make_launcher(const Call& call, const std::string& configuration) {
   if (call.has("foreground")) return std::make_unique<Foreground>(call, configuration);

@@ -29,6 +29,11 @@ class Launcher {
 // `call` must outlive the object.
 std::unique_ptr<Launcher> make_launcher(const Call& call, const std::string& configuration);
 
+// Stops the agent that reads the configuration in this directory, whoever has started it, and waits for its
+// end. Its tasks go on. `for_good`: its systemd service is disabled too.
+core::Status stop_agent(const std::string& configuration, bool for_good);
+bool agent_runs(const std::string& configuration);
+
 // From now on SIGINT, SIGTERM and SIGHUP do not end this process: they are noted, and follow() passes them
 // on.
 void catch_signals();

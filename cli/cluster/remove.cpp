@@ -1,127 +1,139 @@
 // SPDX-License-Identifier: MPL-2.0
-// `cluster remove`: drains a machine, takes its vote, and revokes its certificate.
+// `cluster remove`: shows what a removal would strand, starts it, and follows it. The leader does the work.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "cli/call.h"
+#include "cli/cluster/remove_by_routes.h"
 #include "cli/cluster/requests.h"
-#include "cli/common/pause.h"
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
+#include "core/server/commands/removal_command.h"
+#include "net/http/target.h"
 
 namespace cli::enroll {
 namespace {
 
+using core::model::Removal;
+using core::model::RemovalStage;
+using core::server::RemovalPlan;
+
 constexpr core::Duration kRemovalPollInterval = std::chrono::milliseconds(200);
-constexpr core::Duration kRevokedWithin =
-    std::chrono::milliseconds(1500);  // servers check for revocations once a second
+// Long enough for an election.
+constexpr core::Duration kRemovalUnseenFor = std::chrono::minutes(1);
 
-struct MachineRecords {  // the cluster's records of one machine
-  std::vector<core::server::ClusterMember> certificates;
-  std::vector<NodeStub> nodes;
-  std::vector<ServerHealth> servers, other_voters;  // the latter only if they are healthy
-  std::size_t voters = 0;
-  std::string other_server;  // HTTP address
-};
-
-core::Result<MachineRecords> find_machine(const Api& api, const std::string& name) {
-  MachineRecords out;
-  TRY(const auto servers, server_health(api));
-  for (const auto& server : servers) {
-    if (server.name == name) out.servers.push_back(server);
-    if (server.name == name || !server.voter) continue;
-    ++out.voters;
-    if (server.healthy) out.other_voters.push_back(server);
-  }
-  TRY(const auto members, cluster_members(api));
-  for (const auto& member : members) {
-    if (member.name == name) out.certificates.push_back(member);
-    // The token is sent there, and a client chooses its own name.
-    if (member.role == core::server::MemberRole::server &&
-        std::ranges::count(out.other_voters, member.name, &ServerHealth::name) != 0)
-      out.other_server = member.address;
-  }
-  TRY(out.nodes, decoded<std::vector<NodeStub>>(api.get("/v1/nodes")));
-  std::erase_if(out.nodes, [&](const NodeStub& node) { return node.name != name; });
-  return out;
+// Unset: the agent has release 0.3, or the token is not a management token.
+core::Result<std::optional<RemovalPlan>> ask_for_plan(const Api& api, const std::string& machine) {
+  TRY(const auto answer,
+      api.raw(net::http::Method::get,
+              "/v1/cluster/removal-plan?machine=" + net::http::percent_encode(machine), "", {}));
+  if (answer.status == 403 || answer.status == 404) return std::optional<RemovalPlan>();
+  if (answer.status != 200) return core::Error{core::Errc::rejected, plain_lines(answer.body.text())};
+  TRY(auto plan,
+      core::from_json<RemovalPlan>(answer.body.text(), {.bytes = core::limits::kCliResponseBytesMax}));
+  return std::optional(std::move(plan));
 }
 
-core::Status drain_node(const Call& call, const NodeStub& node, core::Duration deadline) {
-  const auto path = "/v1/node/" + node.id;
-  call.say("Draining " + node.name + "...");
-  TRY(call.api.put(path + "/drain", fmt::format(R"({{"DrainSpec":{{"Deadline":{}}}}})",
-                                                deadline.count() > 0 ? deadline.count() : -1)));
-  return poll_progress(kRemovalPollInterval, [&]() -> core::Result<bool> {
-    TRY(const auto now, decoded<NodeStub>(call.api.get(path)));
-    TRY(const auto running,
-        call.api.get(path + "/allocations",
-                     {{"filter", R"(ClientStatus == "running" or ClientStatus == "pending")"}}));
-    return now.status != "ready" || running.body.root().is_null() || running.body.root().size() == 0;
-  });
+core::Status check_stranded(const Call& call, const RemovalPlan& plan) {
+  if (plan.stranded.empty()) return core::ok_status();
+  call.say("The removal of " + plain_word(plan.machine.name) + " strands:");
+  for (const auto& one : plan.stranded) call.say("  - " + plain_word(one.text));
+  const auto lost = std::ranges::find_if(plan.stranded, &core::server::Stranded::needs_force);
+  if (lost == plan.stranded.end() || call.has("force")) return core::ok_status();
+  return core::Error{
+      core::Errc::conflict,
+      "data could be lost, as listed above. Move the data, or add -force to remove the machine anyway"};
 }
 
 // The rest of this command, and later ones, ask a server that stays.
-core::Status ask_another(Call& call, const MachineRecords& records) {
-  const auto leaves = [&](const std::string& address) {
-    return std::ranges::any_of(records.certificates,
-                               [&](const auto& member) { return address == "https://" + member.address; });
-  };
-  if (records.other_server.empty() || !leaves(call.api.address())) return core::ok_status();
-  call.api = call.api.at("https://" + records.other_server);
+core::Status ask_another(Call& call, const RemovalPlan& plan) {
+  const auto leaving = "https://" + plan.address;
+  if (plan.other_server.empty() || call.api.address() != leaving) return core::ok_status();
+  call.api = call.api.at("https://" + plan.other_server);
   const auto path = contexts_path(call.context);
   TRY(auto contexts, read_contexts(path));
   bool changed = false;
   for (auto& [name, context] : contexts.all)
-    if (leaves(context.address)) {
+    if (context.address == leaving) {
       context.address = call.api.address();
       changed = true;
     }
   return changed ? write_contexts(path, contexts) : core::ok_status();
 }
 
-core::Status take_vote(const Call& call, const ServerHealth& server, const MachineRecords& records) {
-  if (server.leader)
-    TRY(call.api.put("/v1/operator/raft/transfer-leadership", "", {{"id", records.other_voters.front().id}}));
-  TRY(call.api.remove("/v1/operator/raft/peer", {{"id", server.id}}));
-  return core::ok_status();
+core::Status remove_by_leader(Call& call, const RemovalPlan& plan, std::optional<core::Duration> deadline) {
+  const auto& id = plan.machine.id();
+  TRY(call.api.put("/v1/cluster/removals",
+                   fmt::format(R"({{"Machine":{},"Deadline":{},"Force":{}}})", core::to_json(id),
+                               deadline ? std::to_string(deadline->count()) : "null", call.has("force"))));
+  auto seen_at = call.context.now();
+  auto other = plan.other_server;
+  return poll_progress(kRemovalPollInterval, [&]() -> core::Result<bool> {
+    const auto removal = decoded<Removal>(call.api.get("/v1/cluster/removal/" + path_id(id)));
+    if (!removal.ok()) {
+      // The agent may be the one that is removed, under another address.
+      if (!other.empty()) call.api = call.api.at("https://" + std::exchange(other, ""));
+      if (call.context.now() - seen_at < kRemovalUnseenFor) return false;
+      return core::within(
+          "the servers go on with the removal, but this command cannot follow it; run it again",
+          removal.error());
+    }
+    seen_at = call.context.now();
+    if (removal->stage != RemovalStage::stopped) return removal->stage == RemovalStage::done;
+    return core::Error{core::Errc::conflict, "the removal has stopped, and the machine is still a member: " +
+                                                 plain_word(removal->reason)};
+  });
 }
 
-core::Status remove_records(Call& call, const std::string& name, core::Duration deadline) {
-  TRY(const auto records, find_machine(call.api, name));
-  if (records.certificates.empty() && records.nodes.empty() && records.servers.empty())
-    return core::Error{core::Errc::not_found,
-                       "no machine has this name; `nomad cluster members` lists the machines"};
-  if (!records.servers.empty() && records.other_voters.size() * 2 <= records.voters)
-    return core::Error{core::Errc::rejected, "no majority of healthy servers would be left"};
-  TRY(ask_another(call, records));
-  for (const auto& node : records.nodes)
-    if (node.status == "ready") TRY(drain_node(call, node, deadline));
-  // The vote goes first: without its certificate, one of two voters could not commit its own removal.
-  for (const auto& server : records.servers) TRY(take_vote(call, server, records));
-  for (const auto& member : records.certificates) TRY(call.api.remove("/v1/cluster/member/" + member.id));
-  // A server that runs asks to be added again until it is refused.
-  if (!records.servers.empty()) {
-    pause_for(kRevokedWithin);
-    TRY(const auto later, find_machine(call.api, name));
-    for (const auto& server : later.servers) (void)take_vote(call, server, later);
+void report_removed(const Call& call, const RemovalPlan& plan, bool knows_revoked) {
+  const auto name = plain_word(plan.machine.name);
+  if (!plan.machine.member.empty())
+    call.say(name +
+             " is removed, and its certificate is refused. To reset it, run there: nomad cluster leave");
+  else if (knows_revoked)
+    call.say(name +
+             " is removed. It did not join with a ticket, so it comes back unless its agent is stopped.");
+  else
+    call.say(name +
+             " is removed. It had no certificate left to revoke; stop its agent, or it may come back.");
+  if (plan.holds_keys)
+    call.say(
+        "As a server it has held all keys of the cluster: wipe its disk, or run `nomad cluster rotate-ca`.");
+}
+
+core::Status remove_named(Call& call, const std::string& name, std::optional<core::Duration> deadline) {
+  TRY(const auto asked, ask_for_plan(call.api, name));
+  TRY(const auto plan, asked ? core::Result<RemovalPlan>(*asked) : plan_by_routes(call.api, name));
+  if (!asked)
+    call.err(
+        "Warning: the machine's volumes are not checked. That needs a management token, and an agent of "
+        "release 0.4.");
+  if (!plan.done) {
+    TRY(check_stranded(call, plan));
+    TRY(ask_another(call, plan));
+    if (!plan.machine.node.empty()) call.say("Draining " + plain_word(plan.machine.name) + "...");
+    const auto may_detach = [&]() -> core::Status {
+      if (!asked || call.has("force")) return core::ok_status();
+      TRY(const auto again, ask_for_plan(call.api, plan.machine.id()));
+      return again ? core::server::check_nothing_lost(again->stranded) : core::ok_status();
+    };
+    TRY(plan.by_leader ? remove_by_leader(call, plan, deadline)
+                       : remove_by_routes(call.api, plan.machine,
+                                          deadline.value_or(core::server::kRemovalDeadline), may_detach));
   }
-  for (const auto& node : records.nodes) TRY(call.api.put("/v1/node/" + node.id + "/purge", ""));
-  call.say(
-      records.certificates.empty()
-          ? name + " is removed. It did not join with a ticket, so it comes back unless its agent is stopped."
-          : name +
-                " is removed, and its certificate is refused. Stop its agent: systemctl disable --now nomad");
-  if (std::ranges::count(records.certificates, core::server::MemberRole::server,
-                         &core::server::ClusterMember::role) != 0)
-    call.say("As a server it has held all keys of the cluster: wipe its disk.");
+  report_removed(call, plan, asked.has_value());
   return core::ok_status();
 }
 
 core::Result<int> remove_machine(Call& call) {
-  const auto deadline = core::parse_duration(call.has("deadline") ? call.text("deadline") : "1h");
-  if (!deadline.ok()) return call.misused("-deadline must be a duration, like 10m");
-  const auto removed = remove_records(call, call.word(0), *deadline);
+  std::optional<core::Duration> deadline;
+  if (call.has("deadline")) {
+    const auto given = core::parse_duration(call.text("deadline"));
+    if (!given.ok()) return call.misused("-deadline must be a duration, like 10m");
+    deadline = given->count() > 0 ? *given : core::Duration(-1);
+  }
+  const auto removed = remove_named(call, call.word(0), deadline);
   if (!removed.ok()) return core::within("Error removing " + call.word(0), removed.error());
   return 0;
 }
@@ -136,12 +148,13 @@ Commands cluster_remove_commands() {
       {{"cluster remove",
         "Takes a machine out of the cluster",
         {"name"},
-        {option(
-            "deadline", "duration",
-            "Stop the tasks that have not moved after this duration; 0 stops them at once. Default: 1h.")},
-        "Removes a machine from the cluster: drains its node, removes it from the Raft voters if it is a "
-        "server, and revokes its certificate. The "
-        "command fails if the other servers would have no majority."},
+        {option("deadline", "duration",
+                "Stop the tasks that have not moved after this duration; 0 stops them at once. Default: 1h."),
+         flag("force", "Remove the machine although data would be lost, or a volume could get two writers.")},
+        "Removes a machine, given by its name or by the ID of its node, member or server. First lists the "
+        "volumes and jobs that the removal would strand. The leader then drains the node, removes a server "
+        "from the Raft voters, revokes the certificate and purges the node. The command only follows that "
+        "work: it may be interrupted and run again. It fails if the other servers would have no majority."},
        enroll::remove_machine}};
 }
 

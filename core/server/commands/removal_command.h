@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MPL-2.0
+// The command that starts the removal of a machine. core/server/removal decides it and carries it out.
+#pragma once
+
+#include <optional>
+
+#include "core/model/node/removal.h"
+
+namespace core::server {
+
+// Answered once the removal is stored; model::find_removal() shows its progress. For a removal that is under
+// way it changes only what is given. Errc::conflict: data would be lost, and `force` is not set.
+struct RemoveMachine {
+  static constexpr const char* kName = "Cluster.RemoveMachine";
+  model::MachineIds machine;
+  std::optional<Duration> deadline = {};  // as DrainStrategy::deadline; unset: kRemovalDeadline
+  bool force = false;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Machine", &RemoveMachine::machine);
+    visit("Deadline", &RemoveMachine::deadline);
+    visit("Force", &RemoveMachine::force);
+  }
+};
+inline constexpr Duration kRemovalDeadline = std::chrono::hours(1);
+
+}  // namespace core::server

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/removal/stranded.h"
+
+#include <algorithm>
+#include <map>
+
+#include "core/model/volume/csi_rules.h"
+#include "core/model/volume/made_volume.h"
+
+namespace core::server {
+namespace {
+
+// The text is stored with a removal that has stopped.
+constexpr std::size_t kLossesNamed = 10;
+
+std::string job_label(const model::Allocation& alloc) {
+  const auto job = alloc.job_key();
+  return "job " + quoted(job.id.text) + (job.ns == "default" ? "" : " in namespace " + quoted(job.ns));
+}
+
+// Whether the allocation is the newest of an instance that its job still wants. System jobs do not count:
+// their data is about the node.
+bool is_current_instance(const model::StateView& view, const model::Allocation& alloc) {
+  const auto job = view.job(alloc.job_key());
+  if (!job || job->stop || job->everywhere()) return false;
+  if (!alloc.terminal()) return true;
+  const auto* group = job->group(alloc.task_group);
+  if (group == nullptr || !alloc.next_allocation->empty()) return false;
+  if (job->ends() && (job->status == model::JobStatus::dead ||
+                      (alloc.client_status == model::ClientStatus::complete && !alloc.server_terminal())))
+    return false;
+  if (std::cmp_greater_equal(model::name_index(alloc.name).value_or(0), group->count.value_or(1)))
+    return false;
+  return std::ranges::none_of(view.allocs_of(alloc.job_key()), [&](const model::AllocPtr& other) {
+    return other->name == alloc.name && other->create_index > alloc.create_index;
+  });
+}
+
+// Why the allocation's ephemeral disk would not reach its successor; empty if it would, or need not.
+std::string why_disk_stays(const model::StateView& view, bool silent, const model::Allocation& alloc,
+                           const model::EphemeralDisk& disk, bool no_room) {
+  if (!disk.sticky && !disk.migrate) return "";
+  if (!is_current_instance(view, alloc)) {
+    const auto next = view.alloc(*alloc.next_allocation);
+    const bool waits = next && !next->terminal() && next->client_status == model::ClientStatus::pending;
+    return disk.migrate && waits && silent ? "the node cannot hand it over" : "";
+  }
+  if (!disk.migrate) return "ephemeral_disk.migrate is not set";
+  if (silent) return "the node cannot hand it over";
+  return no_room || alloc.terminal() ? "no other node takes the allocation" : "";
+}
+
+void add_host_volumes(const model::StateView& view, const model::Node& node,
+                      std::map<std::string, std::set<std::string>> writers, std::vector<Stranded>& out) {
+  const auto add = [&](const std::string& ns, const std::string& name, const std::string& path) {
+    auto text = "the only copy of host volume " + quoted(name) + " is on this machine, in " + path;
+    const char* joint = "; it is used by ";
+    for (const auto& job : writers[name]) text += std::exchange(joint, ", ") + job;
+    out.push_back({StrandedKind::host_volume, ns, name, std::move(text)});
+  };
+  model::each_made_volume(view, [&](const model::MadeVolume& volume, const model::RecordPtr&) {
+    if (volume.node == node.id && !volume.host_path.empty() &&
+        volume.state != model::MadeVolumeState::deleting)
+      add(volume.ns, volume.name, volume.host_path);
+  });
+  for (const auto& [name, volume] : node.host_volumes)
+    if (volume.id.empty() && !volume.read_only && !writers[name].empty()) add("", name, volume.path);
+}
+
+// The single-writer CSI volumes to which a task on the node may still write without the servers knowing.
+std::vector<Stranded> unconfirmed_writers(const model::StateView& view, const NodeId& id, bool silent) {
+  std::vector<Stranded> out;
+  model::each_csi_volume(view, [&](const model::CsiVolume& volume, const model::RecordPtr&) {
+    for (const auto& [holder, claim] : volume.claims) {
+      if (claim.node != id || !model::holds_only_writer(claim)) continue;
+      const auto alloc = view.alloc(holder);
+      const bool unreported = !alloc || alloc->client_status == model::ClientStatus::lost;
+      if (!unreported && (!silent || alloc->client_terminal())) continue;
+      out.push_back({StrandedKind::writer, volume.ns, volume.id,
+                     "a task on this machine may still write to volume " + quoted(volume.id) +
+                         ", which would get a second writer unless the machine is switched off"});
+      return;
+    }
+  });
+  return out;
+}
+
+}  // namespace
+
+std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id, const JobGroups& unplaced,
+                                  bool at_once) {
+  const auto node = view.node(id);
+  if (!node) return {};
+  const bool silent = at_once || node->away();
+  auto out = unconfirmed_writers(view, id, silent);
+  std::map<std::string, std::set<std::string>> writers;  // host volume -> jobs
+  JobGroups named;
+  for (const auto& alloc : view.allocs_on(id)) {
+    const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
+    if (group == nullptr) continue;
+    const auto job = alloc->job_key();
+    const bool no_room = unplaced.contains({job, group->name});
+    const auto disk = group->ephemeral_disk.value_or(model::EphemeralDisk{});
+    if (const auto why = why_disk_stays(view, silent, *alloc, disk, no_room); !why.empty())
+      out.push_back({StrandedKind::disk, job.ns, job.id.text,
+                     "the sticky disk of " + alloc->name + " (" + job_label(*alloc) +
+                         ") cannot leave this machine: " + why});
+    if ((group->volumes.empty() && !no_room) || !is_current_instance(view, *alloc)) continue;
+    for (const auto& [name, request] : group->volumes)
+      if (model::asks_for_host(request) && !request.read_only)
+        writers[model::volume_source_of(request, alloc->name)].insert(job_label(*alloc));
+    if (no_room && named.insert({job, group->name}).second)
+      out.push_back({StrandedKind::job, job.ns, job.id.text,
+                     "group " + quoted(group->name) + " of " + job_label(*alloc) + " fits on no other node"});
+  }
+  add_host_volumes(view, *node, std::move(writers), out);
+  std::ranges::stable_sort(out, {}, &Stranded::kind);
+  return out;
+}
+
+Status check_nothing_lost(const std::vector<Stranded>& stranded) {
+  std::string text;
+  std::size_t count = 0;
+  for (const auto& one : stranded)
+    if (one.needs_force() && ++count <= kLossesNamed) text += (text.empty() ? "" : "; ") + one.text;
+  if (count == 0) return ok_status();
+  if (count > kLossesNamed) text += "; and " + std::to_string(count - kLossesNamed) + " more";
+  return Error{Errc::conflict, "data could be lost: " + text};
+}
+
+}  // namespace core::server
