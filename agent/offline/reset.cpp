@@ -34,6 +34,20 @@ bool detach_mounts_inside(const std::string& directory) {
   return all;
 }
 
+// It may be the last copy of the keys that open the variables in a snapshot.
+core::Status set_keyring_aside(const std::string& data_dir, const Console& console) {
+  const auto keyring = data_dir + "/server/secrets.keyring";
+  if (data_dir.empty() || !client::posix::exists(keyring)) return core::ok_status();
+  auto kept = data_dir + "/secrets.keyring";
+  for (int n = 2; client::posix::exists(kept); ++n) kept = data_dir + "/secrets.keyring." + std::to_string(n);
+  std::error_code failed;
+  if (!std::filesystem::copy_file(keyring, kept, failed))
+    return core::Error{core::Errc::io, "Cannot copy " + keyring + " to " + kept + ": " + failed.message()};
+  console.out("The keys of the cluster's variables are kept in " + kept +
+              ". Delete that file once no restore needs it.");
+  return core::ok_status();
+}
+
 }  // namespace
 
 core::Result<MachineSetup> read_setup(const std::string& configuration) {
@@ -73,6 +87,7 @@ core::Status reset_machine(const MachineSetup& setup, const Console& console) {
     if (!detach_mounts_inside(setup.alloc_dir))
       console.err("Warning: something is still mounted below " + setup.alloc_dir);
   }
+  TRY(set_keyring_aside(setup.data_dir, console));
   for (const auto& directory : state_directories(setup)) {
     std::error_code ignored;
     if (!std::filesystem::exists(directory, ignored)) continue;

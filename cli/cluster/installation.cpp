@@ -78,7 +78,8 @@ Installation::~Installation() {
 void Installation::undo() {
   launcher_->undo();
   std::error_code ignored;
-  for (const auto& path : {fs::path(configuration()), settings_ / "tls", data_ / "server", data_ / "client"})
+  for (const auto& path : {fs::path(configuration()), settings_ / kJoinFile, settings_ / "tls",
+                           data_ / "server", data_ / "client"})
     fs::remove_all(path, ignored);
   for (const char* name : {"alloc", "host_volumes", "host_volume_plugins", "plugins", ""})
     ::rmdir((data_ / name).c_str());
@@ -150,6 +151,12 @@ core::Status Installation::write_keys(const Machine& machine) {
   return write_whole(settings_ / "tls/agent.pem", machine.certificate, 0644);
 }
 
+core::Status Installation::write_join_file(std::string text, const std::string& node_pool) const {
+  if (!node_pool.empty()) text += "client {\n  node_pool = " + core::to_json(node_pool) + "\n}\n";
+  if (text.empty()) return core::ok_status();
+  return write_whole(settings_ / kJoinFile, "# Written by `nomad cluster join`.\n" + text, 0600);
+}
+
 core::Status Installation::check_restart() const {
   if (::access((settings_ / "tls").c_str(), W_OK) != 0)
     return core::invalid("Cannot write to " + (settings_ / "tls").string() + ": " + std::strerror(errno));
@@ -157,7 +164,8 @@ core::Status Installation::check_restart() const {
 }
 
 // If this is interrupted, the cluster still refuses the files, so that the next `cluster join` does it again.
-core::Status Installation::replace_identity(const Machine& machine, const std::string& data_dir) {
+core::Status Installation::replace_identity(const Machine& machine, const std::string& node_pool,
+                                            const std::string& data_dir) {
   TRY(stop_agent(settings_, false));
   // A command that ran the agent in the foreground ends with it.
   const auto end = call_.context.now() + kReadyWithin;
@@ -169,14 +177,16 @@ core::Status Installation::replace_identity(const Machine& machine, const std::s
   catch_signals();
   data_ = data_dir;
   std::error_code failed;
-  if (machine.server) fs::remove_all(data_ / "server", failed);
+  if (machine.server)
+    for (const auto& path : entries_of(data_ / "server"))
+      if (!failed && path.filename() != "secrets.keyring") fs::remove_all(path, failed);
   if (failed)
     return core::Error{core::Errc::io, "Cannot delete " + server_file("") + ": " + failed.message()};
   const auto servers = machine.server
                            ? "server {\n  server_join {\n    retry_join = " + core::to_json(machine.gossip) +
                                  "\n    retry_interval = \"2s\"\n  }\n}\n"
                            : "client {\n  servers = " + core::to_json(machine.rpc) + "\n}\n";
-  TRY(write_whole(settings_ / kServersFile, "# Written by `nomad cluster join`.\n" + servers, 0600));
+  TRY(write_join_file(servers, node_pool));
   TRY(write_keys(machine));
   made_.clear();
   TRY(start(machine, "`nomad cluster leave` resets this machine for a new join."));

@@ -15,8 +15,8 @@ namespace cli::enroll {
 
 // The directories of the configuration and of the data: the defaults, or those below -dir.
 std::pair<std::filesystem::path, std::filesystem::path> machine_directories(const Call& call);
-// Written when a machine joins again, so that its cluster.hcl need not be changed.
-inline constexpr const char* kServersFile = "cluster_servers.hcl";
+// Settings that come with an admission. A machine that joins again gets new ones, and keeps its cluster.hcl.
+inline constexpr const char* kJoinFile = "cluster_join.hcl";
 
 class Installation {
  public:
@@ -33,7 +33,8 @@ class Installation {
   bool agent_is_running() const { return agent_runs(settings_); }
   // Stops that agent, gives the machine a new certificate, and starts the agent again. The configuration and
   // the client's state stay, so the node and its volumes come back. A server starts without its old state.
-  core::Status replace_identity(const Machine& machine, const std::string& data_dir);
+  core::Status replace_identity(const Machine& machine, const std::string& node_pool,
+                                const std::string& data_dir);
   // Whether replace_identity() could start an agent. Changes nothing.
   core::Status check_restart() const;
   std::string settings() const { return settings_; }
@@ -41,6 +42,7 @@ class Installation {
   // Refuses a machine that has another agent's files, and one on which no agent can be started.
   core::Status begin();
   core::Status write(const Machine& machine);
+  core::Status write_node_pool(const std::string& node_pool) const { return write_join_file("", node_pool); }
   core::Status write_configuration(const Machine& machine) const;
   std::string server_file(const char* name) const { return data_ / "server" / name; }
   // Starts the agent, and waits until it is ready. `cause`: the likely reason if the agent runs but is not
@@ -55,6 +57,7 @@ class Installation {
  private:
   std::filesystem::path marker() const { return settings_ / "cluster.unfinished"; }
   core::Status check_unused() const;
+  core::Status write_join_file(std::string text, const std::string& node_pool) const;
   core::Status write_keys(const Machine& machine);
   core::Error with_log(const std::string& text);
   void undo();

@@ -90,7 +90,9 @@ core::Result<Contact> contact_any(const Call& call, const TicketText& ticket) {
   return core::Error{core::Errc::unavailable, causes};
 }
 
-core::Status request_admission(const Contact& server, const TicketText& ticket, Machine& machine) {
+// Returns the node pool that the ticket fixes; empty: none.
+core::Result<std::string> request_admission(const Contact& server, const TicketText& ticket,
+                                            Machine& machine) {
   machine.key = net::tls::make_key();
   TRY(const auto public_key, net::tls::public_key_of(machine.key));
   const core::server::AskCertificate ask{core::hex(ticket.secret), machine.name, machine.address(),
@@ -111,12 +113,13 @@ core::Status request_admission(const Contact& server, const TicketText& ticket, 
   machine.server = std::move(admission.secrets);
   machine.rpc = std::move(admission.rpc);
   machine.gossip = std::move(admission.gossip);
-  return core::ok_status();
+  return std::move(admission.node_pool);
 }
 
 void announce_join(const Call& call, const TicketText& ticket, const Contact& found, Machine& machine) {
   const auto address =
       machine.server ? machine.address() : core::join_host_port(found.server.host, found.server.port);
+  machine.servers = ticket.servers;
   if (const auto stored = store_context(call, machine, address, ""); !stored.ok())
     call.err("Warning: no context was stored: " + stored.error().detail);
   call.say(fmt::format(
@@ -138,6 +141,10 @@ void warn_of_unused_flags(const Call& call, const Installation& installation, co
     if (call.has(flag) && call.text(flag) != value)
       call.err(fmt::format("Warning: -{} has no effect, since {} sets {}", flag, installation.configuration(),
                            value));
+  for (const char* flag : {"dc", "san", "no-client"})
+    if (call.has(flag))
+      call.err(
+          fmt::format("Warning: -{} has no effect, since {} is kept", flag, installation.configuration()));
 }
 
 // The cluster has refused the machine's certificate, for `why`.
@@ -154,10 +161,10 @@ core::Result<int> join_with_new_key(const Call& call, const TicketText& ticket, 
   machine.port = address.port;
   warn_of_unused_flags(call, installation, machine);
   TRY(installation.check_restart());
-  if (const auto admitted = request_admission(found, ticket, machine); !admitted.ok())
-    return core::Error{admitted.error().code, why + ". " + admitted.error().detail};
+  const auto node_pool = request_admission(found, ticket, machine);
+  if (!node_pool.ok()) return core::Error{node_pool.error().code, why + ". " + node_pool.error().detail};
   call.say(why + ". It gets a new certificate, and keeps its configuration and its volumes.");
-  TRY(installation.replace_identity(machine, setup.data_dir));
+  TRY(installation.replace_identity(machine, *node_pool, setup.data_dir));
   announce_join(call, ticket, found, machine);
   return installation.follow();
 }
@@ -196,7 +203,8 @@ core::Result<int> join_cluster(Call& call) {
   TRY(installation.begin());
   TRY(const auto found, contact_any(call, ticket));
   TRY(auto machine, choose_machine(call, server, found.server.host));
-  TRY(request_admission(found, ticket, machine));
+  TRY(const auto node_pool, request_admission(found, ticket, machine));
+  TRY(installation.write_node_pool(node_pool));
   TRY(installation.write(machine));
   TRY(installation.start(
       machine, server ? fmt::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",

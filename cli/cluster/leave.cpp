@@ -24,7 +24,7 @@ bool is_working_server(const agent::MachineSetup& setup) {
 // cluster.hcl goes last, so that the command can be repeated if it is interrupted.
 core::Status delete_cluster_files(const std::filesystem::path& settings) {
   std::error_code failed;
-  for (const char* name : {"tls", kServersFile, "cluster.hcl", "cluster.unfinished"})
+  for (const char* name : {"tls", kJoinFile, "cluster.hcl", "cluster.unfinished"})
     if (std::filesystem::remove_all(settings / name, failed); failed)
       return core::Error{core::Errc::io,
                          "Cannot delete " + (settings / name).string() + ": " + failed.message()};

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/call.h"
+#include "cli/cluster/context_servers.h"
 #include "cli/cluster/remove_by_routes.h"
 #include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
@@ -122,6 +123,8 @@ core::Status remove_named(Call& call, const std::string& name, std::optional<cor
                        : remove_by_routes(call.api, plan.machine,
                                           deadline.value_or(core::server::kRemovalDeadline), may_detach));
   }
+  if (plan.holds_keys)
+    if (const auto members = cluster_members(call.api); members.ok()) remember_servers(call, *members);
   report_removed(call, plan, asked.has_value());
   return core::ok_status();
 }

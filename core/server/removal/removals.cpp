@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/enrollment.h"
 #include "core/server/removal/stranded.h"
@@ -151,6 +152,10 @@ Result<Prepared> prepare(const RemoveMachine& command, Setting& s) {
 // A purge is the operator's word that the machine is off, so it only warns.
 Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
   const auto node = s.view.node(command.node);
+  if (!node && model::is_awaited_after_restore(s.view, command.node)) {
+    const auto epoch = s.view.record(model::kRestoreRollRecord)->create_index;
+    return Prepared(Write{model::RestoreRollCalled{.epoch = epoch, .released = {command.node}}, {}});
+  }
   if (!node) return Error{Errc::rejected, "node not found"};
   model::NodesDeregistered event{
       .nodes = {node->id},

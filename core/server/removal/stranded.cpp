@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "core/model/alloc/hand_over.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
 
@@ -39,15 +41,14 @@ bool is_current_instance(const model::StateView& view, const model::Allocation& 
 // Why the allocation's ephemeral disk would not reach its successor; empty if it would, or need not.
 std::string why_disk_stays(const model::StateView& view, bool silent, const model::Allocation& alloc,
                            const model::EphemeralDisk& disk, bool no_room) {
-  if (!disk.sticky && !disk.migrate) return "";
-  if (!is_current_instance(view, alloc)) {
-    const auto next = view.alloc(*alloc.next_allocation);
-    const bool waits = next && !next->terminal() && next->client_status == model::ClientStatus::pending;
-    return disk.migrate && waits && silent ? "the node cannot hand it over" : "";
-  }
-  if (!disk.migrate) return "ephemeral_disk.migrate is not set";
+  if (!disk.migrate)
+    return disk.sticky && is_current_instance(view, alloc) ? "ephemeral_disk.migrate is not set" : "";
+  const auto hand_over = model::hand_over_of(alloc, view);
+  if (hand_over == model::HandOver::none || alloc.job->everywhere()) return "";
   if (silent) return "the node cannot hand it over";
-  return no_room || alloc.terminal() ? "no other node takes the allocation" : "";
+  if (hand_over == model::HandOver::copying)
+    return view.node(alloc.node_id)->drain ? "" : "it is still being copied";
+  return no_room || hand_over == model::HandOver::unplaced ? "no other node takes the allocation" : "";
 }
 
 void add_host_volumes(const model::StateView& view, const model::Node& node,
@@ -91,7 +92,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
                                   bool at_once) {
   const auto node = view.node(id);
   if (!node) return {};
-  const bool silent = at_once || node->away();
+  const bool silent = at_once || node->away() || model::is_awaited_after_restore(view, id);
   auto out = unconfirmed_writers(view, id, silent);
   std::map<std::string, std::set<std::string>> writers;  // host volume -> jobs
   JobGroups named;
