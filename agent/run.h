@@ -93,6 +93,20 @@ core::Status print_server_state(const std::string& data_dir,
 core::Status print_client_state(const std::string& data_dir,
                                 const std::function<void(std::string_view)>& out);
 
+// What the configuration in a directory says about its machine.
+struct MachineSetup {
+  std::string name, http_address;  // as advertised
+  bool server = false;
+  std::string data_dir, state_dir, alloc_dir, host_volumes_dir;
+  std::vector<std::string> host_volumes;  // the paths of those that are configured
+};
+core::Result<MachineSetup> read_setup(const std::string& configuration);
+// Kills the tasks that the agent has left, and deletes the state of its server and its client. Host volumes,
+// the directories of allocations and a copy of secrets.keyring stay. REQUIRES: the agent does not run.
+core::Status reset_machine(const MachineSetup& setup, const Console& console);
+// Errc::invalid if reset_machine() would delete a volume.
+core::Status check_reset(const MachineSetup& setup);
+
 // What `nomad doctor` can find out about this machine without an agent.
 core::server::AgentFacts machine_facts();
 // The text of nomad.service, with @BIN@, @SYSCONF@ and @DOC@ to fill in, and of the package's nomad.hcl.

@@ -23,6 +23,7 @@ Commands job_logs_commands();
 Commands cluster_init_commands();
 Commands cluster_join_commands();
 Commands cluster_member_commands();
+Commands cluster_leave_commands();
 Commands cluster_remove_commands();
 Commands cluster_rotate_commands();
 Commands context_commands();
@@ -96,6 +97,7 @@ const Commands& commands() {
                              cluster_join_commands,
                              cluster_member_commands,
                              cluster_remove_commands,
+                             cluster_leave_commands,
                              cluster_rotate_commands,
                              context_commands,
                              doctor_commands,

@@ -255,6 +255,11 @@ void agent_reload(const Call& call);
 void agent_monitor(const Call& call);
 // agent/http/operator/monitor_export.cpp
 void export_log(const Call& call);
+// agent/http/operator/removals.cpp
+core::Status plan_removal(const Call& call);
+core::Status start_removal(const Call& call);
+void removal_status(const Call& call);
+
 // agent/http/operator/cluster.cpp
 void cluster_info(const Call& call);
 core::Status join_cluster(const Call& call);

@@ -201,6 +201,7 @@ void Client::begin_again(const AllocId& id, Now now, Output& out) {
 void Client::on(const Registered& in, Now now, Output& out) {
   LOG(log_, info, "node registered", {"heartbeat_ttl", in.ttl});
   if (contact_.registered()) assignments_.doubt();  // the servers may have lost more than the registration
+  removed_ = false;                                 // a restore has brought its certificate back
   contact_.on_registered(in.ttl, now, out.send);
   presence_.on_answered(in.ttl);
   renew_leases(out);
@@ -238,6 +239,21 @@ void Client::on(const HeartbeatFailed& in, Now now, Output& out) {
   LOG(log_, warn, "heartbeat failed", {"error", in.error});
   contact_.on_heartbeat_failed(in.error, now, out.send);
   presence_.on_failed();
+}
+
+// The servers have given the work to other nodes. The directories of the allocations stay, with their data.
+void Client::on(const MachineRemoved&, Now now, Output& out) {
+  if (!std::exchange(removed_, true)) {
+    LOG(log_, error,
+        "this machine was removed from the cluster: its tasks are stopped, and its volumes are kept. "
+        "`nomad cluster join` with a new ticket brings it back; `nomad cluster leave` resets it");
+    contact_.on_node_changed(now);
+  }
+  for (auto& [id, runner] : allocs_) {
+    if (runner.done() || runner.stopping()) continue;
+    runner.stop(now, out.save.then);
+    touch(id);
+  }
 }
 
 void Client::on(const NodeChanged&, Now now, Output&) { contact_.on_node_changed(now); }
@@ -307,6 +323,7 @@ void Client::add(const model::AllocPtr& alloc, Now now, Output& out) {
   auto [it, inserted] = allocs_.emplace(alloc->id, AllocRunner(alloc, config_.allocs, rng_.fork(), now));
   ASSERT(inserted);
   it->second.confirm(now, out.save.then);
+  if (removed_) it->second.stop(now, out.save.then);  // it was fetched before the refusal
   collect(now, out);
   begin(alloc->id, now, out);
 }

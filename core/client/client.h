@@ -46,7 +46,7 @@ class Client {
   // Null if the allocation is not on this node.
   const AllocRunner* alloc(const AllocId& id) const;
   const std::map<AllocId, AllocRunner>& allocs() const { return allocs_; }
-  bool registered() const { return contact_.registered(); }
+  bool registered() const { return contact_.registered() && !removed_; }
   std::optional<Instant> heard_at() const { return contact_.heard_at(); }
   // Whether the process of a task that is being started may begin now. Not while the servers may have given
   // its allocation to another node without this agent noticing. Ask again after each step.
@@ -59,6 +59,7 @@ class Client {
   void on(const RegisterFailed& in, Now now, Output& out);
   void on(const HeartbeatAnswered& in, Now now, Output& out);
   void on(const HeartbeatFailed& in, Now now, Output& out);
+  void on(const MachineRemoved& in, Now now, Output& out);
   void on(const NodeChanged& in, Now now, Output& out);
   void on(const Assigned& in, Now now, Output& out);
   void on(const WatchEnded& in, Now now, Output& out);
@@ -145,6 +146,7 @@ class Client {
   bool disk_full_ = false;
   bool seen_unsaved_ = false;
   bool leaving_ = false;
+  bool removed_ = false;  // from the cluster, until a registration succeeds
   Instant collect_at_ = Instant::min();
   Index epoch_;  // of the newest assignments
   std::set<AllocId> mounted_;

@@ -55,6 +55,8 @@ struct HeartbeatAnswered {
 struct HeartbeatFailed {
   Error error;  // Errc::not_found: the servers do not know this node
 };
+// A server that has proved its identity has refused this machine's certificate as revoked.
+struct MachineRemoved {};
 // What this node offers has changed since it registered.
 struct NodeChanged {};
 
@@ -204,12 +206,13 @@ struct CollectAsked {
 // Stop and remove all allocations and take on no new ones, for an agent whose tasks must not outlive it.
 struct LeaveAsked {};
 
-using Input = std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged,
-                           Assigned, WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed,
-                           AllocPrepared, AllocRemoved, TaskStarted, TaskStartFailed, TaskAttached,
-                           TaskNeverStarted, TaskLost, TaskExited, TaskRemark, TaskUnhealthy, ChecksJudged,
-                           ChecksReported, TemplateChanged, PrefetchEnded, DiskMeasured, DiskChanged, Woke,
-                           RestartAsked, SignalAsked, CollectAsked, LeaveAsked, MountsChanged>;
+using Input =
+    std::variant<Registered, RegisterFailed, HeartbeatAnswered, HeartbeatFailed, NodeChanged, Assigned,
+                 WatchEnded, Fetched, FetchFailed, ReportAccepted, ReportFailed, AllocPrepared, AllocRemoved,
+                 TaskStarted, TaskStartFailed, TaskAttached, TaskNeverStarted, TaskLost, TaskExited,
+                 TaskRemark, TaskUnhealthy, ChecksJudged, ChecksReported, TemplateChanged, PrefetchEnded,
+                 DiskMeasured, DiskChanged, Woke, RestartAsked, SignalAsked, CollectAsked, LeaveAsked,
+                 MountsChanged, MachineRemoved>;
 
 // ---- out: to the servers -------------------------------------------------------------------------
 

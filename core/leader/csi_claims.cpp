@@ -79,8 +79,7 @@ std::optional<Duration> CsiClaims::left(const model::StateView& view, const Allo
   if (alloc && !alloc->client_terminal()) return std::nullopt;
   const auto node = view.node(claim.node);
   const bool unreported = !alloc || alloc->client_status == model::ClientStatus::lost;
-  if (node && unreported && claim.write && !model::has_many_writers(claim.mode.access_mode) &&
-      claim.state != model::CsiClaimState::failed) {
+  if (node && unreported && model::holds_only_writer(claim)) {
     if (node->away()) return std::nullopt;
     const auto since =
         alloc ? std::max(alloc->modify_time, node->status_updated_at) : node->status_updated_at;

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <set>
+#include "core/model/volume/csi_rules.h"
 
 namespace core::leader {
 namespace {
@@ -78,8 +79,15 @@ class Collector {
         deployments_.insert(deployment->id);
     });
   }
+  // A node that may still write to a single-writer volume stays: without it, its claim would be released.
   void nodes(const Cutoff& cutoff) {
+    std::set<NodeId> writers;
+    model::each_csi_volume(view_, [&](const model::CsiVolume& volume, const model::RecordPtr&) {
+      for (const auto& [alloc, claim] : volume.claims)
+        if (model::holds_only_writer(claim)) writers.insert(claim.node);
+    });
     view_.each_node([&](const model::NodePtr& node) {
+      if (writers.contains(node->id)) return;
       if (node->status != model::NodeStatus::down || !cutoff.reached(node->status_updated_at)) return;
       const auto allocs = view_.allocs_on(node->id);
       if (std::all_of(allocs.begin(), allocs.end(), [](const auto& alloc) { return alloc->terminal(); }))

@@ -267,6 +267,7 @@ void begin_duties(State& s) {
   duties.drainer.rebuild(*s.view);
   duties.deployments.rebuild(*s.view);
   duties.health.rebuild(*s.view, s.now);
+  duties.removals.rebuild(*s.view, s.now);
   duties.launches.rebuild(*s.view, s.wall);
   duties.csi_claims.rebuild(*s.view, s.now);
   duties.variable_locks.rebuild(*s.view, s.now);
@@ -361,13 +362,29 @@ void advance_duties(State& s) {
   for (auto& ended : duties.variable_locks.take_due(*s.view, s.now)) propose(s, std::move(ended));
 }
 
+// No driver waits for the ticket 0.
+void advance_removals(State& s, Output& out) {
+  if (!s.duties || !s.duties->removals.due(s.now)) return;
+  auto context = setting(s);
+  auto actions = s.duties->removals.advance(s.raft.status(), context, s.now);
+  for (auto& event : actions.events) propose(s, std::move(event));
+  if (actions.take_vote) {
+    LOG(s.log, info, "removing a server from the Raft configuration", {"id", *actions.take_vote});
+    step_raft(s, raft::PeerChangeAsked{raft::RemovePeer{*actions.take_vote}, 0}, out);
+  }
+  if (actions.hand_over) {
+    LOG(s.log, info, "this server is being removed: handing over the leadership");
+    step_raft(s, raft::TransferAsked{std::nullopt, 0}, out);
+  }
+}
+
 std::optional<Instant> next_duty(const State& s) {
   if (!s.duties) return std::nullopt;
   const auto& duties = *s.duties;
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
   next = earlier(next, earlier(duties.health.next_deadline(), duties.roll_call.next_deadline()));
-  next = earlier(next, duties.ca_rotator.next_deadline());
+  next = earlier(next, earlier(duties.ca_rotator.next_deadline(), duties.removals.next_deadline()));
   if (s.levels.raise()) next = earlier(next, duties.raise_level_at);
   next = earlier(next, earlier(duties.drainer.next_deadline(), duties.gc.next_deadline()));
   next = earlier(next, earlier(duties.deployments.next_deadline(), duties.csi_claims.next_deadline()));

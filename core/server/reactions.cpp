@@ -175,6 +175,7 @@ void on_applied(State& s, Applied input, Output& out) {
       s.duties->drainer.on_change(change);
       s.duties->deployments.on_change(change);
       s.duties->health.on_change(change, s.now);
+      s.duties->removals.on_change(change, s.now);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);
       if (s.duties->csi_claims.on_change(change, s.now))

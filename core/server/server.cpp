@@ -74,6 +74,10 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     void operator()(RaftInput& in) const {
       if (auto* taken = std::get_if<raft::SnapshotTaken>(&in.input))
         taken->trailing = s.compaction.trailing(taken->trailing);
+      if (const auto* asked = std::get_if<raft::PeerChangeAsked>(&in.input))
+        if (const auto* add = std::get_if<raft::AddPeer>(&asked->change))
+          if (auto allowed = check_not_removed(*s.view, add->peer.id); !allowed.ok())
+            return out.operations.push_back(raft::PeerChangeDone{asked->ticket, std::move(allowed)});
       step_raft(s, in.input, out);
     }
     void operator()(Applied& in) const { on_applied(s, std::move(in), out); }
@@ -97,6 +101,7 @@ Output Server::step(Input input, Instant now, WallTime wall) {
     step_raft(s, raft::Woke{}, out);
   for (const auto ticket : s.reads.take_expired(now)) out.woken.push_back(ticket);
   if (!s.restoring) {
+    advance_removals(s, out);
     advance_duties(s);
     submit_plans(s);
   }

@@ -27,6 +27,7 @@
 #include "core/server/commands/commands.h"
 #include "core/server/proposals.h"
 #include "core/server/reads.h"
+#include "core/server/removal/removals.h"
 #include "core/server/server.h"
 #include "core/server/server_levels.h"
 
@@ -59,6 +60,7 @@ struct Duties {
   std::shared_ptr<const sched::Roster> roster = {};  // that a worker has used last
   Instant next_batch{};                              // workers get no evaluations before then
   Instant retry_max_plans_at;                        // see kRetryMaxPlans
+  Removals removals = {};
   std::optional<Instant> rebalance_at = {};
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
@@ -145,6 +147,8 @@ void welcome_back(State& s, const std::set<NodeId>& nodes);
 void update_suspects(State& s);
 // Does what is due by time.
 void advance_duties(State& s);
+// Takes the next steps of removals. One of them may end this server's leadership.
+void advance_removals(State& s, Output& out);
 std::optional<Instant> next_duty(const State& s);
 
 }  // namespace core::server

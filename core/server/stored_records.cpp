@@ -72,6 +72,7 @@ std::any contents_by_kind(const model::Record& record) {
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
+      if (record.name.starts_with(model::kRemovalRecords)) return contents_as<model::Removal>(record);
       if (record.name.starts_with(kTicketRecords)) return contents_as<JoinTicket>(record);
       if (record.name.starts_with(kMemberRecords)) return contents_as<ClusterMember>(record);
       if (record.name.starts_with(health::kLedgerRecords)) return contents_as<health::Ledger>(record);

@@ -100,7 +100,11 @@ core::Status Connection::State::on_hello(const Envelope& envelope) {
   if (!may_be(peer.hello.role, link->peer_rank()))
     return refuse("a " + std::string(to_string(peer.hello.role)) +
                   " must hold the cluster's key, not the clients'");
-  if (const auto fit = check_tls(); !fit.ok()) return refuse(fit.error().detail);
+  if (const auto fit = check_tls(); !fit.ok()) {
+    if (options.side == Side::accepted && link->peer_names() && options.tls->revokes(*link->peer_names()))
+      send({.kind = Kind::notice, .method = kRevokedNotice});
+    return refuse(fit.error().detail);
+  }
   if (link->peer_names()) peer.names = *link->peer_names();
   open = true;
   if (handlers.on_open) handlers.on_open(peer);
@@ -120,10 +124,9 @@ core::Status Connection::State::check_tls() const {
   }
   if (authority != settings.authority)
     return core::Error{core::Errc::unavailable, "the trusted CA certificates have changed"};
-  for (const auto& name : *link->peer_names())
-    if (options.tls->revoked.contains(name))
-      return core::Error{core::Errc::denied,
-                         "the certificate belongs to a machine that was removed from the cluster"};
+  if (options.tls->revokes(*link->peer_names()))
+    return core::Error{core::Errc::denied,
+                       "the certificate belongs to a machine that was removed from the cluster"};
   return check_certificate(*link->peer_names(), peer.hello.role, peer.hello.cluster, settings.verify_names);
 }
 

@@ -6,6 +6,7 @@
 // connection the certificate is the whole proof; cluster keys (net/secure) play no part.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <set>
 #include <string>
@@ -21,6 +22,10 @@ namespace net::rpc {
 // The error for a peer without TLS.
 inline constexpr std::string_view kTlsRequired =
     "RPC without TLS is refused: tls.rpc is set, and tls.rpc_upgrade_mode is not";
+
+// A notice without a body, which comes before a server refuses a revoked certificate. Unlike an error, it
+// cannot be passed on to the clients of a server that was removed itself.
+inline constexpr Method kRevokedNotice = 0xFFFF;
 
 struct TlsSettings {
   tls::ContextPtr accepting = {}, dialing = {};  // both null: TLS is off
@@ -42,6 +47,9 @@ struct Tls {
   std::function<bool(Role)> key_suffices = {};
   std::set<std::string> revoked = {};  // no certificate with one of these names is accepted
 
+  bool revokes(const std::vector<std::string>& names) const {
+    return std::ranges::any_of(names, [this](const std::string& name) { return revoked.contains(name); });
+  }
   // `keyed`: this agent has a cluster key, so connections without TLS are authenticated by it.
   bool admits_without(Role role, bool keyed) const {
     return !settings.required() || (keyed && key_suffices && key_suffices(role));

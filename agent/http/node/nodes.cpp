@@ -31,6 +31,10 @@ std::string node_answer(const Answer& answer) {
   w.uint64(0);
   w.key("KnownLeader");
   w.boolean(false);
+  if (!answer.warnings.empty()) {
+    w.key("Warnings");
+    core::encode(w, answer.warnings);
+  }
   w.end_object();
   return w.take();
 }

@@ -31,6 +31,7 @@
 #include "core/model/log/event_host_volumes.h"
 #include "core/model/log/event_jobs.h"
 #include "core/model/log/event_members.h"
+#include "core/model/log/event_removals.h"
 #include "core/model/log/event_variables.h"
 #include "core/model/node/node.h"
 #include "core/model/record.h"
@@ -438,7 +439,8 @@ struct EventKinds
             RootKeyAdded, RootKeyRemoved, CsiVolumesChanged, JobVersionTagged, JobScalingNoted,
             VariableLocked, VariableUnlocked, HostVolumesChanged, CaRotationChanged, CaStepCompleted,
             TicketIssued, TicketRevoked, MemberAdmitted, MemberRenewed, MemberRevoked, MemberBound,
-            DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed> {};
+            DuplicateRefused, RestoreRollCalled, BackupNoted, RecoveryKitSealed, RemovalStarted,
+            RemovalAdvanced> {};
 using Event = OneOf<EventKinds>;
 
 std::uint16_t type_of(const Event& event);

@@ -85,6 +85,11 @@ bool has_many_writers(std::string_view access_mode) { return access_mode == "mul
 
 bool only_reads(std::string_view access_mode) { return access_mode.ends_with("reader-only"); }
 
+bool holds_only_writer(const CsiClaim& claim) {
+  return claim.write && !has_many_writers(claim.mode.access_mode) &&
+         (claim.state == CsiClaimState::attaching || claim.state == CsiClaimState::taken);
+}
+
 std::string csi_refusal(const CsiVolume& volume, const CsiClaim& request,
                         const std::function<bool(const AllocId&)>& ignored) {
   const auto& mode = request.mode.access_mode;

@@ -27,6 +27,8 @@ Status validate(const CsiVolume& volume, bool create);
 
 bool only_reads(std::string_view access_mode);
 bool has_many_writers(std::string_view access_mode);
+// Whether the claim is that of the volume's only writer, and its node has not unmounted the volume.
+bool holds_only_writer(const CsiClaim& claim);
 // Why the volume cannot be claimed; empty if it can. Claims of allocations for which `ignored` is true do not
 // count, because these allocations are about to stop.
 std::string csi_refusal(const CsiVolume& volume, const CsiClaim& request,

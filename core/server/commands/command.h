@@ -18,6 +18,7 @@
 #include "core/server/commands/host_volume_api.h"
 #include "core/server/commands/job_commands.h"
 #include "core/server/commands/member_commands.h"
+#include "core/server/commands/removal_command.h"
 #include "core/server/commands/turn_command.h"
 #include "core/server/commands/variable_commands.h"
 
@@ -259,7 +260,7 @@ struct CommandKinds
             TagJobVersion, NoteScaling, DeleteEvals, RenewLock, ReleaseLock, ChangeHostVolume,
             ReportHostVolume, MoveAllocs, TakeTurn, RotateCa, CancelCaRotation, CompleteCaStep, IssueTicket,
             RevokeTicket, AdmitMember, RenewMember, RevokeMember, ReportDuplicate, AddSilence, RemoveSilence,
-            StoreLedger, NoteBackup, SealRecoveryKit> {};
+            StoreLedger, NoteBackup, SealRecoveryKit, RemoveMachine> {};
 using Command = OneOf<CommandKinds>;
 
 // The answers of all commands in one struct; members that a command does not set stay empty.

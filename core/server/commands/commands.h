@@ -54,7 +54,8 @@ Result<Prepared> prepare(const UpdateNodeStatus& command, Setting& s);
 Result<Prepared> prepare(const DrainNode& command, Setting& s);
 Result<Prepared> prepare(const SetEligibility& command, Setting& s);
 Result<Prepared> prepare(const EvaluateNode& command, Setting& s);
-Result<Prepared> prepare(const PurgeNode& command, Setting& s);
+Result<Prepared> prepare(const PurgeNode& command, Setting& s);      // core/server/removal
+Result<Prepared> prepare(const RemoveMachine& command, Setting& s);  // core/server/removal
 Result<Prepared> prepare(UpdateAllocs&& command, Setting& s);
 Result<Prepared> prepare(const StopAlloc& command, Setting& s);
 Result<Prepared> prepare(const MoveAllocs& command, Setting& s);

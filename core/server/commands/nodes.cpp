@@ -4,7 +4,6 @@
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/model/settings/restore_roll.h"
 #include "core/model/validation/repeated_text.h"
 #include "core/sched/feasible/feasible.h"
 #include "core/server/commands/commands.h"
@@ -216,19 +215,6 @@ Result<Prepared> prepare(const EvaluateNode& command, Setting& s) {
   }
   answer.eval_ids = ids(event.evals);
   return Prepared(Write{std::move(event), std::move(answer)});
-}
-
-Result<Prepared> prepare(const PurgeNode& command, Setting& s) {
-  const auto node = s.view.node(command.node);
-  if (!node && model::is_awaited_after_restore(s.view, command.node)) {
-    const auto epoch = s.view.record(model::kRestoreRollRecord)->create_index;
-    return Prepared(Write{model::RestoreRollCalled{.epoch = epoch, .released = {command.node}}, {}});
-  }
-  if (!node) return Error{Errc::rejected, "node not found"};
-  return write(model::NodesDeregistered{
-      .nodes = {command.node},
-      .evals = make_node_evals(node->id, node->modify_index, model::trigger::kNodeUpdate, s),
-      .collected_by = ""});
 }
 
 namespace {

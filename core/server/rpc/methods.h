@@ -161,6 +161,9 @@ template <>
 inline constexpr std::uint16_t kMethodOf<RemoveSilence> = 107;
 template <>
 inline constexpr std::uint16_t kMethodOf<StoreLedger> = 108;
+// Removal of machines.
+template <>
+inline constexpr std::uint16_t kMethodOf<RemoveMachine> = 110;
 // Restarts after changes of templates.
 template <>
 inline constexpr std::uint16_t kMethodOf<TakeTurn> = 95;

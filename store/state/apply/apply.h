@@ -35,6 +35,9 @@ Status apply(model::NodeDrainChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodeEligibilityChanged event, Draft& draft, Applied& applied);
 Status apply(model::NodesDeregistered event, Draft& draft, Applied& applied);
 Status apply(const model::DuplicateRefused& event, Draft& draft, Applied& applied);
+// removal.cpp
+Status apply(model::RemovalStarted event, Draft& draft, Applied& applied);
+Status apply(model::RemovalAdvanced event, Draft& draft, Applied& applied);
 // eval.cpp
 Status apply(model::EvalsUpdated event, Draft& draft, Applied& applied);
 // Sets the index of the job version that the evaluations are about.
