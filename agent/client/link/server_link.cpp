@@ -78,6 +78,12 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
                           const auto cluster = core::from_json<cs::ClusterStatus>(notice);
                           if (cluster.ok() && pool_.connected(peer.address)) learn(*cluster, peer.address);
                         });
+  // Only from a server that has shown a certificate.
+  dispatcher_.on_notice(net::rpc::kRevokedNotice, net::rpc::kServers,
+                        [this](core::ByteView, const net::rpc::Peer& peer) {
+                          if (!peer.names.empty())
+                            loop_.defer(lifetime_.guard([this] { tell_(cc::MachineRemoved{}); }));
+                        });
   names_.on_known([this] {
     for (const auto& send_now : std::exchange(unsent_, {})) send_now();
   });
