@@ -36,12 +36,12 @@ void HeartbeatTracker::expect(const std::map<NodeId, Duration>& nodes, Instant n
 void HeartbeatTracker::set_first_deadline(const NodeId& node) {
   const auto wait = unheard_.find(node);
   if (wait == unheard_.end()) return;
-  const auto as_suspect = leased_.contains(node) ? ordinary_ : short_ttl() + config_.grace;
+  const auto as_suspect = unhurried_.contains(node) ? ordinary_ : short_ttl() + config_.grace;
   deadlines_.set(node, expected_at_ + (suspects_.contains(node) ? as_suspect : wait->second));
 }
 
-void HeartbeatTracker::suspect(std::set<NodeId> nodes, std::set<NodeId> leased) {
-  leased_ = std::move(leased);
+void HeartbeatTracker::suspect(std::set<NodeId> nodes, std::set<NodeId> unhurried) {
+  unhurried_ = std::move(unhurried);
   for (const auto& node : std::exchange(suspects_, std::move(nodes))) set_first_deadline(node);
   for (const auto& node : suspects_) set_first_deadline(node);
 }

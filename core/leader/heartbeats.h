@@ -38,9 +38,8 @@ class HeartbeatTracker {
   // Replaces the set of nodes that are probably dead. This is a hint: it shortens only the wait for a node's
   // first heartbeat. A suspect that does send heartbeats is told the short TTL, so that the next leader hears
   // from it in time if it has the same hint.
-  // Those that are also in `leased` run tasks which count on the TTL that the last leader told, and get the
-  // time of an ordinary heartbeat.
-  void suspect(std::set<NodeId> nodes, std::set<NodeId> leased = {});
+  // Those that are also in `unhurried` get the time of an ordinary heartbeat instead.
+  void suspect(std::set<NodeId> nodes, std::set<NodeId> unhurried = {});
   void forget(const NodeId& node);
   // The node is late, but is not to be reported again before `at`.
   void look_again(const NodeId& node, Instant at) { deadlines_.set(node, at); }
@@ -59,7 +58,7 @@ class HeartbeatTracker {
   Rng rng_;
   Deadlines<NodeId> deadlines_;
   std::map<NodeId, Duration> unheard_;  // neither heard nor reported yet, with the time that each gets
-  std::set<NodeId> suspects_, leased_;
+  std::set<NodeId> suspects_, unhurried_;
   Duration ordinary_{};  // the longest TTL and the grace, as of the election
   Instant expected_at_;
   Instant returning_until_ = Instant::min();  // no unheard node is reported before, unless it is a suspect

@@ -5,6 +5,7 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/node/advertised.h"
+#include "core/model/node/removal.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/enrollment.h"
@@ -18,9 +19,7 @@ bool is_node_of(const model::Node& node, const FailedServer& server) {
                                       node.http_addr.starts_with("[" + server.host + "]:"));
 }
 
-}  // namespace
-
-std::set<NodeId> suspected_nodes(const model::StateView& view, const std::vector<FailedServer>& failed) {
+std::set<NodeId> probably_dead(const model::StateView& view, const std::vector<FailedServer>& failed) {
   std::set<NodeId> out;
   const auto members = members_of(view);
   for (const auto& member : members)
@@ -35,17 +34,27 @@ std::set<NodeId> suspected_nodes(const model::StateView& view, const std::vector
   return out;
 }
 
-std::set<NodeId> leased_nodes(const model::StateView& view, std::set<NodeId> nodes) {
-  std::erase_if(nodes, [&](const NodeId& node) {
-    return std::ranges::none_of(view.allocs_on(node), [](const model::AllocPtr& alloc) {
-      return !alloc->client_terminal() && model::absence(*alloc).stop_after.has_value();
-    });
-  });
-  return nodes;
+bool holds_lease(const model::AllocPtr& alloc) {
+  return !alloc->client_terminal() && model::absence(*alloc).stop_after.has_value();
 }
 
-bool revokes_node(const model::Record& record) {
-  if (record.kind != model::RecordKind::cluster || !record.name.starts_with(kMemberRecords)) return false;
+}  // namespace
+
+Suspects find_suspects(const model::StateView& view, const std::vector<FailedServer>& failed) {
+  Suspects out{.nodes = probably_dead(view, failed), .unhurried = {}};
+  for (const auto& node : out.nodes)
+    if (std::ranges::any_of(view.allocs_on(node), holds_lease)) out.unhurried.insert(node);
+  for (const auto& removal : model::removals_of(view))
+    if (const auto& node = removal.machine.node;
+        removal.active() && !node.empty() && out.nodes.insert(node).second)
+      out.unhurried.insert(node);
+  return out;
+}
+
+bool changes_suspects(const model::Record& record) {
+  if (record.kind != model::RecordKind::cluster) return false;
+  if (record.name.starts_with(model::kRemovalRecords)) return true;
+  if (!record.name.starts_with(kMemberRecords)) return false;
   const auto member = model::decode_record<ClusterMember>(record);
   return member.ok() && member->removed && !member->node.empty();
 }

@@ -20,14 +20,19 @@ struct FailedServer {
   friend bool operator==(const FailedServer&, const FailedServer&) = default;
 };
 
-// The nodes of these servers, and those whose certificate is revoked. A node names the server of its agent in
-// an attribute. Without that, as in release 0.3, both the name and the address must be the server's.
-std::set<NodeId> suspected_nodes(const model::StateView& view, const std::vector<FailedServer>& failed);
-// Those of the nodes that run a group with `stop_on_client_after`.
-std::set<NodeId> leased_nodes(const model::StateView& view, std::set<NodeId> nodes);
-
-// Whether the record is that of a member whose certificate is revoked.
-bool revokes_node(const model::Record& record);
+// See HeartbeatTracker::suspect().
+struct Suspects {
+  std::set<NodeId> nodes;
+  // Those whose tasks count on the TTL that the last leader told (`stop_on_client_after`), and those that are
+  // suspects only because they are being removed.
+  std::set<NodeId> unhurried;
+};
+// The nodes of these servers, those whose certificate is revoked, and those that are being removed. A node
+// names the server of its agent in an attribute. Without that, as in release 0.3, both the name and the
+// address must be the server's.
+Suspects find_suspects(const model::StateView& view, const std::vector<FailedServer>& failed);
+// Whether the record revokes the certificate of a node, or is about a removal.
+bool changes_suspects(const model::Record& record);
 
 // The nodes that are not down, each with what it has left of `restore_ttl`. A node that has not registered
 // since the last restore gets all of it, whenever that restore was.

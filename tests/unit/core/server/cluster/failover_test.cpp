@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/model/node/advertised.h"
+#include "core/model/node/removal.h"
 #include "core/model/settings/epochs.h"
 #include "core/server/cluster/enrollment.h"
 #include "tests/support/builders.h"
@@ -33,7 +34,7 @@ struct FailoverState : test::MemoryState {
     record.kind = member_key(id).kind;
     record.name = member_key(id).name;
     record.doc = {to_json(member)};
-    CHECK(revokes_node(record) == removed);
+    CHECK(changes_suspects(record) == removed);
     add_record(record);
   }
 };
@@ -56,17 +57,27 @@ TEST_CASE("the node of a failed server is found by the server's id, else by name
   add(3, "a", "10.0.0.1:5646", "s2");
   add(4, "a", "10.0.0.11:4646", "");
   add(5, "b", "10.0.0.1:6646", "");
-  CHECK(suspected_nodes(state, {}).empty());
-  CHECK(suspected_nodes(state, {{ServerId{"s1"}, "a", "10.0.0.1"}}) == std::set{renamed, of_old_release});
+  CHECK(find_suspects(state, {}).nodes.empty());
+  CHECK(find_suspects(state, {{ServerId{"s1"}, "a", "10.0.0.1"}}).nodes == std::set{renamed, of_old_release});
 }
 
 TEST_CASE("a node whose certificate is revoked is a suspect until it has another", "[failover]") {
   FailoverState state;
   const auto node = state.add_node(1, [](model::Node&) {});
   state.add_member("old", node, true);
-  CHECK(suspected_nodes(state, {}) == std::set{node});
+  CHECK(find_suspects(state, {}).nodes == std::set{node});
   state.add_member("new", node, false);
-  CHECK(suspected_nodes(state, {}).empty());
+  CHECK(find_suspects(state, {}).nodes.empty());
+}
+
+TEST_CASE("a node that is being removed gets the time of an ordinary heartbeat", "[failover]") {
+  FailoverState state;
+  model::Removal removal;
+  removal.machine.node = state.add_node(1, [](model::Node&) {});
+  CHECK(changes_suspects(to_record(removal)));
+  state.add_record(to_record(removal));
+  CHECK(find_suspects(state, {}).nodes == std::set{removal.machine.node});
+  CHECK(find_suspects(state, {}).unhurried == std::set{removal.machine.node});
 }
 
 TEST_CASE("the time after a restore holds for later leaders", "[failover]") {
