@@ -305,8 +305,8 @@ void drop_duties(State& s, Output& out) {
 
 void update_suspects(State& s) {
   if (!s.duties) return;
-  const auto suspects = suspected_nodes(*s.view, s.failed_servers);
-  s.duties->heartbeats.suspect(suspects, leased_nodes(*s.view, suspects));
+  auto suspects = find_suspects(*s.view, s.failed_servers);
+  s.duties->heartbeats.suspect(std::move(suspects.nodes), std::move(suspects.unhurried));
 }
 
 void welcome_back(State& s, const std::set<NodeId>& nodes) {

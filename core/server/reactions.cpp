@@ -59,7 +59,7 @@ struct React {
   // A host volume may be ready, or may be had in other ways; a claim on one may be gone.
   void operator()(const model::RecordChanged& c) const {
     if (c.record->kind == model::RecordKind::host_volume) unblock_escaped();
-    if (revokes_node(*c.record)) update_suspects(s);
+    if (changes_suspects(*c.record)) update_suspects(s);
   }
   void operator()(const model::RecordRemoved& c) const {
     if (c.record->kind == model::RecordKind::host_volume_claim) unblock_escaped();
