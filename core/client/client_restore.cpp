@@ -6,8 +6,8 @@
 // then only a user's request removes it. When all strays have ended and are unmounted, the heartbeats say so,
 // and the servers let other nodes start (core/model/settings/restore_roll.h).
 //
-// Both facts are in this node's copy of the allocation, so they outlast the agent: a stray has the
-// description kStray, and next_allocation once it has handed its disk on.
+// Both facts are in this node's copy of the allocation, so they outlast the agent: a stray is stopped
+// and has no index of the servers, and it has a next_allocation once it has handed its disk on.
 #include <algorithm>
 
 #include "core/client/client.h"
@@ -16,12 +16,13 @@
 namespace core::client {
 namespace {
 
-constexpr const char* kStray = "alloc is not in the restored snapshot";
 // A stray without a process is waited for this long. Its poststop task may wait for a secret that the servers
 // do not give to an unknown allocation, and its storage plugin may be gone.
 constexpr Duration kStrayPatience = 2min;
 
-bool is_stray(const model::Allocation& alloc) { return *alloc.desired_description == kStray; }
+bool is_stray(const model::Allocation& alloc) {
+  return alloc.server_terminal() && alloc.alloc_modify_index == Index{};
+}
 
 bool has_sticky_disk(const model::Allocation& alloc) {
   const auto* group = group_of(alloc);
@@ -65,7 +66,8 @@ void Client::stop_stray(AllocRunner& runner, Now now, Output& out) {
   auto alloc = *runner.alloc();
   LOG(log_, info, "allocation is not in the restored snapshot; its data is kept", {"alloc", alloc.id});
   alloc.desired_status = model::DesiredStatus::stop;
-  alloc.desired_description = std::string(kStray);
+  alloc.desired_description = std::string("alloc is not in the restored snapshot");
+  alloc.alloc_modify_index = {};
   alloc.next_allocation = AllocId{};
   rewrite(runner, std::move(alloc), now, out);
   order_.on_change();
@@ -177,12 +179,10 @@ void Client::begin_fresh(AllocRunner& runner, Now now, Output& out) {
 
 void Client::took_over(const AllocPrepared& in, Now now, Output& out) {
   const auto taken = taking_over_.extract(in.alloc);
-  if (!taken) return;
+  if (!taken || !in.status.ok()) return;  // after a failure it is not known where the data is
   for (const auto& id : taken.mapped()) {
     auto* runner = find(id);
     if (runner == nullptr || !keeps_data(*runner->alloc())) continue;
-    // After a failure it is not known where the data is, so it is kept.
-    if (!in.status.ok()) continue;
     auto alloc = *runner->alloc();
     alloc.next_allocation = in.alloc;
     rewrite(*runner, std::move(alloc), now, out);
