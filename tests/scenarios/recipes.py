@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Runs the recipes of the manual, as they are printed, on a cluster from `nomad cluster init`."""
+"""Runs the recipes of the manual, as they are printed."""
+import os
+import pathlib
 import re
+import signal
 from dataclasses import dataclass, field
 
 import host
 import programs
-from machines import Machine, join_command, plug_in_switch
+from guards import RELEASED
+from machines import Machine, join_command, plug_in_switch, recovery_key
 from scenario import Results, Scenario
 
 WEB_JOB = """job "web" {
@@ -29,19 +33,49 @@ WEB_JOB = """job "web" {
   }
 }
 """
+NEW_JOB = """job "on-NAME" {
+  type = "batch"
+  constraint {
+    attribute = "${node.unique.name}"
+    value     = "NAME"
+  }
+  group "g" {
+    task "t" {
+      driver = "exec"
+      config { command = "/bin/true" }
+    }
+  }
+}
+"""
 # The placeholders that a reader fills in from the output of an earlier command.
 PLACEHOLDERS = {'<ticket>': r'(nomad-server-\S+)', '<index>': r'reset index: (\d+)', '<token>': r'Secret ID += (\S+)'}
 REFUSALS = ('Permission denied', 'ACL bootstrap already done')
+# Commands that a reader repeats until the servers are ready.
+AWAITED = ('nomad doctor', 'nomad operator raft list-peers', 'nomad acl bootstrap')
 
 
-def section(page: str, heading: str) -> str:
-    """The text below a second-level heading, with the manual's example addresses changed to those of the switch."""
-    text = (programs.ROOT / 'docs' / page).read_text()
-    return text.split(f'\n## {heading}\n')[1].split('\n## ')[0].replace('10.0.0.', '10.8.0.')
+def section(page: str, heading: str, level: str = '##') -> str:
+    """The text from a heading to the next, with the manual's example addresses changed to those of the switch."""
+    text = (programs.ROOT / 'docs' / page).read_text().split(f'\n{level} {heading}\n')[1]
+    return re.split(r'^###? ', text, flags=re.M)[0].replace('10.0.0.', '10.8.0.')
 
 
 def blocks(text: str, language: str) -> str:
     return ''.join(re.findall(rf'^```{language}\n(.*?)^```', text, re.M | re.S))
+
+
+def start_agent(machine: Machine) -> str:
+    """Starts the agent as the service does. A shell stays its parent, so that `Machine.crash` finds it."""
+    machine.agent = host.start(machine.name, *machine.words('nomad agent -config /etc/nomad.d; true'))
+    host.until(f'{machine.name} listens', lambda: ':4646 ' in machine.ok('ss -Hltn'))
+    return ''
+
+
+def stop_agent(machine: Machine) -> str:
+    assert machine.agent
+    os.kill(int(pathlib.Path(f'/proc/{machine.agent.pid}/task/{machine.agent.pid}/children').read_text()), signal.SIGTERM)
+    machine.agent.wait()
+    return ''
 
 
 @dataclass
@@ -51,6 +85,7 @@ class Reader:
     machines: dict[str, Machine]
     values: dict[str, str] = field(default_factory=dict)  # by placeholder
     exports: dict[str, str] = field(default_factory=dict)  # by machine
+    groups: dict[str, list[str]] = field(default_factory=dict)  # the machines of prompts such as "each"
 
     def follow(self, text: str, instead_of_prompt: str = '') -> None:
         steps = re.findall(r"^(\w+)\$ ([^\n]*<<'END'\n.*?^END|[^\n]*)\n(.*?)(?=^\w+\$ |\Z)", blocks(text, 'console'), re.M | re.S)
@@ -58,11 +93,12 @@ class Reader:
         for prompt, command, shown in steps:
             for placeholder, value in self.values.items():
                 command = command.replace(placeholder, value)
-            output = self.type(self.machines[instead_of_prompt or prompt], command, shown.strip())
-            self.results.check(shown.strip() in output, f'{prompt}$ {command} prints {output}')
-            for placeholder, pattern in PLACEHOLDERS.items():
-                if found := re.search(pattern, output):
-                    self.values[placeholder] = found[1]
+            for name in self.groups.get(prompt, [instead_of_prompt or prompt]):
+                output = self.type(self.machines[name], command, shown.strip())
+                self.results.check(shown.strip() in output, f'{name}$ {command} prints {output}')
+                for placeholder, pattern in PLACEHOLDERS.items():
+                    if found := re.search(pattern, output):
+                        self.values[placeholder] = found[1]
 
     def type(self, machine: Machine, command: str, shown: str) -> str:
         exports = self.exports.get(machine.name, '')
@@ -73,11 +109,15 @@ class Reader:
         if command == 'sudo systemctl restart nomad':
             machine.crash()
             return machine.set_up('nomad cluster init')
-        if command.startswith('sudo nomad cluster'):
-            return machine.set_up(command)
+        if command in ('sudo systemctl stop nomad', 'sudo systemctl disable --now nomad'):
+            return stop_agent(machine)
+        if command == 'sudo systemctl start nomad':
+            return start_agent(machine)
+        if re.match('sudo nomad cluster (init|join)', command):
+            return machine.set_up(exports + command)
         script = exports + command.replace('sudo ', '')
-        if command == 'nomad doctor':  # the manual says to wait for this result
-            return str(host.until(f'doctor prints "{shown}"', lambda: shown in (output := machine.run(script)[1]) and output))
+        if command in AWAITED and not shown.startswith(REFUSALS):
+            return str(host.until(f'{command} prints "{shown}"', lambda: shown in (output := machine.run(script)[1]) and output))
         return machine.run(script)[1] if shown.startswith(REFUSALS) else machine.ok(script)
 
 
@@ -150,4 +190,172 @@ def lost_server(results: Results) -> None:
     results.check('hush' in four.ok(f'NOMAD_TOKEN={reader.values["<token>"]} nomad var get kept'), 'the new server reads no variable')
 
 
-SCENARIOS = [Scenario('recipes', ['prometheus', 'dig'], daily_recipes), Scenario('lost-server', [], lost_server)]
+def bare_machines(*names: str) -> dict[str, Machine]:
+    plug_in_switch()
+    return {name: Machine(name, number) for number, name in enumerate(names, 1)}
+
+
+def configure(machine: Machine, servers: int, *roles: str) -> None:
+    """Writes the configuration of "A cluster of three" for these roles."""
+    examples = re.findall(r'^    data_dir.*?^    }\n', section('operating.md', 'A cluster of three'), re.M | re.S)
+    machine.ok('mkdir -p /etc/nomad.d')
+    for role, text in zip(('server', 'client'), examples):
+        if role in roles:
+            machine.write(f'/etc/nomad.d/{role}.hcl', text.replace('bootstrap_expect = 3', f'bootstrap_expect = {servers}'))
+    machine.write('/etc/nomad.d/quick.hcl', 'server {\nserver_join { retry_interval = "1s" }\n}\n' if 'server' in roles else '')
+
+
+def fill(machine: Machine, clients: int) -> None:
+    """Stores a variable, when the cluster has a leader and its clients."""
+    host.until('there is a leader', lambda: machine.get('/v1/status/leader'))
+    host.until('the nodes are ready', lambda: [node['Status'] for node in machine.get('/v1/nodes') or []] == ['ready'] * clients)
+    machine.ok('nomad var put -out none kept word=hush')
+
+
+def check_recovered(results: Results, machine: Machine, *clients: str) -> None:
+    """The variable is back, and each of these clients runs a new job."""
+    host.until('the variable is back', lambda: 'hush' in machine.run('nomad var get kept')[1])
+    results.passed += 1
+    for name in clients:
+        machine.write('new.nomad', NEW_JOB.replace('NAME', name))
+        machine.ok('nomad job run -detach new.nomad')
+        host.until(f'{name} runs new work', lambda: [
+            one for one in machine.get(f'/v1/job/on-{name}/allocations') or [] if one['ClientStatus'] == 'complete'])
+        results.passed += 1
+
+
+def voters(machine: Machine) -> int:
+    return sum(server['Voter'] for server in (machine.get('/v1/operator/raft/configuration') or {}).get('Servers', []))
+
+
+def lone_server(results: Results) -> None:
+    """Backup and restore, a damaged log, and a restore with a saved key file."""
+    machines = bare_machines('one')
+    one, reader = machines['one'], Reader(results, machines)
+    configure(one, 1, 'server', 'client')
+    start_agent(one)
+    fill(one, 1)
+    reader.follow(section('operating.md', 'Backup and restore'))
+    check_recovered(results, one, 'one')
+
+    one.ok('cp /var/lib/nomad/server/secrets.keyring .')
+    stop_agent(one)
+    one.ok('rm -r /var/lib/nomad/server')
+    start_agent(one)
+    host.until('there is a leader', lambda: one.get('/v1/status/leader'))
+    reader.follow(section('variables.md', 'Backing up the keys', '###'))
+    check_recovered(results, one)
+
+    one.ok('for word in damaged-here later latest; do nomad namespace apply $word; done')
+    one.crash()
+    segment = next(path for path in (one.home / 'lib/nomad/server').rglob('*')
+                   if path.is_file() and not path.name.startswith('state.db') and b'damaged-here' in path.read_bytes())
+    segment.write_bytes(segment.read_bytes().replace(b'damaged-here', b'DAMAGED-HERE'))
+    results.check(one.run('timeout 20 nomad agent -config /etc/nomad.d')[0] == 1, 'a server starts with a damaged log')
+    reader.follow(section('operating.md', 'A damaged Raft log', '###'))
+    check_recovered(results, one)
+
+
+def three_servers(results: Results) -> None:
+    """The table of "A failed server", and then the loss of the majority."""
+    machines = bare_machines('one', 'two', 'three', 'worker')
+    one, two, three = machines['one'], machines['two'], machines['three']
+    for name, machine in machines.items():
+        configure(machine, 3, 'client' if name == 'worker' else 'server')
+        start_agent(machine)
+    fill(one, 1)
+
+    def peers() -> dict[str, str]:
+        return {peer['Node']: peer['ID'] for peer in (one.get('/v1/operator/raft/configuration') or {}).get('Servers', [])}
+    lost = peers()['three.global']
+    three.crash()
+    three.ok('rm -r /var/lib/nomad')
+    start_agent(three)
+    host.until('the server without a disk votes again', lambda: voters(one) == 3 and lost not in peers().values())
+    lost = peers()['three.global']
+    three.crash()
+    host.until('there is a leader', lambda: one.run('nomad var get kept')[0] == 0)
+    for command in re.findall(r'`(nomad (?:server force-leave|operator raft remove-peer)[^`]*)`', section('operating.md', 'A failed server')):
+        one.run(command.replace('<name>.<region>', 'three.global').replace('<id>', lost))  # the leader may have been quicker
+    host.until('two servers are left', lambda: len(peers()) == 2)
+
+    two.crash()
+    for machine in (two, three):
+        machine.ok('rm -r /var/lib/nomad')
+    Reader(results, machines, groups={'each': ['one'], 'all': ['one', 'two', 'three']}).follow(
+        section('operating.md', 'No majority of servers', '###'))
+    check_recovered(results, two, 'worker')
+
+
+def going_back(results: Results) -> None:
+    """The server is also a client. The other client stays on this release at first."""
+    assert os.path.exists(RELEASED), f'the last release is not at {RELEASED}: `make scenarios` builds it'
+    machines = bare_machines('one', 'two')
+    one, two = machines['one'], machines['two']
+
+    def install(program: str) -> None:
+        host.shell(f'ln -sf {program} {host.WORK}/bin/nomad')
+    install(RELEASED)
+    configure(one, 1, 'server', 'client')
+    configure(two, 1, 'client')
+    for machine in (one, two):
+        start_agent(machine)
+    fill(one, 2)
+    one.ok(re.findall(r'`(nomad operator snapshot save \S+)`', (programs.ROOT / 'docs/upgrading.md').read_text())[0])
+    install(str(programs.OURS))
+    for machine in (one, two):
+        stop_agent(machine)
+        start_agent(machine)
+    check_recovered(results, one, 'one', 'two')
+
+    results.check('(operating.md#no-majority-of-servers) from step 2' in section('upgrading.md', 'Going back'), 'the recipe is another')
+    install(RELEASED)
+    steps = section('operating.md', 'No majority of servers', '###').split('**2. ')[1]
+    Reader(results, machines, groups={'each': ['one'], 'all': ['one']}).follow(steps.replace('last.snap', 'before.snap'))
+    results.equal('the jobs', one.get('/v1/jobs'), [])
+    check_recovered(results, one, 'one', 'two')
+    stop_agent(two)
+    start_agent(two)
+    one.ok('nomad job stop -purge -detach on-two')
+    check_recovered(results, one, 'two')
+
+
+def lose_majority(*more: str) -> tuple[dict[str, Machine], str]:
+    """Of two servers "two" is left, and has the management token. Also returns the recovery key."""
+    machines = bare_machines('one', 'two', 'worker', *more)
+    one, two = machines['one'], machines['two']
+    printed = one.set_up('nomad cluster init')
+    two.set_up(join_command(printed, 'server'))
+    machines['worker'].set_up(join_command(printed, 'client'))
+    fill(one, 3)
+    two.ok(f'nomad context set -token {one.token()}')
+    host.until('both servers vote', lambda: voters(two) == 2 and 'hush' in two.run('nomad var get -stale kept')[1])
+    one.crash()
+    return machines, recovery_key(printed)
+
+
+def most_servers_lost(results: Results) -> None:
+    machines, key = lose_majority('four')
+    two, four = machines['two'], machines['four']
+    reader = Reader(results, machines, exports={'four': f'export NOMAD_RECOVERY_KEY={key}\n'})
+    reader.follow(section('cluster.md', 'When most servers are lost'))
+    four.ok(f'cp {two.home}/last.snap .')
+    reader.follow(section('cluster.md', 'When all servers are lost', '###'))
+    check_recovered(results, four, 'worker')
+
+
+def without_recovery_key(results: Results) -> None:
+    machines, _ = lose_majority()
+    Reader(results, machines).follow(section('cluster.md', 'Without the recovery key', '###'))
+    check_recovered(results, machines['two'], 'two', 'worker')
+
+
+SCENARIOS = [
+    Scenario('recipes', ['prometheus', 'dig'], daily_recipes),
+    Scenario('lost-server', [], lost_server),
+    Scenario('lone-server', [], lone_server),
+    Scenario('no-majority', [], three_servers, slow=True),
+    Scenario('going-back', [], going_back, slow=True),
+    Scenario('most-servers-lost', [], most_servers_lost, slow=True),
+    Scenario('without-recovery-key', [], without_recovery_key, slow=True),
+]
