@@ -6,6 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/hand_over.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
 
@@ -71,11 +72,15 @@ std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const mode
   // awaited.
   const bool hold_back = !asked.waits && asked.allocs.size() < limits::kAllocFetchMax;
   const model::RestoreHold hold(view, asked.node);
+  // Later clients also ask without `waits`, for the source of a migration that has begun.
+  const auto node = view.node(asked.node);
+  const bool obeys = node && model::node_level(*node) >= kLevel3;
   std::vector<model::AllocPtr> out;
   for (const auto& id : asked.allocs) {
     auto alloc = view.alloc(id);
     if (!alloc || alloc->node_id != asked.node) continue;
-    if (!hold_back || !wait_of(*alloc, hold, view)) out.push_back(std::move(alloc));
+    if (hold_back && !obeys && hold.of(*alloc)) continue;
+    if (!hold_back || !model::awaited_predecessor(*alloc, view)) out.push_back(std::move(alloc));
   }
   return out;
 }
