@@ -47,6 +47,14 @@ bool has_any_process(const AllocRunner& runner) {
   });
 }
 
+WallTime last_end(const AllocRunner& runner) {
+  WallTime end;
+  runner.each_task([&](const std::string&, const model::TaskState& state) {
+    if (state.started_at.at.set()) end = std::max(end, state.finished_at.at);
+  });
+  return end;
+}
+
 }  // namespace
 
 bool Client::keeps_data(const model::Allocation& alloc) {
@@ -101,7 +109,7 @@ bool Client::lingers(AllocRunner& runner, Now now, Output& out) {
 
 void Client::follow_restore(Now now, Output& out) {
   restore_at_.reset();
-  if (contact_.settled() >= epoch_) return;
+  if (contact_.settled() == epoch_) return;
   bool busy = false, mounts = false;
   std::vector<AllocRunner*> plugins;  // they are stopped last
   for (auto& [id, runner] : allocs_) {
@@ -147,9 +155,7 @@ std::vector<AllocId> Client::survivors_for(const model::Allocation& alloc) const
   if (epoch_ == Index{} || !has_sticky_disk(alloc)) return out;
   const bool restored = alloc.create_index < epoch_;
   const auto* previous = this->alloc(*alloc.previous_allocation);
-  if (!restored && previous == nullptr && !alloc.previous_allocation->empty() &&
-      group_of(alloc)->ephemeral_disk->migrate)
-    return out;  // the job has gone on elsewhere, and its data comes from there
+  const auto previous_end = previous != nullptr ? last_end(*previous) : WallTime{};
   // Its predecessors have data only if they ran again, after the restore of an even older snapshot.
   for (; restored && previous != nullptr && previous->done() && has_sticky_disk(*previous->alloc()) &&
          out.size() < allocs_.size();
@@ -159,7 +165,8 @@ std::vector<AllocId> Client::survivors_for(const model::Allocation& alloc) const
   for (const auto& [id, runner] : allocs_) {
     const auto& other = *runner.alloc();
     if (keeps_data(other) && runner.done() && !runner.removing() && other.ns == alloc.ns &&
-        other.name == alloc.name && (!restored || other.create_index > alloc.create_index))
+        other.name == alloc.name && (!restored || other.create_index > alloc.create_index) &&
+        (restored || last_end(runner) >= previous_end))
       strays.emplace(other.create_index, id);
   }
   for (const auto& [index, id] : strays) out.push_back(id);
@@ -173,8 +180,13 @@ void Client::begin_fresh(AllocRunner& runner, Now now, Output& out) {
   if (prepare == nullptr) return;
   prepare->survivors = survivors_for(*prepare->alloc);
   if (prepare->survivors.empty()) return;
-  prepare->inherits = prepare->inherits && allocs_.contains(*prepare->alloc->previous_allocation);
-  taking_over_[prepare->alloc->id] = prepare->survivors;
+  const auto& alloc = *prepare->alloc;
+  if (prepare->inherits && !allocs_.contains(*alloc.previous_allocation)) {
+    // The job may have gone on elsewhere after the restore. Then its data comes from there, and strays stay.
+    if (alloc.create_index >= epoch_ && group_of(alloc)->ephemeral_disk->migrate) return;
+    prepare->inherits = false;
+  }
+  taking_over_[alloc.id] = prepare->survivors;
 }
 
 void Client::took_over(const AllocPrepared& in, Now now, Output& out) {
