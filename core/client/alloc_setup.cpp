@@ -26,6 +26,10 @@ void AllocSetup::on(const Prepare& in) {
   ASSERT(entry.alloc == nullptr);
   entry.alloc = alloc;
   entry.migrates = in.order.inherits && !in.previous_is_here && group_of(*alloc)->ephemeral_disk->migrate;
+  if (entry.migrates) {
+    entry.survivors = in.order.survivors;
+    return enter(entry, Stage::building);
+  }
   enter(entry, in.order.inherits && in.previous_is_here ? Stage::inheriting : Stage::building,
         in.order.survivors);
 }
@@ -81,6 +85,10 @@ void AllocSetup::on_copied(Entry& entry, const Replied& in) {
   const auto& error = in.result.error();
   LOG(log_, warn, "cannot migrate the previous allocation's data", {"alloc_id", entry.alloc->id},
       {"error", error});
+  if (error.code == Errc::not_found && !entry.survivors.empty()) {
+    entry.note = fmt::format("Starting with the data of allocation {}", entry.survivors.back().text);
+    return enter(entry, Stage::clearing, entry.survivors);
+  }
   if (error.code == Errc::not_found) {
     entry.note = fmt::format("Starting without the data of allocation {}: {}", previous, error.detail);
   } else {

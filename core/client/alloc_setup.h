@@ -39,7 +39,7 @@ class AllocSetup {
   struct Request {
     Stage stage;
     model::AllocPtr alloc;
-    std::vector<AllocId> survivors = {};  // PrepareAlloc's, for `building` and `inheriting`
+    std::vector<AllocId> survivors = {};  // PrepareAlloc's; taken over at the end of the stage
   };
   using Replied = Reply<std::variant<Unit>>;
 
@@ -80,6 +80,7 @@ class AllocSetup {
     Backoff retry{1s, 30s};
     std::string failure;  // of the last copy; empty unless it is to be repeated
     std::string note;
+    std::vector<AllocId> survivors;  // taken over if the data that it migrates is gone
   };
 
   void on(const Prepare& in);

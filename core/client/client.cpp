@@ -205,7 +205,9 @@ void Client::on(const Registered& in, Now now, Output& out) {
   contact_.on_registered(in.ttl, now, out.send);
   presence_.on_answered(in.ttl);
   renew_leases(out);
-  if (assignments_.on_cluster(in.cluster_id)) out.save.records.push_back(assignments_.seen());
+  if (!assignments_.on_cluster(in.cluster_id)) return;
+  out.save.records.push_back(assignments_.seen());
+  epoch_ = contact_.settled();  // nothing is known of this cluster's restores
 }
 
 void Client::on(const RegisterFailed& in, Now now, Output& out) {
