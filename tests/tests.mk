@@ -65,6 +65,8 @@ sim-gossip: $(OUT)/sim
 	$< --gossip --servers $(SERVERS) $(SEED_FLAGS)
 sim-client: $(OUT)/sim
 	$< --client $(SEED_FLAGS)
+sim-cluster: $(OUT)/sim
+	$< --cluster --servers $(SERVERS) $(SEED_FLAGS)
 mutants: $(OUT)/sim
 	@COMPILE='$(call compiler,core/raft/raft.o)' LINK='$(CXX) $(LDFLAGS)' \
 	  OBJECTS='$(SIM_OBJECTS)' LIBS='$(MIMALLOC) $(LIBS)' OUT='$(OUT)' \
@@ -153,5 +155,5 @@ check-all:
 	@tests/check_all.py $(ONLY)
 
 .PHONY: released test-deps bench-programs \
-  unit sim sim-gossip sim-client mutants integration test-programs test \
+  unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios test-real guest-test dist-test fuzz bench bench-save bench-compare lint standalone check-all

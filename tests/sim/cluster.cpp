@@ -30,7 +30,7 @@ Cluster::Cluster(World& world, Ledger& ledger, const Options& options)
       rng_(world.rng().fork()),
       network_(world, options.network,
                [this](const core::ServerId& to, const core::raft::Received& message) {
-                 find(to).receive(message);
+                 find(to).receive(message, find(message.from).level());
                }),
       membership_(world, network_, options) {
   for (std::size_t i = 1; i <= options.servers; ++i)

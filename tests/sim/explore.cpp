@@ -6,6 +6,7 @@
 //   sim --crash-points 20          this many short runs, with a crash at every change on disk
 //   sim --gossip [--seeds 100]     gossip members instead of whole servers
 //   sim --client [--seeds 2000]    one client instead of servers
+//   sim --cluster [--seeds 200]    servers with clients, their data and an operator
 //   sim --gossip-figures           how fast gossip detects changes, and what it costs
 // --servers N: number of servers or members, otherwise chosen by the seed. --jobs N: number of parallel
 // processes. --failures N: stops after this many failed seeds. --shrink N: searches shorter runs for this
@@ -23,6 +24,7 @@
 #include "core/base/text/integer.h"
 #include "tests/sim/client/history.h"
 #include "tests/sim/crash_points.h"
+#include "tests/sim/fleet/run.h"
 #include "tests/sim/gossip/figures.h"
 #include "tests/sim/gossip/history.h"
 #include "tests/sim/history.h"
@@ -81,6 +83,8 @@ core::Result<Asked> read_arguments(int argc, char** argv) {
     const auto number = numbers.find(flag);
     if (flag == "--gossip" || flag == "--client") {
       asked.subject = flag == "--gossip" ? sim::Subject::gossip : sim::Subject::client;
+    } else if (flag == "--cluster") {
+      asked.subject = sim::Subject::cluster;
     } else if (flag == "--gossip-figures") {
       asked.gossip_figures = true;
     } else if (flag == "--only" && i + 1 < argc) {
@@ -101,6 +105,7 @@ template <class Use>
 auto with_history(std::uint64_t seed, const sim::Setup& setup, Use use) {
   if (setup.subject == sim::Subject::gossip) return use(sim::gossip::History(seed, setup));
   if (setup.subject == sim::Subject::client) return use(sim::client::History(seed, setup));
+  if (setup.subject == sim::Subject::cluster) return use(sim::fleet::Run(seed, setup));
   return use(sim::History(seed, setup));
 }
 
@@ -131,6 +136,11 @@ std::string words(const sim::gossip::Outcome& o) {
 
 std::string words(const sim::client::Outcome& o) {
   return std::to_string(o.allocs) + " allocations, " + std::to_string(o.faults) + " faults";
+}
+
+std::string words(const sim::fleet::Outcome& o) {
+  return std::to_string(o.allocs) + " allocations, " + std::to_string(o.writes) + " writes, " +
+         std::to_string(o.faults) + " faults and procedures";
 }
 
 int replay(const Asked& asked) {

@@ -12,11 +12,12 @@ namespace sim {
 
 inline constexpr core::Duration kTrouble = std::chrono::seconds(20);
 
-// What is simulated: whole servers, members of gossip, or one client.
-enum class Subject { servers, gossip, client };
+// What is simulated: whole servers, members of gossip, one client, or servers with clients and data.
+enum class Subject { servers, gossip, client, cluster };
 // As in `sim --gossip` and `make sim-gossip`; empty for servers.
 constexpr std::string_view name_of(Subject subject) {
-  return subject == Subject::gossip ? "gossip" : subject == Subject::client ? "client" : "";
+  constexpr std::string_view kNames[] = {"", "gossip", "client", "cluster"};
+  return kNames[static_cast<std::size_t>(subject)];
 }
 
 struct Setup {

@@ -122,6 +122,7 @@ void Node::die() {
   writes_.clear();
   reading_.reset();
   reads_.clear();
+  watches_.clear();
   leader_.reset();
   announced_.clear();
   led_ = false;
@@ -168,13 +169,13 @@ void Node::carry_out(core::server::Command command, core::RequestId id, AnswerDo
   feed(std::move(requested));
 }
 
-void Node::receive(const core::raft::Received& message) {
+void Node::receive(const core::raft::Received& message, core::FeatureLevel level) {
   if (!alive()) return;
   when_awake(
-      [this, message] {
+      [this, message, level] {
         // Agents greet each other when a connection is made.
-        if (announced_.insert(message.from).second)
-          feed(core::server::ServerAnnounced{message.from, "", core::kOwnLevel});
+        if (std::exchange(announced_[message.from], level) != level)
+          feed(core::server::ServerAnnounced{message.from, "", level});
         feed(core::server::RaftInput{message});
       },
       message.from.text);

@@ -8,7 +8,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -99,7 +98,19 @@ class Node {
   // The same from another server, which believes that this one leads.
   void take_over(const core::ServerId& from, core::server::Command command, core::RequestId id,
                  AnswerDone done);
-  void receive(const core::raft::Received& message);
+  // `level`: the one that the sender announces.
+  void receive(const core::raft::Received& message, core::FeatureLevel level);
+  // The feature level that this server announces to the others.
+  core::FeatureLevel level() const { return level_; }
+  void set_level(core::FeatureLevel level) { level_ = level; }
+  // Calls `woken` once: at the next change, or after `wait`. It must not call into this server.
+  void watch(core::server::WatchKey key, core::Duration wait, std::function<void()> woken);
+  // Answers when this server has applied all that was committed before. `done` as `woken`.
+  void barrier(AnswerDone done);
+  // `follower` is called with each batch that this server has applied.
+  void follow(std::function<void(const core::server::Applied&)> follower) { follower_ = std::move(follower); }
+  // An input that the agent makes of what it knows itself, for example from gossip.
+  void inform(core::server::Input input) { feed(std::move(input)); }
   // What a query found in the database: the newest entry that it includes, and the answer's index.
   struct Found {
     core::Index state, answer;
@@ -222,6 +233,8 @@ class Node {
   test::FaultyDisk disk_;
   core::ServerId id_;
   std::uint64_t life_ = 0;
+  core::FeatureLevel level_ = core::kOwnLevel;
+  std::function<void(const core::server::Applied&)> follower_;
 
   // Faults.
   struct PowerCut {
@@ -267,10 +280,11 @@ class Node {
   std::map<core::server::Ticket, Write> writes_;
   std::unique_ptr<core::server::Reading> reading_;
   std::map<core::server::Ticket, Read> reads_;
+  std::map<core::server::Ticket, std::function<void()>> watches_;
   std::unique_ptr<store::Connection> reader_;
   std::optional<core::ServerId> leader_;
   bool led_ = false;  // before the current step
-  std::set<core::ServerId> announced_;
+  std::map<core::ServerId, core::FeatureLevel> announced_;
   std::optional<core::Instant> woken_at_;
 };
 

@@ -37,11 +37,21 @@ void Node::act(core::server::Ticket ticket, Reading::Move move) {
 }
 
 void Node::confirm(core::server::Ticket ticket) {
-  const auto barrier = next_ticket_++;
-  waiting_.emplace(barrier, [this, ticket](const core::Result<core::server::Answer>& current) {
+  barrier([this, ticket](const core::Result<core::server::Answer>& current) {
     act(ticket, reading_->confirmed(ticket, current.ok() ? core::ok_status() : current.error(), clock()));
   });
-  feed(core::server::BarrierAsked{barrier});
+}
+
+void Node::barrier(AnswerDone done) {
+  const auto ticket = next_ticket_++;
+  waiting_.emplace(ticket, std::move(done));
+  feed(core::server::BarrierAsked{ticket});
+}
+
+void Node::watch(core::server::WatchKey key, core::Duration wait, std::function<void()> woken) {
+  const auto ticket = next_ticket_++;
+  watches_.emplace(ticket, std::move(woken));
+  feed(core::server::WatchAsked{ticket, std::move(key), clock() + wait});
 }
 
 // Changes may come between the read and its end, as with a thread that reads.
@@ -88,8 +98,10 @@ void Node::end_query(core::server::Ticket ticket, core::Result<Found> found) {
 }
 
 void Node::wake_queries(const std::vector<core::server::Ticket>& woken) {
-  for (const auto ticket : woken)
+  for (const auto ticket : woken) {
+    if (const auto watch = watches_.extract(ticket)) watch.mapped()();
     if (reads_.contains(ticket)) act(ticket, reading_->woken(ticket, clock()));
+  }
 }
 
 }  // namespace sim

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/fleet/agent.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "tests/support/client_disk.h"
+
+namespace sim::fleet {
+namespace {
+
+using namespace std::chrono_literals;
+namespace cc = core::client;
+
+constexpr core::Duration kSaveMost = 30ms, kStartMost = 300ms;
+
+}  // namespace
+
+Agent::Agent(Machine& machine)
+    : machine_(machine),
+      world_(machine.fleet.world),
+      process_(world_),
+      client_({}, machine.disk, process_.rng().fork(), {}, {world_.now(), world_.wall()}),
+      link_(machine, process_, [this](const cc::Input& input) { feed(input); }),
+      mounts_(
+          world_, [this](Mounts::Output& out) { process_.when_awake([this, out] { carry_out(out); }); },
+          restored_mounts(),
+          [this](const std::string&) {
+            return plugin_healthy_ ? std::optional(cc::csi::NodePlugin{"", "", false}) : std::nullopt;
+          },
+          core::Logger{}),
+      setup_(
+          world_, [this](AllocSetup::Output& out) { process_.when_awake([this, out] { carry_out(out); }); },
+          core::Logger{}) {
+  machine_.node.csi_nodes = machine_.node.csi_controllers = core::model::CsiPlugins{};
+  Mounts::Begin begin;
+  for (const auto& [id, runner] : client_.allocs())
+    if (!runner.done()) begin.live.insert(id);
+  mounts_.tell(begin);
+  feed(cc::Woke{});
+  look_at_plugin();
+}
+
+void Agent::feed(const cc::Input& input) {
+  inputs_.push_back(input);
+  if (inputs_.size() > 1) return;
+  for (; !inputs_.empty(); inputs_.pop_front()) step(inputs_.front());
+  wake();
+}
+
+// Records and their actions are two events, so that the agent can end between them.
+void Agent::step(const cc::Input& input) {
+  auto out = client_.step(input, {world_.now(), world_.wall()});
+  for (const auto& request : out.send) link_.send(request);
+  if (!out.save.empty()) {
+    in_turn([this, records = std::move(out.save.records)] {
+      for (const auto& record : records) test::remember(machine_.disk, record);
+    });
+    in_turn([this, actions = std::move(out.save.then)] {
+      for (const auto& action : actions) std::visit([this](const auto& one) { carry_out(one); }, action);
+    });
+  }
+  for (const auto& id : out.looked_at)
+    if (const auto* runner = client_.alloc(id);
+        runner != nullptr && runner->preparing() && runner->stopping())
+      setup_.tell(AllocSetup::Stopping{id});
+}
+
+void Agent::wake() {
+  const auto deadline = client_.next_deadline();
+  if (!deadline || (woken_at_ && *woken_at_ <= *deadline)) return;
+  woken_at_ = std::max(*deadline, world_.now() + core::Duration(1));
+  process_.in(*woken_at_ - world_.now(), [this, at = *woken_at_] {
+    if (woken_at_ != at) return;
+    woken_at_.reset();
+    feed(cc::Woke{});
+  });
+}
+
+void Agent::in_turn(AgentProcess::Event event) {
+  last_save_ = std::max(last_save_, world_.now() + process_.rng().jitter(kSaveMost));
+  process_.in(last_save_ - world_.now(), std::move(event));
+}
+
+void Agent::answer(cc::Input input) {
+  process_.soon([this, input = std::move(input)] { feed(input); });
+}
+
+void Agent::carry_out(const cc::PrepareAlloc& order) {
+  setup_.tell(AllocSetup::Prepare{order, client_.alloc(*order.alloc->previous_allocation) != nullptr});
+}
+
+void Agent::carry_out(const cc::RemoveAlloc& order) {
+  machine_.replace_data(order.alloc, std::nullopt);
+  machine_.directories.erase(order.alloc);
+  answer(cc::AllocRemoved{order.alloc, core::ok_status()});
+}
+
+void Agent::carry_out(const cc::StartTask& order) {
+  process_.in(process_.rng().jitter(kStartMost), [this, order] {
+    machine_.launch(order);
+    if (!world_.broken().empty()) return;
+    watch(order.task, *machine_.processes.find(order.task, order.run));
+    feed(cc::TaskStarted{order.task, order.run, {"{}"}});
+  });
+}
+
+void Agent::carry_out(const cc::AttachTask& order) {
+  auto* const process = machine_.processes.find(order.task, order.run);
+  if (process == nullptr) return feed(cc::TaskNeverStarted{order.task, order.run});
+  if (machine_.lost_runs.contains({order.task.alloc, order.run}))
+    return feed(cc::TaskLost{order.task, order.run, {core::Errc::not_found, "the machine was off"}});
+  if (process->ended) return feed(cc::TaskExited{order.task, order.run, process->result});
+  watch(order.task, *process);
+  feed(cc::TaskAttached{order.task, order.run, {"{}"}});
+}
+
+void Agent::watch(const cc::TaskId& task, client::Process& process) {
+  process.on_end = [this, task, inbox = process_.inbox()](const client::Process& ended) {
+    inbox([this, exited = cc::TaskExited{task, ended.run, ended.result}] { feed(exited); });
+  };
+}
+
+}  // namespace sim::fleet

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MPL-2.0
+// One life of a machine's agent. Carries out the outputs of core/client's step functions as agent/client
+// does.
+#pragma once
+
+#include <deque>
+
+#include "core/client/alloc_setup.h"
+#include "core/client/client.h"
+#include "core/client/csi/mounts.h"
+#include "tests/sim/fleet/link.h"
+
+namespace sim::fleet {
+
+class Agent {
+ public:
+  explicit Agent(Machine& machine);
+
+  void pause() { process_.pause(); }
+  void resume() { process_.resume(); }
+  bool paused() const { return process_.paused(); }
+  const core::client::Client& client() const { return client_; }
+
+ private:
+  using AllocSetup = core::client::AllocSetup;
+  using Mounts = core::client::csi::Mounts;
+  using MountResponse = decltype(Mounts::Replied::result)::Value;
+
+  void feed(const core::client::Input& input);
+  void step(const core::client::Input& input);
+  void wake();
+  void in_turn(AgentProcess::Event event);
+  void answer(core::client::Input input);
+  void carry_out(const core::client::PrepareAlloc& order);
+  void carry_out(const core::client::ReleaseAlloc& order) { setup_.tell(order); }
+  void carry_out(const core::client::RemoveAlloc& order);
+  void carry_out(const core::client::StartTask& order);
+  void carry_out(const core::client::GiveUpStart&) {}  // the start of a process is answered all the same
+  void carry_out(const core::client::AttachTask& order);
+  void carry_out(const core::client::KillTask& order) { machine_.processes.kill(order); }
+  void carry_out(const core::client::Report& report) { link_.send(report); }
+  void carry_out(const core::client::MeasureDisk&) { answer(core::client::DiskMeasured{}); }
+  void carry_out(const core::client::SignalTask&) {}
+  void carry_out(const core::client::Prefetch&) {}  // its jobs have nothing to fetch
+  void watch(const core::client::TaskId& task, client::Process& process);
+
+  // agent_disks.cpp: directories, and copies from other machines.
+  void carry_out(const AllocSetup::Output& out);
+  void set_up(const AllocSetup::Request& request, const Done<core::Unit>& done);
+  void migrate(const core::model::AllocPtr& alloc, const Done<core::Unit>& done);
+  void copy(const core::model::AllocPtr& alloc, Machine& from, core::Instant patience,
+            const Done<core::Unit>& done);
+  void give_up_copy(const core::model::Allocation& alloc, const std::string& why,
+                    const Done<core::Unit>& done);
+
+  // agent_volumes.cpp: the CSI plugin, and host volumes.
+  void carry_out(const Mounts::Output& out);
+  void carry_out(const Mounts::Request& request, const Done<MountResponse>& done);
+  void call_plugin(const core::client::csi::CallPlugin& call, const Done<MountResponse>& done);
+  std::vector<core::client::csi::MountSteps> restored_mounts() const;
+  void look_at_plugin();
+  void work_for_controller();
+  void make_host_volumes();
+
+  Machine& machine_;
+  World& world_;
+  AgentProcess process_;
+  core::client::Client client_;
+  Link link_;
+  std::deque<core::client::Input> inputs_;
+  std::optional<core::Instant> woken_at_;
+  core::Instant last_save_{};
+  client::Stepper<Mounts> mounts_;
+  client::Stepper<AllocSetup> setup_;
+  std::map<core::AllocId, Done<core::Unit>> mounting_;
+  bool plugin_healthy_ = false;
+  std::string host_volumes_made_;  // their stamp
+};
+
+}  // namespace sim::fleet

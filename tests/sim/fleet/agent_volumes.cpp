@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: MPL-2.0
+// The CSI plugin, which works only while its task runs, and the host volumes that operators create.
+#include <utility>
+
+#include "core/server/commands/csi_work.h"
+#include "tests/sim/fleet/agent.h"
+#include "tests/support/csi_scene.h"
+#include "tests/support/host_volume_scene.h"
+
+namespace sim::fleet {
+namespace {
+
+using namespace std::chrono_literals;
+namespace csi = core::client::csi;
+
+constexpr core::Duration kPluginLook = 500ms, kPluginCallMost = 1500ms;
+
+}  // namespace
+
+std::vector<csi::MountSteps> Agent::restored_mounts() const {
+  std::vector<csi::MountSteps> restored;
+  for (const auto& [alloc, record] : machine_.mount_records)
+    restored.emplace_back(record, machine_.mounts.contains(alloc));
+  return restored;
+}
+
+void Agent::carry_out(const Mounts::Output& out) {
+  for (const auto& call : out.calls.started)
+    carry_out(call.request, mounts_.reply_to<Mounts::Replied>(call.id));
+  for (const auto& [alloc, volumes] : out.mounted)
+    mounting_.extract(alloc).mapped()(volumes.ok() ? core::ok_status() : volumes.error());
+}
+
+void Agent::carry_out(const Mounts::Request& request, const Done<MountResponse>& done) {
+  const auto& node = machine_.node;
+  if (const auto* save = std::get_if<csi::SaveMountRecord>(&request)) {
+    machine_.mount_records[save->record.alloc] = save->record;
+    done(MountResponse());
+  } else if (const auto* remove = std::get_if<csi::RemoveMountRecord>(&request)) {
+    machine_.mount_records.erase(remove->record.alloc);
+    done(MountResponse());
+  } else if (const auto* claim = std::get_if<csi::ClaimVolume>(&request)) {
+    link_.claim(claim->alloc, [done](const core::Result<core::server::ClaimedCsiVolume>& claimed) {
+      claimed.ok() ? done(MountResponse(*claimed)) : done(claimed.error());
+    });
+  } else if (const auto* release = std::get_if<csi::ReleaseVolume>(&request)) {
+    const auto& record = release->record;
+    link_.command(
+        core::server::UnpublishCsiVolume{node.id, node.secret_id, record.alloc, record.ns, record.volume_id},
+        [done](const core::Result<Answer>& answer) {
+          answer.ok() ? done(MountResponse()) : done(answer.error());
+        });
+  } else {
+    call_plugin(std::get<csi::CallPlugin>(request), done);
+  }
+}
+
+void Agent::call_plugin(const csi::CallPlugin& call, const Done<MountResponse>& done) {
+  process_.in(
+      process_.rng().jitter(kPluginCallMost), [this, step = call.step, alloc = call.record.alloc, done] {
+        if (!machine_.runs(Service::plugin))
+          return done(core::Error{core::Errc::unavailable, "the plugin has ended"});
+        world_.say(machine_.name + ": " + std::string(to_text(step)) + " for " + alloc.text.substr(0, 8));
+        if (step == csi::MountStep::publish) machine_.mounts.insert(alloc);
+        if (step == csi::MountStep::unpublish) machine_.mounts.erase(alloc);
+        done(MountResponse());
+      });
+}
+
+void Agent::look_at_plugin() {
+  process_.in(kPluginLook, [this] { look_at_plugin(); });
+  if (link_.host_volumes() != host_volumes_made_) make_host_volumes();
+  const bool runs = machine_.runs(Service::plugin), has_controller = machine_.fleet.disks.has_controller;
+  if (runs && has_controller) work_for_controller();
+  if (std::exchange(plugin_healthy_, runs) == runs) return;
+  machine_.node.csi_nodes = machine_.node.csi_controllers = core::model::CsiPlugins{};
+  if (runs) test::with_disks(has_controller)(machine_.node);
+  feed(core::client::NodeChanged{});
+  mounts_.tell(Mounts::PluginsChanged{});
+}
+
+// The look at the newest state stands for the blocking request.
+void Agent::work_for_controller() {
+  const auto& fleet = machine_.fleet;
+  if (core::server::csi_work(fleet.observed.state(), machine_.node.id).empty()) return;
+  link_.read([this, &fleet](const core::Result<std::shared_ptr<const Link::View>>& view) {
+    if (!view.ok()) return;
+    for (const auto& work : core::server::csi_work(**view, machine_.node.id)) {
+      core::server::ReportCsiWork report;
+      report.node = machine_.node.id;
+      report.secret_id = machine_.node.secret_id;
+      report.id = work.id;
+      const auto secrets = fleet.disks.secrets.find(work.volume.id);
+      if (work.verb == core::server::CsiVerb::validate && secrets != fleet.disks.secrets.end() &&
+          secrets->second.at("password").starts_with(kWrongPassword))
+        report.error = "wrong password";
+      link_.command(std::move(report), [](const core::Result<Answer>&) {});
+    }
+  });
+}
+
+void Agent::make_host_volumes() {
+  link_.read([this](const core::Result<std::shared_ptr<const Link::View>>& view) {
+    if (!view.ok()) return;
+    auto& node = machine_.node;
+    const auto fetched = core::server::host_volumes_on(**view, node.id);
+    bool pending = false;
+    for (const auto& [volume, change] : fetched.volumes) {
+      if (volume.state != core::model::MadeVolumeState::pending) continue;
+      pending = true;
+      const auto made = test::on(node.id, volume);
+      if (!machine_.host_volume) machine_.host_volume.emplace();
+      test::having(made)(node);
+      feed(core::client::NodeChanged{});
+      link_.command(core::server::ReportHostVolume{node.id, node.secret_id, made.ns, made.id, change, "",
+                                                   made.host_path},
+                    [](const core::Result<Answer>&) {});
+    }
+    if (!pending) host_volumes_made_ = fetched.stamp;
+  });
+}
+
+}  // namespace sim::fleet

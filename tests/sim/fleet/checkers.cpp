@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/fleet/checkers.h"
+
+#include <algorithm>
+
+#include "core/model/volume/csi_rules.h"
+
+namespace sim::fleet {
+namespace {
+
+using core::model::Allocation;
+
+bool is_elsewhere(std::uint64_t write, const Fleet& fleet, const Machine* except) {
+  return std::ranges::any_of(fleet.machines, [&](const auto& machine) {
+    return machine.get() != except && std::ranges::any_of(machine->directories, [&](const auto& directory) {
+             return directory.second && directory.second->contains(write);
+           });
+  });
+}
+
+// The last write that an ephemeral disk must have; 0: none. By the manual, the data stays behind if the disk
+// does not migrate, if the copy fails, or if the allocation that had to pass it on was lost.
+std::uint64_t write_to_inherit(const Allocation& alloc, const Fleet& fleet) {
+  const auto& writes = fleet.writes;
+  const bool migrates = service_of(alloc) == Service::migrating;
+  for (const auto* one = &alloc;;) {
+    if (const auto own = writes.of_alloc.find(one->id); own != writes.of_alloc.end()) return own->second;
+    if (writes.not_copied.contains(one->id) || (one != &alloc && fleet.observed.was_lost(one->id))) return 0;
+    const auto previous = fleet.observed.alloc(*one->previous_allocation);
+    if (!previous) break;
+    if (!migrates && previous->node_id != one->node_id) return 0;
+    one = previous.get();
+  }
+  const auto last = writes.of_name.find(alloc.name);
+  if (!migrates || last == writes.of_name.end() || fleet.observed.was_lost(last->second.alloc)) return 0;
+  return last->second.number;
+}
+
+std::uint64_t write_to_find(const Allocation& alloc, const Fleet& fleet) {
+  const auto service = service_of(alloc);
+  if (service == Service::migrating || service == Service::sticky) return write_to_inherit(alloc, fleet);
+  const auto last = fleet.writes.of_name.find(alloc.name);
+  return last == fleet.writes.of_name.end() ? 0 : last->second.number;
+}
+
+std::string check_machine_converged(const Machine& machine) {
+  const auto& state = machine.fleet.observed.state();
+  const auto node = state.node(machine.node.id);
+  if (!node || node->status != core::model::NodeStatus::ready) return machine.name + " is not ready";
+  if (node->drain) return machine.name + " is still being drained";
+  if (node->eligibility != core::model::Eligibility::eligible) return machine.name + " is not eligible";
+  if (!machine.runs(Service::plugin)) return machine.name + " runs no plugin";
+  const auto is_live = [&](const core::AllocId& id) {
+    const auto alloc = state.alloc(id);
+    return alloc && !alloc->terminal();
+  };
+  for (const auto& alloc : machine.running())
+    if (!is_live(alloc->id)) return machine.name + " still runs " + label(*alloc);
+  for (const auto& [alloc, record] : machine.mount_records)
+    if (!is_live(alloc)) return machine.name + " has not released the volume of " + alloc.text.substr(0, 8);
+  return "";
+}
+
+std::string check_service_converged(Service service, const Fleet& fleet) {
+  const auto& state = fleet.observed.state();
+  const auto job = state.job(job_key(service));
+  if (!job) return "there is no job " + job_key(service).id.text;
+  std::int64_t live = 0;
+  for (const auto& alloc : state.allocs_of(job_key(service))) {
+    if (alloc->terminal()) continue;
+    ++live;
+    const auto* machine = fleet.machine_of(alloc->node_id);
+    const bool runs = machine != nullptr && machine->launched.contains(alloc->id) &&
+                      machine->processes.runs(machine->launched.at(alloc->id).task);
+    if (!runs || alloc->client_status != core::model::ClientStatus::running)
+      return label(*alloc) + " on " + alloc->node_name + " is " +
+             std::string(core::to_word(alloc->client_status)) +
+             (runs ? " and has a process: " : " and has no process: ") + alloc->client_description;
+    if (alloc->job->groups[0].tasks[0].env != job->groups[0].tasks[0].env)
+      return label(*alloc) + " is outdated";
+  }
+  if (job->everywhere() || live == job->groups[0].count) return "";
+  return job->id.text + " has " + std::to_string(live) + " allocations";
+}
+
+}  // namespace
+
+std::string check_one_instance(const Allocation& alloc, const Machine& machine) {
+  const auto& fleet = machine.fleet;
+  const auto service = service_of(alloc);
+  const bool strict = service == Service::csi || service == Service::host || service == Service::leased;
+  for (const auto& other : fleet.machines) {
+    const bool here = other.get() == &machine;
+    if (service == Service::plugin && !here) continue;
+    for (const auto& running : other->running()) {
+      if (running->name != alloc.name) continue;
+      if (!strict && !here && (fleet.observed.was_away(*running) || fleet.observed.was_away(alloc))) continue;
+      return "I19: " + label(alloc) + " starts on " + machine.name + " while " + label(*running) +
+             " runs on " + other->name;
+    }
+  }
+  return "";
+}
+
+std::string check_data_found(const Allocation& alloc, Machine& machine) {
+  const auto write = write_to_find(alloc, machine.fleet);
+  const auto* store = machine.store_of(alloc);
+  if (write == 0 || (store != nullptr && store->contains(write))) return "";
+  return "I22: " + label(alloc) + " starts on " + machine.name +
+         (store == nullptr || store->empty() ? " with empty storage"
+                                             : " without write " + std::to_string(write));
+}
+
+std::string check_storage_stays(const Allocation& alloc, Machine& machine) {
+  const auto service = service_of(alloc);
+  if (service == Service::plugin || service == Service::leased || machine.store_of(alloc) != nullptr)
+    return "";
+  return "I22: " + label(alloc) + " runs on " + machine.name + " without its storage";
+}
+
+std::string check_nothing_deleted(const Store& data, const core::AllocId& alloc, const Machine& machine) {
+  for (const auto write : data)
+    if (!is_elsewhere(write, machine.fleet, nullptr))
+      return "I22: " + machine.name + " deletes the only copy of write " + std::to_string(write) + ", of " +
+             label(*machine.fleet.observed.alloc(alloc));
+  return "";
+}
+
+std::string check_drained(const Machine& machine) {
+  const auto& fleet = machine.fleet;
+  const auto ended = "I23: the drain of " + machine.name + " has ended, but ";
+  if (const auto running = machine.running(); !running.empty())
+    return ended + label(*running[0]) + " runs there";
+  if (!machine.mounts.empty()) return ended + "a volume is mounted there";
+  for (const auto& alloc : fleet.observed.state().allocs_of(job_key(Service::migrating))) {
+    const auto write = alloc->terminal() ? 0 : write_to_inherit(*alloc, fleet);
+    const auto previous = machine.directories.find(*alloc->previous_allocation);
+    if (write != 0 && previous != machine.directories.end() && previous->second &&
+        previous->second->contains(write) && !is_elsewhere(write, fleet, &machine))
+      return ended + label(*alloc) + " has not copied its data";
+  }
+  return "";
+}
+
+std::string check_converged(const Fleet& fleet) {
+  if (!fleet.observed.begun() || fleet.cluster.leader() == nullptr) return "nobody leads";
+  for (const auto& machine : fleet.machines)
+    if (auto breach = check_machine_converged(*machine); !breach.empty()) return breach;
+  for (const auto service : kServices)
+    if (auto breach = check_service_converged(service, fleet); !breach.empty()) return breach;
+  const auto volume = core::model::find_csi_volume(fleet.observed.state(), "default", kVolume);
+  if (!volume || volume->claims.size() != 1) return "the volume does not have one claim";
+  const auto writer = fleet.observed.state().alloc(volume->claims.begin()->first);
+  return writer && !writer->terminal() ? "" : "the volume's claim is not that of its writer";
+}
+
+}  // namespace sim::fleet

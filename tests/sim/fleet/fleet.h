@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: MPL-2.0
+// All that a history consists of: servers, machines, their storage, and what is known of them from outside.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "tests/sim/cluster.h"
+#include "tests/sim/fleet/machine.h"
+#include "tests/sim/fleet/observed.h"
+
+namespace sim::fleet {
+
+using client::Done;
+using core::server::Answer;
+using core::server::Command;
+
+// The storage behind the CSI plugin.
+struct Disks {
+  bool has_controller = false;
+  Store data;                                                              // of kVolume
+  std::map<std::string, std::map<std::string, std::string>> secrets = {};  // as stored, by volume
+};
+// The controller refuses to validate a volume whose secret "password" begins with this.
+inline constexpr std::string_view kWrongPassword = "wrong";
+
+struct Fleet {
+  Fleet(World& in, Cluster& servers);
+
+  // Fails the run unless `breach` is empty.
+  void require(std::string breach) const {
+    if (!breach.empty()) world.fail(std::move(breach));
+  }
+  // The machine that has this node's identity and is no clone; null if there is none.
+  Machine* machine_of(const core::NodeId& node) const;
+
+  // A user's command, through any server. It is always answered, if only by a timeout.
+  void submit(Command command, Done<Answer> done);
+  // The same until it succeeds.
+  void insist(const Command& command, std::function<void(const Answer&)> then = {});
+  // Calls `then` as soon as `reached` is true.
+  void await(std::function<bool()> reached, std::function<void()> then);
+
+  World& world;
+  Cluster& cluster;
+  Observed observed;
+  Writes writes;
+  Disks disks;
+  std::vector<std::unique_ptr<Machine>> machines;
+};
+
+}  // namespace sim::fleet

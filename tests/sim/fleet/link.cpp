@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/fleet/link.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/model/volume/csi_rules.h"
+#include "core/server/rpc/rpc_rights.h"
+
+namespace sim::fleet {
+namespace {
+
+using namespace std::chrono_literals;
+namespace cc = core::client;
+namespace cs = core::server;
+using core::Errc;
+using core::Error;
+
+constexpr core::Duration kLatency = 10ms, kHeartbeatTimeout = 3s, kRequestTimeout = 10s, kKeepAlive = 1s;
+constexpr core::Duration kWatchAgain = 10min;
+
+bool reaches(const Machine& machine, const Node& server) {
+  return !machine.cut_off && !machine.cut_from.contains(server.name());
+}
+
+// As agent/server/csi_service, but the client asks again instead of waiting for the controller.
+core::Result<cs::ClaimedCsiVolume> claimed_in(const Link::View& view, const core::AllocId& alloc) {
+  const auto volume = core::model::find_csi_volume(view, "default", kVolume);
+  if (!volume || !volume->claims.contains(alloc)) return Error{Errc::unavailable, "the volume was released"};
+  cs::ClaimedCsiVolume out{*volume, volume->claims.at(alloc), {}};
+  if (out.claim.state != core::model::CsiClaimState::taken)
+    return Error{Errc::unavailable, "the volume is not attached yet"};
+  out.volume.claims.clear();
+  return out;
+}
+
+}  // namespace
+
+// The server's side of a watch. It ends when the link drops it.
+struct Link::Stream : std::enable_shared_from_this<Stream> {
+  Stream(Machine& of, Node& on, std::function<void(cs::Assignment)> to)
+      : machine(of),
+        server(on),
+        life(on.life()),
+        items({.node = of.node.id, .secret_id = of.node.secret_id, .additions = true}),
+        deliver(std::move(to)) {}
+
+  bool broken() { return cut = cut || server.life() != life || !server.alive() || !reaches(machine, server); }
+
+  void look_soon() {
+    machine.fleet.world.after(kLatency, [weak = weak_from_this()] {
+      if (const auto self = weak.lock(); self && !self->broken())
+        self->server.when_awake([weak] {
+          if (const auto awake = weak.lock()) awake->look();
+        });
+    });
+  }
+
+  void look() {
+    const auto view = server.server().view();
+    if (!std::exchange(begun, true)) cut = !cs::check_node(*view, items.node(), machine.node.secret_id).ok();
+    if (broken()) return;
+    if (auto item = items.next(*view, cs::host_volumes_on(*view, items.node()).stamp))
+      deliver(std::move(*item));
+    server.watch({cs::Topic::assignment, items.node().text},
+                 items.waiting() ? cs::AssignmentStream::kWaitsPoll : kWatchAgain, [weak = weak_from_this()] {
+                   if (const auto self = weak.lock()) self->look_soon();
+                 });
+  }
+
+  Machine& machine;
+  Node& server;
+  std::uint64_t life;
+  cs::AssignmentStream items;
+  std::function<void(cs::Assignment)> deliver;
+  bool begun = false, cut = false;
+};
+
+Link::Link(Machine& machine, AgentProcess& process, Tell tell)
+    : machine_(machine), process_(process), tell_(std::move(tell)) {
+  keep_alive();
+}
+
+void Link::keep_alive() {
+  process_.in(kKeepAlive, [this] { keep_alive(); });
+  if (!stream_ || !stream_->broken()) return;
+  stream_.reset();
+  tell_(cc::WatchEnded{{Errc::unavailable, "the connection broke"}});
+}
+
+Node* Link::choose_server() {
+  const auto connects = [this](const Node* server) {
+    return server != nullptr && server->alive() && reaches(machine_, *server);
+  };
+  if (connects(server_)) return server_;
+  std::vector<Node*> others;
+  for (const auto& server : machine_.fleet.cluster.nodes())
+    if (connects(server.get())) others.push_back(server.get());
+  return server_ = others.empty() ? nullptr : others[process_.rng().below(others.size())];
+}
+
+// The request is on its way also if the agent ends meanwhile.
+void Link::call(core::Duration timeout, Serve serve, Done<Said> done) {
+  const Done<Said> end =
+      [this, waiting = std::make_shared<Done<Said>>(std::move(done))](const core::Result<Said>& said) {
+        const auto first = std::exchange(*waiting, nullptr);
+        if (!first) return;
+        if (!said.ok() && (said.error().code == Errc::timeout || said.error().code == Errc::no_leader))
+          server_ = nullptr;
+        first(said);
+      };
+  auto* const server = choose_server();
+  if (server == nullptr)
+    return process_.soon([end] { end(Error{Errc::unavailable, "no server is reachable"}); });
+  process_.in(timeout, [end] { end(Error{Errc::timeout, "no answer in time"}); });
+  const Done<Answer> reply = [&machine = machine_, server, end,
+                              inbox = process_.inbox()](const core::Result<Answer>& answer) {
+    if (!reaches(machine, *server)) return;
+    auto said = answer.ok() ? core::Result<Said>(Said{*answer, server->server().view()}) : answer.error();
+    if (said.ok()) said->answer.cluster_id = server->machine().cluster_id();
+    machine.fleet.world.after(kLatency, [inbox, end, said] { inbox([end, said] { end(said); }); });
+  };
+  machine_.fleet.world.after(process_.rng().jitter(kLatency), [server, serve = std::move(serve), reply] {
+    if (server->alive()) server->when_awake([=] { serve(*server, reply); }, "clients");
+  });
+}
+
+void Link::command(Command command, Done<Answer> done) {
+  call(
+      kRequestTimeout, [command](Node& server, const Done<Answer>& reply) { server.submit(command, reply); },
+      [done](const core::Result<Said>& said) { said.ok() ? done(said->answer) : done(said.error()); });
+}
+
+void Link::read(Done<std::shared_ptr<const View>> done) {
+  call(
+      kRequestTimeout,
+      [id = machine_.node.id, secret = machine_.node.secret_id](Node& server, const Done<Answer>& reply) {
+        const auto known = cs::check_node(*server.server().view(), id, secret);
+        known.ok() ? reply(Answer{}) : reply(known.error());
+      },
+      [done](const core::Result<Said>& said) { said.ok() ? done(said->view) : done(said.error()); });
+}
+
+void Link::claim(const core::AllocId& alloc, Done<cs::ClaimedCsiVolume> done) {
+  command(cs::ClaimCsiVolume{machine_.node.id, machine_.node.secret_id, alloc, kVolume},
+          [=, this](const core::Result<Answer>& taken) {
+            if (!taken.ok()) return done(taken.error());
+            call(
+                kRequestTimeout, [](Node& server, const Done<Answer>& reply) { server.barrier(reply); },
+                [=](const core::Result<Said>& said) {
+                  said.ok() ? done(claimed_in(*said->view, alloc)) : done(said.error());
+                });
+          });
+}
+
+void Link::send(const cc::Request& request) {
+  std::visit([this](const auto& one) { on(one); }, request);
+}
+
+// A server that has reached a leader gets the watch, too.
+void Link::report_life(Command command, Done<Answer> done) {
+  call(
+      kHeartbeatTimeout,
+      [command](Node& server, const Done<Answer>& reply) { server.submit(command, reply); },
+      [this, done](const core::Result<Said>& said) {
+        if (!said.ok()) return done(said.error());
+        if (stream_ && server_ != nullptr && &stream_->server != server_) on(cc::Watch{});
+        done(said->answer);
+      });
+}
+
+void Link::on(const cc::Register&) {
+  report_life(cs::RegisterNode{machine_.node}, [this](const core::Result<Answer>& answer) {
+    if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
+    tell_(cc::Registered{answer->heartbeat_ttl, answer->cluster_id});
+  });
+}
+
+void Link::on(const cc::Heartbeat&) {
+  report_life(cs::UpdateNodeStatus{machine_.node.id, machine_.node.secret_id},
+              [this](const core::Result<Answer>& answer) {
+                if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
+                tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl});
+              });
+}
+
+void Link::on(const cc::Watch&) {
+  stream_.reset();
+  auto* const server = choose_server();
+  if (server == nullptr)
+    return process_.soon([this] { tell_(cc::WatchEnded{{Errc::unavailable, "no server is reachable"}}); });
+  stream_ = std::make_shared<Stream>(machine_, *server, [this](cs::Assignment item) {
+    process_.in(kLatency, [this, item = std::move(item), of = std::weak_ptr(stream_)] {
+      if (!of.expired()) on_item(item);
+    });
+  });
+  stream_->look_soon();
+}
+
+void Link::on_item(cs::Assignment item) {
+  cs::complete(item, whole_);
+  host_volumes_ = item.host_volumes;
+  if (epoch_ && item.epoch > *epoch_) tell_(cc::NodeChanged{});
+  epoch_ = std::max(epoch_.value_or(item.epoch), item.epoch);
+  tell_(cc::Assigned{item.index, std::move(item.allocs), std::move(item.waits)});
+}
+
+void Link::on(const cc::Fetch& fetch) {
+  const cs::FetchAllocs asked{machine_.node.id, machine_.node.secret_id, fetch.allocs, true};
+  read([this, asked](const core::Result<std::shared_ptr<const View>>& view) {
+    view.ok() ? tell_(cc::Fetched{cs::allocs_to_send(asked, **view)}) : tell_(cc::FetchFailed{view.error()});
+  });
+}
+
+void Link::on(const cc::Report& report) {
+  command(cs::UpdateAllocs{machine_.node.id, machine_.node.secret_id, report.updates},
+          [this](const core::Result<Answer>& answer) {
+            answer.ok() ? tell_(cc::ReportAccepted{}) : tell_(cc::ReportFailed{answer.error()});
+          });
+}
+
+}  // namespace sim::fleet

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MPL-2.0
+// A client's machine: its disk, its processes and its network. It outlives its agents.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "core/client/csi/mount_steps.h"
+#include "tests/sim/client/agent_life.h"
+#include "tests/sim/client/processes.h"
+#include "tests/sim/fleet/services.h"
+#include "tests/sim/fleet/writes.h"
+
+namespace sim::fleet {
+
+class Agent;
+struct Fleet;
+
+struct Machine {
+  Machine(Fleet& in, std::size_t number);
+  ~Machine();
+
+  // Switches the machine on if need be, and starts an agent unless one runs.
+  void start();
+  void kill_agent();
+  void switch_off();
+  // Whether its agent would answer another machine now.
+  bool answers() const;
+
+  // Starts the process of a task, and fails the run if that breaks an invariant.
+  void launch(const core::client::StartTask& order);
+  // The allocations that have a process.
+  std::vector<core::model::AllocPtr> running() const;
+  bool runs(Service service) const;
+  // Where the allocation's task writes; null if it has no storage here.
+  Store* store_of(const core::model::Allocation& alloc);
+  // Each running task adds one write to its storage.
+  void write();
+  // Puts `data` in the place of the allocation's, and fails the run if that destroys writes.
+  void replace_data(const core::AllocId& alloc, std::optional<Store> data);
+
+  Fleet& fleet;
+  const std::string name;  // of the machine; its node's name may change
+  core::model::Node node;
+  core::client::Restored disk;
+  // The directories of allocations. A directory has no data while its successor has taken that over.
+  std::map<core::AllocId, std::optional<Store>> directories;
+  std::optional<Store> host_volume;
+  std::map<core::AllocId, core::client::csi::MountRecord> mount_records;
+  std::set<core::AllocId> mounts;
+  client::Processes processes;
+  std::map<core::AllocId, core::client::StartTask> launched;    // the last start of each
+  std::set<std::pair<core::AllocId, std::uint64_t>> lost_runs;  // ended by a power failure
+  std::unique_ptr<Agent> agent;                                 // null while none runs
+
+  bool cut_off = false;            // from everything
+  std::set<std::string> cut_from;  // names of servers
+  bool busy = false;               // the operator works on it
+  // The operator has switched it off, because a procedure reported that it is not needed.
+  bool retired = false;
+};
+
+}  // namespace sim::fleet

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "tests/sim/fleet/services.h"
+
+#include <algorithm>
+
+#include "tests/sim/client/allocs.h"
+#include "tests/support/csi_scene.h"
+#include "tests/support/host_volume_scene.h"
+
+namespace sim::fleet {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::array<std::string_view, kServices.size()> kJobNames{"plugin", "migrating", "sticky",
+                                                                   "host",   "csi",       "leased"};
+
+void add_storage(Service service, core::model::TaskGroup& group) {
+  if (service == Service::plugin)
+    group.tasks[0].csi_plugin_config = std::string(R"({"ID":"disks","Type":"monolith"})");
+  if (service == Service::migrating || service == Service::sticky)
+    group.ephemeral_disk = {.sticky = true, .migrate = service == Service::migrating};
+  if (service == Service::csi) group.volumes[kVolume] = test::csi_wish(kVolume);
+  if (service != Service::host) return;
+  group.volumes[kVolume] = test::host_volume_command(kVolume, std::string(core::model::kOneWriter));
+  group.volumes[kVolume].sticky = true;
+}
+
+}  // namespace
+
+core::model::JobKey job_key(Service service) {
+  return {"default", core::JobId{std::string(kJobNames.at(static_cast<std::size_t>(service)))}};
+}
+
+core::model::Job job_of(Service service, std::uint64_t edition) {
+  core::model::Job job;
+  job.id = job_key(service).id;
+  job.datacenters = {"dc1"};
+  job.type = service == Service::plugin ? "system" : "service";
+  auto& group = job.groups.emplace_back();
+  group.name = "g";
+  group.count = service == Service::migrating ? 2 : 1;
+  group.restart_policy = {
+      .attempts = 1, .interval = 30s, .delay = 1s, .mode = core::model::RestartMode::delay};
+  auto& task = group.tasks.emplace_back();
+  task.name = client::kMain;
+  task.driver = "raw_exec";
+  task.config["command"] = core::json::Raw{"\"/bin/true\""};
+  task.env["EDITION"] = std::to_string(edition);
+  task.kill_timeout = 2s;
+  task.resources.emplace();
+  task.resources->cpu = 100;
+  task.resources->memory_mb = 64;
+  add_storage(service, group);
+  if (service == Service::plugin) return job;
+  group.restart_policy->mode = core::model::RestartMode::fail;
+  group.update.emplace();  // no deployments: one that has failed leaves its job as it is
+  group.migrate = {.min_healthy_time = 1s, .healthy_deadline = 30s};
+  auto& again = group.reschedule_policy.emplace();
+  again.delay = 5s;
+  again.delay_function = core::model::DelayFunction::constant;
+  again.unlimited = true;
+  if (service == Service::leased) group.disconnect.emplace().stop_on_client_after = 8s;
+  return job;
+}
+
+Service service_of(const core::model::Allocation& alloc) {
+  return kServices.at(
+      static_cast<std::size_t>(std::ranges::find(kJobNames, alloc.job_id.text) - kJobNames.begin()));
+}
+
+}  // namespace sim::fleet

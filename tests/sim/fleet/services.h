@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: MPL-2.0
+// The jobs of a history: one for each way to keep data, and the storage plugin.
+#pragma once
+
+#include <array>
+#include <string>
+
+#include "core/model/alloc/alloc.h"
+
+namespace sim::fleet {
+
+enum class Service {
+  plugin,     // a system job
+  migrating,  // an ephemeral disk with `migrate`
+  sticky,     // one without
+  host,       // a sticky host volume, of which two machines have one
+  csi,        // a CSI volume with a single writer
+  leased,     // no data, but `stop_on_client_after`
+};
+inline constexpr std::array kServices{Service::plugin, Service::migrating, Service::sticky,
+                                      Service::host,   Service::csi,       Service::leased};
+inline constexpr const char* kVolume = "data";  // the name of the host volumes and of the CSI volume
+
+core::model::JobKey job_key(Service service);
+// Another `edition` replaces the allocations.
+core::model::Job job_of(Service service, std::uint64_t edition);
+Service service_of(const core::model::Allocation& alloc);
+
+}  // namespace sim::fleet
