@@ -98,11 +98,11 @@ integration: $(INTEGRATION) $(PROGRAM) | $(RELEASED) test-deps
 TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts $(OUT)/sim $(INTEGRATION)
 test-programs: $(PROGRAM) build/nomad $(TEST_PROGRAMS)
 test: test-programs | $(RELEASED) test-deps
-	@$(WITH_PROGRAM) tests/run.sh $(TEST_PROGRAMS) tests/surface/api.py \
-	  tests/surface/commands.py tests/scenarios/run.py tests/install.sh \
-	  tests/web/pages.sh tests/selftest.py
+	@$(WITH_PROGRAM) SIM=$(OUT)/sim tests/run.sh $(TEST_PROGRAMS) \
+	  tests/sim/cluster.sh tests/surface/api.py tests/surface/commands.py \
+	  tests/scenarios/run.py tests/install.sh tests/web/pages.sh tests/selftest.py
 
-scenarios: build/nomad
+scenarios: build/nomad | $(RELEASED)
 	@NOMAD_BIN=build/nomad tests/scenarios/run.py --all $(ONLY)
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)

@@ -51,6 +51,7 @@ for patch in tests/mutants/*/*.patch; do
   members=$(sed -n 's/^Members: //p' "$patch")
   subject=${members:+gossip}
   ! grep -q '^Clients: ' "$patch" || subject=client
+  ! grep -q '^Cluster: ' "$patch" || subject=cluster
   if ! build >"$dir/build" 2>&1; then
     echo "| $name | ${servers:-$subject} | - | does not apply or build, see $dir/build |"
     failed=$((failed + 1))

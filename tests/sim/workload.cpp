@@ -238,10 +238,9 @@ void Workload::beat(std::size_t number) {
     submit(core::server::RegisterNode{self},
            [this, id = self.id](const Answer&) { known_nodes_.insert(id); });
   } else {
-    submit(
-        core::server::UpdateNodeStatus{
-            .node = self.id, .secret_id = self.secret_id, .status = core::model::NodeStatus::ready},
-        [](const Answer&) {});
+    core::server::UpdateNodeStatus heartbeat{.node = self.id, .secret_id = self.secret_id};
+    heartbeat.settled = core::model::Epochs::of(*view).current();
+    submit(std::move(heartbeat), [](const Answer&) {});
     report(self, *view);
   }
 }

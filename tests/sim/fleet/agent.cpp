@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "tests/sim/fleet/checkers.h"
 #include "tests/support/client_disk.h"
 
 namespace sim::fleet {
@@ -13,6 +14,7 @@ using namespace std::chrono_literals;
 namespace cc = core::client;
 
 constexpr core::Duration kSaveMost = 30ms, kStartMost = 300ms;
+constexpr int kSecondsToEndTasks = 10;
 
 }  // namespace
 
@@ -39,19 +41,42 @@ Agent::Agent(Machine& machine)
   mounts_.tell(begin);
   feed(cc::Woke{});
   look_at_plugin();
+  renewer_.emplace(machine.fleet, machine.certificate, [this](Renewer::Serve serve, Done<const Node*> done) {
+    process_.when_awake([=, this] { link_.serve(serve, done); });
+  });
 }
 
 void Agent::feed(const cc::Input& input) {
+  if (machine_.origin && std::holds_alternative<cc::Registered>(input)) return end_clone();
+  if (std::holds_alternative<cc::MachineRemoved>(input) && !std::exchange(removed_, true)) {
+    world_.say(machine_.name + " learns that it is removed");
+    await_end_of_tasks(kSecondsToEndTasks);
+  }
   inputs_.push_back(input);
   if (inputs_.size() > 1) return;
   for (; !inputs_.empty(); inputs_.pop_front()) step(inputs_.front());
   wake();
+  launch_allowed();
+}
+
+// A clone that takes the node of a silent machine cannot be told from that machine after a reboot.
+void Agent::end_clone() {
+  machine_.fleet.require(check_clone_admitted(machine_));
+  pause();
+}
+
+// Counts only the seconds in which the agent is awake.
+void Agent::await_end_of_tasks(int seconds) {
+  if (seconds == 0) return machine_.fleet.require(check_tasks_ended(machine_));
+  process_.in(1s, [this, seconds] { await_end_of_tasks(seconds - 1); });
 }
 
 // Records and their actions are two events, so that the agent can end between them.
 void Agent::step(const cc::Input& input) {
   auto out = client_.step(input, {world_.now(), world_.wall()});
   for (const auto& request : out.send) link_.send(request);
+  for (const auto& [task, lease] : out.leases)
+    machine_.keep_lease(task.alloc, cc::LeaseKeeper::Renewed{lease});
   if (!out.save.empty()) {
     in_turn([this, records = std::move(out.save.records)] {
       for (const auto& record : records) test::remember(machine_.disk, record);
@@ -63,7 +88,7 @@ void Agent::step(const cc::Input& input) {
   for (const auto& id : out.looked_at)
     if (const auto* runner = client_.alloc(id);
         runner != nullptr && runner->preparing() && runner->stopping())
-      setup_.tell(AllocSetup::Stopping{id});
+      setup_.tell(AllocSetup::Stopping{id, runner->hands_data_on()});
 }
 
 void Agent::wake() {
@@ -97,27 +122,51 @@ void Agent::carry_out(const cc::RemoveAlloc& order) {
 }
 
 void Agent::carry_out(const cc::StartTask& order) {
+  starts_.insert(order.task);
   process_.in(process_.rng().jitter(kStartMost), [this, order] {
-    machine_.launch(order);
-    if (!world_.broken().empty()) return;
-    watch(order.task, *machine_.processes.find(order.task, order.run));
-    feed(cc::TaskStarted{order.task, order.run, {"{}"}});
+    if (starts_.erase(order.task) == 0) return;
+    launches_.insert_or_assign(order.task, order);
+    launch_allowed();
   });
 }
 
+void Agent::launch_allowed() {
+  const auto allowed = std::ranges::find_if(launches_, [this](const auto& one) {
+    return client_.may_launch(one.first, {world_.now(), world_.wall()});
+  });
+  if (allowed == launches_.end()) return;
+  const auto order = launches_.extract(allowed).mapped();
+  machine_.launch(order);
+  if (!world_.broken().empty()) return;
+  machine_.keep_lease(order.task.alloc, cc::LeaseKeeper::Renewed{client_.lease(order.task)});
+  watch(order.task, *machine_.processes.find(order.task, order.run));
+  feed(cc::TaskStarted{order.task, order.run, {"{}"}});
+}
+
+void Agent::carry_out(const cc::GiveUpStart& order) {
+  if (starts_.erase(order.task) + launches_.erase(order.task) > 0)
+    answer(cc::TaskStartFailed{order.task, order.run, {core::Errc::unavailable, "cancelled"}});
+}
+
 void Agent::carry_out(const cc::AttachTask& order) {
-  auto* const process = machine_.processes.find(order.task, order.run);
-  if (process == nullptr) return feed(cc::TaskNeverStarted{order.task, order.run});
   if (machine_.lost_runs.contains({order.task.alloc, order.run}))
     return feed(cc::TaskLost{order.task, order.run, {core::Errc::not_found, "the machine was off"}});
-  if (process->ended) return feed(cc::TaskExited{order.task, order.run, process->result});
+  auto* const process = machine_.processes.find(order.task, order.run);
+  if (process == nullptr) return feed(cc::TaskNeverStarted{order.task, order.run});
+  if (process->ended) return feed(exit_of(order.task, *process));
   watch(order.task, *process);
   feed(cc::TaskAttached{order.task, order.run, {"{}"}});
 }
 
+cc::TaskExited Agent::exit_of(const cc::TaskId& task, const client::Process& process) const {
+  cc::TaskExited exited{task, process.run, process.result};
+  exited.result.interrupted = machine_.lapsed_runs.contains({task.alloc, process.run});
+  return exited;
+}
+
 void Agent::watch(const cc::TaskId& task, client::Process& process) {
   process.on_end = [this, task, inbox = process_.inbox()](const client::Process& ended) {
-    inbox([this, exited = cc::TaskExited{task, ended.run, ended.result}] { feed(exited); });
+    inbox([this, task, ended] { feed(exit_of(task, ended)); });
   };
 }
 

@@ -19,6 +19,8 @@ class Agent {
   void pause() { process_.pause(); }
   void resume() { process_.resume(); }
   bool paused() const { return process_.paused(); }
+  // A server has told it that its certificate is revoked.
+  bool removed() const { return removed_; }
   const core::client::Client& client() const { return client_; }
 
  private:
@@ -35,21 +37,25 @@ class Agent {
   void carry_out(const core::client::ReleaseAlloc& order) { setup_.tell(order); }
   void carry_out(const core::client::RemoveAlloc& order);
   void carry_out(const core::client::StartTask& order);
-  void carry_out(const core::client::GiveUpStart&) {}  // the start of a process is answered all the same
+  void carry_out(const core::client::GiveUpStart& order);
   void carry_out(const core::client::AttachTask& order);
   void carry_out(const core::client::KillTask& order) { machine_.processes.kill(order); }
   void carry_out(const core::client::Report& report) { link_.send(report); }
   void carry_out(const core::client::MeasureDisk&) { answer(core::client::DiskMeasured{}); }
   void carry_out(const core::client::SignalTask&) {}
   void carry_out(const core::client::Prefetch&) {}  // its jobs have nothing to fetch
+  void launch_allowed();
+  void end_clone();
+  void await_end_of_tasks(int seconds);
+  core::client::TaskExited exit_of(const core::client::TaskId& task, const client::Process& process) const;
   void watch(const core::client::TaskId& task, client::Process& process);
 
   // agent_disks.cpp: directories, and copies from other machines.
   void carry_out(const AllocSetup::Output& out);
   void set_up(const AllocSetup::Request& request, const Done<core::Unit>& done);
   void migrate(const core::model::AllocPtr& alloc, const Done<core::Unit>& done);
-  void copy(const core::model::AllocPtr& alloc, Machine& from, core::Instant patience,
-            const Done<core::Unit>& done);
+  void copy(const core::model::AllocPtr& alloc, const core::server::DataSource& source,
+            core::Instant patience, const Done<core::Unit>& done);
   void give_up_copy(const core::model::Allocation& alloc, const std::string& why,
                     const Done<core::Unit>& done);
 
@@ -73,7 +79,11 @@ class Agent {
   client::Stepper<Mounts> mounts_;
   client::Stepper<AllocSetup> setup_;
   std::map<core::AllocId, Done<core::Unit>> mounting_;
-  bool plugin_healthy_ = false;
+  std::set<core::AllocId> mounted_;                                   // as the client was told
+  std::map<core::client::TaskId, core::client::StartTask> launches_;  // that wait for Client::may_launch()
+  std::set<core::client::TaskId> starts_;                             // that are being prepared
+  std::optional<Renewer> renewer_;
+  bool plugin_healthy_ = false, removed_ = false;
   std::string host_volumes_made_;  // their stamp
 };
 

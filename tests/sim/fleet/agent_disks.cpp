@@ -10,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // As in agent/client/migration.
-constexpr core::Duration kCopyLookAgain = 300ms, kCopyPatience = 30s;
+constexpr core::Duration kCopyLookAgain = 300ms, kCopyPatience = 5s;
 constexpr core::Duration kCopyMost = 6s;
 
 }  // namespace
@@ -20,6 +20,7 @@ void Agent::carry_out(const AllocSetup::Output& out) {
     set_up(call.request, setup_.reply_to<AllocSetup::Replied>(call.id));
   for (const auto& alloc : out.abort_mounts) mounts_.tell(Mounts::Abort{alloc});
   for (const auto& alloc : out.release) mounts_.tell(Mounts::Unmount{alloc});
+  for (const auto& remark : out.remarks) feed(remark);
   for (const auto& prepared : out.prepared) feed(prepared);
 }
 
@@ -37,50 +38,62 @@ void Agent::set_up(const AllocSetup::Request& request, const Done<core::Unit>& d
     const auto previous = directories.find(*request.alloc->previous_allocation);
     if (request.stage == Stage::inheriting && previous != directories.end() && previous->second)
       machine_.replace_data(id, std::exchange(previous->second, std::nullopt));
+    for (const auto& survivor : request.survivors) {
+      const auto newer = directories.find(survivor);
+      if (newer == directories.end() || !newer->second || newer->second->empty()) continue;
+      machine_.set_aside.push_back(
+          *std::exchange(directories[id], std::exchange(newer->second, std::nullopt)));
+    }
     done(core::ok_status());
   });
 }
 
 void Agent::migrate(const core::model::AllocPtr& alloc, const Done<core::Unit>& done) {
   link_.read([=, this](const core::Result<std::shared_ptr<const Link::View>>& view) {
-    if (!view.ok()) return give_up_copy(*alloc, view.error().detail, done);
-    const auto sources = core::server::data_sources({alloc}, **view).sources;
-    auto* const from = sources.empty() ? nullptr : machine_.fleet.machine_of(sources.front().node);
-    if (from == nullptr) return give_up_copy(*alloc, "the previous allocation's node is gone", done);
-    copy(alloc, *from, world_.now() + kCopyPatience, done);
+    const auto known = view.ok() ? (*view)->alloc(alloc->id) : nullptr;
+    if (!known) return done(core::Error{core::Errc::unavailable, "no server knows the allocation"});
+    const auto sources = core::server::data_sources({known}, **view).sources;
+    if (sources.empty()) return give_up_copy(*alloc, "the previous allocation's node is gone", done);
+    copy(alloc, sources.front(), world_.now() + kCopyPatience, done);
   });
 }
 
-void Agent::copy(const core::model::AllocPtr& alloc, Machine& from, core::Instant patience,
-                 const Done<core::Unit>& done) {
-  const auto& previous = *alloc->previous_allocation;
-  const bool answers = from.answers() && !machine_.cut_off;
-  const auto* runner = answers ? from.agent->client().alloc(previous) : nullptr;
-  if (answers && runner == nullptr) return give_up_copy(*alloc, "the other node does not know it", done);
-  if (!answers && world_.now() >= patience)
-    return give_up_copy(*alloc, "the other node does not answer", done);
-  if (!answers || !runner->done())
+void Agent::copy(const core::model::AllocPtr& alloc, const core::server::DataSource& source,
+                 core::Instant patience, const Done<core::Unit>& done) {
+  const core::Error silence{core::Errc::unavailable, "the other node does not answer"};
+  auto& from = *machine_.fleet.machine_of(source.node);
+  const auto reached = [this, &from] { return from.answers() && !machine_.cut_off; };
+  const auto* runner = reached() ? from.agent->client().alloc(source.previous) : nullptr;
+  if (reached() && runner == nullptr) return give_up_copy(*alloc, "its node no longer has it", done);
+  if (!reached() && world_.now() >= patience) return done(silence);
+  if (!reached() || !runner->done())
     return process_.in(kCopyLookAgain,
-                       [=, this, &from, until = answers ? world_.now() + kCopyPatience : patience] {
-                         copy(alloc, from, until, done);
+                       [=, this, until = reached() ? world_.now() + kCopyPatience : patience] {
+                         copy(alloc, source, until, done);
                        });
   process_.in(process_.rng().jitter(kCopyMost), [=, this, &from] {
-    if (!from.answers() || machine_.cut_off) return give_up_copy(*alloc, "the connection broke", done);
-    const auto source = from.directories.find(previous);
-    if (source != from.directories.end() && source->second) machine_.replace_data(alloc->id, source->second);
-    world_.say(machine_.name + " has copied the data for " + label(*alloc));
+    if (!reached()) return done(silence);
+    const auto data = from.directories.find(source.previous);
+    if (data != from.directories.end() && data->second && !data->second->empty())
+      machine_.replace_data(alloc->id, data->second);
+    world_.say(machine_.name + " has copied the data of " + source.previous.text.substr(0, 8) + " for " +
+               label(*alloc));
     done(core::ok_status());
   });
 }
 
-// That the operator has switched the other machine off is no fault.
+// Only a fault excuses this. That the operator has retired the other machine is none.
 void Agent::give_up_copy(const core::model::Allocation& alloc, const std::string& why,
                          const Done<core::Unit>& done) {
   auto& fleet = machine_.fleet;
   world_.say(machine_.name + " cannot copy the data for " + label(alloc) + ": " + why);
-  const auto* from = fleet.machine_of(fleet.observed.alloc(*alloc.previous_allocation)->node_id);
-  if (from == nullptr || !from->retired) fleet.writes.not_copied.insert(alloc.id);
-  done(core::Error{core::Errc::unavailable, why});
+  for (auto one = fleet.observed.alloc(*alloc.previous_allocation); one;
+       one = fleet.observed.alloc(*one->previous_allocation)) {
+    if (fleet.observed.was_away(*one) && !fleet.machine_of(one->node_id)->retired)
+      fleet.writes.not_copied.insert(alloc.id);
+    if (fleet.writes.of_alloc.contains(one->id)) break;
+  }
+  done(core::Error{core::Errc::not_found, why});
 }
 
 }  // namespace sim::fleet

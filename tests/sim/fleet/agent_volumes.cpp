@@ -27,6 +27,8 @@ std::vector<csi::MountSteps> Agent::restored_mounts() const {
 void Agent::carry_out(const Mounts::Output& out) {
   for (const auto& call : out.calls.started)
     carry_out(call.request, mounts_.reply_to<Mounts::Replied>(call.id));
+  if (auto now = mounts_.machine().allocs(); now != mounted_)
+    feed(core::client::MountsChanged{mounted_ = std::move(now)});
   for (const auto& [alloc, volumes] : out.mounted)
     mounting_.extract(alloc).mapped()(volumes.ok() ? core::ok_status() : volumes.error());
 }

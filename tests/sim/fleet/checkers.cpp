@@ -4,17 +4,24 @@
 #include <algorithm>
 
 #include "core/model/volume/csi_rules.h"
+#include "core/server/cluster/ca_rotation.h"
+#include "core/server/cluster/enrollment.h"
 
 namespace sim::fleet {
 namespace {
 
 using core::model::Allocation;
 
+bool has_write(const Machine& machine, std::uint64_t write) {
+  return std::ranges::any_of(machine.set_aside, [&](const Store& data) { return data.contains(write); }) ||
+         std::ranges::any_of(machine.directories, [&](const auto& directory) {
+           return directory.second && directory.second->contains(write);
+         });
+}
+
 bool is_elsewhere(std::uint64_t write, const Fleet& fleet, const Machine* except) {
   return std::ranges::any_of(fleet.machines, [&](const auto& machine) {
-    return machine.get() != except && std::ranges::any_of(machine->directories, [&](const auto& directory) {
-             return directory.second && directory.second->contains(write);
-           });
+    return machine.get() != except && has_write(*machine, write);
   });
 }
 
@@ -73,7 +80,7 @@ std::string check_service_converged(Service service, const Fleet& fleet) {
     const bool runs = machine != nullptr && machine->launched.contains(alloc->id) &&
                       machine->processes.runs(machine->launched.at(alloc->id).task);
     if (!runs || alloc->client_status != core::model::ClientStatus::running)
-      return label(*alloc) + " on " + alloc->node_name + " is " +
+      return label(*alloc) + " on " + machine_name(alloc->node_id) + " is " +
              std::string(core::to_word(alloc->client_status)) +
              (runs ? " and has a process: " : " and has no process: ") + alloc->client_description;
     if (alloc->job->groups[0].tasks[0].env != job->groups[0].tasks[0].env)
@@ -106,6 +113,9 @@ std::string check_data_found(const Allocation& alloc, Machine& machine) {
   const auto write = write_to_find(alloc, machine.fleet);
   const auto* store = machine.store_of(alloc);
   if (write == 0 || (store != nullptr && store->contains(write))) return "";
+  // After a restore a task goes on with the newest data that its node has.
+  if (machine.fleet.observed.restores() > 0 && store != nullptr && store->upper_bound(write) != store->end())
+    return "";
   return "I22: " + label(alloc) + " starts on " + machine.name +
          (store == nullptr || store->empty() ? " with empty storage"
                                              : " without write " + std::to_string(write));
@@ -126,19 +136,48 @@ std::string check_nothing_deleted(const Store& data, const core::AllocId& alloc,
   return "";
 }
 
-std::string check_drained(const Machine& machine) {
+std::string check_handed_over(const Machine& machine) {
   const auto& fleet = machine.fleet;
-  const auto ended = "I23: the drain of " + machine.name + " has ended, but ";
+  const auto ended = "I23: " + machine.name + " is reported as drained, but ";
   if (const auto running = machine.running(); !running.empty())
     return ended + label(*running[0]) + " runs there";
   if (!machine.mounts.empty()) return ended + "a volume is mounted there";
   for (const auto& alloc : fleet.observed.state().allocs_of(job_key(Service::migrating))) {
-    const auto write = alloc->terminal() ? 0 : write_to_inherit(*alloc, fleet);
-    const auto previous = machine.directories.find(*alloc->previous_allocation);
-    if (write != 0 && previous != machine.directories.end() && previous->second &&
-        previous->second->contains(write) && !is_elsewhere(write, fleet, &machine))
-      return ended + label(*alloc) + " has not copied its data";
+    const bool current =
+        !alloc->terminal() || (alloc->next_allocation->empty() && alloc->desired_transition.migrate);
+    const auto write = current ? write_to_inherit(*alloc, fleet) : 0;
+    if (write != 0 && has_write(machine, write) && !is_elsewhere(write, fleet, &machine))
+      return ended + "the data of " + label(*alloc) + " is only there";
   }
+  return "";
+}
+
+std::string check_removed(const Machine& machine) {
+  const auto& state = machine.fleet.observed.state();
+  if (machine.host_volume) return "I22: " + machine.name + " is removed with the only copy of a volume";
+  if (state.node(machine.node.id)) return "I24: " + machine.name + " is removed, but has a node";
+  const auto standing = core::server::standing_of(state, machine.certificate.member.id, false);
+  return standing.removed ? "" : "I23: " + machine.name + " is removed, but its certificate is not revoked";
+}
+
+std::string check_tasks_ended(const Machine& machine) {
+  const auto running = machine.running();
+  return running.empty()
+             ? ""
+             : "I24: " + machine.name + " knows that it is removed, and runs " + label(*running[0]);
+}
+
+std::string check_clone_admitted(const Machine& clone) {
+  if (clone.origin->was_silent || clone.fleet.observed.was_away(clone.node.id, clone.origin->cloned_at))
+    return "";
+  return "I24: " + clone.name + " has taken the node of a machine that answers";
+}
+
+std::string check_one_identity(const Fleet& fleet) {
+  std::set<core::NodeId> bound;
+  for (const auto& member : core::server::members_of(fleet.observed.state()))
+    if (!member.removed && !member.node.empty() && !bound.insert(member.node).second)
+      return "I24: two members have the node of " + machine_name(member.node);
   return "";
 }
 

@@ -20,8 +20,18 @@ std::string check_storage_stays(const core::model::Allocation& alloc, Machine& m
 // I22, after `data` was deleted from an allocation's directory: all of it is still somewhere.
 std::string check_nothing_deleted(const Store& data, const core::AllocId& alloc, const Machine& machine);
 
-// I23, when a drain has ended: nothing runs or is mounted on the machine, and no other waits for its data.
-std::string check_drained(const Machine& machine);
+// I23, when a drain or a removal has ended: nothing runs or is mounted on the machine, and no other needs its
+// data.
+std::string check_handed_over(const Machine& machine);
+// I22 to I24, from the end of a removal: the machine has no host volume, no node and no certificate.
+std::string check_removed(const Machine& machine);
+
+// I24, some seconds after a machine has learned that it is removed: it runs nothing.
+std::string check_tasks_ended(const Machine& machine);
+// I24, when a clone is registered: the machine that it was made of was silent or down.
+std::string check_clone_admitted(const Machine& clone);
+// I24, at any time: no node belongs to two members.
+std::string check_one_identity(const Fleet& fleet);
 
 // After healing: each machine is ready, each job runs as often as it wants, and nothing else runs, is mounted
 // or is claimed.

@@ -24,22 +24,31 @@ Machine* Fleet::machine_of(const core::NodeId& node) const {
   return nullptr;
 }
 
-void Fleet::submit(Command command, Done<Answer> done) {
+void Fleet::submit(Node* server, Command command, Done<Answer> done) {
+  ask(
+      server,
+      [command = std::move(command)](Node& to, const Done<Answer>& reply) {
+        submit_at_level(to, command, reply);
+      },
+      std::move(done));
+}
+
+void Fleet::ask(Node* server, const Renewer::Serve& serve, Done<Answer> done) {
   const auto answer =
       [this, waiting = std::make_shared<Done<Answer>>(std::move(done))](const core::Result<Answer>& result) {
         if (auto first = std::exchange(*waiting, nullptr))
           world.after(1ms, [first, result] { first(result); });
       };
-  auto* const server = cluster.any();
-  if (server == nullptr) return answer(core::Error{core::Errc::unavailable, "no server runs"});
+  if (server == nullptr || !server->alive())
+    return answer(core::Error{core::Errc::unavailable, "the server is down"});
   world.after(kCommandTimeout, [answer] { answer(core::Error{core::Errc::timeout, "no answer in time"}); });
-  server->submit(std::move(command), answer);
+  server->when_awake([=] { serve(*server, answer); }, "clients");
 }
 
 void Fleet::insist(const Command& command, std::function<void(const Answer&)> then) {
   submit(command, [this, command, then = std::move(then)](const core::Result<Answer>& answer) {
     if (answer.ok()) return then ? then(*answer) : void();
-    world.say("a command fails: " + answer.error().detail);
+
     world.after(kInsistPause, [=, this] { insist(command, then); });
   });
 }

@@ -35,8 +35,13 @@ struct Fleet {
   // The machine that has this node's identity and is no clone; null if there is none.
   Machine* machine_of(const core::NodeId& node) const;
 
-  // A user's command, through any server. It is always answered, if only by a timeout.
-  void submit(Command command, Done<Answer> done);
+  // Has this server, which may be null or down, serve a request. It is always answered, if only by a timeout.
+  void ask(Node* server, const Renewer::Serve& serve, Done<Answer> done);
+  // The same for a command, through this server or any.
+  void submit(Node* server, Command command, Done<Answer> done);
+  void submit(Command command, Done<Answer> done) {
+    submit(cluster.any(), std::move(command), std::move(done));
+  }
   // The same until it succeeds.
   void insist(const Command& command, std::function<void(const Answer&)> then = {});
   // Calls `then` as soon as `reached` is true.
@@ -47,7 +52,8 @@ struct Fleet {
   Observed observed;
   Writes writes;
   Disks disks;
-  std::vector<std::unique_ptr<Machine>> machines;
+  Authority authority{*this};
+  std::vector<std::unique_ptr<Machine>> machines, clones;
 };
 
 }  // namespace sim::fleet

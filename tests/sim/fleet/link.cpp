@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/model/node/instance.h"
+#include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"
+#include "core/server/commands/members.h"
 #include "core/server/rpc/rpc_rights.h"
 
 namespace sim::fleet {
@@ -21,6 +24,34 @@ constexpr core::Duration kWatchAgain = 10min;
 
 bool reaches(const Machine& machine, const Node& server) {
   return !machine.cut_off && !machine.cut_from.contains(server.name());
+}
+
+bool shakes_hands(const Machine& machine, const Node& server) {
+  if (!server.alive() || !reaches(machine, server)) return false;
+  const auto &own = machine.certificate, &theirs = machine.fleet.authority.of(server);
+  return own.accepts(theirs, server.wall()) && theirs.accepts(own, server.wall());
+}
+
+bool is_revoked(const Machine& machine, const Node& server) {
+  const auto record = server.server().view()->record(core::model::member_key(machine.certificate.member.id));
+  return record && core::model::contents_of<core::model::ClusterMember>(*record)->removed;
+}
+
+bool connects(const Machine& machine, const Node& server) {
+  return shakes_hands(machine, server) && !is_revoked(machine, server);
+}
+
+cs::Witnessed witnessed_of(const Machine& machine) {
+  return {{machine.certificate.member.id, machine.certificate.member.role}};
+}
+
+// What the server finds when it calls the machine that holds the node.
+cs::Holder call_holder(const Fleet& fleet, const core::model::Node& stored) {
+  for (const auto* machines : {&fleet.machines, &fleet.clones})
+    for (const auto& machine : *machines)
+      if (core::model::instance_of(machine->node) == core::model::instance_of(stored) && machine->answers())
+        return cs::Holder::answers;
+  return cs::Holder::silent;
 }
 
 // As agent/server/csi_service, but the client asks again instead of waiting for the controller.
@@ -45,7 +76,7 @@ struct Link::Stream : std::enable_shared_from_this<Stream> {
         items({.node = of.node.id, .secret_id = of.node.secret_id, .additions = true}),
         deliver(std::move(to)) {}
 
-  bool broken() { return cut = cut || server.life() != life || !server.alive() || !reaches(machine, server); }
+  bool broken() { return cut = cut || server.life() != life || !connects(machine, server); }
 
   void look_soon() {
     machine.fleet.world.after(kLatency, [weak = weak_from_this()] {
@@ -60,6 +91,12 @@ struct Link::Stream : std::enable_shared_from_this<Stream> {
     const auto view = server.server().view();
     if (!std::exchange(begun, true)) cut = !cs::check_node(*view, items.node(), machine.node.secret_id).ok();
     if (broken()) return;
+    if (const auto node = view->node(items.node()))
+      if (const auto holds = core::model::check_instance(*node, instance); !holds.ok()) {
+        why = holds.error();
+        cut = true;
+        return;
+      }
     if (auto item = items.next(*view, cs::host_volumes_on(*view, items.node()).stamp))
       deliver(std::move(*item));
     server.watch({cs::Topic::assignment, items.node().text},
@@ -73,7 +110,9 @@ struct Link::Stream : std::enable_shared_from_this<Stream> {
   std::uint64_t life;
   cs::AssignmentStream items;
   std::function<void(cs::Assignment)> deliver;
+  std::string instance = core::model::instance_of(machine.node);
   bool begun = false, cut = false;
+  Error why{Errc::unavailable, "the connection broke"};
 };
 
 Link::Link(Machine& machine, AgentProcess& process, Tell tell)
@@ -84,18 +123,19 @@ Link::Link(Machine& machine, AgentProcess& process, Tell tell)
 void Link::keep_alive() {
   process_.in(kKeepAlive, [this] { keep_alive(); });
   if (!stream_ || !stream_->broken()) return;
-  stream_.reset();
-  tell_(cc::WatchEnded{{Errc::unavailable, "the connection broke"}});
+  tell_(cc::WatchEnded{std::exchange(stream_, nullptr)->why});
 }
 
 Node* Link::choose_server() {
-  const auto connects = [this](const Node* server) {
-    return server != nullptr && server->alive() && reaches(machine_, *server);
-  };
-  if (connects(server_)) return server_;
+  if (server_ != nullptr && connects(machine_, *server_)) return server_;
   std::vector<Node*> others;
-  for (const auto& server : machine_.fleet.cluster.nodes())
-    if (connects(server.get())) others.push_back(server.get());
+  for (const auto& server : machine_.fleet.cluster.nodes()) {
+    if (!shakes_hands(machine_, *server)) continue;
+    if (is_revoked(machine_, *server))
+      process_.soon([this] { tell_(cc::MachineRemoved{}); });
+    else
+      others.push_back(server.get());
+  }
   return server_ = others.empty() ? nullptr : others[process_.rng().below(others.size())];
 }
 
@@ -116,7 +156,8 @@ void Link::call(core::Duration timeout, Serve serve, Done<Said> done) {
   const Done<Answer> reply = [&machine = machine_, server, end,
                               inbox = process_.inbox()](const core::Result<Answer>& answer) {
     if (!reaches(machine, *server)) return;
-    auto said = answer.ok() ? core::Result<Said>(Said{*answer, server->server().view()}) : answer.error();
+    auto said =
+        answer.ok() ? core::Result<Said>(Said{*answer, server->server().view(), server}) : answer.error();
     if (said.ok()) said->answer.cluster_id = server->machine().cluster_id();
     machine.fleet.world.after(kLatency, [inbox, end, said] { inbox([end, said] { end(said); }); });
   };
@@ -125,13 +166,20 @@ void Link::call(core::Duration timeout, Serve serve, Done<Said> done) {
   });
 }
 
+void Link::serve(Serve serve, Done<const Node*> done) {
+  call(kRequestTimeout, std::move(serve),
+       [done](const core::Result<Said>& said) { said.ok() ? done(said->server) : done(said.error()); });
+}
+
 void Link::command(Command command, Done<Answer> done) {
+  if (duplicate_) return process_.soon([done, error = *duplicate_] { done(error); });
   call(
       kRequestTimeout, [command](Node& server, const Done<Answer>& reply) { server.submit(command, reply); },
       [done](const core::Result<Said>& said) { said.ok() ? done(said->answer) : done(said.error()); });
 }
 
 void Link::read(Done<std::shared_ptr<const View>> done) {
+  if (duplicate_) return process_.soon([done, error = *duplicate_] { done(error); });
   call(
       kRequestTimeout,
       [id = machine_.node.id, secret = machine_.node.secret_id](Node& server, const Done<Answer>& reply) {
@@ -158,26 +206,41 @@ void Link::send(const cc::Request& request) {
 }
 
 // A server that has reached a leader gets the watch, too.
-void Link::report_life(Command command, Done<Answer> done) {
-  call(
-      kHeartbeatTimeout,
-      [command](Node& server, const Done<Answer>& reply) { server.submit(command, reply); },
-      [this, done](const core::Result<Said>& said) {
-        if (!said.ok()) return done(said.error());
-        if (stream_ && server_ != nullptr && &stream_->server != server_) on(cc::Watch{});
-        done(said->answer);
-      });
+void Link::report_life(Serve serve, Done<Answer> done) {
+  call(kHeartbeatTimeout, std::move(serve),
+       [this, done, sent = machine_.fleet.world.now()](const core::Result<Said>& said) {
+         if (!said.ok()) return done(said.error());
+         machine_.last_beat = {sent, machine_.fleet.world.now(), said->answer.heartbeat_ttl};
+         if (stream_ && server_ != nullptr && &stream_->server != server_) on(cc::Watch{});
+         done(said->answer);
+       });
 }
 
-void Link::on(const cc::Register&) {
-  report_life(cs::RegisterNode{machine_.node}, [this](const core::Result<Answer>& answer) {
+void Link::on(const cc::Register& request) {
+  const auto serve = [&machine = machine_,
+                      asked = cs::RegisterNode{machine_.node, request.was_duplicate, witnessed_of(machine_)}](
+                         Node& server, const Done<Answer>& reply) {
+    auto command = asked;
+    const auto view = server.server().view();
+    if (cs::must_ask_holder(command, *view))
+      command.witnessed.holder = call_holder(machine.fleet, *view->node(command.node.id));
+    if (machine.origin && command.witnessed.holder == cs::Holder::silent) machine.origin->was_silent = true;
+    server.submit(std::move(command), reply);
+  };
+  report_life(serve, [this](const core::Result<Answer>& answer) {
+    if (answer.ok()) duplicate_.reset();
+    if (!answer.ok() && answer.error().code == Errc::in_use) duplicate_ = answer.error();
     if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
     tell_(cc::Registered{answer->heartbeat_ttl, answer->cluster_id});
   });
 }
 
-void Link::on(const cc::Heartbeat&) {
-  report_life(cs::UpdateNodeStatus{machine_.node.id, machine_.node.secret_id},
+void Link::on(const cc::Heartbeat& request) {
+  cs::UpdateNodeStatus command{machine_.node.id, machine_.node.secret_id};
+  command.instance = core::model::instance_of(machine_.node);
+  command.witnessed = witnessed_of(machine_);
+  command.settled = request.settled;
+  report_life([command](Node& server, const Done<Answer>& reply) { server.submit(command, reply); },
               [this](const core::Result<Answer>& answer) {
                 if (!answer.ok()) return tell_(cc::HeartbeatFailed{answer.error()});
                 tell_(cc::HeartbeatAnswered{answer->heartbeat_ttl});
@@ -202,7 +265,10 @@ void Link::on_item(cs::Assignment item) {
   host_volumes_ = item.host_volumes;
   if (epoch_ && item.epoch > *epoch_) tell_(cc::NodeChanged{});
   epoch_ = std::max(epoch_.value_or(item.epoch), item.epoch);
-  tell_(cc::Assigned{item.index, std::move(item.allocs), std::move(item.waits)});
+  cc::Assigned assigned{item.index, std::move(item.allocs), std::move(item.waits)};
+  assigned.kept = std::move(item.kept);
+  assigned.epoch = item.epoch;
+  tell_(assigned);
 }
 
 void Link::on(const cc::Fetch& fetch) {

@@ -26,6 +26,9 @@ class Link {
   // `done` gets the server's state, if that knows this node.
   void read(Done<std::shared_ptr<const View>> done);
 
+  // For the renewal of the certificate.
+  void serve(Renewer::Serve serve, Done<const Node*> done);
+
   // FetchedHostVolumes::stamp, as the servers have last sent it.
   const std::string& host_volumes() const { return host_volumes_; }
 
@@ -34,15 +37,16 @@ class Link {
   struct Said {
     Answer answer;
     std::shared_ptr<const View> view;
+    const Node* server;
   };
-  using Serve = std::function<void(Node& server, const Done<Answer>& reply)>;
+  using Serve = Renewer::Serve;
   struct Stream;
 
   void call(core::Duration timeout, Serve serve, Done<Said> done);
   Node* choose_server();
-  void report_life(Command command, Done<Answer> done);
-  void on(const core::client::Register&);
-  void on(const core::client::Heartbeat&);
+  void report_life(Serve serve, Done<Answer> done);
+  void on(const core::client::Register& request);
+  void on(const core::client::Heartbeat& request);
   void on(const core::client::Watch&);
   void on(const core::client::Fetch& fetch);
   void on(const core::client::Report& report);
@@ -57,6 +61,7 @@ class Link {
   std::map<core::AllocId, core::Index> whole_;
   std::optional<core::Index> epoch_;
   std::string host_volumes_;
+  std::optional<core::Error> duplicate_;  // the refusal of the last registration
 };
 
 }  // namespace sim::fleet

@@ -3,23 +3,53 @@
 
 #include <algorithm>
 
+#include "core/model/node/advertised.h"
+#include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
 #include "tests/sim/fleet/agent.h"
 #include "tests/sim/fleet/checkers.h"
 #include "tests/support/builders.h"
 
 namespace sim::fleet {
+namespace {
 
-Machine::Machine(Fleet& in, std::size_t number)
-    : fleet(in),
-      name("node-" + std::to_string(number)),
-      node(test::NodeBuilder(number)
-               .status(core::model::NodeStatus::initializing)
-               .attribute(core::model::kLevelAttribute, to_string(core::kOwnLevel))
-               .attribute("plugins.host_volume.mkdir.version", "1")
-               .build()),
-      processes(in.world) {
+void set_attribute(core::model::Node& node, std::string_view key, std::string value) {
+  auto all = node.attributes.to_map();
+  all[std::string(key)] = std::move(value);
+  node.attributes = core::model::StringMap(all);
+}
+
+}  // namespace
+
+Machine::Machine(Fleet& in, std::string called, core::model::Node as)
+    : fleet(in), name(std::move(called)), node(std::move(as)), processes(in.world) {
   processes.calm();
+}
+
+// The first machines are also those of the servers.
+Machine::Machine(Fleet& in, std::size_t number)
+    : Machine(in, "node-" + std::to_string(number),
+              test::NodeBuilder(number)
+                  .status(core::model::NodeStatus::initializing)
+                  .attribute(core::model::kLevelAttribute, to_string(core::kOwnLevel))
+                  .attribute("plugins.host_volume.mkdir.version", "1")
+                  .build()) {
+  node.http_addr = "192.0.2." + std::to_string(number) + ":4646";
+  if (const auto& servers = in.cluster.nodes(); number <= servers.size())
+    set_attribute(node, core::model::kServerAttribute, servers[number - 1]->id().text);
+}
+
+std::unique_ptr<Machine> Machine::clone() const {
+  auto copy =
+      std::make_unique<Machine>(fleet, "clone " + std::to_string(fleet.clones.size()) + " of " + name, node);
+  copy->node.http_addr = "192.0.2.100:4646";
+  copy->certificate = certificate;
+  copy->disk = disk;
+  copy->directories = directories;
+  copy->mount_records = mount_records;
+  for (const auto& [id, order] : launched) copy->lost_runs.emplace(id, order.run);
+  copy->origin = {fleet.world.now()};
+  return copy;
 }
 
 Machine::~Machine() = default;
@@ -27,6 +57,7 @@ Machine::~Machine() = default;
 void Machine::start() {
   if (agent) return;
   fleet.world.say("the agent of " + name + " starts");
+  set_attribute(node, core::model::kInstanceAttribute, name + ", boot " + std::to_string(boots));
   agent = std::make_unique<Agent>(*this);
 }
 
@@ -44,17 +75,38 @@ void Machine::switch_off() {
     processes.end(order.task, order.run, 137);
   }
   mounts.clear();
+  ++boots;
 }
 
 bool Machine::answers() const { return agent && !agent->paused() && !cut_off; }
 
 void Machine::launch(const core::client::StartTask& order) {
   fleet.world.say(name + " starts " + label(*order.alloc));
+  if (origin) return fleet.world.fail("I24: " + name + " starts a task");
   fleet.require(check_one_instance(*order.alloc, *this));
   fleet.require(check_data_found(*order.alloc, *this));
   launched.insert_or_assign(order.task.alloc, order);
+  leases[order.task.alloc] = {};
   processes.start(order);
   if (auto* const store = store_of(*order.alloc)) fleet.writes.add(*order.alloc, *store);
+}
+
+void Machine::keep_lease(const core::AllocId& alloc, const core::client::LeaseKeeper::Input& input) {
+  using Keeper = core::client::LeaseKeeper;
+  const auto order = launched.find(alloc);
+  if (order == launched.end() || !processes.runs(order->second.task)) return;
+  auto& world = fleet.world;
+  auto& keeper = leases.at(alloc);
+  const auto before = keeper.next_deadline();
+  const auto output = keeper.step(input, world.now());
+  const auto& [task, run, placed] = order->second;
+  if (output != Keeper::Output::nothing && lapsed_runs.emplace(alloc, run).second)
+    world.say("the lease of " + label(*placed) + " has run out");
+  if (output == Keeper::Output::kill) return processes.end(task, run, 137);
+  if (output == Keeper::Output::signal && world.rng().chance(500)) return processes.end(task, run, 130);
+  if (const auto next = keeper.next_deadline(); next && next != before)
+    world.after(std::max(*next - world.now(), core::Duration(1)),
+                [this, alloc] { keep_lease(alloc, Keeper::Woke{}); });
 }
 
 std::vector<core::model::AllocPtr> Machine::running() const {
@@ -97,7 +149,7 @@ void Machine::write() {
 
 void Machine::replace_data(const core::AllocId& alloc, std::optional<Store> data) {
   const auto before = std::exchange(directories[alloc], std::move(data));
-  if (before) fleet.require(check_nothing_deleted(*before, alloc, *this));
+  if (before && !origin) fleet.require(check_nothing_deleted(*before, alloc, *this));
 }
 
 }  // namespace sim::fleet

@@ -9,8 +9,10 @@
 #include <string>
 
 #include "core/client/csi/mount_steps.h"
+#include "core/client/lease/keeper.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/client/processes.h"
+#include "tests/sim/fleet/certificates.h"
 #include "tests/sim/fleet/services.h"
 #include "tests/sim/fleet/writes.h"
 
@@ -20,8 +22,11 @@ class Agent;
 struct Fleet;
 
 struct Machine {
+  Machine(Fleet& in, std::string called, core::model::Node as);
   Machine(Fleet& in, std::size_t number);
   ~Machine();
+  // Another machine with a copy of this one's disk, switched off.
+  std::unique_ptr<Machine> clone() const;
 
   // Switches the machine on if need be, and starts an agent unless one runs.
   void start();
@@ -32,6 +37,8 @@ struct Machine {
 
   // Starts the process of a task, and fails the run if that breaks an invariant.
   void launch(const core::client::StartTask& order);
+  // Gives the supervisor of the allocation's process an input; nothing happens if there is no process.
+  void keep_lease(const core::AllocId& alloc, const core::client::LeaseKeeper::Input& input);
   // The allocations that have a process.
   std::vector<core::model::AllocPtr> running() const;
   bool runs(Service service) const;
@@ -45,22 +52,38 @@ struct Machine {
   Fleet& fleet;
   const std::string name;  // of the machine; its node's name may change
   core::model::Node node;
+  Certificate certificate;
   core::client::Restored disk;
   // The directories of allocations. A directory has no data while its successor has taken that over.
   std::map<core::AllocId, std::optional<Store>> directories;
+  std::vector<Store> set_aside;  // by a restore, for newer data
   std::optional<Store> host_volume;
   std::map<core::AllocId, core::client::csi::MountRecord> mount_records;
   std::set<core::AllocId> mounts;
   client::Processes processes;
-  std::map<core::AllocId, core::client::StartTask> launched;    // the last start of each
-  std::set<std::pair<core::AllocId, std::uint64_t>> lost_runs;  // ended by a power failure
-  std::unique_ptr<Agent> agent;                                 // null while none runs
+  std::map<core::AllocId, core::client::StartTask> launched;  // the last start of each
+  std::map<core::AllocId, core::client::LeaseKeeper> leases;  // of those
+  using Runs = std::set<std::pair<core::AllocId, std::uint64_t>>;
+  Runs lost_runs, lapsed_runs;  // ended by a power failure, and by their lease
+  std::uint64_t boots = 0;
+  std::unique_ptr<Agent> agent;  // null while none runs
+  struct Beat {
+    core::Instant sent = core::Instant::min(), answered = {};
+    core::Duration ttl = {};
+  } last_beat;
+
+  // Set for a clone.
+  struct Origin {
+    core::Instant cloned_at;
+    bool was_silent = false;  // when a server called the node's holder
+  };
+  std::optional<Origin> origin;
 
   bool cut_off = false;            // from everything
   std::set<std::string> cut_from;  // names of servers
   bool busy = false;               // the operator works on it
-  // The operator has switched it off, because a procedure reported that it is not needed.
-  bool retired = false;
+  bool kept_off = false;           // only the operator starts its agent
+  bool retired = false;            // a procedure has reported that it is not needed
 };
 
 }  // namespace sim::fleet

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/mishaps.h"
 
+#include "core/model/node/advertised.h"
 #include "tests/sim/fleet/agent.h"
 
 namespace sim::fleet {
@@ -9,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Longer than the heartbeat TTL and a lease together.
-constexpr core::Duration kShortMishap = 3s, kLongMishap = 45s;
+constexpr core::Duration kShortMishap = 3s, kLongMishap = 50s;
 
 }  // namespace
 
@@ -21,6 +22,7 @@ void Mishaps::strike_machine(core::Rng& rng) {
     machine.kill_agent();
   } else if (kind < 50) {
     machine.switch_off();
+    cut_power_of_server(machine);
   } else if (kind < 70) {
     fleet_.world.say("the agent of " + machine.name + " is paused");
     machine.agent->pause();
@@ -33,6 +35,12 @@ void Mishaps::strike_machine(core::Rng& rng) {
   }
   const auto most = rng.chance(500) ? kShortMishap : kLongMishap;
   fleet_.world.after(rng.jitter(most), [this, &machine] { heal(machine); });
+}
+
+void Mishaps::cut_power_of_server(const Machine& machine) {
+  for (const auto& server : fleet_.cluster.nodes())
+    if (server->alive() && machine.node.attributes.find(core::model::kServerAttribute) == server->id().text)
+      server->cut_power(test::kCrashes[0]);
 }
 
 void Mishaps::strike_task(core::Rng& rng) {
@@ -61,7 +69,7 @@ void Mishaps::heal(Machine& machine) {
     fleet_.world.say("the agent of " + machine.name + " continues");
     machine.agent->resume();
   }
-  if (!machine.retired) machine.start();
+  if (!machine.kept_off) machine.start();
 }
 
 void Mishaps::heal() {

@@ -2,11 +2,18 @@
 #include "tests/sim/fleet/observed.h"
 
 #include "core/model/log/event.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace sim::fleet {
 
 std::string label(const core::model::Allocation& alloc) {
   return alloc.name + " " + alloc.id.text.substr(0, 8);
+}
+
+std::string machine_name(const core::NodeId& node) { return std::string("node-") + node.text.back(); }
+
+core::FeatureLevel Observed::level() const {
+  return view_ ? core::model::cluster_level(*view_) : core::kLevel1;
 }
 
 void Observed::follow(const core::server::Applied& applied) {
@@ -31,15 +38,17 @@ void Observed::follow(const core::server::Applied& applied) {
 }
 
 void Observed::note(const core::model::Node& node) {
+  auto& down = down_until_.try_emplace(node.id, core::Instant::min()).first->second;
+  down = node.away() ? core::Instant::max() : std::min(down, world_.now());
   auto& until = away_until_.try_emplace(node.id, core::Instant::min()).first->second;
   if (node.away() == (until == core::Instant::max())) return;
-  world_.say("the servers take " + node.name + " for " + std::string(core::to_word(node.status)));
+  world_.say("the servers take " + machine_name(node.id) + " for " + std::string(core::to_word(node.status)));
   until = node.away() ? core::Instant::max() : world_.now();
 }
 
 void Observed::note(const core::model::AllocPtr& alloc) {
   if (placed_.try_emplace(alloc->id, Placed{alloc, world_.now()}).second)
-    world_.say(label(*alloc) + " is placed on " + alloc->node_name + ", after " +
+    world_.say(label(*alloc) + " is placed on " + machine_name(alloc->node_id) + ", after " +
                alloc->previous_allocation->text.substr(0, 8));
   if (alloc->client_status == core::model::ClientStatus::lost && lost_.insert(alloc->id).second)
     world_.say(label(*alloc) + " is lost");
@@ -53,6 +62,10 @@ core::model::AllocPtr Observed::alloc(const core::AllocId& id) const {
 bool Observed::was_away(const core::NodeId& node, core::Instant since) const {
   const auto found = away_until_.find(node);
   return found == away_until_.end() || found->second >= since;
+}
+
+bool Observed::was_down(const core::NodeId& node, core::Instant since) const {
+  return down_until_.at(node) >= since;
 }
 
 bool Observed::was_away(const core::model::Allocation& alloc) const {

@@ -21,13 +21,16 @@ class Observed {
   // The newest state of any server. REQUIRES: begun().
   const core::model::StateView& state() const { return *view_; }
   bool begun() const { return view_ != nullptr; }
+  core::FeatureLevel level() const;
   std::uint64_t restores() const { return restores_; }
   std::size_t allocs() const { return placed_.size(); }
   // As it was placed; null if it never was.
   core::model::AllocPtr alloc(const core::AllocId& id) const;
   // Whether the node was down, disconnected or unknown at any moment since then.
   bool was_away(const core::NodeId& node, core::Instant since) const;
-  // The same for the allocation's node, since the allocation was placed.
+  // The same without the time in which it was unknown.
+  bool was_down(const core::NodeId& node, core::Instant since) const;
+  // As was_away() for the allocation's node, since the allocation was placed.
   bool was_away(const core::model::Allocation& alloc) const;
   bool was_lost(const core::AllocId& alloc) const { return lost_.contains(alloc); }
 
@@ -46,9 +49,11 @@ class Observed {
   std::uint64_t restores_ = 0;
   std::map<core::AllocId, Placed> placed_;
   std::set<core::AllocId> lost_;
-  std::map<core::NodeId, core::Instant> away_until_;  // Instant::max(): it still is
+  std::map<core::NodeId, core::Instant> away_until_, down_until_;  // Instant::max(): it still is
 };
 
+// The name that the node's machine was given first.
+std::string machine_name(const core::NodeId& node);
 // The first digits of its id, with its name.
 std::string label(const core::model::Allocation& alloc);
 

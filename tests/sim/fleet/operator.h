@@ -2,44 +2,59 @@
 // An operator who sets the cluster up and runs procedures on it, and believes what they report.
 #pragma once
 
-#include <vector>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
 
-#include "tests/sim/fleet/fleet.h"
+#include "tests/sim/fleet/archive.h"
 
 namespace sim::fleet {
 
 class Operator {
  public:
-  explicit Operator(Fleet& fleet) : fleet_(fleet) {}
+  Operator(Fleet& fleet, Archive& archive) : fleet_(fleet), archive_(archive) {}
 
-  // Creates the volumes and registers the jobs.
+  // Joins the machines, creates the volumes and registers the jobs.
   void set_up();
   // Begins a procedure.
   void act(core::Rng& rng);
-  // No procedure begins from now on. Those that a restore has brought back are completed.
-  void calm();
+  // Call every second: brings back the machines that no procedure keeps out, for example after a restore.
+  void look();
   // A procedure that has not ended; empty if there is none.
   std::string unfinished() const;
 
-  // Keeps the state of a server for a later restore.
-  void save_backup();
-
  private:
+  void register_work();
+  void upgrade();
+  void rotate_ca();
+  // The CA is or was being replaced, and no restore has come between.
+  bool follows_rotation() const { return rotation_ == fleet_.observed.restores(); }
+  void restore(core::Rng& rng);
+  void send_backup(const std::shared_ptr<const core::Bytes>& database, std::uint64_t attempt,
+                   std::size_t sent);
+
+  // operator_machines.cpp
   // Null if too few machines would be left for the jobs.
   Machine* take_machine(core::Rng& rng);
-  // `then` is told whether the drain has promised a complete hand-over.
-  void drain(Machine& machine, core::Duration deadline, std::function<void(bool)> then);
+  void join(Machine& machine);
+  void admit(Machine& machine, const std::string& secret);
   void maintain(Machine& machine, core::Rng& rng);
-  void put_to_work(Machine& machine);
+  void remove(Machine& machine, core::Rng& rng);
+  void await_removal(Machine& machine, core::Instant begun, std::uint64_t restores, core::Duration pause);
+  void revoke(Machine& machine, core::Rng& rng);
+  void clone(Machine& machine, core::Rng& rng);
   void rename(Machine& machine);
-  void upgrade();
-  void restore(core::Rng& rng);
-  void send_backup(std::size_t backup, std::uint64_t attempt, std::size_t sent);
+  void put_to_work(Machine& machine);
+  bool is_locked_out(const Machine& machine) const;
+  void revoke_unused_members();
 
   Fleet& fleet_;
-  std::vector<core::Bytes> backups_;
+  Archive& archive_;
   bool restoring_ = false;
-  std::uint64_t attempts_ = 0;
+  std::optional<std::uint64_t> rotation_;  // the number of restores when it began
+  std::uint64_t serial_ = 0;               // of tickets, members and restores
+  std::set<std::string> joining_;          // members whose admission is not answered yet
 };
 
 }  // namespace sim::fleet

@@ -29,7 +29,7 @@ class Registrar {
   std::string check_outcome(bool accepted) const;
 
   Fleet& fleet_;
-  std::optional<Registration> registration_;
+  std::optional<core::server::CsiRegistration> registration_;
   Registration::Volume wanted_;
   core::server::CsiVolumeBefore before_;
   std::uint64_t count_ = 0, restores_ = 0;

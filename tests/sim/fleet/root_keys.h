@@ -31,7 +31,7 @@ class RootKeys {
     Node& node;
     std::set<std::string> readable = {};  // on its disk
     std::uint64_t life = 0;               // of `duties`
-    std::unique_ptr<Duties> duties = {};
+    std::unique_ptr<core::server::RootKeyDuties> duties = {};
     std::pair<std::size_t, bool> seen = {};  // the number of keys, and whether it led
   };
 

@@ -7,6 +7,7 @@
 
 #include "tests/sim/faults.h"
 #include "tests/sim/fleet/checkers.h"
+#include "tests/sim/fleet/detection.h"
 #include "tests/sim/fleet/mishaps.h"
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
@@ -19,7 +20,7 @@ using namespace std::chrono_literals;
 
 // Procedures and timeouts take longer than elections, so the faulty phase is this many times as long.
 constexpr int kStretch = 3;
-constexpr core::Duration kWritePause = 1s, kSettlePause = 1s, kSetUpMost = 2min;
+constexpr core::Duration kTick = 1s, kSettlePause = 1s, kSetUpMost = 2min;
 // The claim of a lost allocation is released after five minutes.
 constexpr core::Duration kHealingMost = 8min;
 // Converged means at this many looks in a row.
@@ -38,6 +39,7 @@ Options draw_servers(core::Rng& rng, std::size_t servers) {
   out.snapshot_every = 5000;
   out.election = 1500ms;
   out.spread = rng.chance(500);
+
   return out;
 }
 
@@ -51,7 +53,8 @@ class History {
   Outcome run(const std::vector<Strike>& strikes, core::Duration trouble) {
     set_up();
     if (world_.broken().empty()) {
-      operator_.save_backup();
+      archive_.begin_trouble();
+      archive_.save();
       for (const auto& one : strikes)
         if (const auto at = one.at.time_since_epoch(); at < trouble)
           world_.after(at * kStretch, [this, seed = one.seed] { strike(core::Rng(seed)); });
@@ -66,28 +69,36 @@ class History {
     if (options_.servers > 1 && world_.rng().chance(400))
       for (const auto& server : cluster_.nodes()) server->set_level(core::kLevel3);
     cluster_.start();
-    for (auto left = 3 + world_.rng().below(2); left > 0; --left) {
+    for (auto left = 3 + world_.rng().below(2); left > 0; --left)
       fleet_.machines.push_back(std::make_unique<Machine>(fleet_, fleet_.machines.size() + 1));
-      fleet_.machines.back()->start();
-    }
     operator_.set_up();
     keys_.set_up();
-    write();
+    archive_.set_up();
+    tick();
     settle(kSetUpMost, "the cluster is not set up: ");
   }
 
-  void write() {
+  void tick() {
+    world_.after(kTick, [this] { tick(); });
+    for (const auto& server : cluster_.nodes())
+      if (!server->server_up() && world_.rng().chance(150)) cluster_.start(*server);
+    if (!fleet_.observed.begun()) return;
     for (const auto& machine : fleet_.machines) machine->write();
-    world_.after(kWritePause, [this] { write(); });
+    fleet_.authority.look();
+    detection_.look();
+    operator_.look();
+    fleet_.require(fleet_.authority.check_servers_valid());
+    fleet_.require(check_one_identity(fleet_));
   }
 
   void strike(core::Rng rng) {
     const auto kind = rng.below(100);
     if (kind < 10) return faults_.start({{world_.now(), rng.next()}});
-    if (kind < 35) return mishaps_.strike_machine(rng);
-    if (kind < 55) return mishaps_.strike_task(rng);
-    if (kind < 60) return keys_.rotate(rng);
-    if (kind < 68) return registrar_.enroll(rng);
+    if (kind < 30) return mishaps_.strike_machine(rng);
+    if (kind < 48) return mishaps_.strike_task(rng);
+    if (kind < 51) return keys_.rotate(rng);
+    if (kind < 53) return fleet_.authority.spoil(rng);
+    if (kind < 60) return registrar_.enroll(rng);
     operator_.act(rng);
   }
 
@@ -97,7 +108,7 @@ class History {
     faults_.stop();
     cluster_.heal();
     mishaps_.heal();
-    operator_.calm();
+    archive_.calm();
     settle(kHealingMost, "after healing: ");
   }
 
@@ -125,7 +136,9 @@ class History {
   Faults faults_{world_, cluster_, options_.faults};
   Fleet fleet_{world_, cluster_};
   Mishaps mishaps_{fleet_};
-  Operator operator_{fleet_};
+  Archive archive_{fleet_};
+  Detection detection_{fleet_};
+  Operator operator_{fleet_, archive_};
   RootKeys keys_{fleet_};
   Registrar registrar_{fleet_};
 };

@@ -26,8 +26,9 @@ core::server::Config config_for(const core::ServerId& id, const Options& options
   config.workers = 2;
   config.evals_per_batch = 4;
   config.min_heartbeat_ttl = 5s;
-  config.heartbeat_grace = 5s;
-  config.failover_heartbeat_ttl = 15s;
+  config.heartbeat_grace = kHeartbeatGrace;
+  config.failover_heartbeat_ttl = config.restore_heartbeat_ttl = 15s;
+
   config.snapshot_every = options.snapshot_every;
   config.cluster_created = created;
   config.scheduler.preemption = {.system = true, .sysbatch = true, .batch = true, .service = true};
@@ -87,9 +88,10 @@ core::Status Node::start() {
   check_rows();
   world_.say(name_ + " starts at " + std::to_string(machine_->applied().index.value) + " of " +
              std::to_string(log_->last().index.value));
-  server_ = std::make_unique<core::server::Server>(config_for(id_, options_, !machine_->cluster_id().empty()),
-                                                   std::move(recovered->raft), machine_->view(), rng_.fork(),
-                                                   core::Logger{});
+  auto config = config_for(id_, options_, !machine_->cluster_id().empty());
+  config.backups = backup_schedule;
+  server_ = std::make_unique<core::server::Server>(std::move(config), std::move(recovered->raft),
+                                                   machine_->view(), rng_.fork(), core::Logger{});
   saving_.emplace();
   storing_ = std::make_unique<core::server::Storing>(machine_->view()->index());
   forwarding_ = std::make_unique<core::server::Forwarding>(rng_.fork());
@@ -245,6 +247,7 @@ void Node::carry_out(core::server::Output& out) {
     if (const auto* change = std::get_if<core::raft::PeerChangeDone>(&operation))
       if (auto asked = changes_.extract(change->ticket)) asked.mapped()(change->status);
   if (out.take_snapshot) later(options_.timings.apply, [this] { take_snapshot(); });
+  if (on_backups) on_backups(*this, out.backups);
   wake_queries(out.woken);
   look_at_leadership(out.leadership);
 }

@@ -28,6 +28,7 @@ namespace sim {
 
 // Small, so that a restarted server reads most of its log from disk.
 inline constexpr std::size_t kTailBytes = 64 * 1024;
+inline constexpr core::Duration kHeartbeatGrace = std::chrono::seconds(5);
 
 class Node {
  public:
@@ -109,6 +110,10 @@ class Node {
   void barrier(AnswerDone done);
   // `follower` is called with each batch that this server has applied.
   void follow(std::function<void(const core::server::Applied&)> follower) { follower_ = std::move(follower); }
+  // Each start takes the schedule. `on_backups` is given the work, and must not call into this server.
+  core::server::backup::Schedule backup_schedule;
+  std::function<void(Node&, core::server::backup::Output&)> on_backups;
+  void tell_backups(core::server::backup::Input input) { feed(std::move(input)); }
   // An input that the agent makes of what it knows itself, for example from gossip.
   void inform(core::server::Input input) { feed(std::move(input)); }
   // What a query found in the database: the newest entry that it includes, and the answer's index.
