@@ -22,6 +22,7 @@ Test
   make sim SEED=4711         replay one history; SIM_SEEDS=n: run n of them
   make sim-gossip            the same for gossip
   make sim-client            the same for one client
+  make sim-cluster           the same for servers, clients and their data
   make lint                  layering, format, clang-tidy, script linters
   make check-all             the steps that are due, or ONLY=step: all of the
                              above, also on a fresh Debian 12 and 13, and:
