@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // An operator who saves a snapshot and later restores it, through any server and while faults go on. In one
-// seed of four.
+// seed of four. And the scheduled backups of the servers, in another seed of four.
 #pragma once
 
+#include "tests/sim/scheduled_backups.h"
 #include "tests/sim/workload.h"
 
 namespace sim {
@@ -27,6 +28,7 @@ class Backups {
   bool active_;
   core::Bytes database_;
   std::uint64_t restores_ = 0, sent_ = 0, requests_ = 0;
+  ScheduledBackups scheduled_;
 };
 
 }  // namespace sim
