@@ -41,7 +41,7 @@ core::Status check_stranded(const Call& call, const RemovalPlan& plan) {
   call.say("The removal of " + plain_word(plan.machine.name) + " strands:");
   for (const auto& one : plan.stranded) call.say("  - " + plain_word(one.text));
   const auto lost = std::ranges::find_if(plan.stranded, &core::server::Stranded::needs_force);
-  if (lost == plan.stranded.end() || call.has("force")) return core::ok_status();
+  if (lost == plan.stranded.end() || plan.under_way || call.has("force")) return core::ok_status();
   return core::Error{
       core::Errc::conflict,
       "data could be lost, as listed above. Move the data, or add -force to remove the machine anyway"};

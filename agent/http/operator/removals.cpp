@@ -23,7 +23,7 @@ struct RemovalRequest {
   }
 };
 
-using OnRemovalPlan = std::function<void(const cs::RemovalPlan&, const core::model::StateView&)>;
+using OnRemovalPlan = std::function<void(const cs::RemovalPlan&)>;
 
 core::Result<cs::JobGroups> unplaced_groups(const core::Result<cs::QueryAnswer>& answer) {
   cs::JobGroups groups;
@@ -37,7 +37,7 @@ core::Result<cs::JobGroups> unplaced_groups(const core::Result<cs::QueryAnswer>&
 void add_stranded(const Call& call, cs::RemovalPlan plan,
                   const std::shared_ptr<const core::model::StateView>& view, const OnRemovalPlan& then) {
   plan.by_leader = core::model::cluster_level(*view) >= core::kLevel4;
-  if (!view->node(plan.machine.node)) return then(plan, *view);
+  if (!view->node(plan.machine.node)) return then(plan);
   auto query = call.query(cs::Simulate{
       .drain = {plan.machine.node.text}, .region = call.region(), .now = call.api().streams.loop.wall()});
   if (!query.ok()) return call.fail(query.error());
@@ -45,7 +45,7 @@ void add_stranded(const Call& call, cs::RemovalPlan plan,
     const auto unplaced = unplaced_groups(answer);
     if (!unplaced.ok()) return call.fail(unplaced.error());
     plan.stranded = cs::stranded_by(*view, plan.machine.node, *unplaced);
-    then(plan, *view);
+    then(plan);
   });
 }
 
@@ -75,22 +75,21 @@ core::Status plan_removal(const Call& call) {
   const auto machine = call.request().query.get("machine");
   if (!machine || machine->empty()) return core::invalid("the query parameter \"machine\" is missing");
   with_removal_plan(call, std::string(*machine),
-                    [call](const cs::RemovalPlan& plan, const auto&) { call.ok(core::to_json(plan)); });
+                    [call](const cs::RemovalPlan& plan) { call.ok(core::to_json(plan)); });
   return core::ok_status();
 }
 
 core::Status start_removal(const Call& call) {
   TRY(const auto request, body_as<RemovalRequest>(call));
   if (request.machine.empty()) return core::invalid("Machine must be the name or the ID of a machine");
-  with_removal_plan(call, request.machine, [call, request](const cs::RemovalPlan& plan, const auto& view) {
+  with_removal_plan(call, request.machine, [call, request](const cs::RemovalPlan& plan) {
     const auto id = plan.machine.id();
     if (plan.done) return answer_removal(call, id);
     if (!plan.by_leader)
       return call.fail(
           {core::Errc::rejected, "the leader removes machines once all servers have release 0.4"});
-    const auto stored = core::model::find_removal(view, id);
     if (const auto safe = cs::check_nothing_lost(plan.stranded);
-        !safe.ok() && !request.force && !(stored && stored->active()))
+        !safe.ok() && !request.force && !plan.under_way)
       return call.fail(safe.error());
     call.submit(cs::RemoveMachine{plan.machine, request.deadline, request.force},
                 [call, id](const core::Result<cs::Answer>& answer) {

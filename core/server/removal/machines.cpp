@@ -146,7 +146,8 @@ Result<RemovalPlan> plan_of_removed(const Inventory& inventory, std::string_view
     return invalid("no machine has this name; `nomad cluster members` lists the machines");
   RemovalPlan plan;
   plan.machine = found->machine;
-  plan.done = !found->active();
+  plan.under_way = found->active();
+  plan.done = !plan.under_way;
   return plan;
 }
 
@@ -172,6 +173,9 @@ Result<RemovalPlan> plan_removal(const Inventory& inventory, std::string_view te
     plan.holds_keys = machine.member->role == MemberRole::server;
     plan.address = machine.member->address;
   }
+  plan.under_way = std::ranges::any_of(inventory.removals, [&](const model::Removal& removal) {
+    return removal.active() && removal.machine.id() == plan.machine.id();
+  });
   std::size_t voters = 0, healthy = 0;
   for (const auto& other : machines) {
     if (other.server == nullptr || other.server == machine.server || !other.server->voter) continue;
@@ -180,7 +184,7 @@ Result<RemovalPlan> plan_removal(const Inventory& inventory, std::string_view te
     ++healthy;
     if (other.member != nullptr) plan.other_server = other.member->address;
   }
-  if (machine.server != nullptr && healthy * 2 <= voters)
+  if (!plan.under_way && machine.server != nullptr && healthy * 2 <= voters)
     return invalid("no majority of healthy servers would be left");
   return plan;
 }

@@ -42,6 +42,7 @@ struct RemovalPlan {
   std::string address;       // of its HTTP port, if it is a member
   std::string other_server;  // the HTTP address of a healthy server that stays; empty: none is known
   bool done = false;         // the machine has been removed already
+  bool under_way = false;    // its removal has been started
   std::vector<Stranded> stranded = {};
   bool by_leader = false;  // the cluster's feature level allows RemoveMachine
   template <class Visit>
@@ -51,6 +52,7 @@ struct RemovalPlan {
     visit("Address", &RemovalPlan::address);
     visit("OtherServer", &RemovalPlan::other_server);
     visit("Done", &RemovalPlan::done);
+    visit("UnderWay", &RemovalPlan::under_way);
     visit("Stranded", &RemovalPlan::stranded);
     visit("ByLeader", &RemovalPlan::by_leader);
   }
