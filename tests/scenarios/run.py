@@ -17,10 +17,11 @@ import images
 import moving
 import reaching
 import recipes
+import removal
 import restoring
 import runner
 
-MODULES = [cluster, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, images]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))
