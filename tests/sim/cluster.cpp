@@ -64,7 +64,7 @@ void Cluster::start() {
 }
 
 void Cluster::start(Node& node) {
-  if (node.server_up()) return;
+  if (node.server_up() || retired(node)) return;
   const auto started = node.start();
   if (!started.ok()) {
     world_.say(node.name() + " does not start: " + started.error().detail);
@@ -80,6 +80,10 @@ void Cluster::start(Node& node) {
                   [&](const auto& one) { return one.get() == &node; });
   membership_.start(node, founds ? options_.founders : 0);
   watch(node, {});
+}
+
+void Cluster::retire(Node& node) {
+  if (retired_.insert(&node).second && node.server_up()) node.cut_power(test::kCrashes[0]);
 }
 
 // Repeats until the server has got all lost data back.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "tests/sim/membership.h"
@@ -21,6 +22,9 @@ class Cluster {
   // Starts a server that is down. If a disk call fails during the start it stays down; if it reports corrupt
   // files without a reason, the run has failed.
   void start(Node& node);
+  // Switches a server off for good.
+  void retire(Node& node);
+  bool retired(const Node& node) const { return retired_.contains(&node); }
   // Ends all faults, starts all servers, and soon makes those members again that operators removed.
   void heal();
 
@@ -56,6 +60,7 @@ class Cluster {
   Network network_;
   Membership membership_;
   std::vector<std::unique_ptr<Node>> nodes_;
+  std::set<const Node*> retired_;
 };
 
 }  // namespace sim

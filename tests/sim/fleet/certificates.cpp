@@ -154,7 +154,8 @@ std::string Authority::check_trust() const {
   const auto phase = core::server::ca_rotation_of(state).phase;
   if (phase == core::model::CaPhase::none) return "";
   std::vector<const Certificate*> members;
-  for (const auto& server : servers_) members.push_back(&server.certificate);
+  for (const auto& server : servers_)
+    if (!fleet_.cluster.retired(server.node)) members.push_back(&server.certificate);
   for (const auto& machine : fleet_.machines) members.push_back(&machine->certificate);
   std::erase_if(members, [&](const Certificate* one) {
     const auto standing = core::server::standing_of(state, one->member.id, false);

@@ -160,6 +160,12 @@ std::string check_removed(const Machine& machine) {
   return standing.removed ? "" : "I23: " + machine.name + " is removed, but its certificate is not revoked";
 }
 
+std::string check_no_vote(const core::ServerId& server, const Fleet& fleet) {
+  const auto* leader = fleet.cluster.leader();
+  const bool listed = leader != nullptr && leader->server().status().configuration.find(server) != nullptr;
+  return listed ? "I23: a removed server is still one of the cluster's" : "";
+}
+
 std::string check_tasks_ended(const Machine& machine) {
   const auto running = machine.running();
   return running.empty()

@@ -26,6 +26,9 @@ std::string check_handed_over(const Machine& machine);
 // I22 to I24, from the end of a removal: the machine has no host volume, no node and no certificate.
 std::string check_removed(const Machine& machine);
 
+// I23, at the end of a removal: its server is not in the configuration of Raft.
+std::string check_no_vote(const core::ServerId& server, const Fleet& fleet);
+
 // I24, some seconds after a machine has learned that it is removed: it runs nothing.
 std::string check_tasks_ended(const Machine& machine);
 // I24, when a clone is registered: the machine that it was made of was silent or down.

@@ -19,9 +19,10 @@ void Detection::look() {
   const auto works = [](const auto& server) { return server->alive() && !server->paused(); };
   for (const auto& server : servers)
     if (works(server)) give_hints(*server);
+  const auto steady = [&](const auto& server) { return works(server) || fleet_.cluster.retired(*server); };
   const auto* leader = fleet_.cluster.leader();
   const std::pair reign(leader ? leader->server().status().term : core::Term{}, fleet_.observed.restores());
-  if (std::exchange(reign_, reign) != reign || leader == nullptr || !std::ranges::all_of(servers, works))
+  if (std::exchange(reign_, reign) != reign || leader == nullptr || !std::ranges::all_of(servers, steady))
     steady_since_ = fleet_.world.now();
   for (const auto& machine : fleet_.machines) {
     if (machine->answers()) answered_at_[machine->name] = fleet_.world.now();

@@ -57,6 +57,7 @@ Machine::~Machine() = default;
 void Machine::start() {
   if (agent) return;
   fleet.world.say("the agent of " + name + " starts");
+  if (server() == nullptr) set_attribute(node, core::model::kServerAttribute, "");
   set_attribute(node, core::model::kInstanceAttribute, name + ", boot " + std::to_string(boots));
   agent = std::make_unique<Agent>(*this);
 }
@@ -76,6 +77,13 @@ void Machine::switch_off() {
   }
   mounts.clear();
   ++boots;
+}
+
+Node* Machine::server() const {
+  for (const auto& one : fleet.cluster.nodes())
+    if (node.attributes.find(core::model::kServerAttribute) == one->id().text && !fleet.cluster.retired(*one))
+      return one.get();
+  return nullptr;
 }
 
 bool Machine::answers() const { return agent && !agent->paused() && !cut_off; }

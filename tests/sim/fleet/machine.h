@@ -32,6 +32,8 @@ struct Machine {
   void start();
   void kill_agent();
   void switch_off();
+  // The server that runs on this machine; null if there is none.
+  Node* server() const;
   // Whether its agent would answer another machine now.
   bool answers() const;
 

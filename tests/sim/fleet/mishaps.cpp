@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/mishaps.h"
 
-#include "core/model/node/advertised.h"
 #include "tests/sim/fleet/agent.h"
 
 namespace sim::fleet {
@@ -22,7 +21,8 @@ void Mishaps::strike_machine(core::Rng& rng) {
     machine.kill_agent();
   } else if (kind < 50) {
     machine.switch_off();
-    cut_power_of_server(machine);
+    if (auto* const server = machine.server(); server != nullptr && server->alive())
+      server->cut_power(test::kCrashes[0]);
   } else if (kind < 70) {
     fleet_.world.say("the agent of " + machine.name + " is paused");
     machine.agent->pause();
@@ -35,12 +35,6 @@ void Mishaps::strike_machine(core::Rng& rng) {
   }
   const auto most = rng.chance(500) ? kShortMishap : kLongMishap;
   fleet_.world.after(rng.jitter(most), [this, &machine] { heal(machine); });
-}
-
-void Mishaps::cut_power_of_server(const Machine& machine) {
-  for (const auto& server : fleet_.cluster.nodes())
-    if (server->alive() && machine.node.attributes.find(core::model::kServerAttribute) == server->id().text)
-      server->cut_power(test::kCrashes[0]);
 }
 
 void Mishaps::strike_task(core::Rng& rng) {

@@ -19,7 +19,6 @@ class Mishaps {
 
  private:
   void heal(Machine& machine);
-  void cut_power_of_server(const Machine& machine);
 
   Fleet& fleet_;
   std::uint64_t edition_ = 0;

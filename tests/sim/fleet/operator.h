@@ -47,6 +47,7 @@ class Operator {
   void rename(Machine& machine);
   void put_to_work(Machine& machine);
   bool is_locked_out(const Machine& machine) const;
+  void retire_removed_servers();
   void revoke_unused_members();
 
   Fleet& fleet_;

@@ -120,8 +120,11 @@ void Operator::remove(Machine& machine, core::Rng& rng) {
     machine.kept_off = true;
     machine.switch_off();
   }
+  const auto* server = machine.host_volume ? nullptr : machine.server();
   const core::server::RemoveMachine command{
-      .machine = {machine.node.name, machine.certificate.member.id, machine.node.id, {}}, .force = force};
+      .machine = {machine.node.name, machine.certificate.member.id, machine.node.id,
+                  server ? server->id() : core::ServerId{}},
+      .force = force};
   fleet_.submit(command, [this, &machine, begun = fleet_.world.now(), restores = fleet_.observed.restores(),
                           pause = rng.jitter(kOutOfServiceMost)](const core::Result<Answer>& answer) {
     answer.ok() ? await_removal(machine, begun, restores, pause) : put_to_work(machine);
@@ -138,6 +141,7 @@ void Operator::await_removal(Machine& machine, core::Instant begun, std::uint64_
     if (restored() || removal()->stage != core::model::RemovalStage::done) return put_to_work(machine);
     fleet_.world.say(machine.name + " is removed");
     fleet_.require(check_removed(machine));
+    fleet_.require(check_no_vote(removal()->machine.server, fleet_));
     machine.retired = !machine.kept_off && !fleet_.observed.was_down(machine.node.id, begun);
     if (machine.retired) fleet_.require(check_handed_over(machine));
     fleet_.world.after(pause, [=, this, &machine] {
@@ -182,16 +186,26 @@ bool Operator::is_locked_out(const Machine& machine) const {
   return !own.valid(fleet_.world.wall()) || machine.agent->removed() ||
          std::ranges::none_of(fleet_.cluster.nodes(), [&](const auto& server) {
            const auto& theirs = fleet_.authority.of(*server);
-           return own.trusts(theirs.issuer) && theirs.trusts(own.issuer);
+           return !fleet_.cluster.retired(*server) && own.trusts(theirs.issuer) && theirs.trusts(own.issuer);
          });
+}
+
+void Operator::retire_removed_servers() {
+  for (const auto& removal : core::model::removals_of(fleet_.observed.state()))
+    for (const auto& server : fleet_.cluster.nodes())
+      if (removal.stage == core::model::RemovalStage::done && removal.machine.server == server->id())
+        fleet_.cluster.retire(*server);
 }
 
 // They are left by failed joins and by restores, and would hold up a rotation of the CA.
 void Operator::revoke_unused_members() {
   for (const auto& member : core::server::members_of(fleet_.observed.state())) {
     const auto holds = [&](const auto& machine) { return machine->certificate.member.id == member.id; };
-    if (!member.removed && member.role == core::model::MemberRole::client && !joining_.contains(member.id) &&
-        std::ranges::none_of(fleet_.machines, holds))
+    const auto serves = [&](const auto& server) {
+      return server->name() == member.id && !fleet_.cluster.retired(*server);
+    };
+    if (!member.removed && !joining_.contains(member.id) && std::ranges::none_of(fleet_.machines, holds) &&
+        std::ranges::none_of(fleet_.cluster.nodes(), serves))
       fleet_.submit(core::server::RevokeMember{member.id}, ignore_answer);
   }
 }
