@@ -95,6 +95,7 @@ core::Status print_client_state(const std::string& data_dir,
 
 // What the configuration in a directory says about its machine.
 struct MachineSetup {
+  std::string configuration;       // the directory
   std::string name, http_address;  // as advertised
   bool server = false;
   std::string data_dir, state_dir, alloc_dir, host_volumes_dir;
@@ -102,7 +103,7 @@ struct MachineSetup {
 };
 core::Result<MachineSetup> read_setup(const std::string& configuration);
 // Kills the tasks that the agent has left, and deletes the state of its server and its client. Host volumes,
-// the directories of allocations and a copy of secrets.keyring stay. REQUIRES: the agent does not run.
+// the directories of allocations and a copy of secrets.keyring stay. Errc::in_use: an agent runs.
 core::Status reset_machine(const MachineSetup& setup, const Console& console);
 // Errc::invalid if reset_machine() would delete a volume.
 core::Status check_reset(const MachineSetup& setup);
