@@ -3,6 +3,9 @@
 // the sidecars, each after its shutdown delay. Poststop tasks do not count.
 #pragma once
 
+#include <optional>
+
+#include "core/model/alloc/alloc.h"
 #include "core/model/job/job.h"
 
 namespace core::model {
@@ -11,5 +14,7 @@ namespace core::model {
 Duration signal_delay(const TaskGroup& group, const Task& task);
 // The latest time at which the last task is killed.
 Duration stop_time(const TaskGroup& group);
+// With stop_on_client_after: the time from when the allocation's node is down until all its tasks have ended.
+std::optional<Duration> time_to_end_unheard(const Allocation& alloc);
 
 }  // namespace core::model
