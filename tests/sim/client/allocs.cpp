@@ -97,9 +97,7 @@ void draw_surroundings(core::model::Allocation& alloc, core::model::TaskGroup& g
   alloc.previous_allocation = core::AllocId{"elsewhere"};
 }
 
-}  // namespace
-
-core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core::Rng& rng) {
+core::model::Allocation numbered_alloc(std::size_t number, core::WallTime now) {
   core::model::Allocation alloc;
   alloc.id = {"alloc-" + std::to_string(number)};
   alloc.job_id = {"job-" + std::to_string(number)};
@@ -112,6 +110,24 @@ core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core:
     port.value = 1024 + static_cast<std::int64_t>(number);
   });
   alloc.create_time = now;
+  return alloc;
+}
+
+}  // namespace
+
+core::model::Allocation draw_plain_service(std::size_t number, core::WallTime now, core::Rng& rng) {
+  auto alloc = numbered_alloc(number, now);
+  core::model::Job job;
+  job.id = alloc.job_id;
+  job.type = "service";
+  auto& group = job.groups.emplace_back(draw_group(rng));
+  if (rng.chance(500)) group.stop_after_client_disconnect = 2s + rng.jitter(20s);
+  alloc.job = std::make_shared<const core::model::Job>(std::move(job));
+  return alloc;
+}
+
+core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core::Rng& rng) {
+  auto alloc = numbered_alloc(number, now);
   core::model::Job job;
   job.id = alloc.job_id;
   job.type = rng.chance(500) ? "batch" : "service";

@@ -20,6 +20,8 @@ inline constexpr const char* kIdentityFile = "secrets/nomad_token";
 inline constexpr std::chrono::seconds kIdentityTtl{30};
 
 core::model::Allocation draw_alloc(std::size_t number, core::WallTime now, core::Rng& rng);
+// A service of processes that needs no neighbour. Every second has stop_on_client_after.
+core::model::Allocation draw_plain_service(std::size_t number, core::WallTime now, core::Rng& rng);
 inline const core::model::TaskGroup& group_of(const core::model::Allocation& alloc) {
   return alloc.job->groups.front();
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/client/task_events.h"
+#include "core/model/alloc/stop_time.h"
 #include "tests/sim/client/allocs.h"
 
 namespace sim::client {
@@ -15,6 +16,16 @@ using core::model::TaskStatus;
 // The leader, the other tasks and the sidecars are stopped one after the other, and a start that is under way
 // is answered first.
 constexpr core::Duration kStoppedWithin = 3 * kKillTimeout + std::chrono::seconds(2);
+
+// A client asks servers that were away again after up to a minute, and it first fetches what has changed.
+bool may_lack_servers(const Machine& machine) {
+  return machine.servers.away_until() > core::Instant{} &&
+         machine.world.now() < machine.servers.away_until() + std::chrono::seconds(90);
+}
+
+bool is_poststop(const Allocation& alloc, const std::string& task) {
+  return core::client::role_of(*core::client::task_of(alloc, task)) == core::client::Role::poststop;
+}
 
 // No value for what the servers have stopped: its poststop tasks run to their end.
 std::optional<core::WallTime> limit_of(const Allocation& alloc) {
@@ -49,6 +60,34 @@ std::string check_start_order(const Allocation& alloc, const Servers& servers, c
         has_process(other, processes))
       return alloc.id.text + " starts while " + id.text + ", which has its name or port, runs";
   return "";
+}
+
+std::string check_launch(const core::client::StartTask& order, const Machine& machine) {
+  const auto& [id, task] = order.task;
+  if (machine.servers.given_away(id) && !is_poststop(*order.alloc, task) && !may_lack_servers(machine))
+    return id.text + " starts after the servers have given it to another node";
+  for (const auto& saved : machine.disk.allocs)
+    if (saved.alloc->id == id && saved.tasks.contains(task) && saved.tasks.at(task).run >= order.run)
+      return "";
+  return id.text + " starts before that is recorded";
+}
+
+std::string check_lease(const Allocation& alloc, const Machine& machine) {
+  const auto time = core::model::time_to_end_unheard(alloc);
+  if (!time || machine.world.now() < machine.servers.heard_at() + Servers::kTtl + Servers::kGrace + *time)
+    return "";
+  for (const auto& task : group_of(alloc).tasks)
+    if (!is_poststop(alloc, task.name) && machine.processes.runs({alloc.id, task.name}))
+      return alloc.id.text + " runs when the servers may start its replacement";
+  return "";
+}
+
+std::string check_stopped(const Allocation& alloc, const Host* host, const Machine& machine) {
+  if (!alloc.server_terminal() || host == nullptr || may_lack_servers(machine)) return "";
+  const auto since = std::max(host->up_since(), machine.servers.stopped_at(alloc.id));
+  return machine.world.now() - since > std::chrono::seconds(8) && machine.processes.runs({alloc.id, kMain})
+             ? alloc.id.text + " still runs long after the servers have stopped it"
+             : "";
 }
 
 std::string check_ended(const Allocation& alloc, const Processes& processes) {

@@ -15,6 +15,13 @@ std::string check_start(const core::client::StartTask& order, core::WallTime now
 // No task is started while an earlier allocation with the same name or port has a process, here or elsewhere.
 std::string check_start_order(const core::model::Allocation& alloc, const Servers& servers,
                               const Processes& processes);
+// No task but a poststop task is launched when the servers have given its work away while the agent was gone
+// or paused, unless they could not be asked. Nor is one launched before that is recorded.
+std::string check_launch(const core::client::StartTask& order, const Machine& machine);
+// With stop_on_client_after no process is left when the servers may start the replacement.
+std::string check_lease(const core::model::Allocation& alloc, const Machine& machine);
+// An agent that reaches the servers soon ends the main task of what they have stopped, also on a full disk.
+std::string check_stopped(const core::model::Allocation& alloc, const Host* host, const Machine& machine);
 // The servers learn of an allocation's end only when none of its processes is left.
 std::string check_ended(const core::model::Allocation& alloc, const Processes& processes);
 // Soon after max_run_duration no process is left, if an agent was there to end it. No allocation fails for

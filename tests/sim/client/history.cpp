@@ -24,6 +24,7 @@ std::vector<Strike> plan(core::Rng rng) {
 History::History(std::uint64_t seed, const Setup& setup)
     : world_(seed),
       rng_(world_.rng().fork()),
+      outages_(seed % 4 == 3),
       calm_at_(setup.trouble),
       planned_(plan(world_.rng().fork())),
       strikes_(setup.only ? pick(planned_, *setup.only) : planned_),
@@ -73,6 +74,10 @@ void History::clear_out() {
   if (auto breach = check_nothing_left(*host_, machine_); !breach.empty()) world_.fail(std::move(breach));
 }
 
+core::model::Allocation History::draw() {
+  return (outages_ ? draw_plain_service : draw_alloc)(servers_.allocs().size(), world_.wall(), rng_);
+}
+
 void History::user() {
   if (world_.now() >= calm_at_) return;
   if (rng_.chance(400)) world_.after(rng_.jitter(kUserPause), [this] { machine_.consul.change_key(); });
@@ -84,7 +89,7 @@ void History::user() {
     servers_.stop(one.id);
     if (replaced) replace(one);
   } else {
-    auto alloc = draw_alloc(allocs.size(), world_.wall(), rng_);
+    auto alloc = draw();
     if (rng_.chance(200)) servers_.stop_elsewhere(alloc.name, rng_.jitter(20s));
     servers_.place(std::move(alloc));
   }
@@ -93,7 +98,7 @@ void History::user() {
 
 // The successor has the name or the port of the old allocation, and may itself be replaced before it starts.
 void History::replace(const core::model::Allocation& old) {
-  auto next = draw_alloc(servers_.allocs().size(), world_.wall(), rng_);
+  auto next = draw();
   if (rng_.chance(700))
     next.name = old.name;
   else
@@ -110,6 +115,7 @@ void History::replace(const core::model::Allocation& old) {
 }
 
 void History::strike(core::Rng rng) {
+  if (outages_) return strike_outage(rng);
   const auto length = rng.jitter(rng.chance(500) ? 500ms : 8s);
   const auto kind = rng.below(100);
   if (kind < 35) return kill_agent(length);
@@ -129,6 +135,7 @@ void History::strike(core::Rng rng) {
 void History::kill_agent(core::Duration length) {
   world_.say("the agent is killed");
   machine_.disturbed_until = std::max(machine_.disturbed_until, world_.now() + length);
+  machine_.lost_records = machine_.lost_records || (host_ && host_->cannot_save());
   host_.reset();
   world_.after(length, [this] {
     if (!host_) host_ = std::make_unique<Host>(machine_);
@@ -137,10 +144,13 @@ void History::kill_agent(core::Duration length) {
 
 void History::look_around() {
   const auto& processes = machine_.processes;
+  if (outages_) watch_absence();
   for (const auto& [id, alloc] : servers_.allocs())
     for (const auto& breach :
          {check_time_limit(alloc, host_.get(), processes, world_),
-          check_health(alloc, processes, world_.wall()), check_ended(alloc, processes),
+          check_health(alloc, processes, world_.wall()),
+          machine_.lost_records ? "" : check_ended(alloc, processes), check_lease(alloc, machine_),
+          outages_ ? check_stopped(alloc, host_.get(), machine_) : "",
           processes.runs({id, kMain}) ? check_surroundings(alloc, machine_) : "",
           check_credentials_in_use(alloc, machine_), check_identity_change(alloc, host_.get(), machine_),
           check_service_health(alloc, host_.get(), machine_)})

@@ -28,13 +28,20 @@ class History {
   void replace(const core::model::Allocation& old);
   void strike(core::Rng rng);
   void kill_agent(core::Duration length);
+  // outages.cpp
+  void strike_outage(core::Rng rng);
+  void pause_agent(core::Duration length);
+  void watch_absence();
+
+  core::model::Allocation draw();
   void look_around();
   void await_settled();
   void clear_out();
 
   World world_;
   core::Rng rng_;
-  core::Instant calm_at_;
+  bool outages_;  // plain services and long outages, in place of neighbours and their faults
+  core::Instant calm_at_, present_at_{};
   std::vector<Strike> planned_, strikes_;
   Machine machine_;
   Servers& servers_ = machine_.servers;

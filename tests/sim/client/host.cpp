@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/client/unsaved.h"
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/client/checkers.h"
 #include "tests/support/client_disk.h"
@@ -25,7 +26,9 @@ Host::Host(Machine& machine)
       client_({}, machine.disk, timers_.rng().fork(), {}, {world_.now(), world_.wall()}),
       hooks_(machine,
              {[this](const cc::Input& input) { feed(input); },
-              [this](std::function<void()> then) { in_turn(last_save_, std::move(then)); }},
+              [this](std::function<void()> then) {
+                in_turn(last_save_, [this, then] { in_turn(last_action_, then); });
+              }},
              [this](const core::AllocId& id, core::WallTime restarted) {
                return cc::hooks::condition_of(client_.alloc(id), services_.machine().results(id), restarted,
                                               world_.wall());
@@ -66,9 +69,25 @@ void Host::in_turn(core::Instant& last, std::function<void()> event) {
 
 void Host::feed(const cc::Input& input) {
   inputs_.push_back(input);
-  if (inputs_.size() > 1) return;
+  drain_inputs();
+}
+
+void Host::drain_inputs() {
+  if (paused() || std::exchange(stepping_, true)) return;
   for (; !inputs_.empty(); inputs_.pop_front()) step(inputs_.front());
+  stepping_ = false;
   wake();
+  launch_allowed();
+}
+
+// What was about to be launched comes first, as it may after SIGCONT.
+void Host::pause(core::Duration length) {
+  up_since_ = std::max(up_since_, world_.now() + length);
+  timers_.in(length, [this] {
+    launch_allowed();
+    drain_inputs();
+    write();
+  });
 }
 
 void Host::step(const cc::Input& input) {
@@ -79,10 +98,12 @@ void Host::step(const cc::Input& input) {
       if (auto breach = check_start(*order, world_.wall()); !breach.empty()) world_.fail(std::move(breach));
   for (const auto& transition : out.transitions) hooks_.tell(transition);
   for (const auto& request : out.send) send(request);
+  for (const auto& renewed : out.leases) machine_.processes.renew(renewed);
   if (!out.save.empty()) save(std::move(out.save));
   for (const auto& id : out.looked_at) {
     const auto* runner = client_.alloc(id);
-    if (runner != nullptr && runner->preparing() && runner->stopping()) setup_.tell(AllocSetup::Stopping{id});
+    if (runner != nullptr && runner->preparing() && runner->stopping())
+      setup_.tell(AllocSetup::Stopping{id, runner->hands_data_on()});
     observe_services(id);
   }
 }
@@ -106,14 +127,28 @@ void Host::send(const cc::Request& request) {
   });
 }
 
-// In two events, so that the agent can be killed between the records and their actions.
 void Host::save(cc::Save save) {
-  in_turn(last_save_, [this, records = std::move(save.records)] {
-    for (const auto& record : records) test::remember(machine_.disk, record);
+  std::ranges::move(save.records, std::back_inserter(unsaved_.records));
+  std::ranges::move(save.then, std::back_inserter(unsaved_.then));
+  in_turn(last_save_, [this] { write(); });
+}
+
+// The actions follow in another event, so that the agent can be killed between the records and them.
+void Host::write() {
+  if (paused()) return;
+  const bool full = world_.now() < machine_.full_until && (full_ || !unsaved_.records.empty());
+  cc::Overtaking due;
+  if (full && !unsaved_.records.empty()) {
+    due = cc::overtake_save(unsaved_.then, client_);
+  } else {
+    for (const auto& record : std::exchange(unsaved_.records, {})) test::remember(machine_.disk, record);
+    due.actions = std::exchange(unsaved_.then, {});
+  }
+  in_turn(last_action_, [this, due] {
+    for (const auto& action : due.actions) std::visit([this](const auto& one) { carry_out(one); }, action);
+    for (const auto& input : due.answers) feed(input);
   });
-  in_turn(last_save_, [this, actions = std::move(save.then)] {
-    for (const auto& action : actions) std::visit([this](const auto& one) { carry_out(one); }, action);
-  });
+  if (std::exchange(full_, full) != full) feed(cc::DiskChanged{full});
 }
 
 void Host::answer(cc::Input input) {
@@ -143,14 +178,31 @@ void Host::start_process(const cc::StartTask& order) {
     return answer(cc::TaskStartFailed{
         .task = order.task, .run = order.run, .error = {core::Errc::io, "no program"}, .recoverable = true});
   timers_.in(timers_.rng().jitter(kStartMost), [this, order] {
-    machine_.launch(order);
-    if (!world_.broken().empty()) return;
-    watch(order.task, *machine_.processes.find(order.task, order.run));
-    feed(cc::TaskStarted{order.task, order.run, {"{}"}});
+    launching_.insert_or_assign(order.task, order);
+    launch_allowed();
   });
 }
 
-// The start of a process is answered all the same.
+// A start that was given up before it came here is answered now.
+void Host::launch_allowed() {
+  if (paused() || !world_.broken().empty()) return;
+  const auto stopped = [&](const TaskId& id) { return client_.alloc(id.alloc)->task(id.task)->stopped(); };
+  const auto next = std::ranges::find_if(launching_, [&](const auto& one) {
+    return stopped(one.first) || client_.may_launch(one.first, {world_.now(), world_.wall()});
+  });
+  if (next == launching_.end()) return;
+  const auto order = launching_.extract(next).mapped();
+  if (stopped(order.task))
+    return feed(cc::TaskStartFailed{order.task, order.run, {core::Errc::unavailable, "cancelled"}});
+  if (auto breach = check_launch(order, machine_); !breach.empty()) return world_.fail(std::move(breach));
+  machine_.launch(order);
+  if (!world_.broken().empty()) return;
+  machine_.processes.renew({order.task, client_.lease(order.task)});
+  watch(order.task, *machine_.processes.find(order.task, order.run));
+  feed(cc::TaskStarted{order.task, order.run, {"{}"}});
+}
+
+// The start of a process is answered by launch_allowed().
 void Host::carry_out(const cc::GiveUpStart& order) {
   if (hooks_.cancel(order.task))
     return answer(cc::TaskStartFailed{order.task, order.run, {core::Errc::unavailable, "cancelled"}});

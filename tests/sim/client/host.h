@@ -18,6 +18,9 @@ class Host {
  public:
   explicit Host(Machine& machine);
 
+  // The client takes no step, and nothing is saved or launched, for this time. up_since() is its end.
+  void pause(core::Duration length);
+  bool cannot_save() const { return full_; }
   core::Instant up_since() const { return up_since_; }
   // Describes something that the agent still holds, renews or watches; empty if there is nothing.
   std::string leftover() const;
@@ -29,10 +32,14 @@ class Host {
   using Services = core::client::services::Services;
 
   void feed(const core::client::Input& input);
+  void drain_inputs();
+  bool paused() const { return world_.now() < up_since_; }
   void step(const core::client::Input& input);
   void wake();
   void send(const core::client::Request& request);
   void save(core::client::Save save);
+  void write();
+  void launch_allowed();
   void carry_out(const core::client::PrepareAlloc& order);
   void carry_out(const core::client::ReleaseAlloc& order) { setup_.tell(order); }
   void carry_out(const core::client::RemoveAlloc& order);
@@ -65,8 +72,12 @@ class Host {
   core::Instant up_since_;
   core::client::Client client_;
   std::deque<core::client::Input> inputs_;
+  bool stepping_ = false;
+  core::client::Save unsaved_;
+  bool full_ = false;                                    // the last save has failed
+  std::map<TaskId, core::client::StartTask> launching_;  // wait for Client::may_launch()
   std::optional<core::Instant> woken_at_;
-  core::Instant last_save_{}, last_request_{}, last_reply_{};
+  core::Instant last_save_{}, last_action_{}, last_request_{}, last_reply_{};
   HooksHost hooks_;
   Stepper<Services> services_;
   Stepper<Mounts> mounts_;

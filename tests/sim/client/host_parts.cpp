@@ -37,6 +37,7 @@ void Host::carry_out(AllocSetup::Output& out) {
     mounts_.tell(Mounts::Unmount{alloc});
     machine_.networks.erase(alloc);
   }
+  for (const auto& remark : out.remarks) feed(remark);
   for (const auto& prepared : out.prepared) feed(prepared);
 }
 
@@ -51,7 +52,9 @@ void Host::set_up(const AllocSetup::Request& request, const Done<core::Unit>& do
   timers_.in(timers_.rng().jitter(300ms), [=, this] {
     auto& directory = machine_.directories[id];
     if (request.stage == Stage::migrating && timers_.rng().chance(500))
-      return done(core::Error{core::Errc::unavailable, "the other node does not answer"});
+      return done(timers_.rng().chance(500)
+                      ? core::Error{core::Errc::not_found, "the data is gone"}
+                      : core::Error{core::Errc::unavailable, "the other node does not answer"});
     if (request.stage == Stage::migrating || request.stage == Stage::clearing)
       directory.half_migrated = false;
     if (request.stage == Stage::connecting) machine_.networks.insert(id);

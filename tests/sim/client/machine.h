@@ -49,6 +49,8 @@ struct Machine {
   core::client::Restored disk;
   std::map<core::AllocId, AllocDirectory> directories;
   std::set<core::AllocId> networks;
+  core::Instant full_until = core::Instant::min();  // no record can be saved before
+  bool lost_records = false;  // an agent was killed on a full disk: an end that it has reported may be undone
   core::Instant disturbed_until = core::Instant::min();  // the end of the last fault
 };
 

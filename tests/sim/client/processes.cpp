@@ -8,6 +8,7 @@
 namespace sim::client {
 
 using namespace std::chrono_literals;
+using core::client::LeaseKeeper;
 using core::client::TaskId;
 
 void Processes::start(const core::client::StartTask& order) {
@@ -22,6 +23,24 @@ void Processes::start(const core::client::StartTask& order) {
 
 void Processes::kill(const core::client::KillTask& order) {
   end_in(rng_.jitter(order.timeout), order.task, order.run, 130);
+}
+
+void Processes::renew(const core::client::TaskLease& renewed) {
+  if (runs(renewed.task))
+    keep_lease(renewed.task, processes_.at(renewed.task).back().run, LeaseKeeper::Renewed{renewed.lease});
+}
+
+void Processes::keep_lease(const TaskId& task, std::uint64_t run, const LeaseKeeper::Input& input) {
+  auto& process = *find(task, run);
+  if (process.ended) return;
+  const auto before = process.lease.next_deadline();
+  const auto due = process.lease.step(input, world_.now());
+  process.result.interrupted = process.lease.ran_out();
+  if (due == LeaseKeeper::Output::kill) return end(task, run, 137);
+  if (due == LeaseKeeper::Output::signal && rng_.chance(500)) end_in(rng_.jitter(1s), task, run, 130);
+  if (const auto next = process.lease.next_deadline(); next && next != before)
+    world_.after(std::max(*next - world_.now(), core::Duration{}),
+                 [this, task, run] { keep_lease(task, run, LeaseKeeper::Woke{}); });
 }
 
 void Processes::end_in(core::Duration delay, const TaskId& task, std::uint64_t run, std::int64_t code) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/client/io.h"
+#include "core/client/lease/keeper.h"
 #include "tests/sim/world.h"
 
 namespace sim::client {
@@ -18,6 +19,7 @@ struct Process {
   std::optional<core::Instant> ended = {};
   core::client::ExitResult result = {};
   std::function<void(const Process&)> on_end = {};
+  core::client::LeaseKeeper lease = {};
 };
 
 class Processes {
@@ -27,6 +29,8 @@ class Processes {
   // Fails the run if the task has a process already.
   void start(const core::client::StartTask& order);
   void kill(const core::client::KillTask& order);
+  // Hands the lease to the supervisor of the task, if that runs. A process may ignore the kill signal.
+  void renew(const core::client::TaskLease& renewed);
   // Both do nothing if the run has no process.
   void end(const core::client::TaskId& task, std::uint64_t run, std::int64_t code);
   void end_in(core::Duration delay, const core::client::TaskId& task, std::uint64_t run, std::int64_t code);
@@ -46,6 +50,9 @@ class Processes {
   core::Duration longest_run(const core::client::TaskId& task) const;
 
  private:
+  void keep_lease(const core::client::TaskId& task, std::uint64_t run,
+                  const core::client::LeaseKeeper::Input& input);
+
   World& world_;
   core::Rng rng_;
   bool failing_ = true;

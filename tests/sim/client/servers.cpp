@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/model/alloc/absence.h"
+
 namespace sim::client {
 namespace {
 
 using namespace core::client;
-
-constexpr std::chrono::seconds kTtl{10};
 
 }  // namespace
 
@@ -21,6 +21,7 @@ void Servers::place(core::model::Allocation alloc) {
 
 void Servers::stop(const core::AllocId& id) {
   world_.say(id.text + " is stopped");
+  stopped_at_.emplace(id, world_.now());
   allocs_.at(id).desired_status = core::model::DesiredStatus::stop;
   changed(allocs_.at(id));
 }
@@ -47,6 +48,13 @@ void Servers::go_away(core::Duration length) {
   if (const auto watcher = std::exchange(watcher_, nullptr)) watcher(answer(Watch{}));
 }
 
+void Servers::give_work_away() {
+  if (const auto watcher = std::exchange(watcher_, nullptr)) watcher(WatchEnded{no_server()});
+  for (const auto& [id, alloc] : allocs_)
+    if (!alloc.terminal() && !core::model::absence(alloc).stop_after && given_away_.insert(id).second)
+      stop(id);
+}
+
 void Servers::purge() {
   purged_ = true;
   index_ = index_.next();
@@ -63,6 +71,8 @@ core::Status Servers::update_catalog(const core::client::services::CatalogSyncer
 
 void Servers::take(const Request& request, const Reply& reply) {
   if (std::holds_alternative<Watch>(request) && !away()) watcher_ = reply;
+  if (!away() && (std::holds_alternative<Register>(request) || std::holds_alternative<Heartbeat>(request)))
+    heard_at_ = world_.now();
   reply(std::visit([this](const auto& one) { return answer(one); }, request));
 }
 

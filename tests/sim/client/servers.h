@@ -18,6 +18,7 @@ inline core::Error no_server() { return {core::Errc::unavailable, "no server ans
 class Servers {
  public:
   using Reply = std::function<void(const core::client::Input&)>;
+  static constexpr std::chrono::seconds kTtl{10}, kGrace{2};
   explicit Servers(World& world) : world_(world) {}
 
   void place(core::model::Allocation alloc);
@@ -29,6 +30,14 @@ class Servers {
   void go_away(core::Duration length);
   void take(const core::client::Request& request, const Reply& reply);
   bool away() const { return world_.now() < away_until_; }
+  core::Instant away_until() const { return away_until_; }
+  // When the last registration or heartbeat arrived.
+  core::Instant heard_at() const { return heard_at_; }
+  // The node is down: its connection ends, and its allocations without a lease are stopped.
+  void give_work_away();
+  bool given_away(const core::AllocId& id) const { return given_away_.contains(id); }
+  // REQUIRES: stop() was called for it.
+  core::Instant stopped_at(const core::AllocId& id) const { return stopped_at_.at(id); }
   // Garbage collection: no allocation is assigned any more.
   void purge();
   core::Status update_catalog(const core::client::services::CatalogSyncer::Update& update);
@@ -51,7 +60,9 @@ class Servers {
   std::set<std::string> elsewhere_, catalog_;
   bool purged_ = false;
   Reply watcher_;
-  core::Instant away_until_{};
+  core::Instant away_until_{}, heard_at_{};
+  std::set<core::AllocId> given_away_;
+  std::map<core::AllocId, core::Instant> stopped_at_;
 };
 
 }  // namespace sim::client
