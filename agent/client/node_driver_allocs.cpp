@@ -86,11 +86,14 @@ void NodeDriver::write_directories(const AllocSetup::Request& request,
       guests.containers |= core::model::is_container_driver(task.driver);
       guests.other_users |= task.driver == "raw_exec" && !task.user.empty();
     }
+  std::vector<AllocDir> survivors;
+  for (const auto& id : request.survivors) survivors.push_back(directory(id));
   const auto submitted = disk_.submit(
       [own = directory(request.alloc->id), previous = directory(*request.alloc->previous_allocation), request,
-       tasks, guests]() -> core::Status {
+       tasks, guests, survivors]() -> core::Status {
         TRY(request.stage == AllocSetup::Stage::clearing ? own.clear_data(tasks) : own.build(tasks, guests));
         if (request.stage == AllocSetup::Stage::inheriting) TRY(own.inherit(previous, tasks));
+        for (const auto& newer : survivors) TRY(own.take_over(newer, tasks));
         return put_payload(own, *request.alloc);
       },
       done);
