@@ -40,10 +40,10 @@ Duration signal_delay(const TaskGroup& group, const Task& task) {
 Duration stop_time(const TaskGroup& group) { return time_before(group, StopTurn::never); }
 
 std::optional<Duration> time_to_end_unheard(const Allocation& alloc) {
-  constexpr Duration kLongest = 24h * 365 * 100;  // more would overflow
+  constexpr Duration kForEver = 24h * 365 * 100;  // more would overflow
   const auto after = absence(alloc).stop_after;
   if (!after || *after <= Duration::zero()) return std::nullopt;
-  return std::min(*after, kLongest) + stop_time(*alloc.job->group(alloc.task_group));
+  return std::min(*after, kForEver) + stop_time(*alloc.job->group(alloc.task_group));
 }
 
 }  // namespace core::model
