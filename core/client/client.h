@@ -103,7 +103,7 @@ class Client {
   void save_seen(Output& out);
   void yield_node(const Error& refusal, Now now, Output& out);
 
-  // client_leases.cpp
+  // lease/client_leases.cpp
   void catch_up(Now now, Output& out);
   void confirm_after_pause();
   void renew_leases(Output& out);

@@ -340,7 +340,12 @@ class Pass {
   // Failed allocations that are rescheduled later get the id of the evaluation that will do it.
   void await(std::vector<Later> later) {
     auto delayed = delayed_evals(origin(), std::move(later), rng_);
-    for (const auto& [alloc, eval] : delayed.waiting) note(*alloc).followup_eval = eval;
+    std::map<AllocId, EvalId> evals;
+    for (const auto& [alloc, eval] : delayed.waiting) evals.emplace(alloc->id, eval);
+    for (auto& stop : out_.plan.stops)  // a note would undo the stop
+      if (auto eval = evals.extract(stop.id)) stop.followup_eval = eval.mapped();
+    for (const auto& [alloc, eval] : delayed.waiting)
+      if (evals.contains(alloc->id)) note(*alloc).followup_eval = eval;
     std::move(delayed.evals.begin(), delayed.evals.end(), std::back_inserter(out_.follow_ups));
   }
 

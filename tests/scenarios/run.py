@@ -15,13 +15,14 @@ import guide
 import identity
 import images
 import moving
+import outages
 import reaching
 import recipes
 import removal
 import restoring
 import runner
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, images]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, images, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

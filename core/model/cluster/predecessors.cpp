@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/cluster/predecessors.h"
 
+#include "core/model/alloc/stop_time.h"
 #include "core/model/cluster/stopping.h"
 #include "core/model/view.h"
 #include "core/model/volume/csi_rules.h"
@@ -27,7 +28,10 @@ std::vector<AllocPtr> stopping_predecessors(const Allocation& alloc, const State
   };
   add(*alloc.previous_allocation);
   for (const auto& id : alloc.preempted_allocations) add(id);
-  std::erase_if(out, [&](const AllocPtr& other) { return !can_report(other->node_id, view); });
+  std::erase_if(out, [&](const AllocPtr& other) {
+    // One with a lease is awaited until the scheduler marks it as lost, at the end of that lease.
+    return !can_report(other->node_id, view) && !(view.node(other->node_id) && time_to_end_unheard(*other));
+  });
   return out;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Decides, from the servers' state, whether a placed allocation may start. It waits for every earlier
-// allocation of its name that is still stopping, unless that one's node is away. It waits without exception
-// for another writer of its single-writer CSI volumes. Nothing is stored: the answer follows the state.
+// allocation of its name that is still stopping, unless that one's node is away and it has no lease. It waits
+// without exception for another writer of its single-writer CSI volumes. Nothing is stored: the answer
+// follows the state.
 #pragma once
 
 #include <optional>

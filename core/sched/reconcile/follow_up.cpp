@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
+#include "core/model/alloc/stop_time.h"
 
 namespace core::sched {
 namespace {
@@ -98,8 +99,11 @@ std::vector<model::Evaluation> obsolete_evals(const Origin& origin,
     if (!stop.only_notes()) stopped.insert(stop.id);
   std::set<EvalId> awaited;
   for (const auto& alloc : allocs) {
-    if (alloc->followup_eval->empty() || alloc->server_terminal() || stopped.contains(alloc->id)) continue;
+    if (alloc->followup_eval->empty()) continue;
     const auto node = view.node(alloc->node_id);
+    if (!alloc->client_terminal() && node && node->away() && model::time_to_end_unheard(*alloc))
+      awaited.insert(*alloc->followup_eval);  // for the end of its lease
+    if (alloc->server_terminal() || stopped.contains(alloc->id)) continue;
     const bool failed = alloc->client_status == model::ClientStatus::failed && origin.job != nullptr &&
                         !origin.job->stop && !is_of_purged_job(*alloc, *origin.job);
     const bool absent = !alloc->client_terminal() &&

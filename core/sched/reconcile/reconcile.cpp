@@ -9,10 +9,10 @@
 
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/alloc/stop_time.h"
 #include "core/model/alloc/task_end.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/reconcile/everywhere.h"
+#include "core/sched/reconcile/leases.h"
 #include "core/sched/reconcile/names.h"
 #include "core/sched/reconcile/reschedule.h"
 #include "core/sched/reconcile/returning.h"
@@ -172,7 +172,8 @@ class GroupPass {
     if (alloc->client_terminal() && !failed) return;
     if (!is_deployed(*alloc, setting_) || !setting_.deployment->active())
       return stop(model::desired::kNotNeeded);
-    if (!failed && node_gone(setting_.fleet, alloc->node_id)) return stop(model::desired::kLost, true);
+    if (!failed && node_gone(setting_.fleet, alloc->node_id))
+      return stop(model::desired::kLost, !lease_lasts(*alloc, setting_));
     if (alloc->desired_transition.migrate.value_or(false)) return stop(model::desired::kMigrating);
     if (failed && !alloc->next_allocation->empty()) return;
     std::vector<AllocPtr> again;
@@ -221,16 +222,7 @@ class GroupPass {
   // without servers (stop_on_client_after), it keeps its place until its tasks have ended.
   void sort_in_gone(const AllocPtr& alloc) {
     if (may_come_back(alloc, setting_, out_)) return sort_in_away(alloc);
-    const auto node = setting_.view().node(alloc->node_id);
-    const auto after = model::absence(group_).stop_after.value_or(Duration{});
-    const auto* placed = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
-    const auto ended = after + model::stop_time(placed != nullptr ? *placed : group_);
-    if (!node || after <= Duration::zero() || node->status_updated_at + ended <= setting_.now) {
-      lost_.push_back(alloc);
-      return;
-    }
-    kept_.push_back(alloc);
-    if (!awaited(*alloc)) out_.later.push_back({alloc, node->status_updated_at + ended + kRescheduleWindow});
+    (lease_lasts(*alloc, setting_) ? kept_ : lost_).push_back(alloc);
   }
 
   // A failed allocation that may not be rescheduled, or not yet, keeps its place.
@@ -407,7 +399,7 @@ void stop_all(const std::vector<AllocPtr>& allocs, const Setting& setting, Recon
         alloc->job->type == model::JobType::service)
       out.stops.push_back({alloc, model::desired::kNotNeeded});
     if (alloc->terminal()) continue;
-    const bool lost = node_gone(setting.fleet, alloc->node_id);
+    const bool lost = node_gone(setting.fleet, alloc->node_id) && !lease_lasts(*alloc, setting);
     out.stops.push_back({alloc, lost ? model::desired::kLost : model::desired::kNotNeeded, lost});
   }
 }
@@ -415,7 +407,8 @@ void stop_all(const std::vector<AllocPtr>& allocs, const Setting& setting, Recon
 // Allocations that were told to stop, but whose node was gone before it could report their end, are lost.
 void give_up_waiting(const std::vector<AllocPtr>& allocs, const Setting& setting, Reconciled& out) {
   for (const auto& alloc : allocs)
-    if (alloc->server_terminal() && !alloc->client_terminal() && node_gone(setting.fleet, alloc->node_id))
+    if (alloc->server_terminal() && !alloc->client_terminal() && node_gone(setting.fleet, alloc->node_id) &&
+        !lease_lasts(*alloc, setting))
       out.stops.push_back({alloc, model::desired::kLost, true});
 }
 
@@ -464,6 +457,7 @@ bool is_current(const Allocation& alloc, const Job& job) {
 Reconciled reconcile(const Job* job, const std::vector<AllocPtr>& allocs, const Setting& setting) {
   Reconciled out;
   give_up_waiting(allocs, setting, out);
+  await_leases(allocs, setting, out);
   if (!job || job->stop) {
     stop_all(allocs, setting, out);
     return out;

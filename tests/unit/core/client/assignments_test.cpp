@@ -145,8 +145,8 @@ TEST_CASE("a limit below the time between heartbeats stops nothing while they ar
   node.assign({place(spec)}, 20);
   node.start();
   node.run(2s);
-  node.feed(HeartbeatAnswered{10s});
-  node.run(11s);
+  node.feed(HeartbeatAnswered{10s});  // sent a second ago
+  node.run(10s);
   CHECK(!node.take<KillTask>());
   node.run(1s);
   CHECK(node.take<KillTask>());
