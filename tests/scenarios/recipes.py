@@ -48,7 +48,7 @@ NEW_JOB = """job "on-NAME" {
 }
 """
 # The placeholders that a reader fills in from the output of an earlier command.
-PLACEHOLDERS = {'<ticket>': r'(nomad-server-\S+)', '<index>': r'reset index: (\d+)', '<token>': r'Secret ID += (\S+)'}
+PLACEHOLDERS = {'<ticket>': r'(nomad-(?:server|client)-\S+)', '<index>': r'reset index: (\d+)', '<token>': r'Secret ID += (\S+)'}
 REFUSALS = ('Permission denied', 'ACL bootstrap already done')
 # Commands that a reader repeats until the servers are ready.
 AWAITED = ('nomad doctor', 'nomad operator raft list-peers', 'nomad acl bootstrap')
@@ -342,6 +342,19 @@ def most_servers_lost(results: Results) -> None:
     four.ok(f'cp {two.home}/last.snap .')
     reader.follow(section('cluster.md', 'When all servers are lost', '###'))
     check_recovered(results, four, 'worker')
+    two.set_up(f'nomad cluster join -server {reader.values["<ticket>"]}')
+    host.until('the remaining server votes again', lambda: voters(four) == 2)
+
+
+def joining_again(results: Results) -> None:
+    machines = bare_machines('one', 'two')
+    one, two = machines['one'], machines['two']
+    two.set_up(join_command(one.set_up('nomad cluster init'), 'client'))
+    fill(one, 2)
+    one.ok('nomad cluster remove two')
+    stop_agent(two)  # with systemd, `cluster join` restarts it
+    Reader(results, machines).follow(section('cluster.md', 'Joining again', '###'))
+    check_recovered(results, one, 'two')
 
 
 def without_recovery_key(results: Results) -> None:
@@ -354,6 +367,7 @@ SCENARIOS = [
     Scenario('recipes', ['prometheus', 'dig'], daily_recipes),
     Scenario('lost-server', [], lost_server),
     Scenario('lone-server', [], lone_server),
+    Scenario('joining-again', [], joining_again),
     Scenario('no-majority', [], three_servers, slow=True),
     Scenario('going-back', [], going_back, slow=True),
     Scenario('most-servers-lost', [], most_servers_lost, slow=True),
