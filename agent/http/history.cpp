@@ -98,7 +98,9 @@ class PastGateway final : public Gateway {
   void leader(bool, net::uv::Done<std::string> done) override { done(refusal()); }
   void peers(net::uv::Done<std::vector<std::string>> done) override { done(refusal()); }
   void save_state(bool, net::uv::Done<SavedState> done) override { done(refusal()); }
-  void restore_state(ByteSource, net::uv::Done<core::Index> done) override { done(refusal()); }
+  void restore_state(ByteSource, RestoreOptions, net::uv::Done<Restoration> done) override {
+    done(refusal());
+  }
   void read_log(core::Index, net::uv::Done<LogPage> done) override { done(refusal()); }
   void remove_server(core::server::ServerName, net::uv::Done<core::Unit> done) override { done(refusal()); }
   void hand_over(core::server::ServerName, net::uv::Done<core::server::HandedOver> done) override {
