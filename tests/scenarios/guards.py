@@ -130,6 +130,8 @@ def old_leader(results: Results) -> None:
     allocations = tick_everywhere(old, 2)
     host.until('the new server has joined', lambda: len(new.get('/v1/job/tick/allocations') or []) == 2)
     use_nodes(results, [old, new, clients[0]], allocations)
+    said = str(new.ask('/v1/cluster/ca-rotation', method='DELETE')[1])
+    results.check('needs release 0.4 on all servers, and server s0' in said, f'a command of this release is answered with: {said}')
 
 
 def long_names(results: Results) -> None:
