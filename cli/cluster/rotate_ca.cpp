@@ -123,11 +123,15 @@ core::Result<int> rotate_ca(Call& call) {
     TRY(const auto members, cluster_members(call.api));
     remember_servers(call, members);
   }
-  TRY(auto status,
-      decoded<CaRotationStatus>(
-          looks     ? call.api.get(kRotationPath)
-          : cancels ? call.api.remove(kRotationPath)
-                    : call.api.put(kRotationPath, fmt::format(R"({{"Force":{}}})", call.has("force")))));
+  const auto reply = looks ? call.api.get(kRotationPath)
+                     : cancels
+                         ? call.api.remove(kRotationPath)
+                         : call.api.put(kRotationPath, fmt::format(R"({{"Force":{}}})", call.has("force")));
+  if (!reply.ok() && reply.error().code == core::Errc::not_found)
+    return core::Error{core::Errc::unsupported,
+                       "Replacing the CA needs release 0.4 on all servers, and the server at " +
+                           call.api.address() + " runs an earlier one"};
+  TRY(auto status, decoded<CaRotationStatus>(reply));
   TRY(const bool stored, remember_authority(call, status));
   if (!stored && !looks && !cancels)
     call.err(
