@@ -123,14 +123,18 @@ core::Status Api::connect(const Context& context, Target target) {
   return core::ok_status();
 }
 
-// If none accepts, the request goes to the first, and fails with the cause.
+// If none accepts, the request fails with the cause. A refused certificate says more than a closed port.
 void Api::choose_server() {
   if (servers_.size() < 2) return;
+  auto telling = servers_.front();
   for (const auto& server : servers_) {
     address_ = server;
-    if (use_tls().ok() && net::http::reach(*url(), tls_, kNextServerAfter).ok()) return;
+    auto reached = use_tls();
+    if (reached.ok()) reached = net::http::reach(*url(), tls_, kNextServerAfter);
+    if (reached.ok()) return;
+    if (reached.error().code == Errc::denied) telling = server;
   }
-  address_ = servers_.front();
+  address_ = telling;
   (void)use_tls();
 }
 
