@@ -150,6 +150,12 @@ Result<RecordsChanged> changes_of(const MemberRenewed& event, const MemberState&
     TRY(known, decode_record<ClusterMember>(*stored));
     if (known.removed) return kMemberWasRemoved;
     if (member.name != known.name && !is_free_name(member.name, state)) member.name = known.name;
+    // The request may be a clone's. A client that has really moved registers first, and then asks again.
+    const auto node = known.role == MemberRole::client ? state.node(known.node) : nullptr;
+    if (node && !node->away() && node->http_addr == known.address && member.address != known.address) {
+      member.name = known.name;
+      member.address = known.address;
+    }
   } else {
     TRY(check_member_name(member.name));
   }

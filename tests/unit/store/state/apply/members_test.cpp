@@ -222,6 +222,21 @@ TEST_CASE("a member's name follows its node's, unless another has it", "[server]
   }
 }
 
+TEST_CASE("a renewal moves a member only after its node has moved", "[server][members]") {
+  Enrolling c;
+  c.add_clients();
+  auto registration = c.registration(1, "k1");
+  REQUIRE(c.run(registration) == "");
+  const RenewMember elsewhere{{"k1", "clone", MemberRole::client, "10.0.0.2:4646", {}}};
+  CHECK(c.run(elsewhere) == "");
+  CHECK(c.member("k1").address == "10.0.0.1:4646");
+  CHECK(c.member("k1").name != "clone");
+  registration.node.http_addr = "10.0.0.2:4646";
+  REQUIRE(c.run(registration) == "");
+  CHECK(c.run(elsewhere) == "");
+  CHECK(c.member("k1").address == "10.0.0.2:4646");
+}
+
 TEST_CASE("a ticket fixes the node pool", "[server][members]") {
   Enrolling c;
   c.add_clients("edge");
