@@ -44,11 +44,6 @@ core::Result<int> cluster_ticket(Call& call) {
       call.api, call.has("server") ? core::server::MemberRole::server : core::server::MemberRole::client,
       call.text("ttl"), static_cast<std::uint64_t>(call.number("uses", 0)), pool);
   if (!made.ok()) return core::within("Error creating ticket", made.error());
-  if (made->node_pool != pool) {  // a server of release 0.3 ignores the field
-    (void)call.api.remove("/v1/cluster/ticket/" + path_id(made->id));
-    return core::Error{core::Errc::unsupported,
-                       "Error creating ticket: -node-pool needs release 0.4 on all servers"};
-  }
   TRY(const auto json, core::json::parse(core::to_json(*made)));
   if (call.has("json")) return call.show_json(json.root());
   call.out(made->command());
