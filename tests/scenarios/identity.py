@@ -5,6 +5,8 @@ from typing import Any
 
 import fleet
 import host
+from cluster import voters
+from guards import RELEASED
 from machines import Machine, plug_in_switch
 from scenario import Results, Scenario
 
@@ -76,6 +78,42 @@ def bound_certificate(results: Results) -> None:
     host.start('three', *three.words('exec nomad agent -config /etc/nomad.d'))
     host.until('the copied certificate is refused', lambda: logged('three', 'needs a ticket of its own'))
     results.equal('the number of nodes', len(one.get('/v1/nodes')), 2)
+    host.until('the copy has asked for a certificate', lambda: logged('three', 'renewed the certificate'))
+    results.equal('the addresses', [member['Address'] for member in one.get('/v1/cluster/members')], [f'{one.ip}:4646', f'{two.ip}:4646'])
 
 
-SCENARIOS = [Scenario('cloned-client', [], cloned_client), Scenario('bound-certificate', [], bound_certificate)]
+def mixed_releases(results: Results) -> None:
+    """Each release enrolls under a leader of the other. After the upgrade, a client of 0.3 is bound to its node."""
+    plug_in_switch()
+    one, two, three, four = (Machine(name, n) for n, name in enumerate(('one', 'two', 'three', 'four'), 1))
+    host.shell(f'mkdir {host.WORK}/old; ln -s {RELEASED} {host.WORK}/old/nomad')
+    old = f'PATH={host.WORK}/old:$PATH; '
+    one.set_up(old + 'nomad cluster init')
+    two.set_up(one.ok('nomad cluster ticket -server'))
+    two.ok(f'nomad context set -token {one.token()}')
+    host.until('both servers vote', lambda: voters(one) == ['one', 'two'])
+
+    def enroll(follower: Machine, client: Machine, release: str) -> None:
+        client.set_up(release + follower.ok('nomad cluster ticket -uses 1'))  # a ticket names its own server first
+        results.check(logged(follower.name, f'name={client.name} role=client') == 1, f'{follower.name} has not admitted {client.name}')
+        follower.ok(f'nomad alert silence {client.name}')
+        silence = follower.get('/v1/alerts')['Silences'][0]
+        follower.ok(f'nomad alert silence -end {silence["ID"]}')
+        tickets = follower.get('/v1/cluster/tickets')
+        said = follower.run('nomad cluster ticket -node-pool edge')[1]
+        results.check(('NodePool' if follower is one else 'needs release 0.4') in said, f'a ticket with a pool: {said}')
+        results.equal('the tickets after the refusal', follower.get('/v1/cluster/tickets'), tickets)
+    enroll(two, three, old)
+    one.ok('nomad operator raft transfer-leadership')
+    host.until('the new release leads', lambda: (one.get('/v1/status/leader') or '').startswith(two.ip))
+    enroll(one, four, '')
+
+    one.crash()
+    one.set_up('nomad cluster init')
+    nodes = host.until('all nodes are listed', lambda: {node['Name']: node['ID'] for node in two.get('/v1/nodes') or []})
+    results.equal('the nodes', sorted(nodes), ['four', 'one', 'three', 'two'])
+    host.until('all members are bound', lambda: {member['Name']: member['NodeID'] for member in two.get('/v1/cluster/members') or []} == nodes)
+
+
+SCENARIOS = [Scenario('cloned-client', [], cloned_client), Scenario('bound-certificate', [], bound_certificate),
+             Scenario('enrollment-mixed', [], mixed_releases, slow=True)]
