@@ -63,16 +63,36 @@ bool is_free_name(const std::string& name, const MemberState& state) {
                                          }).empty();
 }
 
+// A clone may advertise the address of the original, but it finds another one on its interface.
+bool at_same_address(const Node& a, const Node& b) {
+  constexpr std::string_view kFoundAddress = "unique.network.ip-address";
+  return a.http_addr == b.http_addr && a.attributes.find(kFoundAddress) == b.attributes.find(kFoundAddress);
+}
+
 // A machine whose data directory was wiped comes back as a new node, once its old one is down. A copy of the
 // certificate at another address does not: it would lock out the original during a reboot.
 Status check_own_node(const ClusterMember& member, const Node& node, const MemberState& state) {
   const auto own = member.node.empty() || member.node == node.id ? nullptr : state.node(member.node);
-  if (!own || (own->away() && own->http_addr == node.http_addr)) return ok_status();
-  return Error{
-      Errc::rejected,
-      "the certificate of member " + quoted(member.name) + " belongs to node " + own->id.text + ": " +
-          (own->http_addr == node.http_addr ? "this machine can register a new node once that one is down"
-                                            : "this machine needs a ticket of its own")};
+  if (!own || (own->away() && at_same_address(*own, node))) return ok_status();
+  return Error{Errc::rejected,
+               "the certificate of member " + quoted(member.name) + " belongs to node " + own->id.text +
+                   ": " +
+                   (at_same_address(*own, node)
+                        ? "this machine can register a new node once that one is down"
+                        : "this machine needs a ticket of its own; run `nomad cluster leave`, then join")};
+}
+
+// A machine that joined again after the backup has an earlier member in the restored state, which would keep
+// its node from it. If that member is another machine after all, its next heartbeat binds it again.
+void unbind_predecessors(const ClusterMember& member, const MemberState& state, RecordsChanged& change) {
+  const auto precedes = [&](const ClusterMember& other) {
+    return !other.removed && !other.node.empty() &&
+           (other.address == member.address || other.name == member.name);
+  };
+  for (auto& other : members_where(state, precedes)) {
+    other.node = {};
+    put_member(change, state, other);
+  }
 }
 
 }  // namespace
@@ -146,6 +166,7 @@ Result<RecordsChanged> changes_of(const MemberAdmitted& event, const MemberState
 Result<RecordsChanged> changes_of(const MemberRenewed& event, const MemberState& state) {
   auto member = event.member;
   ClusterMember known;
+  RecordsChanged change;
   if (const auto stored = state.record(member_key(member.id))) {
     TRY(known, decode_record<ClusterMember>(*stored));
     if (known.removed) return kMemberWasRemoved;
@@ -158,12 +179,12 @@ Result<RecordsChanged> changes_of(const MemberRenewed& event, const MemberState&
     }
   } else {
     TRY(check_member_name(member.name));
+    unbind_predecessors(member, state, change);
   }
   member.removed = false;
   member.node = known.node;
   member.node_pool = known.node_pool;
   TRY(validate(member));
-  RecordsChanged change;
   put_member(change, state, member);
   return change;
 }

@@ -34,9 +34,11 @@ Status check_instance(const Node& stored, std::string_view instance) {
 }
 
 Error duplicate_of(const Node& stored) {
-  return {Errc::in_use, "this machine is a duplicate: another machine, at " + stored.http_addr +
-                            ", is registered as node " + stored.id.text +
-                            ". Empty the data_dir of the clone, then restart this agent"};
+  return {Errc::in_use,
+          "this machine is a duplicate: another machine, at " + stored.http_addr +
+              ", is registered as node " + stored.id.text +
+              ". On the clone, run `nomad cluster leave` if it has joined with a ticket, and otherwise empty "
+              "the data_dir. If this is the original, restart its agent afterwards"};
 }
 
 }  // namespace core::model

@@ -71,7 +71,11 @@ struct Enrolling : test::Fed {
   static UpdateNodeStatus heartbeat(std::uint64_t n, const std::string& key,
                                     const std::string& instance = "a",
                                     model::NodeStatus status = model::NodeStatus::ready) {
-    return {node_id(n), "hush", status, instance, {{key}}};
+    return {.node = node_id(n),
+            .secret_id = "hush",
+            .status = status,
+            .instance = instance,
+            .witnessed = {{key}}};
   }
   static core::NodeId node_id(std::uint64_t n) { return {test::uuid(n)}; }
 
@@ -173,6 +177,10 @@ TEST_CASE("a certificate makes one node, also with two registrations in flight",
   auto elsewhere = c.registration(2, "k1");
   elsewhere.node.http_addr = "10.0.0.2:4646";
   CHECK_THAT(c.run(elsewhere), Contains("a ticket of its own"));
+  elsewhere = c.registration(2, "k1");
+  elsewhere.node.attributes =
+      model::StringMap(std::map<std::string, std::string>{{"unique.network.ip-address", "10.0.0.2"}});
+  CHECK_THAT(c.run(elsewhere), Contains("a ticket of its own"));
   CHECK(c.run(c.registration(2, "k1")) == "");  // its data directory was wiped
   CHECK_THAT(c.run(c.heartbeat(1, "k1")), Contains("belongs to node"));
 }
@@ -193,6 +201,10 @@ TEST_CASE("a node takes another certificate only when its own has ended", "[serv
   }
   SECTION("expired") { c.feed.pass(24h); }
   SECTION("the new one is missing from a restored state") { successor = "k3"; }
+  SECTION("the new one is missing from a restored state, and renews first") {
+    successor = "k3";
+    REQUIRE(c.run(RenewMember{{"k3", "host", MemberRole::client, "10.0.0.3:4646", {}}}) == "");
+  }
   CHECK(c.run(c.registration(1, successor)) == "");
   CHECK(c.member(successor).node == c.node_id(1));
   CHECK(c.member("k1").node.empty());
