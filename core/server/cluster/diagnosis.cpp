@@ -118,7 +118,8 @@ Findings examine_machine(const AgentFacts& facts) {
                    "Between servers, open the RPC port for TCP and the gossip port for TCP and UDP."});
   for (const auto& duplicate : facts.duplicates)
     out.push_back({"nodes", Verdict::warning, duplicate,
-                   "Empty the data_dir of the clone. This warning ends within about an hour after that."});
+                   "On the clone, run `nomad cluster leave` or, without a ticket, empty the data_dir. "
+                   "This warning ends about an hour later."});
   if (!facts.open_rpc.empty())
     out.push_back({"security", Verdict::failure, here + facts.open_rpc, "Set a key, or turn on tls.rpc."});
   if (!facts.open_http.empty())
