@@ -149,7 +149,11 @@ core::Result<int> rotate_ca(Call& call) {
   if (status.phase != CaPhase::done) return 1;
   print_left_behind(call, status);
   call.out(kAfterRotation);
-  return 0;
+  TRY(const auto backup, decoded<core::server::BackupStatus>(call.api.get("/v1/cluster/backup")));
+  if (backup.error.empty()) return 0;
+  call.err("No backup has the new CA yet: " + plain_word(backup.error) +
+           "\nCorrect that, and run `nomad cluster backup -now`.");
+  return 1;
 }
 
 }  // namespace

@@ -186,13 +186,19 @@ std::deque<CaRotation::Task> CaRotation::key_changes(const core::server::Standin
   return out;
 }
 
-// The kit has the new wrapping key before a root key needs it. A failed backup is reported as any other is.
+// The kit has the new wrapping key before a root key needs it. A failed backup is noted in the state, where
+// the command finds it. A backup that was already in progress has the old keys, so the step is repeated.
 void CaRotation::seal(const Finished& done) {
   run({[this](const Finished& next) { deps_.backups.seal_keys(next); },
        [this](const Finished& next) {
          submit(core::server::AddRootKey{.key = {.key = {}, .only_first = false, .rekey = true}}, next);
        },
-       [this](const Finished& next) { deps_.backups.save([next](const auto&) { next(core::Unit{}); }); }},
+       [this](const Finished& next) {
+         deps_.backups.save([next](const auto& saved) {
+           next(saved.ok() || saved.error().code == core::Errc::unsupported ? core::ok_status()
+                                                                            : saved.error());
+         });
+       }},
       done);
 }
 
