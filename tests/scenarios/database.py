@@ -159,7 +159,7 @@ def set_up_cluster() -> list[Machine]:
         machine.crash()
         machine.write('/etc/nomad.d/volumes.hcl', VOLUMES)
         machine.agent = host.start(machine.name, *machine.words('exec nomad agent -config /etc/nomad.d'))
-        machine.ok(f'nomad context set -token {machines[0].token()}')
+        machine.ok(f'nomad context set -address https://localhost:4646 -token {machines[0].token()}')
         host.until(f'{machine.name} has its volumes', lambda: (machine.get(f'/v1/node/{node_ids(machine).get(machine.name)}') or {}).get('HostVolumes'))
     host.until('all servers vote', lambda: sum(one['Voter'] for one in raft_servers(machines[0])) == 3)
     return machines
@@ -183,7 +183,7 @@ def postgres(results: Results) -> None:
         database.goes_on(four)
 
     send_work_to(admin, five)
-    admin.ok('nomad cluster remove four')
+    admin.ok('nomad cluster remove -force four')  # the servers cannot know that the machines share their volumes
     cut_power(four)
     for database in both:
         database.goes_on(five)
