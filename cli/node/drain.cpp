@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 // Draining nodes, their eligibility for new work, and the servers that a node uses.
+#include <set>
+#include <utility>
+
 #include "cli/call.h"
 #include "cli/command.h"
 #include "cli/commands.h"
+#include "core/model/alloc/alloc.h"
 #include "core/model/node/last_drain.h"
 #include "core/model/node/node.h"
 
@@ -68,17 +72,52 @@ core::Result<int> tell_end_of_drain(const Call& call, const core::model::Node& n
   return 0;
 }
 
+struct DrainedAlloc {
+  core::AllocId id, next;
+  std::string name, group;
+  core::model::DesiredTransition transition;
+  core::model::DesiredStatus desired = core::model::DesiredStatus::run;
+  core::model::JobPtr job;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("ID", &DrainedAlloc::id);
+    visit("NextAllocation", &DrainedAlloc::next);
+    visit("Name", &DrainedAlloc::name);
+    visit("TaskGroup", &DrainedAlloc::group);
+    visit("DesiredTransition", &DrainedAlloc::transition);
+    visit("DesiredStatus", &DrainedAlloc::desired);
+    visit("Job", &DrainedAlloc::job);
+  }
+};
+
+// Such data holds the drain up until its deadline, unless the operator makes room. This is only advice, so a
+// failure to read the allocations does not end the monitor.
+void tell_of_unplaced_data(const Call& call, const std::string& id, std::set<core::AllocId>& told) {
+  const auto allocs = call.read<std::vector<DrainedAlloc>>("", "/v1/node/" + path_id(id) + "/allocations");
+  if (!allocs.ok()) return;
+  for (const auto& alloc : *allocs) {
+    const auto* group = alloc.job ? alloc.job->group(alloc.group) : nullptr;
+    const bool unplaced = alloc.transition.migrate.value_or(false) &&
+                          alloc.desired != core::model::DesiredStatus::run && alloc.next.empty();
+    if (unplaced && group != nullptr && group->ephemeral_disk && group->ephemeral_disk->migrate &&
+        told.insert(alloc.id).second)
+      call.say(absolute_time(call.context.now()) + ": Allocation " + alloc.id.text + " (" + alloc.name +
+               ") has data to migrate, but no replacement; 'nomad job status' says why");
+  }
+}
+
 // Waits with blocking queries until the drain is over.
 core::Result<int> watch_drain(const Call& call, const std::string& id) {
   constexpr auto kFailing = "Error monitoring node";
   std::uint64_t index = 0;
+  std::set<core::AllocId> told;
   for (;;) {
     Api::Parameters wait;
-    if (index > 0) wait = {{"index", std::to_string(index)}, {"wait", "30s"}};
+    if (index > 0) wait = {{"index", std::to_string(index)}, {"wait", "5s"}};
     TRY(const auto reply, call.get(kFailing, "/v1/node/" + path_id(id), wait));
     TRY(const auto node, call.shown<core::model::Node>(kFailing, reply.body.root()));
-    index = reply.index;
     if (!node.drain) return tell_end_of_drain(call, node);
+    if (std::exchange(index, reply.index) == reply.index) tell_of_unplaced_data(call, id, told);
   }
 }
 

@@ -234,8 +234,9 @@ def hand_over(results: Results) -> None:
     deep = host.WORK / f'c0/alloc/{old}/alloc/data/deep'
     results.check(deep.parent.exists(), 'the data was collected')
     deep.joinpath(*'d' * 300).mkdir(parents=True)
-    api.command('node', 'eligibility', '-enable', target)
     drain = cluster.follow('node', 'drain', '-enable', '-yes', source)
+    host.until('the drain says what it waits for', lambda: 'but no replacement' in (host.WORK / 'followed.log').read_text())
+    api.command('node', 'eligibility', '-enable', target)
     host.until('the failure is reported', lambda: 'nested too deeply' in json.dumps(api.allocations('db')))
     host.until('the copy has failed again', lambda: (host.WORK / 'c1.log').read_text().count('cannot migrate') >= 2)
     results.equal('the exit code of the drain while the copy fails', drain.poll(), None)
