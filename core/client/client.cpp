@@ -229,7 +229,7 @@ void Client::yield_node(const Error& refusal, Now now, Output& out) {
 }
 
 void Client::on(const HeartbeatAnswered& in, Now now, Output& out) {
-  if (const auto heard = contact_.heard_at(); heard && now.at - *heard > 2 * in.ttl)
+  if (const auto heard = contact_.heard_at(); heard && now.at - *heard > 2 * std::max(in.ttl, contact_.ttl()))
     LOG(log_, warn, "missed heartbeat", {"since_last", now.at - *heard}, {"heartbeat_ttl", in.ttl});
   contact_.on_heartbeat(in.ttl, now);
   presence_.on_answered(in.ttl);
