@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "cli/text/output.h"
 
 namespace cli {
@@ -31,6 +33,16 @@ std::string restore_plan_text(const core::server::RestorePlan& plan) {
       restore_section("Allocations to start", plan.start, "the newest sticky disk on its node",
                       "waits for all nodes to write to volume ") +
       fmt::format("Allocations that keep running: {}\n", plan.unchanged);
+  for (const auto& started : plan.start)
+    for (const auto& stopped : plan.stop)
+      if (started.keeps_disk && stopped.keeps_disk && started.ns == stopped.ns &&
+          started.name == stopped.name && started.node != stopped.node)
+        text += fmt::format(
+            "\nWarning: {} starts on node {} with old data or none. Its newest sticky disk stays on node "
+            "{}.\n",
+            started.name, started.node, stopped.node);
+  if (std::ranges::any_of(plan.stop, [](const auto& line) { return !line.keeps_disk; }))
+    text += "\nNodes of release 0.3 delete the directories of the allocations to stop, also sticky disks.\n";
   if (!plan.unknown.empty())
     text += fmt::format(
         "\nIt is not known what runs now on these nodes: {}.\nAn allocation above that still runs there "

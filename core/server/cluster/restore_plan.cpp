@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/restore_roll.h"
 
 namespace core::server {
@@ -43,8 +44,10 @@ RestorePlan plan_restore(const model::StateView* current, const model::StateView
   if (current != nullptr)
     current->each_node([&](const model::NodePtr& node) {
       for (const auto& alloc : current->allocs_on(node->id))
-        if (!alloc->terminal() && !is_live_in(&snapshot, alloc->id))
+        if (!alloc->terminal() && !is_live_in(&snapshot, alloc->id)) {
           plan.stop.push_back(plan_line(*alloc, *node));
+          if (model::node_level(*node) < kLevel4) plan.stop.back().keeps_disk = false;
+        }
     });
   for (auto* lines : {&plan.stop, &plan.start})
     std::ranges::sort(*lines, {}, [](const auto& line) { return std::tie(line.ns, line.name, line.alloc); });
