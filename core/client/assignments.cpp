@@ -19,6 +19,8 @@ bool Assignments::on_cluster(const std::string& cluster_id) {
     known_.clear();
     missing_.clear();
     doubted_.clear();
+    watching_ = false;  // a watch of the new cluster may have sent its list already, and would not repeat it
+    watch_at_ = Instant::min();
   }
   return true;
 }

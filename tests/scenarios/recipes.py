@@ -329,7 +329,7 @@ def lose_majority(*more: str) -> tuple[dict[str, Machine], str]:
     machines['worker'].set_up(join_command(printed, 'client'))
     fill(one, 3)
     two.ok(f'nomad context set -token {one.token()}')
-    host.until('both servers vote', lambda: voters(two) == 2 and 'hush' in two.run('nomad var get -stale kept')[1])
+    host.until('both servers vote', lambda: voters(two) == 2)
     one.crash()
     return machines, recovery_key(printed)
 
@@ -351,7 +351,8 @@ def joining_again(results: Results) -> None:
     one, two = machines['one'], machines['two']
     two.set_up(join_command(one.set_up('nomad cluster init'), 'client'))
     fill(one, 2)
-    one.ok('nomad cluster remove two')
+    one.ok('nomad operator snapshot save before.snap; nomad cluster remove two; nomad operator snapshot restore before.snap')
+    results.equal('the members after a restore', [member['Name'] for member in one.get('/v1/cluster/members')], ['one'])
     stop_agent(two)  # with systemd, `cluster join` restarts it
     Reader(results, machines).follow(section('cluster.md', 'Joining again', '###'))
     check_recovered(results, one, 'two')

@@ -77,6 +77,26 @@ TEST_CASE("a restored allocation starts on the data of the one that ran after it
   CHECK(node.take<RemoveAlloc>().value().alloc == AllocId{"new"});
 }
 
+TEST_CASE("an allocation stays stopped if the report of its end may reach the restored state",
+          "[client][restore]") {
+  Node node;
+  node.join();
+  node.assign({place({})}, 20);
+  node.start();
+  const auto stopped = place({}, "a1", 30);
+  stopped->desired_status = core::model::DesiredStatus::stop;
+  node.assign({stopped}, 30);
+  node.exit(0);
+  const bool in_flight = GENERATE(false, true);
+  for (int round = 0; round < 3 && !in_flight; ++round) {
+    node.run(1s);
+    node.feed(ReportAccepted{});
+  }
+  node.feed(Assigned{.index = kNewEpoch, .allocs = {{{"a1"}, kNewEpoch}}, .epoch = kNewEpoch});
+  node.feed(Fetched{{place({}, "a1", kNewEpoch.value)}});
+  CHECK(node.client.alloc({"a1"})->done() == in_flight);
+}
+
 TEST_CASE("a task that was lost with its machine obeys the hold of a restore", "[client][restore]") {
   Node before;
   before.join();
