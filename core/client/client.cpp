@@ -19,6 +19,17 @@ bool tells_an_end(const Report& report) {
   });
 }
 
+// A restored state wants an allocation to run that was stopped. If the report of its end reaches that state,
+// the servers replace it, so it must stay stopped.
+bool would_begin_again(const AllocRunner& runner, const model::Allocation& fetched) {
+  return !fetched.server_terminal() && (runner.alloc()->server_terminal() || runner.removing());
+}
+
+model::AllocPtr stopped(model::Allocation alloc) {
+  alloc.desired_status = model::DesiredStatus::stop;
+  return std::make_shared<const model::Allocation>(std::move(alloc));
+}
+
 }  // namespace
 
 Client::Client(Config config, Restored restored, Rng rng, Logger logger, Now now)
@@ -114,7 +125,8 @@ void Client::look_at(const AllocId& id, Now now, Output& out) {
     return forget(id, out);
   }
   for (auto& record : runner->take_changed()) out.save.records.push_back(std::move(record));
-  if (!runner->removing() || assignments_.listed(id)) reports_.put(runner->report(), now);
+  const bool between_lives = runner->wanted_again() && runner->done() && !leaving_;
+  if (!between_lives && (!runner->removing() || assignments_.listed(id))) reports_.put(runner->report(), now);
   if (runner->done() && !runner->removing() && !is_kept(*runner))
     dead_.add(id, now.wall, keeps_data(*runner->alloc()));
   if (const auto next = runner->next_deadline())
@@ -288,8 +300,10 @@ void Client::on(const Fetched& in, Now now, Output& out) {
     if (!assignments_.accept(*fetched)) continue;
     ++accepted;
     refetching_.erase(fetched->id);
-    const auto alloc = jobs_.share(fetched);
+    auto alloc = jobs_.share(fetched);
+    const bool ended = alloc->client_terminal() || reports_.may_end(alloc->id);
     if (auto* runner = find(alloc->id)) {
+      if (ended && would_begin_again(*runner, *alloc)) alloc = stopped(*alloc);
       reports_.learn(*alloc);
       touch(alloc->id);
       if (alloc->alloc_modify_index != runner->alloc()->alloc_modify_index) {
@@ -297,7 +311,7 @@ void Client::on(const Fetched& in, Now now, Output& out) {
         runner->update(alloc, now, out.save.then);
       }
       confirm(*runner, now, out);
-    } else if (!alloc->client_terminal() && !leaving_) {
+    } else if (!ended && !leaving_ && !removed_) {
       add(alloc, now, out);
     }
   }
@@ -310,7 +324,9 @@ void Client::on(const FetchFailed& in, Now now, Output&) {
   assignments_.on_fetch_failed(now);
 }
 
-void Client::on(const ReportAccepted&, Now, Output&) { reports_.on_accepted(); }
+void Client::on(const ReportAccepted&, Now, Output&) {
+  reports_.on_accepted(assignments_.fetching() || !assignments_.contacted());
+}
 
 void Client::on(const ReportFailed& in, Now now, Output&) {
   LOG(log_, warn, "reporting allocations failed", {"error", in.error});
@@ -325,7 +341,6 @@ void Client::add(const model::AllocPtr& alloc, Now now, Output& out) {
   auto [it, inserted] = allocs_.emplace(alloc->id, AllocRunner(alloc, config_.allocs, rng_.fork(), now));
   ASSERT(inserted);
   it->second.confirm(now, out.save.then);
-  if (removed_) it->second.stop(now, out.save.then);  // it was fetched before the refusal
   collect(now, out);
   begin(alloc->id, now, out);
 }

@@ -13,6 +13,11 @@ constexpr Duration kGather = 200ms;
 constexpr Duration kApart = 20ms;  // the least time between two reports, however fast tasks come and go
 constexpr Duration kRetry = 5s;
 
+bool is_end(const model::AllocClientUpdate& update) {
+  return update.client_status == model::ClientStatus::complete ||
+         update.client_status == model::ClientStatus::failed;
+}
+
 }  // namespace
 
 void Reports::put(model::AllocClientUpdate update, Now now) {
@@ -51,7 +56,16 @@ void Reports::withdraw(const AllocId& alloc) {
   if (waiting_.empty()) due_.reset();
 }
 
+bool Reports::may_end(const AllocId& alloc) const {
+  const auto ends_in = [&](const std::map<AllocId, model::AllocClientUpdate>& updates) {
+    const auto it = updates.find(alloc);
+    return it != updates.end() && is_end(it->second);
+  };
+  return ends_in(sent_) || ends_in(waiting_) || overtaking_.contains(alloc);
+}
+
 void Reports::learn(const model::Allocation& alloc) {
+  overtaking_.erase(alloc.id);
   known_.insert_or_assign(alloc.id, model::AllocClientUpdate{.id = alloc.id,
                                                              .client_status = alloc.client_status,
                                                              .client_description = alloc.client_description,
@@ -67,15 +81,18 @@ void Reports::forget(const AllocId& alloc) {
   sent_.erase(alloc);
   known_.erase(alloc);
   unsure_.erase(alloc);
+  overtaking_.erase(alloc);
 }
 
 void Reports::part_with(const AllocId& alloc) {
   known_.erase(alloc);
+  overtaking_.erase(alloc);
   if (waiting_.contains(alloc) || sent_.contains(alloc)) parted_.insert(alloc);
 }
 
-void Reports::on_accepted() {
+void Reports::on_accepted(bool overtakes) {
   for (auto& [id, update] : sent_) {
+    if (overtakes && is_end(update) && !parted_.contains(id)) overtaking_.insert(id);
     unsure_.erase(id);
     if (parted_.contains(id) && !waiting_.contains(id))
       parted_.erase(id);

@@ -27,7 +27,10 @@ class Reports {
   void forget(const AllocId& alloc);
   // The allocation is gone from this node. Its last update is still sent.
   void part_with(const AllocId& alloc);
-  void on_accepted();
+  // `overtakes`: an allocation that is fetched next may have been read before this report was applied.
+  void on_accepted(bool overtakes = false);
+  // Whether the servers may learn of the allocation's end after they have sent their copy of it.
+  bool may_end(const AllocId& alloc) const;
   void on_failed(Now now);
   // The batch that is due, if one is. `allowed`: the servers know this node.
   std::optional<Report> take_due(Now now, bool allowed);
@@ -44,6 +47,7 @@ class Reports {
   std::map<AllocId, model::AllocClientUpdate> known_;  // to the servers
   std::set<AllocId> unsure_;                           // a report of them failed, and may arrive yet
   std::set<AllocId> parted_;                           // gone from this node, with an update left to send
+  std::set<AllocId> overtaking_;  // their end was accepted, and the next fetch may not show it
   std::optional<Instant> due_;
   Instant not_before_ = Instant::min();
 };

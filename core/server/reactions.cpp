@@ -3,6 +3,7 @@
 #include <set>
 #include <variant>
 
+#include "core/model/settings/epochs.h"
 #include "core/sched/reconcile/awaited.h"
 #include "core/sched/reconcile/dispatch_queue.h"
 #include "core/server/state.h"
@@ -11,6 +12,23 @@ namespace core::server {
 namespace {
 
 void enqueue(State& s, model::EvalPtr eval) { s.duties->broker.enqueue(std::move(eval), s.now, s.wall); }
+
+// An allocation that had not claimed its volumes when a snapshot was saved may have mounted them before the
+// restore. Its client does not claim them again, and without a claim another writer could get them.
+void claim_again(State& s, const model::Allocation& alloc) {
+  const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
+  if (group == nullptr || group->volumes.empty() || alloc.client_status != model::ClientStatus::running)
+    return;
+  const auto epochs = s.view->record(model::kEpochsRecord);
+  const auto node = s.view->node(alloc.node_id);
+  if (!epochs || !node || alloc.server_terminal() || alloc.create_index >= epochs->create_index) return;
+  auto context = setting(s);
+  for (const auto& [name, request] : group->volumes) {
+    auto prepared = prepare(ClaimCsiVolume{node->id, node->secret_id, alloc.id, name}, context);
+    if (auto* write = prepared.ok() ? std::get_if<Write>(&*prepared) : nullptr)
+      propose(s, std::move(write->event));
+  }
+}
 
 struct React {
   State& s;
@@ -48,6 +66,7 @@ struct React {
   void operator()(const model::EvalRemoved& c) const { s.duties->broker.remove(c.eval); }
 
   void operator()(const model::AllocChanged& c) const {
+    if (!c.server_side) claim_again(s, *c.alloc);
     if (!c.alloc->terminal()) return;
     if (const auto node = s.view->node(c.alloc->node_id)) unblock(node->computed_class);
   }

@@ -3,11 +3,15 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 #include "core/model/cluster/cluster.h"
+#include "core/model/node/removal.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
+#include "core/model/stored_record.h"
+#include "core/server/cluster/enrollment.h"
 #include "store/snapshot/format.h"
 #include "store/state/tables/rows.h"
 #include "store/state/tables/schema.h"
@@ -158,6 +162,37 @@ Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView
   return core::ok_status();
 }
 
+bool is_ticket(const model::Record& record) { return record.name.starts_with(core::server::kTicketRecords); }
+
+// What a restore must not undo: the revocation of a certificate, and the use of a ticket. Returns the records
+// that the image gets from the replaced state; a null one is deleted.
+std::map<model::RecordKey, model::RecordPtr> lasting_records(const model::StateView& replaced,
+                                                             const model::StateView& restored) {
+  std::map<model::RecordKey, model::RecordPtr> out;
+  restored.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
+    if (is_ticket(*record)) out[key(*record)] = nullptr;
+  });
+  replaced.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
+    const auto* member = model::contents_of<core::server::ClusterMember>(*record);
+    const auto* removal = model::contents_of<model::Removal>(*record);
+    if (is_ticket(*record) || (member != nullptr && member->removed) ||
+        (removal != nullptr && removal->stage == model::RemovalStage::done))
+      out[key(*record)] = record;
+  });
+  return out;
+}
+
+Status keep_records(Connection& image, const std::map<model::RecordKey, model::RecordPtr>& records,
+                    core::Index epoch) {
+  RowWriter rows(image);
+  for (const auto& [key, record] : records) {
+    auto now = record ? std::make_shared<model::Record>(*record) : nullptr;
+    if (now) now->modify_index = epoch;
+    TRY(write_record(rows, key, {.now = now, .fresh = false, .whole = true}));
+  }
+  return rows.finish();
+}
+
 Status begin_roll_call(Connection& image, const model::RestoreRoll& roll, core::Index epoch) {
   auto record = roll.record();
   record.create_index = record.modify_index = epoch;
@@ -198,7 +233,11 @@ Result<Image> open_image(const ScratchDatabase::NextBytes& database, const Image
 Status move_to(Image& restored, const Position& to, const model::StateView& replaced,
                const model::SnapshotRestored& event) {
   auto& image = restored.scratch.db();
-  const auto roll = model::RestoreRoll::between(replaced, *restored.view);
+  auto roll = model::RestoreRoll::between(replaced, *restored.view);
+  for (const auto& member : core::server::members_of(replaced))
+    if (member.removed && !replaced.node(member.node) && !is_awaited_after_restore(replaced, member.node))
+      roll.awaited.erase(member.node);  // an operator has removed it already
+  const auto lasting = lasting_records(replaced, *restored.view);
   restored.view.reset();
   TRY(const auto own, load_position(image));
   auto at = to;
@@ -210,7 +249,10 @@ Status move_to(Image& restored, const Position& to, const model::StateView& repl
   TRY(move_position(image, at, index.value - at.applied.index.value));
   TRY(move_indexes(image, index.value));
   if (has_epochs) TRY(begin_epoch(image, {at.applied.index, index, event.restore}, replaced, at.time));
-  if (event.roll_call) TRY(begin_roll_call(image, roll, index));
+  if (event.roll_call) {
+    TRY(begin_roll_call(image, roll, index));
+    TRY(keep_records(image, lasting, index));
+  }
   TRY(prove_rows(image));
   return transaction.commit();
 }

@@ -98,6 +98,10 @@ TEST_CASE("what the servers stopped and want again runs again", "[client]") {
 
   SECTION("when it is over") {
     node.exit(0);
+    while (node.take<Report>()) {
+      node.feed(ReportAccepted{});
+      node.run(1s);
+    }
     node.assign({told(spec, 40, DesiredStatus::run)}, 40);
   }
   SECTION("when it was not over yet") {
