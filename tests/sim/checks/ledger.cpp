@@ -36,9 +36,9 @@ void Ledger::on_report(const Entry& entry) {
   if (entry.type != core::model::NodeRegistered::kType &&
       entry.type != core::model::AllocsUpdatedByClient::kType)
     return;
-  const auto at = entry.payload->find("report ");
+  const auto at = entry.payload->find("\"report ");
   if (at == core::Bytes::npos) return;
-  const auto name = entry.payload->substr(at, entry.payload->find('"', at) - at);
+  const auto name = entry.payload->substr(at + 1, entry.payload->find('"', at + 1) - at - 1);
   if (!reports_.insert(name).second)
     world_.fail("a client's " + name + " is at entry " + std::to_string(entry.id.index.value) + " again");
 }

@@ -48,6 +48,8 @@ Agent::Agent(Machine& machine)
 
 void Agent::feed(const cc::Input& input) {
   if (machine_.origin && std::holds_alternative<cc::Registered>(input)) return end_clone();
+  if (std::holds_alternative<cc::Registered>(input))
+    removed_ = false;  // a restore has taken the removal back
   if (std::holds_alternative<cc::MachineRemoved>(input) && !std::exchange(removed_, true)) {
     world_.say(machine_.name + " learns that it is removed");
     await_end_of_tasks(kSecondsToEndTasks);
@@ -67,6 +69,7 @@ void Agent::end_clone() {
 
 // Counts only the seconds in which the agent is awake.
 void Agent::await_end_of_tasks(int seconds) {
+  if (!removed_) return;
   if (seconds == 0) return machine_.fleet.require(check_tasks_ended(machine_));
   process_.in(1s, [this, seconds] { await_end_of_tasks(seconds - 1); });
 }
@@ -116,12 +119,16 @@ void Agent::carry_out(const cc::PrepareAlloc& order) {
 }
 
 void Agent::carry_out(const cc::RemoveAlloc& order) {
+  world_.say(machine_.name + " removes the directory of " + order.alloc.text.substr(0, 8));
   machine_.replace_data(order.alloc, std::nullopt);
   machine_.directories.erase(order.alloc);
   answer(cc::AllocRemoved{order.alloc, core::ok_status()});
 }
 
 void Agent::carry_out(const cc::StartTask& order) {
+  if (service_of(*order.alloc) == Service::csi && !has_volume_.contains(order.task.alloc))
+    return answer(
+        cc::TaskStartFailed{order.task, order.run, {core::Errc::not_found, "the volume is not mounted"}});
   starts_.insert(order.task);
   process_.in(process_.rng().jitter(kStartMost), [this, order] {
     if (starts_.erase(order.task) == 0) return;

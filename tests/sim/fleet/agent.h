@@ -79,6 +79,7 @@ class Agent {
   client::Stepper<Mounts> mounts_;
   client::Stepper<AllocSetup> setup_;
   std::map<core::AllocId, Done<core::Unit>> mounting_;
+  std::set<core::AllocId> has_volume_;                                // as Mounts has answered
   std::set<core::AllocId> mounted_;                                   // as the client was told
   std::map<core::client::TaskId, core::client::StartTask> launches_;  // that wait for Client::may_launch()
   std::set<core::client::TaskId> starts_;                             // that are being prepared

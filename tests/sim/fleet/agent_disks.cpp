@@ -19,7 +19,10 @@ void Agent::carry_out(const AllocSetup::Output& out) {
   for (const auto& call : out.calls.started)
     set_up(call.request, setup_.reply_to<AllocSetup::Replied>(call.id));
   for (const auto& alloc : out.abort_mounts) mounts_.tell(Mounts::Abort{alloc});
-  for (const auto& alloc : out.release) mounts_.tell(Mounts::Unmount{alloc});
+  for (const auto& alloc : out.release) {
+    has_volume_.erase(alloc);
+    mounts_.tell(Mounts::Unmount{alloc});
+  }
   for (const auto& remark : out.remarks) feed(remark);
   for (const auto& prepared : out.prepared) feed(prepared);
 }
@@ -89,7 +92,8 @@ void Agent::give_up_copy(const core::model::Allocation& alloc, const std::string
   world_.say(machine_.name + " cannot copy the data for " + label(alloc) + ": " + why);
   for (auto one = fleet.observed.alloc(*alloc.previous_allocation); one;
        one = fleet.observed.alloc(*one->previous_allocation)) {
-    if (fleet.observed.was_away(*one) && !fleet.machine_of(one->node_id)->retired)
+    if (fleet.observed.was_away(*one) &&
+        fleet.machine_of(one->node_id)->retired_in != fleet.observed.restores())
       fleet.writes.not_copied.insert(alloc.id);
     if (fleet.writes.of_alloc.contains(one->id)) break;
   }

@@ -27,10 +27,17 @@ std::vector<csi::MountSteps> Agent::restored_mounts() const {
 void Agent::carry_out(const Mounts::Output& out) {
   for (const auto& call : out.calls.started)
     carry_out(call.request, mounts_.reply_to<Mounts::Replied>(call.id));
+  for (const auto& remark : out.remarks) {
+    world_.say(machine_.name + ": " + remark.text);
+    feed(remark);
+  }
   if (auto now = mounts_.machine().allocs(); now != mounted_)
     feed(core::client::MountsChanged{mounted_ = std::move(now)});
-  for (const auto& [alloc, volumes] : out.mounted)
+  for (const auto& [alloc, volumes] : out.mounted) {
+    if (!volumes.ok()) world_.say(machine_.name + ": " + volumes.error().detail);
+    if (volumes.ok() && !volumes->empty()) has_volume_.insert(alloc);
     mounting_.extract(alloc).mapped()(volumes.ok() ? core::ok_status() : volumes.error());
+  }
 }
 
 void Agent::carry_out(const Mounts::Request& request, const Done<MountResponse>& done) {

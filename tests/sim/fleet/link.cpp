@@ -280,7 +280,11 @@ void Link::on(const cc::Fetch& fetch) {
 
 void Link::on(const cc::Report& report) {
   command(cs::UpdateAllocs{machine_.node.id, machine_.node.secret_id, report.updates},
-          [this](const core::Result<Answer>& answer) {
+          [this, report](const core::Result<Answer>& answer) {
+            for (const auto& update : report.updates)
+              machine_.fleet.world.say(machine_.name + " reports " + update.id.text.substr(0, 8) + " as " +
+                                       std::string(core::to_word(update.client_status)) +
+                                       (answer.ok() ? "" : " in vain: " + answer.error().detail));
             answer.ok() ? tell_(cc::ReportAccepted{}) : tell_(cc::ReportFailed{answer.error()});
           });
 }

@@ -76,7 +76,7 @@ void Operator::admit(Machine& machine, const std::string& secret) {
 }
 
 void Operator::put_to_work(Machine& machine) {
-  machine.retired = false;
+  machine.retired_in.reset();
   if (std::exchange(machine.kept_off, false)) machine.start();
   const auto node = fleet_.observed.state().node(machine.node.id);
   if (!node || node->eligibility == core::model::Eligibility::eligible) {
@@ -101,7 +101,8 @@ void Operator::maintain(Machine& machine, core::Rng& rng) {
         core::model::last_drain(node()->events)->meta.contains(core::model::kLeftBehind))
       return put_to_work(machine);
     fleet_.require(check_handed_over(machine));
-    machine.retired = machine.kept_off = true;
+    machine.retired_in = restores;
+    machine.kept_off = true;
     machine.switch_off();
     fleet_.world.after(pause, [this, &machine] { put_to_work(machine); });
   };
@@ -142,8 +143,10 @@ void Operator::await_removal(Machine& machine, core::Instant begun, std::uint64_
     fleet_.world.say(machine.name + " is removed");
     fleet_.require(check_removed(machine));
     fleet_.require(check_no_vote(removal()->machine.server, fleet_));
-    machine.retired = !machine.kept_off && !fleet_.observed.was_down(machine.node.id, begun);
-    if (machine.retired) fleet_.require(check_handed_over(machine));
+    if (!machine.kept_off && !fleet_.observed.was_down(machine.node.id, begun)) {
+      machine.retired_in = restores;
+      fleet_.require(check_handed_over(machine));
+    }
     fleet_.world.after(pause, [=, this, &machine] {
       if (!restored()) fleet_.require(check_removed(machine));
       join(machine);
