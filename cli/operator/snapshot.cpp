@@ -16,6 +16,8 @@
 #include "cli/commands.h"
 #include "cli/common/restore_text.h"
 #include "core/base/limits.h"
+#include "core/model/settings/ca_rotation.h"
+#include "core/model/stored_record.h"
 
 namespace cli {
 namespace {
@@ -102,6 +104,22 @@ core::Result<int> inspect_saved(Call& call) {
   return 0;
 }
 
+// Says nothing if the servers do not know the route, or the token may not read it.
+void warn_of_old_root_keys(const Call& call, const std::string& path) {
+  const auto reply = call.api.get("/v1/cluster/ca-rotation");
+  if (!reply.ok()) return;
+  const auto now = call.shown<core::model::CaRotation>("", reply->body.root());
+  if (!now.ok() || now->step == 0) return;
+  const auto saved = ::agent::load_snapshot(path);
+  if (!saved.ok()) return;
+  const auto record = saved->view->record(core::model::kCaRotationRecord);
+  const auto* then = record ? core::model::contents_of<core::model::CaRotation>(*record) : nullptr;
+  if (then != nullptr && then->step == now->step) return;
+  call.err(
+      "Warning: the snapshot is older than the last `nomad cluster rotate-ca`, so its old root key is active "
+      "after the restore. Replace it then with `nomad operator root keyring rotate -full`.");
+}
+
 core::Result<int> print_restore_plan(Call& call, std::uint64_t bytes, std::istream& file) {
   constexpr std::string_view kFailing = "Error planning the restore";
   const auto answer = call.api.upload("/v1/operator/snapshot/plan", bytes, file);
@@ -118,6 +136,7 @@ core::Result<int> restore_snapshot(Call& call) {
   if (!sound.ok()) return core::within("Error verifying snapshot", sound.error());
   std::ifstream file(path, std::ios::binary);
   if (!file) return core::Error{core::Errc::io, "Error reading \"" + path + "\": " + system_error()};
+  warn_of_old_root_keys(call, path);
   if (call.has("plan")) return print_restore_plan(call, sound->bytes, file);
   Api::Parameters parameters;
   if (call.has("without-keys")) parameters.emplace_back("without_keys", "true");
