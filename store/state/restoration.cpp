@@ -7,6 +7,7 @@
 
 #include "core/model/cluster/cluster.h"
 #include "core/model/node/removal.h"
+#include "core/model/settings/ca_rotation.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
@@ -164,7 +165,7 @@ Status begin_epoch(Connection& image, model::Epoch epoch, const model::StateView
 
 bool is_ticket(const model::Record& record) { return record.name.starts_with(core::server::kTicketRecords); }
 
-// What a restore must not undo: the revocation of a certificate, and the use of a ticket. Returns the records
+// What a restore must not undo: a revocation, a change of the CA, the use of a ticket. Returns the records
 // that the image gets from the replaced state; a null one is deleted.
 std::map<model::RecordKey, model::RecordPtr> lasting_records(const model::StateView& replaced,
                                                              const model::StateView& restored) {
@@ -175,7 +176,9 @@ std::map<model::RecordKey, model::RecordPtr> lasting_records(const model::StateV
   replaced.each_record(model::RecordKind::cluster, [&](const model::RecordPtr& record) {
     const auto* member = model::contents_of<core::server::ClusterMember>(*record);
     const auto* removal = model::contents_of<model::Removal>(*record);
-    if (is_ticket(*record) || (member != nullptr && member->removed) ||
+    const bool of_ca =
+        key(*record) == model::kCaRotationRecord || record->name.starts_with(model::kCaProgressRecords);
+    if (of_ca || is_ticket(*record) || (member != nullptr && member->removed) ||
         (removal != nullptr && removal->stage == model::RemovalStage::done))
       out[key(*record)] = record;
   });
