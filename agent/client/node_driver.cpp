@@ -417,11 +417,6 @@ void NodeDriver::on(cc::SignalTask& action) {
 
 void NodeDriver::on(cc::Report& action) { link_.send(action); }
 
-void NodeDriver::on(cc::MeasureDisk&) {
-  auto measured = measure_disk(options_.alloc_root);
-  tell(measured.ok() ? *measured : cc::DiskMeasured{});
-}
-
 core::model::AllocPtr NodeDriver::alloc(const core::AllocId& id) const {
   const auto* runner = client_.alloc(id);
   return runner == nullptr ? nullptr : runner->alloc();

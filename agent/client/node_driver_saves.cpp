@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// What follows a save of the client's state, or its failure on a full disk.
+// What follows a save of the client's state, and what the client does about a full disk.
 #include <utility>
 
+#include "agent/client/alloc_dir/alloc_dir.h"
+#include "agent/client/fingerprint/fingerprint.h"
 #include "agent/client/node_driver.h"
 #include "core/client/unsaved.h"
 
@@ -24,6 +26,26 @@ SaveQueue::Outlets NodeDriver::save_outlets() {
 
 void NodeDriver::carry_out(SaveQueue::Actions actions) {
   for (auto& action : actions) std::visit([this](auto& a) { on(a); }, action);
+}
+
+// A node offers the space that was free when its agent started. If the disk was nearly full then, the node
+// would get no work for as long as the agent runs.
+void NodeDriver::on(cc::MeasureDisk&) {
+  auto measured = measure_disk(options_.alloc_root);
+  tell(measured.ok() ? *measured : cc::DiskMeasured{});
+  change_node([this](core::model::Node& node) {
+    FingerprintOptions where;
+    where.alloc_dir = options_.alloc_root;
+    Fingerprint found;
+    fingerprint_storage(where, found);
+    if (!node.attributes.find("unique.storage.bytesfree") ||
+        found.resources.disk_mb <= 2 * node.resources.disk_mb)
+      return false;
+    node.resources.disk_mb = found.resources.disk_mb;
+    found.attributes.merge(node.attributes.to_map());
+    node.attributes = core::model::StringMap(found.attributes);
+    return true;
+  });
 }
 
 void NodeDriver::on_disk_full(bool full) {

@@ -15,7 +15,8 @@ core::Status put_with_reserve(store::client_state::ClientDb& db, const DiskReser
                               const std::vector<core::client::Record>& records, bool& full) {
   for (bool first = true;; first = false) {
     auto status = put_records(db, records);
-    if (status.ok() && first && reserve.refill()) full = false;
+    // A save into space that the database has already succeeds on a full disk too.
+    if (status.ok() && first) full = !reserve.refill() && (full || reserve.is_full({core::Errc::io, ""}));
     if (status.ok() || !reserve.is_full(status.error())) return status;
     full = true;
     if (!first && !reserve.spend_on_save()) return core::Error{core::Errc::no_space, status.error().detail};
