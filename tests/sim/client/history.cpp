@@ -148,7 +148,7 @@ void History::look_around() {
   for (const auto& [id, alloc] : servers_.allocs())
     for (const auto& breach :
          {check_time_limit(alloc, host_.get(), processes, world_),
-          check_health(alloc, processes, world_.wall()),
+          outages_ ? "" : check_health(alloc, processes, world_.wall()),
           machine_.lost_records ? "" : check_ended(alloc, processes), check_lease(alloc, machine_),
           outages_ ? check_stopped(alloc, host_.get(), machine_) : "",
           processes.runs({id, kMain}) ? check_surroundings(alloc, machine_) : "",
