@@ -51,6 +51,19 @@ def lease(results: Results) -> None:
     results.equal('how the instances ran', lives.read_text().split(), ['alone'] * 4)
 
 
+def lease_and_leave(results: Results) -> None:
+    cluster = Fleet(1, 1)
+    client = cluster.clients[0]
+    client.stop()
+    client.config.write_text('leave_on_terminate = true\n' + client.config.read_text())
+    client.start()
+    submit(cluster.api, job('billing', group=LEASE % 60))
+    cluster.api.wait('billing', 'running')
+    client.process.terminate()
+    client.process.wait()
+    results.check('is not marked as down' in (host.WORK / 'c0.log').read_text(), 'the node has marked itself as down')
+
+
 def paused(results: Results) -> None:
     cluster = Fleet(1, 2)
     api, (first, _) = cluster.api, cluster.clients
@@ -140,6 +153,7 @@ def full_disk(results: Results) -> None:
     api.wait('next', 'running')
 
 
-SCENARIOS = [Scenario('lease', [], lease, slow=True), Scenario('paused-agent', [], paused), Scenario('full-disk', [], full_disk),
+SCENARIOS = [Scenario('lease', [], lease, slow=True), Scenario('lease-and-leave', [], lease_and_leave, slow=True),
+             Scenario('paused-agent', [], paused), Scenario('full-disk', [], full_disk),
              Scenario('lease-without-engine', containers.NEEDS, lambda results: leased_containers(results, 'builtin'), slow=True),
              Scenario('lease-with-docker', [*containers.NEEDS, 'dockerd'], lambda results: leased_containers(results, 'docker'), slow=True)]
