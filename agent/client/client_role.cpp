@@ -69,6 +69,21 @@ core::client::Config rules_of(const config::Client& client) {
   return rules;
 }
 
+// What the node's allocations have written is not free, and the servers subtract what they reserve too. So a
+// restarted agent adds that, up to what was free before they came.
+std::int64_t disk_to_offer(std::int64_t free_mb, const core::client::Restored& restored,
+                           store::client_state::ClientDb& db) {
+  constexpr std::string_view kKey = "disk_mb";
+  std::int64_t reserved_mb = 0;
+  for (const auto& one : restored.allocs)
+    if (!one.alloc->server_terminal()) reserved_mb += one.alloc->shared->disk_mb;
+  const auto text = db.value(kKey);
+  const auto before = text.ok() && *text ? core::parse_integer<std::int64_t>(**text).value_or(0) : 0;
+  if (!restored.allocs.empty() && before > free_mb) return std::min(before, free_mb + reserved_mb);
+  (void)db.put_value(kKey, std::to_string(free_mb));  // the agent also starts on a full disk
+  return free_mb;
+}
+
 NetworkOptions network_options(const config::Config& config) {
   const auto& client = config.client;
   NetworkOptions options;
@@ -174,6 +189,7 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   auto drivers = role->make_drivers(config);
   role->networks_ = std::make_shared<GroupNetworks>(network_options(config));
   TRY(auto node, role->make_node(config, drivers, db, rng));
+  node.resources.disk_mb = disk_to_offer(node.resources.disk_mb, restored, db);
   TRY(auto meta, load_meta(db, config.client.meta));
   node.meta = core::model::StringMap(meta.merged());
   if (!lent.own_server_id.empty()) {

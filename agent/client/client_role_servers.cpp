@@ -3,12 +3,28 @@
 #include <utility>
 
 #include "agent/client/client_role.h"
+#include "agent/client/executor/lease/lease_socket.h"
 #include "agent/config/keys.h"
 #include "core/base/text/ascii.h"
+#include "core/model/alloc/absence.h"
 #include "core/server/rpc/methods.h"
 #include "store/replace_file.h"
 
 namespace agent::client {
+namespace {
+
+// The control directory and the kill_timeout of each task that has a lease.
+std::map<std::string, core::Duration> leased_tasks(const NodeDriver& node) {
+  std::map<std::string, core::Duration> out;
+  for (const auto& [id, runner] : node.runners())
+    if (!runner.done() && core::model::absence(*runner.alloc()).stop_after)
+      for (const auto& task : core::client::group_of(*runner.alloc())->tasks)
+        if (core::client::role_of(task) != core::client::Role::poststop)
+          out[node.directory(id).dirs_of(task.name).control] = task.kill_timeout;
+  return out;
+}
+
+}  // namespace
 namespace {
 
 // A dev agent uses its own server.
@@ -138,10 +154,21 @@ void ClientRole::reload_key(const config::Config& fresh) {
   LOG(log_, info, "reloaded the client's key");
 }
 
+// The leases of tasks assume that the node is down only when its heartbeat is overdue. So a node with leases
+// does not report itself as down, and those that a drain has left end at once.
 void ClientRole::leave(net::uv::Done<core::Unit> done) {
   if (link_->duplicate()) return done(core::Unit{});  // it must not drain the node of another machine
+  if (!drain_ && !leased_tasks(*driver_).empty()) {
+    LOG(log_, info, "this node is not marked as down, because it runs tasks with stop_on_client_after");
+    return done(core::Unit{});
+  }
+  const auto left = [this, done = std::move(done)](core::Status status) {
+    for (const auto& [control_dir, grace] : leased_tasks(*driver_))
+      (void)send_lease_note(control_dir, LeaseNote::of(core::client::Lease{boot_time(), grace}));
+    done(std::move(status));
+  };
   leaving_ = std::make_unique<Leaving>(loop_, *gateway_, *link_, core::NodeId{node_id_},
-                                       driver_->node().secret_id, drain_, std::move(done), log_);
+                                       driver_->node().secret_id, drain_, left, log_);
 }
 
 }  // namespace agent::client
