@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/alloc/migration.h"
+#include "core/model/settings/restore_roll.h"
 
 namespace core::leader {
 namespace {
@@ -85,9 +86,12 @@ void Drainer::on_change(const model::Change& change) {
       for (const auto& node : nodes->second)
         if (self.draining_.at(node).handing_over.contains(key)) self.dirty_nodes_.insert(node);
     }
-    // A released claim is no longer in the record, so it does not say which node it was on.
+    // A released claim, or a node that has reported after a restore, is no longer in its record.
     void record(const model::Record& changed) const {
-      if (changed.kind != model::RecordKind::csi_volume) return;
+      const auto& roll = model::kRestoreRollRecord;
+      if (changed.kind != model::RecordKind::csi_volume &&
+          (changed.kind != roll.kind || changed.name != roll.name))
+        return;
       for (const auto& [node, draining] : self.draining_) self.dirty_nodes_.insert(node);
     }
   };
@@ -155,6 +159,8 @@ void Drainer::look_at(const NodeId& id, const StateView& view, Instant now, Wall
   jobs.insert(draining.handing_over.begin(), draining.handing_over.end());
   watch_jobs(id, draining, std::move(jobs));
   if (waits_for_hand_over(*node, rest, forced, now) || rest.runs() || draining.done_asked) return;
+  // It may run allocations that the restored state does not know.
+  if (!node->away() && model::is_awaited_after_restore(view, id)) return;
   draining.done_asked = true;
   ask_again_.set(id, now + kAskAgainAfter);
   step.done.push_back(id);

@@ -5,6 +5,7 @@
 
 #include "core/leader/gc.h"
 #include "core/model/alloc/hand_over.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
@@ -488,4 +489,24 @@ TEST_CASE("a storage plugin stops only after its volumes are released", "[leader
   w.advance(3h);
   CHECK(w.step.done == std::vector{node->id});
   CHECK(w.step.left_behind.empty() == detached);
+}
+
+TEST_CASE("after a restore a drain waits until the node has reported", "[leader][drain]") {
+  World w;
+  const auto node = draining(1);
+  RestoreRoll roll;
+  roll.awaited[node->id] = node->name;
+  const auto store = [&] {
+    auto record = roll.record();
+    record.contents.value = roll;
+    w.apply(RecordChanged{std::make_shared<const Record>(std::move(record))});
+  };
+  store();
+  w.put(node);
+  w.advance();
+  CHECK(w.step.done.empty());
+  roll.awaited.clear();
+  store();
+  w.advance();
+  CHECK(w.step.done == std::vector{node->id});
 }
