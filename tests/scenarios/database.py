@@ -240,7 +240,12 @@ def hand_over(results: Results) -> None:
     host.until('the failure is reported', lambda: 'nested too deeply' in json.dumps(api.allocations('db')))
     host.until('the copy has failed again', lambda: (host.WORK / 'c1.log').read_text().count('cannot migrate') >= 2)
     results.equal('the exit code of the drain while the copy fails', drain.poll(), None)
+
+    # The replacement is lost before it has the data, and its own replacement is placed on the same node.
+    cluster.clients[1].process.kill()
+    host.until('it is lost', lambda: any(one['ClientStatus'] == 'lost' for one in api.allocations('db')))
     shutil.rmtree(deep)
+    cluster.clients[1].start()
     results.equal('the exit code of the drain', drain.wait(60), 0)
     cluster.clients[0].process.kill()
     host.until('the job runs again', lambda: len(lives.read_text().split()) == 2)
