@@ -5,6 +5,7 @@
 #include "agent/client/alloc_dir/dispatch_payload.h"
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/node_driver.h"
+#include "core/model/alloc/hand_over.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client {
@@ -15,8 +16,13 @@ AllocDir NodeDriver::directory(const core::AllocId& id) const {
   return AllocDir(options_.alloc_root, options_.control_root, id);
 }
 
+// A predecessor that never began may have been stopped before it had copied the data. Then the servers know
+// where that is.
 void NodeDriver::on(cc::PrepareAlloc& action) {
-  setup_.tell(AllocSetup::Prepare{action, client_.alloc(*action.alloc->previous_allocation) != nullptr});
+  const auto* previous = client_.alloc(*action.alloc->previous_allocation);
+  const bool has_data =
+      previous != nullptr && !(previous->inherits() && core::model::disk_migrates(*action.alloc));
+  setup_.tell(AllocSetup::Prepare{action, has_data});
 }
 
 void NodeDriver::on(cc::ReleaseAlloc& action) {
@@ -104,10 +110,23 @@ void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done
   migrations_[alloc->id] = std::make_unique<Migration>(
       loop_, link_, options_.node, removals_, alloc, directory(alloc->id),
       options_.other_agents ? options_.other_agents() : nullptr,
-      [this, id = alloc->id, done](const core::Status& copied) {
-        auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(id));
+      [this, alloc, done](const core::Status& copied) {
+        auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(alloc->id));
         loop_.defer([over] {});  // the Migration is still executing this callback
-        done(copied);
+        if (copied.ok() || copied.error().code != core::Errc::not_found ||
+            client_.alloc(*alloc->previous_allocation) == nullptr)
+          return done(copied);
+        // No other node has the data, but the predecessor on this one may have got it.
+        const auto submitted = disk_.submit(
+            [previous = directory(*alloc->previous_allocation), roots = data_roots(*alloc)] {
+              return list_data(previous, roots);
+            },
+            lifetime_.guard([this, alloc, done, copied](const core::Result<DataList>& list) {
+              const bool empty =
+                  list.ok() ? list->entries.empty() : list.error().code == core::Errc::not_found;
+              empty ? done(copied) : write_directories({AllocSetup::Stage::inheriting, alloc}, done);
+            }));
+        if (!submitted.ok()) done(submitted);
       });
 }
 
