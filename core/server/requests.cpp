@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Takes in commands and barriers, and hands on what Raft made of them.
+#include <algorithm>
+
 #include "core/server/state.h"
 
 namespace core::server {
@@ -23,6 +25,14 @@ std::optional<UpdateNodeStatus> heartbeat_in(const Command& command) {
 void note_life(Duties& duties, const std::optional<UpdateNodeStatus>& heartbeat, Answer& answer,
                Instant now) {
   if (heartbeat) note_life(duties, heartbeat->node, heartbeat->status, answer, now);
+}
+
+// A follower may apply a plan before the leader does, and tell a client of the new allocation.
+bool names_unknown_alloc(const UpdateAllocs& command, const model::StateView& view) {
+  return std::ranges::any_of(command.allocs, [&](const auto& update) { return !view.alloc(update.id); });
+}
+bool names_unknown_alloc(const ClaimCsiVolume& command, const model::StateView& view) {
+  return !view.alloc(command.alloc);
 }
 
 struct Take {
@@ -69,6 +79,10 @@ struct Take {
 
   template <class Command>
   void operator()(Command& command) const {
+    if constexpr (requires { names_unknown_alloc(command, *s.view); })
+      if (s.applied < s.raft.commit() && names_unknown_alloc(command, *s.view))
+        return out.replies.push_back(
+            {request.ticket, Error{Errc::unavailable, "the leader does not know the allocation yet"}});
     // A repeated request is answered before it is checked again: the checks could fail because of what it did
     // the first time.
     if (const auto settled = request.id.set() ? s.view->request(request.id) : nullptr) {
