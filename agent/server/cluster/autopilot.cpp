@@ -74,6 +74,11 @@ void Autopilot::round() {
   if (tls_.settings.required()) core::server::doubt_gossip(heard, raft, *leading_since_);
   const auto advice = rules_.look(raft, heard, loop_.now());
   for (const auto& id : advice.take_out) {
+    if (!names.contains(id)) {
+      LOG(log_, info, "another server has taken the place of a failed one; removing that", {"id", id});
+      remove(id);
+      continue;
+    }
     LOG(log_, info, "a failed server did not return; marking it as left", {"name", names[id]}, {"id", id});
     host_.force_leave(names[id], false);
     if (tls_.settings.required()) remove(id);

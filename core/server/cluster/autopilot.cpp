@@ -67,9 +67,15 @@ std::vector<ServerId> Autopilot::dead(const raft::StatusReport& raft, const std:
   std::size_t dead_voters = 0;
   for (const auto& peer : raft.peers) {
     const auto heard = gossip.find(peer.peer.id);
-    if (heard == gossip.end() || heard->second.lives ||
-        now - heard->second.since < config_.stabilization_time || in_contact(peer, now))
-      continue;
+    const bool failed = heard != gossip.end() && !heard->second.lives &&
+                        now - heard->second.since >= config_.stabilization_time;
+    // A server that came back with an empty disk has a new id, and gossip has forgotten the old one.
+    const bool replaced =
+        heard == gossip.end() && std::ranges::any_of(raft.peers, [&](const raft::PeerStatus& other) {
+          return other.peer.id != peer.peer.id && other.peer.address == peer.peer.address &&
+                 stable(other.peer.id, now);
+        });
+    if ((!failed && !replaced) || in_contact(peer, now)) continue;
     out.push_back(peer.peer.id);
     dead_voters += peer.peer.voter;
   }
