@@ -151,8 +151,17 @@ core::Status Installation::write_keys(const Machine& machine) {
   return write_whole(settings_ / "tls/agent.pem", machine.certificate, 0644);
 }
 
+// `text` is empty, a server block, or the inside of the client block. A file may have each block once.
+// Without a node pool, the one of the earlier ticket stays.
 core::Status Installation::write_join_file(std::string text, const std::string& node_pool) const {
-  if (!node_pool.empty()) text += "client {\n  node_pool = " + core::to_json(node_pool) + "\n}\n";
+  constexpr std::string_view kPool = "  node_pool = ";
+  auto client = text.starts_with("server") ? std::string() : std::exchange(text, "");
+  const auto earlier = read_file(settings_ / kJoinFile);
+  if (!node_pool.empty())
+    client += std::string(kPool) + core::to_json(node_pool) + "\n";
+  else if (const auto at = earlier.ok() ? earlier->find(kPool) : std::string::npos; at != std::string::npos)
+    client += earlier->substr(at, earlier->find('\n', at) - at) + "\n";
+  if (!client.empty()) text += "client {\n" + client + "}\n";
   if (text.empty()) return core::ok_status();
   return write_whole(settings_ / kJoinFile, "# Written by `nomad cluster join`.\n" + text, 0600);
 }
@@ -185,7 +194,7 @@ core::Status Installation::replace_identity(const Machine& machine, const std::s
   const auto servers = machine.server
                            ? "server {\n  server_join {\n    retry_join = " + core::to_json(machine.gossip) +
                                  "\n    retry_interval = \"2s\"\n  }\n}\n"
-                           : "client {\n  servers = " + core::to_json(machine.rpc) + "\n}\n";
+                           : "  servers = " + core::to_json(machine.rpc) + "\n";
   TRY(write_join_file(servers, node_pool));
   TRY(write_keys(machine));
   made_.clear();

@@ -114,6 +114,44 @@ def leader(results: Results) -> None:
     host.until('the tasks have ended', lambda: sleeps(7002) == 0)
 
 
+def expired(results: Results) -> None:
+    plug_in_switch()
+    one, two, three = Machine('one', 1), Machine('two', 2), Machine('three', 3)
+    printed = one.set_up('nomad cluster init')
+    one.crash()
+    one.write('/etc/nomad.d/short.hcl', 'tls { certificate_ttl = "8s" }')
+    one.set_up('nomad cluster init')
+    host.until('the server is back', lambda: one.get('/v1/nodes'))
+    three.set_up(join_command(one.ok('nomad cluster ticket -node-pool edge'), 'client'))
+    three.crash()
+    for server in (two, Machine('four', 4)):
+        server.set_up(join_command(printed, 'server'))
+    host.until('all servers vote', lambda: len(voters(one)) == 3)
+    two.crash()
+    before = sorted(node['ID'] for node in one.get('/v1/nodes'))
+    for machine in (two, three):
+        host.until('the certificate has expired', lambda: machine.run('openssl x509 -checkend 0 -in /etc/nomad.d/tls/agent.pem')[0] == 1)
+    results.check('a member of the cluster already' in two.set_up(join_command(printed, 'server')), 'a server has lost its state')
+    results.check('certificate expired' in three.set_up(join_command(printed, 'client')), 'the client has not joined again')
+    results.equal('the nodes', sorted(node['ID'] for node in one.get('/v1/nodes')), before)
+    results.equal("the client's pool", [node['NodePool'] for node in one.get('/v1/nodes') if node['Name'] == 'three'], ['edge'])
+
+
+def container(results: Results) -> None:
+    """An engine keeps a container running without the agent."""
+    plug_in_switch()
+    host.start_docker()
+    one = Machine('one', 1)
+    one.set_up(f'export DOCKER_HOST={host.DOCKER}; nomad cluster init')
+    one.write('box.hcl', f'job "box" {{\ngroup "g" {{\ntask "t" {{\ndriver = "docker"\nconfig {{\nimage = "{host.IMAGE}"\n'
+              'args = ["/bin/sleep", "7003"]\n}\n}\n}\n}')
+    one.ok('nomad job run -detach box.hcl')
+    host.until('the container runs', lambda: sleeps(7003) == 1)
+    said = one.ok(f'DOCKER_HOST={host.DOCKER} nomad cluster leave -force')
+    results.check('secrets.keyring' in said, f'the keyring is not kept: {said}')
+    results.equal('the containers', host.shell(f'docker -H {host.DOCKER} ps -aq'), '')
+
+
 def last_release(results: Results) -> None:
     """The leader has release 0.3."""
     plug_in_switch()
@@ -132,4 +170,5 @@ def last_release(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('removal', [], client_with_volume), Scenario('removal-of-leader', [], leader, slow=True),
+             Scenario('join-expired', [], expired, slow=True), Scenario('leave-container', ['dockerd'], container, slow=True),
              Scenario('removal-mixed', [], last_release, slow=True)]

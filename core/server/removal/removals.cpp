@@ -17,6 +17,8 @@ using model::RemovalStage;
 // Neither the end of a drain nor a change of Raft's configuration wakes this duty.
 constexpr Duration kRemovalLookEvery = 250ms;
 constexpr Duration kRemovalAskAgain = 2s;
+// Servers look for revocations once a second. A removal is not done while they accept the certificate.
+constexpr Duration kRefusedByAllWithin = 1250ms;
 // A voter that has been silent for longer does not count towards the majority that must stay.
 constexpr Duration kVoterHeardWithin = 3s;
 // An operator who repeats the command within this time learns that the removal is done.
@@ -198,6 +200,8 @@ Removals::Actions Removals::advance(const raft::StatusReport& raft, Setting& s, 
                              .server = server_facts(raft, machine.server, now),
                              .certified = is_certified(s.view, machine.member)};
     const auto step = next_removal_step(removal->stage, facts);
+    if (step == RemovalStep::purge && asked.step != step && !machine.member.empty())
+      asked = {step, now + kRefusedByAllWithin};
     if (step == asked.step && now < asked.again_at) continue;
     asked = {step, now + kRemovalAskAgain};
     take_removal_step(step, *removal, s, out);

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/model/alloc/hand_over.h"
+#include "core/model/alloc/stop_time.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/made_volume.h"
@@ -41,6 +42,11 @@ bool is_current_instance(const model::StateView& view, const model::Allocation& 
 // Why the allocation's ephemeral disk would not reach its successor; empty if it would, or need not.
 std::string why_disk_stays(const model::StateView& view, bool silent, const model::Allocation& alloc,
                            const model::EphemeralDisk& disk, bool no_room) {
+  const auto job = view.job(alloc.job_key());
+  const bool left_behind = silent && (disk.sticky || disk.migrate) && job && !job->stop &&
+                           !job->everywhere() && !alloc.next_allocation->empty() &&
+                           (alloc.client_status == model::ClientStatus::lost || !alloc.client_terminal());
+  if (left_behind) return "the node cannot hand it over, so its replacement starts with an empty disk";
   if (!disk.migrate)
     return disk.sticky && is_current_instance(view, alloc) ? "ephemeral_disk.migrate is not set" : "";
   const auto hand_over = model::hand_over_of(alloc, view);
@@ -101,6 +107,12 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
     if (group == nullptr) continue;
     const auto job = alloc->job_key();
     const bool no_room = unplaced.contains({job, group->name});
+    // The replacement waits for the end of the lease only while the node is known.
+    if (silent && !alloc->client_terminal() && model::time_to_end_unheard(*alloc))
+      out.push_back({StrandedKind::writer, job.ns, job.id.text,
+                     alloc->name + " (" + job_label(*alloc) +
+                         ") may run until its stop_on_client_after has passed, and would get a second "
+                         "instance unless the machine is switched off"});
     const auto disk = group->ephemeral_disk.value_or(model::EphemeralDisk{});
     if (const auto why = why_disk_stays(view, silent, *alloc, disk, no_room); !why.empty())
       out.push_back({StrandedKind::disk, job.ns, job.id.text,

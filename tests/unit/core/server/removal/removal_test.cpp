@@ -134,7 +134,10 @@ TEST_CASE("any leader takes the next step of a removal", "[removal]") {
   s.raft.configuration_committed = true;
   CHECK(s.resume().events.at(0).is<MemberRevoked>());
   s.store_member("m1", true);
-  CHECK(s.next_stage() == RemovalStage::done);
+  CHECK(s.resume().events.empty());  // other servers may still accept the certificate
+  auto context = s.setting();
+  CHECK(s.duty.advance(s.raft, context, s.now + 2s).events.at(0).as<RemovalAdvanced>().stage ==
+        RemovalStage::done);
 
   s.store_removal(RemovalStage::done);
   CHECK(s.resume().events.empty());
@@ -204,6 +207,23 @@ TEST_CASE("a sticky disk is stranded unless it can migrate", "[removal]") {
   CHECK(s.kinds({{key(*job), job->groups[0].name}}) == std::vector{StrandedKind::disk, StrandedKind::job});
   s.fall_silent();
   CHECK(s.kinds() == std::vector{StrandedKind::disk});
+  s.state.put(test::AllocBuilder(job, s.node)
+                  .desired(DesiredStatus::stop)
+                  .client(ClientStatus::lost)
+                  .with([](Allocation& a) { a.next_allocation = AllocId{"replacement"}; })
+                  .share());
+  CHECK(s.kinds() == std::vector{StrandedKind::disk});
+}
+
+TEST_CASE("a task whose lease may still last needs force", "[removal]") {
+  RemovalScene s;
+  s.run(test::JobBuilder("db")
+            .count(1)
+            .with([](Job& j) { j.groups[0].stop_after_client_disconnect = 10min; })
+            .share());
+  CHECK(s.kinds().empty());
+  s.fall_silent();
+  CHECK(s.kinds() == std::vector{StrandedKind::writer});
 }
 
 TEST_CASE("a job without room is named, and needs no force", "[removal]") {
