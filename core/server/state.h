@@ -22,7 +22,7 @@
 #include "core/leader/roll_call.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
-#include "core/server/cluster/backup_duty.h"
+#include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/ca_rotation.h"
 #include "core/server/commands/commands.h"
 #include "core/server/proposals.h"

@@ -15,7 +15,7 @@
 #include "core/model/log/origin.h"
 #include "core/raft/io.h"
 #include "core/server/applied.h"
-#include "core/server/cluster/backup_io.h"
+#include "core/server/backup/backup_io.h"
 #include "core/server/cluster/failover.h"
 #include "core/server/commands/command.h"
 #include "core/server/compaction.h"

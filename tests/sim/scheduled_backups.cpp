@@ -2,7 +2,7 @@
 #include "tests/sim/scheduled_backups.h"
 
 #include "core/model/stored_record.h"
-#include "core/server/cluster/backup_duty.h"
+#include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/backups.h"
 
 namespace sim {

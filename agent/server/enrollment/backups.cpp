@@ -8,7 +8,7 @@
 #include "agent/server/enrollment/backup_place.h"
 #include "core/base/text/base64.h"
 #include "core/model/stored_record.h"
-#include "core/server/cluster/backup_duty.h"
+#include "core/server/backup/backup_duty.h"
 #include "net/secure/sealed_box.h"
 
 namespace agent::server {

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/model/stored_record.h"
-#include "core/server/cluster/backup_duty.h"
+#include "core/server/backup/backup_duty.h"
 #include "core/server/cluster/backups.h"
 
 namespace sim::fleet {

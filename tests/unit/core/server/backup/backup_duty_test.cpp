@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/server/cluster/backup_duty.h"
+#include "core/server/backup/backup_duty.h"
 
 #include <catch2/catch.hpp>
 

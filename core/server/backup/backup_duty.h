@@ -12,7 +12,7 @@
 #include <optional>
 
 #include "core/model/view.h"
-#include "core/server/cluster/backup_io.h"
+#include "core/server/backup/backup_io.h"
 
 namespace core::server {
 
