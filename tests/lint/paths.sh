@@ -9,6 +9,7 @@ client="agent/client agent/http/node/client_fs.cpp agent/http/node/client_snapsh
 trusted='fingerprint/[a-z_]*|usage/(host|process)_use|orphans|strays|link/home_cluster|posix'
 trusted="$trusted|executor/(cgroup|inherited|trial|executor|attended|inside)|networks/[a-z_]*|host_volumes/volume_[a-z]*"
 trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|container_session)|services/consul_tokens"
+trusted="$trusted|state/reserve|executor/own_process"
 
 # These use the store of images and containers' own directories, whose links they do not follow.
 trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|plan|containers)|artifacts/confinement"
@@ -17,6 +18,9 @@ allowed='alloc_dir/alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(dire
 allowed="$allowed|alloc_dir/host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.*(\"/proc/|\"/dev/null\"|chdir\(\"/\"\)|read_file\(path\))"
 allowed="$allowed|executor/isolation.cpp:.*(::open\(file|::mount\(nullptr, \"/\"|umount2\(\"\.\"|chdir\(\"/\"\))"
 allowed="$allowed|executor/child.cpp:.*(\"/dev/null\"|::stat\(path|::access\(candidate|::chdir\(directory)" # only looks, or as the task's user
+allowed="$allowed|alloc_dir/alloc_data.cpp:.*::open\(dir.path\(\).c_str|client_role_node.cpp:.*::stat\(state_dir"
+allowed="$allowed|executor/lease/[a-z]*.cpp:.*\"/proc/"
+allowed="$allowed|executor/supervisor.cpp:.*::open\(begun|(executor/lease/|drivers/docker/lease_)guard.cpp:.*\(mark" # in the control directory
 allowed="$allowed|artifacts/git.cpp:.*\"/dev/null\"|artifacts/authorities.h:"
 allowed="$allowed|drivers/oci/engine_choice.cpp:.*(kind.endpoint|\"/etc/docker/)|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
 allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"
