@@ -160,7 +160,8 @@ def set_up_cluster() -> list[Machine]:
         machine.write('/etc/nomad.d/volumes.hcl', VOLUMES)
         machine.agent = host.start(machine.name, *machine.words('exec nomad agent -config /etc/nomad.d'))
         machine.ok(f'nomad context set -address https://localhost:4646 -token {machines[0].token()}')
-        host.until(f'{machine.name} has its volumes', lambda: (machine.get(f'/v1/node/{node_ids(machine).get(machine.name)}') or {}).get('HostVolumes'))
+        host.until(f'{machine.name} has its volumes',
+                   lambda machine=machine: (machine.get(f'/v1/node/{node_ids(machine).get(machine.name)}') or {}).get('HostVolumes'))
     host.until('all servers vote', lambda: sum(one['Voter'] for one in raft_servers(machines[0])) == 3)
     return machines
 

@@ -68,7 +68,7 @@ def use_nodes(results, agents, allocations):
     for agent in agents:
         for name, one in allocations.items():
             where = f'{name} through {agent.name}'
-            host.until(f'there are logs of {where}', lambda: 'tick' in agent.logs(one, 't'), 20)
+            host.until(f'there are logs of {where}', lambda agent=agent, one=one: 'tick' in agent.logs(one, 't'), 20)
             results.equal(f'exec on {where}', agent.command('alloc', 'exec', '-i=false', one['ID'], '/bin/echo', 'hi'), (0, 'hi\n'))
             results.equal(f'the diagnosis of {where}', agent.ask(f'/v1/agent/diagnosis?node_id={one["NodeID"]}')[0], 200)
             results.equal(f'a write to {where}', agent.ask(f'/v1/client/metadata?node_id={one["NodeID"]}', {'Meta': {'by': agent.name}})[0], 200)

@@ -199,7 +199,7 @@ def configure(machine: Machine, servers: int, *roles: str) -> None:
     """Writes the configuration of "A cluster of three" for these roles."""
     examples = re.findall(r'^    data_dir.*?^    }\n', section('operating.md', 'A cluster of three'), re.M | re.S)
     machine.ok('mkdir -p /etc/nomad.d')
-    for role, text in zip(('server', 'client'), examples):
+    for role, text in zip(('server', 'client'), examples, strict=True):
         if role in roles:
             machine.write(f'/etc/nomad.d/{role}.hcl', text.replace('bootstrap_expect = 3', f'bootstrap_expect = {servers}'))
     machine.write('/etc/nomad.d/quick.hcl', 'server {\nserver_join { retry_interval = "1s" }\n}\n' if 'server' in roles else '')
@@ -219,7 +219,7 @@ def check_recovered(results: Results, machine: Machine, *clients: str) -> None:
     for name in clients:
         machine.write('new.nomad', NEW_JOB.replace('NAME', name))
         machine.ok('nomad job run -detach new.nomad')
-        host.until(f'{name} runs new work', lambda: [
+        host.until(f'{name} runs new work', lambda name=name: [
             one for one in machine.get(f'/v1/job/on-{name}/allocations') or [] if one['ClientStatus'] == 'complete'])
         results.passed += 1
 

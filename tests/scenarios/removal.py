@@ -130,7 +130,8 @@ def expired(results: Results) -> None:
     two.crash()
     before = sorted(node['ID'] for node in one.get('/v1/nodes'))
     for machine in (two, three):
-        host.until('the certificate has expired', lambda: machine.run('openssl x509 -checkend 0 -in /etc/nomad.d/tls/agent.pem')[0] == 1)
+        host.until('the certificate has expired',
+                   lambda machine=machine: machine.run('openssl x509 -checkend 0 -in /etc/nomad.d/tls/agent.pem')[0] == 1)
     results.check('a member of the cluster already' in two.set_up(join_command(printed, 'server')), 'a server has lost its state')
     results.check('certificate expired' in three.set_up(join_command(printed, 'client')), 'the client has not joined again')
     results.equal('the nodes', sorted(node['ID'] for node in one.get('/v1/nodes')), before)
