@@ -64,7 +64,7 @@ def all_steps() -> list[Step]:
         make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), make('arm64', 'ARCH=arm64', 'unit'),
         make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test` runs the first 200
         make('sim-gossip', 'sim-gossip', 'SIM_SEEDS=100'), make('sim-client', 'sim-client', 'SIM_SEEDS=5000'),
-        make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=73'),  # `make test` runs the 50 before
+        make('sim-cluster', 'sim-cluster', 'SIM_SEEDS=1000', 'SIM_FROM=51'),  # `make test` runs the first 50
         *(make(f'standalone-{part}', 'standalone', f'FILES={files}') for part, files in (
             ('core', 'core store net'), ('agent', 'agent cli'), ('unit', 'tests/unit'), ('tests', other_tests()))),
         make('build-sanitized', SANITIZED, 'build/address-undefined/fuzz'), make('sanitized', SANITIZED, 'unit'),

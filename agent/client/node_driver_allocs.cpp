@@ -5,7 +5,7 @@
 #include "agent/client/alloc_dir/dispatch_payload.h"
 #include "agent/client/alloc_dir/volumes.h"
 #include "agent/client/node_driver.h"
-#include "core/model/alloc/hand_over.h"
+#include "core/client/disks/local_data.h"
 #include "core/model/job/containers.h"
 
 namespace agent::client {
@@ -16,13 +16,8 @@ AllocDir NodeDriver::directory(const core::AllocId& id) const {
   return AllocDir(options_.alloc_root, options_.control_root, id);
 }
 
-// A predecessor that never began may have been stopped before it had copied the data. Then the servers know
-// where that is.
 void NodeDriver::on(cc::PrepareAlloc& action) {
-  const auto* previous = client_.alloc(*action.alloc->previous_allocation);
-  const bool has_data =
-      previous != nullptr && !(previous->inherits() && core::model::disk_migrates(*action.alloc));
-  setup_.tell(AllocSetup::Prepare{action, has_data});
+  setup_.tell(AllocSetup::Prepare{action, cc::predecessor_has_data(client_, *action.alloc)});
 }
 
 void NodeDriver::on(cc::ReleaseAlloc& action) {
@@ -113,10 +108,7 @@ void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done
       [this, alloc, done](const core::Status& copied) {
         auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(alloc->id));
         loop_.defer([over] {});  // the Migration is still executing this callback
-        if (copied.ok() || copied.error().code != core::Errc::not_found ||
-            client_.alloc(*alloc->previous_allocation) == nullptr)
-          return done(copied);
-        // No other node has the data, but the predecessor on this one may have got it.
+        if (!cc::falls_back_on_predecessor(client_, *alloc, copied)) return done(copied);
         const auto submitted = disk_.submit(
             [previous = directory(*alloc->previous_allocation), roots = data_roots(*alloc)] {
               return list_data(previous, roots);

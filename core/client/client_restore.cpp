@@ -12,6 +12,7 @@
 
 #include "core/client/client.h"
 #include "core/client/csi/mounts.h"
+#include "core/client/disks/local_data.h"
 
 namespace core::client {
 namespace {
@@ -19,16 +20,6 @@ namespace {
 // A stray without a process is waited for this long. Its poststop task may wait for a secret that the servers
 // do not give to an unknown allocation, and its storage plugin may be gone.
 constexpr Duration kStrayPatience = 2min;
-
-bool is_stray(const model::Allocation& alloc) {
-  return alloc.server_terminal() && alloc.alloc_modify_index == Index{};
-}
-
-bool has_sticky_disk(const model::Allocation& alloc) {
-  const auto* group = group_of(alloc);
-  return group != nullptr && group->ephemeral_disk &&
-         (group->ephemeral_disk->sticky || group->ephemeral_disk->migrate);
-}
 
 template <class Wanted>
 bool has_task(const model::Allocation& alloc, Wanted wanted) {
@@ -57,9 +48,7 @@ WallTime last_end(const AllocRunner& runner) {
 
 }  // namespace
 
-bool Client::keeps_data(const model::Allocation& alloc) {
-  return is_stray(alloc) && alloc.next_allocation->empty() && has_sticky_disk(alloc);
-}
+bool Client::keeps_data(const model::Allocation& alloc) { return is_stray_with_data(alloc); }
 
 void Client::rewrite(AllocRunner& runner, model::Allocation alloc, Now now, Output& out) {
   const auto copy = std::make_shared<const model::Allocation>(std::move(alloc));

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/node/client_snapshot.h"
 
-#include <algorithm>
-
 #include "agent/client/alloc_dir/alloc_data.h"
 #include "core/base/text/integer.h"
+#include "core/client/disks/local_data.h"
 #include "core/server/rpc/data_source.h"
 #include "net/secure/keys.h"
 
@@ -15,27 +14,46 @@ using core::Errc;
 using core::Error;
 using core::Result;
 
-void send_piece(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc, std::string path) {
+// The data is in the first of them that is not empty.
+using Holders = std::vector<client::AllocDir>;
+
+Result<core::Bytes> read_piece(const Holders& holders, const std::string& path, std::uint64_t offset) {
+  for (std::size_t i = 0;; ++i) {
+    auto piece = client::read_data(holders[i], path, offset);
+    if (piece.ok() || piece.error().code != Errc::not_found || i + 1 == holders.size()) return piece;
+  }
+}
+
+Result<client::DataList> list_first(const Holders& holders, const std::vector<std::string>& roots) {
+  for (std::size_t i = 0;; ++i) {
+    auto list = client::list_data(holders[i], roots);
+    const bool empty = list.ok() ? list->entries.empty() : list.error().code == Errc::not_found;
+    if (!empty || i + 1 == holders.size()) return list;
+  }
+}
+
+void send_piece(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc, const Holders& holders,
+                std::string path) {
   const auto offset = core::parse_integer<std::uint64_t>(call.request().query.get("offset").value_or("0"));
   if (!offset) return call.fail(400, "offset must be a number");
   if (!client::is_data(client::data_roots(*alloc), path))
     return call.fail(403, path + " is outside the directories that are migrated");
-  const auto submitted = own.files.submit([dir = own.node.directory(alloc->id), path = std::move(path),
-                                           at = *offset] { return client::read_data(dir, path, at); },
-                                          [call](Result<core::Bytes> piece) {
-                                            if (!piece.ok()) return call.fail(piece.error());
-                                            Response response;
-                                            response.headers.set("Content-Type", "application/octet-stream");
-                                            response.body = std::move(*piece);
-                                            call.send(std::move(response));
-                                          });
+  const auto submitted = own.files.submit(
+      [holders, path = std::move(path), at = *offset] { return read_piece(holders, path, at); },
+      [call](Result<core::Bytes> piece) {
+        if (!piece.ok()) return call.fail(piece.error());
+        Response response;
+        response.headers.set("Content-Type", "application/octet-stream");
+        response.body = std::move(*piece);
+        call.send(std::move(response));
+      });
   if (!submitted.ok()) call.fail(submitted.error());
 }
 
-void send_list(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc) {
+void send_list(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc, const Holders& holders) {
   const auto submitted = own.files.submit(
-      [dir = own.node.directory(alloc->id), roots = client::data_roots(*alloc)]() -> Result<std::string> {
-        TRY(const auto list, client::list_data(dir, roots));
+      [holders, roots = client::data_roots(*alloc)]() -> Result<std::string> {
+        TRY(const auto list, list_first(holders, roots));
         return core::to_compact_json(list);
       },
       [call](Result<std::string> list) { list.ok() ? call.ok(std::move(*list)) : call.fail(list.error()); });
@@ -60,12 +78,19 @@ bool refuse_collected_data(const Call& call) {
 void client_snapshot(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc) {
   if (!call.is(net::http::Method::get)) return call.invalid_method();
   if (!has_data_token(call, own, alloc->id)) return call.fail(403, "Permission denied");
-  const auto states = own.node.task_states(alloc->id);
-  if (std::any_of(states.begin(), states.end(),
-                  [](const auto& item) { return item.second.state != core::model::TaskStatus::dead; }))
-    return call.fail(409, "cannot migrate the allocation's data: its tasks are still running");
+  std::vector<core::client::LocalAlloc> here{{alloc, true, own.node.task_states(alloc->id)}};
+  for (const auto& [name, state] : here[0].tasks)
+    here[0].done &= state.state == core::model::TaskStatus::dead;
+  for (const auto& [other, done] : own.node.allocs_of(alloc->job_key()))
+    if (other->id != alloc->id && other->name == alloc->name)
+      here.push_back({other, done, own.node.task_states(other->id)});
+  const auto ids = core::client::holders_of_data(*alloc, here);
+  if (!ids) return call.fail(409, "cannot migrate the allocation's data: its tasks are still running");
+  Holders holders;
+  for (const auto& id : *ids) holders.push_back(own.node.directory(id));
   std::string path(call.request().query.get("path").value_or(""));
-  path.empty() ? send_list(call, own, alloc) : send_piece(call, own, alloc, std::move(path));
+  path.empty() ? send_list(call, own, alloc, holders)
+               : send_piece(call, own, alloc, holders, std::move(path));
 }
 
 }  // namespace agent::http

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/client/disks/local_data.h"
 #include "tests/sim/fleet/checkers.h"
 #include "tests/support/client_disk.h"
 
@@ -115,7 +116,7 @@ void Agent::answer(cc::Input input) {
 }
 
 void Agent::carry_out(const cc::PrepareAlloc& order) {
-  setup_.tell(AllocSetup::Prepare{order, client_.alloc(*order.alloc->previous_allocation) != nullptr});
+  setup_.tell(AllocSetup::Prepare{order, cc::predecessor_has_data(client_, *order.alloc)});
 }
 
 void Agent::carry_out(const cc::RemoveAlloc& order) {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // The directories of allocations, and the copies of their data from other machines.
+#include <algorithm>
 #include <utility>
 
+#include "core/client/disks/local_data.h"
 #include "tests/sim/fleet/agent.h"
 
 namespace sim::fleet {
@@ -12,6 +14,24 @@ using namespace std::chrono_literals;
 // As in agent/client/migration.
 constexpr core::Duration kCopyLookAgain = 300ms, kCopyPatience = 5s;
 constexpr core::Duration kCopyMost = 6s;
+
+// As agent/http/node/client_snapshot.cpp finds them.
+std::optional<std::vector<core::AllocId>> holders_on(const Machine& machine,
+                                                     const core::model::Allocation& source) {
+  std::vector<core::client::LocalAlloc> here;
+  for (const auto& [id, runner] : machine.agent->client().allocs()) {
+    if (runner.alloc()->job_key() != source.job_key()) continue;
+    auto& one = here.emplace_back(runner.alloc(), runner.done());
+    runner.each_task(
+        [&](const std::string& name, const core::model::TaskState& state) { one.tasks[name] = state; });
+  }
+  return core::client::holders_of_data(source, here);
+}
+
+bool has_files(const Machine& machine, const core::AllocId& alloc) {
+  const auto data = machine.directories.find(alloc);
+  return data != machine.directories.end() && data->second && !data->second->empty();
+}
 
 }  // namespace
 
@@ -30,7 +50,14 @@ void Agent::carry_out(const AllocSetup::Output& out) {
 void Agent::set_up(const AllocSetup::Request& request, const Done<core::Unit>& done) {
   using Stage = AllocSetup::Stage;
   const auto& id = request.alloc->id;
-  if (request.stage == Stage::migrating) return migrate(request.alloc, done);
+  if (request.stage == Stage::migrating)
+    return migrate(request.alloc, [=, this](const core::Status& copied) {
+      const auto& alloc = request.alloc;
+      if (!core::client::falls_back_on_predecessor(client_, *alloc, copied) ||
+          !has_files(machine_, *alloc->previous_allocation))
+        return done(copied);
+      set_up({Stage::inheriting, alloc}, done);
+    });
   if (request.stage == Stage::mounting) {
     mounting_[id] = done;
     return mounts_.tell(Mounts::Mount{request.alloc});
@@ -69,16 +96,16 @@ void Agent::copy(const core::model::AllocPtr& alloc, const core::server::DataSou
   const auto* runner = reached() ? from.agent->client().alloc(source.previous) : nullptr;
   if (reached() && runner == nullptr) return give_up_copy(*alloc, "its node no longer has it", done);
   if (!reached() && world_.now() >= patience) return done(silence);
-  if (!reached() || !runner->done())
+  const auto holders = reached() ? holders_on(from, *runner->alloc()) : std::nullopt;
+  if (!holders)
     return process_.in(kCopyLookAgain,
                        [=, this, until = reached() ? world_.now() + kCopyPatience : patience] {
                          copy(alloc, source, until, done);
                        });
   process_.in(process_.rng().jitter(kCopyMost), [=, this, &from] {
     if (!reached()) return done(silence);
-    const auto data = from.directories.find(source.previous);
-    if (data != from.directories.end() && data->second && !data->second->empty())
-      machine_.replace_data(alloc->id, data->second);
+    const auto holder = std::ranges::find_if(*holders, [&](const auto& id) { return has_files(from, id); });
+    if (holder != holders->end()) machine_.replace_data(alloc->id, from.directories.at(*holder));
     world_.say(machine_.name + " has copied the data of " + source.previous.text.substr(0, 8) + " for " +
                label(*alloc));
     done(core::ok_status());
