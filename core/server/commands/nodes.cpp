@@ -85,6 +85,19 @@ bool is_another(const model::Node& before, const model::Node& now) {
          before.datacenter != now.datacenter || before.node_pool != now.node_pool;
 }
 
+// A node needs two things to take work: to be ready, and to be eligible. A command that brings one of them
+// does not see the other while that is still on its way through the log.
+bool has_writes_in_flight(const Setting& s) { return s.proposals != nullptr && s.proposals->in_flight() > 0; }
+
+bool arrives_when_ready(const model::Node& then, const Setting& s) {
+  return then.takes_work() || (then.status == model::NodeStatus::ready && has_writes_in_flight(s));
+}
+
+bool arrives_when_eligible(const model::Node& then, const Setting& s) {
+  return then.takes_work() ||
+         (!then.drain && then.eligibility == model::Eligibility::eligible && has_writes_in_flight(s));
+}
+
 }  // namespace
 
 Result<model::NodePtr> authenticated(const NodeId& id, const std::string& secret, const Setting& s) {
@@ -155,7 +168,7 @@ Result<Prepared> prepare(const UpdateNodeStatus& command, Setting& s) {
                          .event = comes_back ? "Node reregistered by heartbeat" : ""});
   auto then = *node;
   then.status = status;
-  if (then.takes_work())
+  if (arrives_when_ready(then, s))
     event.evals = make_arrival_evals(then, node->modify_index, s);
   else if (comes_back || command.status == model::NodeStatus::down)
     event.evals = make_node_evals(node->id, node->modify_index, model::trigger::kNodeUpdate, s);
@@ -181,7 +194,7 @@ Result<Prepared> prepare(const DrainNode& command, Setting& s) {
   auto then = *node;
   then.drain = event.drain;
   if (event.mark_eligible) then.eligibility = model::Eligibility::eligible;
-  event.evals = then.takes_work()
+  event.evals = arrives_when_eligible(then, s)
                     ? make_arrival_evals(then, node->modify_index, s)
                     : make_node_evals(node->id, node->modify_index, model::trigger::kNodeDrain, s);
   return write(std::move(event));
@@ -196,7 +209,8 @@ Result<Prepared> prepare(const SetEligibility& command, Setting& s) {
   model::NodeEligibilityChanged event{.node = command.node, .eligibility = command.eligibility, .evals = {}};
   auto then = *node;
   then.eligibility = command.eligibility;
-  if (then.takes_work() && !node->takes_work()) event.evals = make_arrival_evals(then, node->modify_index, s);
+  if (arrives_when_eligible(then, s) && !node->takes_work())
+    event.evals = make_arrival_evals(then, node->modify_index, s);
   return write(std::move(event));
 }
 
