@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 // What a batch of applied entries sets off: answers, woken readers, and the leader's duties.
+#include <algorithm>
 #include <set>
 #include <variant>
 
 #include "core/model/settings/epochs.h"
+#include "core/model/volume/csi_rules.h"
 #include "core/sched/reconcile/awaited.h"
 #include "core/sched/reconcile/dispatch_queue.h"
 #include "core/server/state.h"
@@ -28,6 +30,23 @@ void claim_again(State& s, const model::Allocation& alloc) {
     if (auto* write = prepared.ok() ? std::get_if<Write>(&*prepared) : nullptr)
       propose(s, std::move(write->event));
   }
+}
+
+// The snapshot may also have the claim of an earlier writer. Until that is released, claim_again() is
+// refused.
+void claim_freed_volume(State& s, const model::Record& record) {
+  if (!s.view->record(model::kEpochsRecord)) return;
+  const auto volume = model::csi_volume(record);
+  const auto asks_for_it = [&](const model::TaskGroup& group) {
+    return std::ranges::any_of(group.volumes, [&](const auto& one) {
+      return one.second.type == model::VolumeType::csi && volume.id.starts_with(one.second.source);
+    });
+  };
+  s.view->each_job([&](const model::JobPtr& job) {
+    if (job->ns != volume.ns || std::ranges::none_of(job->groups, asks_for_it)) return;
+    for (const auto& alloc : s.view->allocs_of(model::key(*job)))
+      if (!volume.claims.contains(alloc->id)) claim_again(s, *alloc);
+  });
 }
 
 struct React {
@@ -197,8 +216,10 @@ void on_applied(State& s, Applied input, Output& out) {
       s.duties->removals.on_change(change, s.now);
       s.duties->launches.on_change(change, s.wall);
       s.duties->variable_locks.on_change(change, s.now);
-      if (s.duties->csi_claims.on_change(change, s.now))
-        for (auto& eval : s.duties->blocked.unblock_escaped(change.index)) enqueue(s, std::move(eval));
+      if (!s.duties->csi_claims.on_change(change, s.now)) continue;
+      if (const auto* freed = change.fact.get_if<model::RecordChanged>())
+        claim_freed_volume(s, *freed->record);
+      for (auto& eval : s.duties->blocked.unblock_escaped(change.index)) enqueue(s, std::move(eval));
     }
     wake_waiting(s, input.changes);
     welcome_back(s, spoke);
