@@ -33,6 +33,15 @@ bool has_files(const Machine& machine, const core::AllocId& alloc) {
   return data != machine.directories.end() && data->second && !data->second->empty();
 }
 
+// The servers name an earlier allocation if the node of the last writer was down before it had reported the
+// start. The manual promises nothing about the data on a node that is down.
+void excuse_missing_data(Fleet& fleet, const core::model::Allocation& alloc, const core::AllocId& source) {
+  for (auto one = fleet.observed.alloc(*alloc.previous_allocation); one && one->id != source;
+       one = fleet.observed.alloc(*one->previous_allocation))
+    if (fleet.writes.of_alloc.contains(one->id) && fleet.observed.was_lost(one->id))
+      fleet.writes.not_copied.insert(alloc.id);
+}
+
 }  // namespace
 
 void Agent::carry_out(const AllocSetup::Output& out) {
@@ -84,24 +93,21 @@ void Agent::migrate(const core::model::AllocPtr& alloc, const Done<core::Unit>& 
     if (!known) return done(core::Error{core::Errc::unavailable, "no server knows the allocation"});
     const auto sources = core::server::data_sources({known}, **view).sources;
     if (sources.empty()) return give_up_copy(*alloc, "the previous allocation's node is gone", done);
+    excuse_missing_data(machine_.fleet, *alloc, sources.front().previous);
     copy(alloc, sources.front(), world_.now() + kCopyPatience, done);
   });
 }
 
 void Agent::copy(const core::model::AllocPtr& alloc, const core::server::DataSource& source,
                  core::Instant patience, const Done<core::Unit>& done) {
-  const core::Error silence{core::Errc::unavailable, "the other node does not answer"};
+  const core::Error silence{core::Errc::unavailable, "the other node does not give the data"};
   auto& from = *machine_.fleet.machine_of(source.node);
   const auto reached = [this, &from] { return from.answers() && !machine_.cut_off; };
   const auto* runner = reached() ? from.agent->client().alloc(source.previous) : nullptr;
   if (reached() && runner == nullptr) return give_up_copy(*alloc, "its node no longer has it", done);
-  if (!reached() && world_.now() >= patience) return done(silence);
   const auto holders = reached() ? holders_on(from, *runner->alloc()) : std::nullopt;
-  if (!holders)
-    return process_.in(kCopyLookAgain,
-                       [=, this, until = reached() ? world_.now() + kCopyPatience : patience] {
-                         copy(alloc, source, until, done);
-                       });
+  if (!holders && world_.now() >= patience) return done(silence);
+  if (!holders) return process_.in(kCopyLookAgain, [=, this] { copy(alloc, source, patience, done); });
   process_.in(process_.rng().jitter(kCopyMost), [=, this, &from] {
     if (!reached()) return done(silence);
     const auto holder = std::ranges::find_if(*holders, [&](const auto& id) { return has_files(from, id); });

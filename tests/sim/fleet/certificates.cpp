@@ -156,7 +156,13 @@ std::string Authority::check_trust() const {
   std::vector<const Certificate*> members;
   for (const auto& server : servers_)
     if (!fleet_.cluster.retired(server.node)) members.push_back(&server.certificate);
-  for (const auto& machine : fleet_.machines) members.push_back(&machine->certificate);
+  // A clone that has got the node of a silent machine is that member ("Cloned machines" in docs/client.md).
+  for (const auto& machine : fleet_.machines)
+    if (std::ranges::none_of(fleet_.clones, [&](const auto& clone) {
+          return clone->last_beat.sent != core::Instant::min() &&
+                 clone->certificate.member.id == machine->certificate.member.id;
+        }))
+      members.push_back(&machine->certificate);
   std::erase_if(members, [&](const Certificate* one) {
     const auto standing = core::server::standing_of(state, one->member.id, false);
     return !standing.listed || standing.removed;

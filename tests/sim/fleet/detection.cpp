@@ -25,7 +25,9 @@ void Detection::look() {
   if (std::exchange(reign_, reign) != reign || leader == nullptr || !std::ranges::all_of(servers, steady))
     steady_since_ = fleet_.world.now();
   for (const auto& machine : fleet_.machines) {
-    if (machine->answers()) answered_at_[machine->name] = fleet_.world.now();
+    const auto node = fleet_.observed.state().node(machine->node.id);
+    // A clone can bring back a node that is down. Then its silence begins anew.
+    if (machine->answers() || (node && node->away())) answered_at_[machine->name] = fleet_.world.now();
     fleet_.require(check_noticed(*machine));
     fleet_.require(check_not_early(*machine));
   }

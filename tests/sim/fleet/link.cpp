@@ -21,6 +21,7 @@ using core::Error;
 
 constexpr core::Duration kLatency = 10ms, kHeartbeatTimeout = 3s, kRequestTimeout = 10s, kKeepAlive = 1s;
 constexpr core::Duration kWatchAgain = 10min;
+constexpr core::Duration kTtlLeast = 5s;  // tests/sim/server/node.cpp
 
 bool reaches(const Machine& machine, const Node& server) {
   return !machine.cut_off && !machine.cut_from.contains(server.name());
@@ -167,6 +168,7 @@ void Link::call(core::Duration timeout, Serve serve, Done<Said> done) {
 }
 
 void Link::serve(Serve serve, Done<const Node*> done) {
+  if (duplicate_) return process_.soon([done, error = *duplicate_] { done(error); });
   call(kRequestTimeout, std::move(serve),
        [done](const core::Result<Said>& said) { said.ok() ? done(said->server) : done(said.error()); });
 }
@@ -207,6 +209,9 @@ void Link::send(const cc::Request& request) {
 
 // A server that has reached a leader gets the watch, too.
 void Link::report_life(Serve serve, Done<Answer> done) {
+  // If only the answer is lost, the leader has set a new time to live, which may be shorter.
+  auto& last = machine_.last_beat;
+  if (last.ttl > kTtlLeast) last.ttl = std::min(last.ttl, machine_.fleet.world.now() - last.sent + kTtlLeast);
   call(kHeartbeatTimeout, std::move(serve),
        [this, done, sent = machine_.fleet.world.now()](const core::Result<Said>& said) {
          if (!said.ok()) return done(said.error());
