@@ -18,7 +18,7 @@ using core::Error;
 using namespace std::chrono_literals;
 
 constexpr core::Duration kLookAgain = 300ms;
-constexpr core::Duration kPatience = 5s;  // for a node that does not answer; then the servers are asked again
+constexpr core::Duration kPatience = 5s;  // for a node that gives no list; then the servers are asked again
 constexpr core::Duration kPortAnswersWithin = 2s;
 constexpr int kUnknownAlloc = 404, kStillRuns = 409;
 
@@ -101,10 +101,8 @@ void Migration::on_list(const core::Result<net::http::Response>& answer) {
   if (!reached && !source_.node.empty() && !std::exchange(through_servers_, true))
     return retry_.arm(loop_.now());
   if (!answer.ok()) return again(answer.error());
-  if (answer->status == kStillRuns) {  // the previous allocation may take its time to end
-    patience_ = loop_.now() + kPatience;
-    return again({});
-  }
+  // Not for ever: after a restore it may stay, and wait for the end of the allocation that asks here.
+  if (answer->status == kStillRuns) return again({Errc::unavailable, "its tasks are still running"});
   const auto body = answer->body.text();
   if (answer->status == kUnknownAlloc) return end_without_data("its node no longer has it");
   if (answer->status != 200) return end(Error{Errc::unavailable, body});
