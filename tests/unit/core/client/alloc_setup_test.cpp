@@ -20,6 +20,7 @@ struct Copying {
 
   Copying() {
     const auto job = test::JobBuilder("db")
+                         .count(1)
                          .with([](model::Job& j) { j.groups[0].ephemeral_disk.emplace().migrate = true; })
                          .share();
     auto alloc = *test::AllocBuilder(job, test::NodeBuilder(1).share(), 0).share();

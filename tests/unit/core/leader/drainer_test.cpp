@@ -452,7 +452,7 @@ TEST_CASE("a storage plugin stops only after its volumes are released", "[leader
   const auto node = draining(1, deadline);
   const auto plugin =
       JobBuilder("plugin")
-          .count(1)
+          .task("plugin")
           .with([&](Job& j) {
             j.type = type;
             j.groups[0].tasks[0].csi_plugin_config = {R"({"ID": "paper", "Type": "monolith"})"};

@@ -7,6 +7,7 @@
 #include "core/model/node/removal.h"
 #include "core/model/settings/epochs.h"
 #include "core/server/cluster/enrollment.h"
+#include "core/server/stored_records.h"
 #include "tests/support/builders.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
@@ -23,7 +24,7 @@ struct FailoverState : test::MemoryState {
     return node->id;
   }
   void add_record(model::Record record) {
-    apply({{index().next(), model::RecordChanged{std::make_shared<const model::Record>(std::move(record))}}});
+    apply({{index().next(), model::RecordChanged{stored_record(std::move(record))}}});
   }
   void add_member(const std::string& id, const NodeId& node, bool removed) {
     ClusterMember member;

@@ -203,7 +203,7 @@ TEST_CASE("a node takes another certificate only when its own has ended", "[serv
   SECTION("the new one is missing from a restored state") { successor = "k3"; }
   SECTION("the new one is missing from a restored state, and renews first") {
     successor = "k3";
-    REQUIRE(c.run(RenewMember{{"k3", "host", MemberRole::client, "10.0.0.3:4646", {}}}) == "");
+    REQUIRE(c.run(RenewMember{{"k3", "node-1", MemberRole::client, "10.0.0.3:4646", {}}}) == "");
   }
   CHECK(c.run(c.registration(1, successor)) == "");
   CHECK(c.member(successor).node == c.node_id(1));
