@@ -149,13 +149,21 @@ std::vector<AllocId> Client::survivors_for(const model::Allocation& alloc) const
   for (; restored && previous != nullptr && previous->done() && has_sticky_disk(*previous->alloc()) &&
          out.size() < allocs_.size();
        previous = this->alloc(*previous->alloc()->previous_allocation))
-    out.insert(out.begin(), previous->alloc()->id);
+    if (previous->begun() || !this->alloc(alloc.id)->begun()) out.insert(out.begin(), previous->alloc()->id);
+  // A stray takes the data of its predecessor also if it never starts a task.
+  const auto succeeds_previous = [&](const AllocRunner* at) {
+    for (auto left = allocs_.size(); at != nullptr && left > 0; --left) {
+      at = this->alloc(*at->alloc()->previous_allocation);
+      if (at != nullptr && at->alloc()->id == *alloc.previous_allocation) return true;
+    }
+    return false;
+  };
   std::map<Index, AllocId> strays;
   for (const auto& [id, runner] : allocs_) {
     const auto& other = *runner.alloc();
     if (keeps_data(other) && runner.done() && !runner.removing() && other.ns == alloc.ns &&
         other.name == alloc.name && (!restored || other.create_index > alloc.create_index) &&
-        (restored || last_end(runner) >= previous_end))
+        (restored || last_end(runner) >= previous_end || succeeds_previous(&runner)))
       strays.emplace(other.create_index, id);
   }
   for (const auto& [index, id] : strays) out.push_back(id);
