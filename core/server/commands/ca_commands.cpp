@@ -11,7 +11,9 @@ Result<Prepared> prepare(const RotateCa& command, Setting& s) {
     rotation.forced = true;
     return Prepared(Write{changing_rotation(s.view, std::move(rotation)), Answer{}});
   }
-  if (command.next.empty()) return Prepared(Answer{});
+  // A request can be repeated after its rotation has ended.
+  const bool repeated = rotation.phase == model::CaPhase::done && rotation.new_authority == command.next;
+  if (command.next.empty() || repeated) return Prepared(Answer{});
   return Prepared(Write{changing_rotation(s.view, {.phase = model::CaPhase::trust,
                                                    .step = rotation.step + 1,
                                                    .old_authority = command.present,

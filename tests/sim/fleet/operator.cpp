@@ -88,9 +88,10 @@ void Operator::look() {
 std::string Operator::unfinished() const {
   for (const auto& machine : fleet_.machines)
     if (machine->busy) return "I23: the procedure on " + machine->name + " does not end";
-  if (follows_rotation() &&
-      core::server::ca_rotation_of(fleet_.observed.state()).phase != core::model::CaPhase::done)
-    return "I23: the rotation of the CA does not end";
+  if (const auto status = core::server::ca_rotation_status(fleet_.observed.state());
+      follows_rotation() && status.phase != core::model::CaPhase::done)
+    return "I23: the rotation of the CA does not end: step " + std::to_string(status.step) + " waits for " +
+           (status.waiting.empty() ? "nobody" : status.waiting.front().id);
   return restoring_ ? "I25: a backup cannot be restored" : "";
 }
 
