@@ -191,14 +191,16 @@ class GroupPass {
   }
 
   // Drops ended allocations that are older than all running versions: the job was stopped in between, and
-  // their places were given up.
+  // their places were given up. It may only have been updated, so one whose disk migrates is kept.
   void forget_before_stop() {
     if (left_.empty()) return;
     std::optional<VersionOrder> oldest;
     for (const auto* list : {&kept_, &migrating_, &lost_, &failed_})
       for (const auto& alloc : *list)
         if (!oldest || version_order(*alloc) < *oldest) oldest = version_order(*alloc);
-    std::erase_if(left_, [&](const AllocPtr& alloc) { return version_order(*alloc) < oldest; });
+    std::erase_if(left_, [&](const AllocPtr& alloc) {
+      return version_order(*alloc) < oldest && !model::disk_migrates(*alloc);
+    });
   }
 
   // Keeps the allocation's place free, unless it was replaced already.
