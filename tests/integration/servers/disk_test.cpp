@@ -23,6 +23,17 @@ std::string large_job(const std::string& id, std::size_t kib) {
   return api_job(id, "exit 0 # " + std::string(kib * 1024, 'x'));
 }
 
+// Its template has 900 kB, more than a client frees of its reserve for one save. It is tried once.
+std::string job_with_large_file(const std::string& id) {
+  auto job = api_job(id, "exit 0", 10);
+  job.insert(job.find(R"("Tasks")"), R"("RestartPolicy":{"Attempts":0,"Mode":"fail"},)"
+                                     R"("ReschedulePolicy":{"Attempts":0,"Unlimited":false},)");
+  job.insert(job.find(R"("LogConfig")"),
+             R"("Templates":[{"DestPath":"local/large",)"
+             R"("EmbeddedTmpl":"{{ range loop 9000 }}{{ printf \"%0100d\" 1 }}{{ end }}"}],)");
+  return job;
+}
+
 bool elected(const Agent& agent) {
   return await([&] { return agent.get("/v1/status/leader").body.size() > 2; });
 }
@@ -131,10 +142,8 @@ TEST_CASE("a server that is started on a full disk has all it acknowledged, and 
   CHECK(missing_jobs(agent, acknowledged) == 0);
 }
 
-TEST_CASE(
-    "on a client's full disk new work fails with the reason and running tasks stay, whatever becomes of the "
-    "agent",
-    "[integration][disk]") {
+TEST_CASE("on a client's full disk new work fails with the reason, and the agent and its tasks stay",
+          "[integration][disk]") {
   SmallDisk disk(40);
   if (skipped(disk.missing())) return;
   Directory server_data;
@@ -155,22 +164,17 @@ TEST_CASE(
   REQUIRE(await([&] { return client_status(server, "stays") == "running"; }));
   const auto pid = task_pid("stays-marker");
   disk.fill();
-  // More jobs, one after the other, until the client stops because it cannot store its state, or enough of
-  // them have failed because the disk is full.
-  for (int i = 0; i < 5 && client.running(); ++i) {
+  for (int i = 0; i < 5; ++i) {
     const auto id = "more-" + std::to_string(i);
-    REQUIRE(server.put("/v1/jobs", api_job(id, "exit 0", 10)).status == 200);
-    CHECK(await([&] { return !client.running() || client_status(server, id) == "failed"; }));
+    REQUIRE(server.put("/v1/jobs", job_with_large_file(id)).status == 200);
+    CHECK(await([&] { return client_status(server, id) == "failed"; }));
     CAPTURE(client.log());
-    if (client.running())
-      CHECK(server.get("/v1/job/" + id + "/allocations").body.find("No space left on device") !=
-            std::string::npos);
-    else
-      CHECK(client.log().find("the agent cannot continue: error=\"client state: ") != std::string::npos);
+    CHECK(server.get("/v1/job/" + id + "/allocations").body.find("No space left on device") !=
+          std::string::npos);
   }
+  REQUIRE(client.running());
   CHECK(::kill(pid, 0) == 0);
   disk.empty();
-  if (!client.running()) client.start();
   REQUIRE(server.put("/v1/jobs", api_job("after", "exit 0", 10)).status == 200);
   CHECK(await([&] { return client_status(server, "after") == "complete"; }));
   CHECK(client_status(server, "stays") == "running");
