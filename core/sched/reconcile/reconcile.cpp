@@ -131,6 +131,7 @@ class GroupPass {
   void sort_in_surging(const std::vector<AllocPtr>& allocs) {
     const auto before = migrating_.size();
     for (const auto& alloc : surging_) {
+      if (stays_after_cancelled_drain(alloc, allocs)) continue;
       AllocPtr successor;
       for (const auto& other : allocs) {
         const bool holds_place =
@@ -145,6 +146,23 @@ class GroupPass {
         migrating_.push_back(alloc);
     }
     if (migrating_.size() > before) std::ranges::sort(migrating_, {}, &Allocation::id);
+  }
+
+  // Without a drain no deadline ends the wait for an unhealthy replacement, so that one is stopped instead.
+  bool stays_after_cancelled_drain(const AllocPtr& alloc, const std::vector<AllocPtr>& allocs) {
+    const auto node = setting_.view().node(alloc->node_id);
+    if (!may_linger(*alloc) || !node || node->drain) return false;
+    AllocPtr last = alloc;
+    for (const auto& other : allocs)
+      if (other->name == alloc->name && other->create_index > last->create_index && !other->is_canary())
+        last = other;
+    if (last == alloc || !last->is_unhealthy()) return false;
+    if (std::erase(kept_, last) + std::erase(failed_, last) > 0)
+      out_.stops.push_back({last, model::desired::kNotNeeded});
+    else if (!last->server_terminal())
+      return false;
+    kept_.push_back(alloc);
+    return true;
   }
 
   // The drain's deadline marks an allocation with `migrate`, and ends the wait.

@@ -240,11 +240,13 @@ bool ends_wait(const model::Allocation& alloc, const model::AllocClientUpdate& u
   if (alloc.desired_transition.prefetch.value_or(false) &&
       model::prefetched_of(update.task_states) != model::prefetched_of(alloc.task_states.unpack()))
     return true;
-  if (alloc.health.healthy || !update.health.healthy.value_or(false) || alloc.previous_allocation->empty())
-    return false;
+  if (alloc.health.healthy || !update.health.healthy || alloc.previous_allocation->empty()) return false;
   const auto job = view.job(alloc.job_key());
   const auto* group = job ? job->group(alloc.task_group) : nullptr;
   const auto previous = view.alloc(*alloc.previous_allocation);
+  // An unhealthy replacement is stopped if the drain was cancelled.
+  if (!*update.health.healthy)
+    return previous && !previous->terminal() && previous->desired_transition.surge.value_or(false);
   return (group != nullptr && group->migrate && group->migrate->surge) ||
          (previous && previous->desired_transition.surge.value_or(false));
 }

@@ -71,6 +71,8 @@ TEST_CASE("with surge an allocation runs on until its replacement is healthy", "
     w.set_health(next, false);
     w.run(*w.job);
     CHECK(w.old_runs());
+    CHECK(w.live(*w.job).size() == 1);  // the node has no drain whose deadline could end the wait
+    CHECK(w.run(*w.job).plan.placements.empty());
   }
   SECTION("the drain's deadline comes first") {
     w.change(w.old->id, [](Allocation& alloc) { alloc.desired_transition.migrate = true; });
