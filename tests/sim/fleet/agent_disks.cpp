@@ -21,7 +21,7 @@ std::optional<std::vector<core::AllocId>> holders_on(const Machine& machine,
   std::vector<core::client::LocalAlloc> here;
   for (const auto& [id, runner] : machine.agent->client().allocs()) {
     if (runner.alloc()->job_key() != source.job_key()) continue;
-    auto& one = here.emplace_back(runner.alloc(), runner.done());
+    auto& one = here.emplace_back(core::client::LocalAlloc{runner.alloc(), runner.done(), {}});
     runner.each_task(
         [&](const std::string& name, const core::model::TaskState& state) { one.tasks[name] = state; });
   }
