@@ -25,6 +25,7 @@ class Membership : public test::GossipWire, public test::GossipWatcher {
 
   // The server has just started. `expect`: as bootstrap_expect.
   void start(Node& node, std::size_t expect);
+  using test::GossipWire::start;  // not hidden by the above
   // From now on no packet is lost.
   void calm();
 
