@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "core/base/text/url.h"
 
@@ -118,7 +119,16 @@ std::vector<MachineParts> machines_meant(const std::vector<MachineParts>& machin
     if (has_machine_id(ids, text, true)) exact.push_back(machine);
     if (machine.is_named(text) || has_machine_id(ids, text, false)) others.push_back(machine);
   }
-  return exact.empty() ? others : exact;
+  if (!exact.empty()) return exact;
+  // A machine that was set up again has a revoked member too. Autopilot drops the server that is left of it.
+  std::set<std::string> in_use;
+  for (const auto& machine : others)
+    if (machine.member && !machine.member->removed) in_use.insert(machine.member->address);
+  std::erase_if(others, [&](const MachineParts& machine) {
+    return machine.member && machine.member->removed && !machine.node &&
+           in_use.contains(machine.member->address);
+  });
+  return others;
 }
 
 Error ambiguous_machine(const std::vector<MachineParts>& machines) {
