@@ -19,6 +19,7 @@
 #include "core/leader/launches.h"
 #include "core/leader/plan_check.h"
 #include "core/leader/plan_queue.h"
+#include "core/leader/problems/tracker.h"
 #include "core/leader/roll_call.h"
 #include "core/leader/turns.h"
 #include "core/leader/variable_locks.h"
@@ -65,6 +66,7 @@ struct Duties {
   CaRotator ca_rotator = {};
   Instant raise_level_at{};  // not before: the last proposal of a feature level may be under way
   leader::RollCall roll_call = {};
+  leader::ProblemTracker problems = {};
 };
 
 struct State {
