@@ -66,7 +66,7 @@ std::string addresses(const core::model::Resources& resources) {
   for (const auto& network : resources.networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports)
-        out += (out.empty() ? "" : ", ") + port.label + ": " + network.ip + ":" + std::to_string(port.value);
+        out += (out.empty() ? "" : ", ") + port.label + ": " + network.ip + ":" + host_ports_text(port);
   return out;
 }
 
@@ -75,7 +75,7 @@ void show_group_ports(const Call& call, const Allocation& alloc) {
   for (const auto& network : alloc.shared->networks)
     for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
       for (const auto& port : *ports) {
-        auto address = network.ip + ":" + std::to_string(port.value);
+        auto address = network.ip + ":" + host_ports_text(port);
         if (port.to > 0) address += " -> " + std::to_string(port.to);
         rows.push_back({"*" + port.label, "yes", std::move(address)});
       }

@@ -59,6 +59,14 @@ void write_port(json::Writer& w, const Port& port, const std::string& ip) {
   w.int64(port.to);
   w.key("HostIP");
   w.string(ip);
+  if (!port.protocol.empty()) {
+    w.key("Protocol");
+    w.string(port.protocol.text());
+  }
+  if (port.count > 0) {
+    w.key("Count");
+    w.int64(port.count);
+  }
   w.end_object();
 }
 

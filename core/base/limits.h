@@ -35,6 +35,8 @@ inline constexpr int64_t kGroupCountMax = 100'000, kJobCountMax = 10 * kGroupCou
 inline constexpr size_t kRepeatedTextBytesMax = 32 * kMiB;
 /// One text in a client's report, such as a task event's message | {}; a longer one is cut
 inline constexpr size_t kReportedTextBytesMax = 4 * kKiB;
+/// Ports in one range (`count` of a `port` block)
+inline constexpr std::int64_t kPortRangeMax = 16384;
 /// Priority of a job | from {} to {}
 inline constexpr int64_t kPriorityMin = 1, kPriorityMax = 100;
 /// `cpu` and `memory` of a task | at least {} MHz and {} MB, at most {}

@@ -46,6 +46,8 @@ void read_port(const Label& label, BodyReader& in, Labels& labels, model::Networ
   in.attribute("static", port.value);
   in.attribute("to", port.to);
   in.attribute("host_network", port.host_network);
+  in.attribute("protocol", port.protocol);
+  in.attribute("count", port.count);
   read_later(in, "Port");
   if (labels.add(in, label.range, port.label))
     (port.value > 0 ? out.reserved_ports : out.dynamic_ports).push_back(std::move(port));

@@ -30,6 +30,7 @@ void add_own(const model::NetworkResource& network, Env& env) {
     env["NOMAD_PORT_" + label] = inside;
     env["NOMAD_ADDR_" + label] = address(network.ip, port.value);
     env["NOMAD_HOST_PORT_" + label] = host;
+    if (port.count > 0) env["NOMAD_PORTS_COUNT_" + label] = std::to_string(port.count);
     // The first release used the label as it is in the job file.
     env["NOMAD_PORT_" + port.label] = inside;
   });

@@ -187,6 +187,10 @@ std::span<const BlockText> group_blocks() {
          "The port inside the container or the group's network, to which the node's port is forwarded."},
         {"host_network", "`\"default\"`",
          "The name of a `host_network` in the client's configuration, on whose address the port is opened."},
+        {"protocol", "both",
+         "`\"tcp\"` or `\"udp\"`. The port is reserved and forwarded for that protocol only."},
+        {"count", "`1`",
+         "Makes the port the first of a range of this many consecutive ports, on the node and from `to`."},
         {"ignore_collision", "", "Has no effect, and causes a warning."}}},
       {"dns",
        "The DNS settings of the group's containers and `exec` tasks. Each list that is given replaces the "

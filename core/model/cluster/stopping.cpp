@@ -24,7 +24,7 @@ void each_held_port(const Allocation& alloc, Visit visit) {
     for (const auto& network : resources.networks)
       for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
         for (const auto& port : *ports)
-          if (port.value > 0) visit(network.ip, port.value);
+          if (port.value > 0) visit(network.ip, port);
   };
   of(*alloc.shared);
   for (const auto& [task, resources] : *alloc.task_resources) of(resources);
@@ -32,9 +32,10 @@ void each_held_port(const Allocation& alloc, Visit visit) {
 
 std::string contested_port(const Allocation& one, const Allocation& other) {
   std::string out;
-  each_held_port(one, [&](const std::string& ip, std::int64_t port) {
-    each_held_port(other, [&](const std::string& other_ip, std::int64_t other_port) {
-      if (port == other_port && ip == other_ip) out = "port " + std::to_string(port);
+  each_held_port(one, [&](const std::string& ip, const Port& port) {
+    each_held_port(other, [&](const std::string& other_ip, const Port& other_port) {
+      if (const auto common = common_port(port, other_port); common != 0 && ip == other_ip)
+        out = "port " + std::to_string(common);
     });
   });
   return out;

@@ -54,6 +54,10 @@ constexpr std::array<std::string_view, 5> words(AddressMode) {
 enum class NetworkMode : std::uint8_t { host, bridge, none };
 constexpr std::array<std::string_view, 3> words(NetworkMode) { return {"host", "bridge", "none"}; }
 
+// A port without one is for both.
+enum class PortProtocol : std::uint8_t { tcp, udp };
+constexpr std::array<std::string_view, 2> words(PortProtocol) { return {"tcp", "udp"}; }
+
 enum class ArtifactMode : std::uint8_t { any, file, dir };
 constexpr std::array<std::string_view, 3> words(ArtifactMode) { return {"any", "file", "dir"}; }
 

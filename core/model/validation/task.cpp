@@ -100,20 +100,40 @@ class PortBook {  // the port labels and host ports in use
     if (port.to > kPortMax)
       faults_.add("Port \"" + port.label + "\" cannot be mapped to a port (" + std::to_string(port.to) +
                   ") greater than " + std::to_string(kPortMax));
+    if (!port.protocol.empty() && !port.protocol.known())
+      faults_.add("Port " + quoted(port.label) + " has the protocol " + quoted(port.protocol) +
+                  "; use \"tcp\" or \"udp\", or leave it out for both");
+    if (port.count < 0 || port.count > limits::kPortRangeMax)
+      faults_.add("Port " + quoted(port.label) + " has the count " + std::to_string(port.count) +
+                  ", which is not between 1 and " + std::to_string(limits::kPortRangeMax));
+    else if (port.count > 1 && std::max(port.value, port.to) > kPortMax - port.count + 1)
+      faults_.add("Port " + quoted(port.label) + " is a range that ends after " + std::to_string(kPortMax));
   }
   void add_static(const Port& port, const std::string& owner) {
     if (port.value < 1 || port.value > kPortMax)
       return faults_.add("Port " + port.label + " (" + std::to_string(port.value) +
                          ") is not between 1 and " + std::to_string(kPortMax));
-    const auto [first, fresh] =
-        taken_.emplace(std::pair{port.host_network, port.value}, owner + ":" + port.label);
-    if (!fresh)
-      faults_.add("Static port " + std::to_string(port.value) + " already reserved by " + first->second);
+    if (port.count > limits::kPortRangeMax) return;
+    for (const auto protocol : {PortProtocol::tcp, PortProtocol::udp}) {
+      if (!port.carries(protocol)) continue;
+      auto& ranges = taken_[{port.host_network, protocol}];
+      const auto next = ranges.lower_bound(port.value);
+      if (next != ranges.end() && next->second.first <= port.last())
+        return faults_.add("Static port " + std::to_string(std::max(port.value, next->second.first)) +
+                           " already reserved by " + next->second.owner);
+      ranges[port.last()] = {port.value, owner + ":" + port.label};
+    }
   }
+
+  struct Taken {
+    std::int64_t first = 0;
+    std::string owner;
+  };
 
   Faults& faults_;
   std::set<std::pair<std::string, std::string>> labels_;
-  std::map<std::pair<std::string, std::int64_t>, std::string> taken_;
+  // By host network and protocol, then by the last port of each range.
+  std::map<std::pair<std::string, PortProtocol>, std::map<std::int64_t, Taken>> taken_;
 };
 
 // The signals that clients support (agent/client/drivers/signals.h).

@@ -70,7 +70,9 @@ void check(const model::Plan& plan, const model::Job& job, const std::vector<mod
       for (const auto& network : networks)
         for (const auto* list : {&network.reserved_ports, &network.dynamic_ports})
           for (const auto& port : *list)
-            if (port.value != 0) ports.push_back({port.value, version, placement.node_id.text, network.ip});
+            if (port.value != 0)  // negative: for UDP only, so another may have the number for TCP
+              ports.push_back({port.protocol == model::PortProtocol::udp ? -port.value : port.value, version,
+                               placement.node_id.text, network.ip});
   }
   ASSERT(!has_twice(ports));
   ASSERT(!has_twice(names));

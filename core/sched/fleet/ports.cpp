@@ -97,15 +97,57 @@ std::map<std::string, NetworkResource> by_host_network(const NetworkResource& as
   return out;
 }
 
-std::optional<std::int64_t> draw(const std::vector<std::uint64_t>& taken, PortRange range, Rng& rng) {
-  for (int i = 0; i < kRandomDraws; ++i)
-    if (const auto port = rng.between(range.first, range.last); !get(taken, port)) return port;
-  for (auto port = range.first; port <= range.last; ++port)
-    if (!get(taken, port)) return port;
-  return std::nullopt;
+}  // namespace
+
+PortIndex::Taken::Taken() : bits_(kBitmapWords) {}
+
+bool PortIndex::Taken::has(std::int64_t number) const { return get(bits_, number); }
+
+std::int64_t PortIndex::Taken::collision(const Port& port) const {
+  if (!real(port.value)) return 0;
+  for (auto number = port.value; number <= std::min(port.last(), kPortMax); ++number) {
+    if (!has(number)) continue;
+    const auto half = halves_.find(number);
+    if (half == halves_.end() || port.carries(half->second)) return number;
+  }
+  return 0;
 }
 
-}  // namespace
+void PortIndex::Taken::set(std::int64_t number) {
+  put(bits_, number, true);
+  halves_.erase(number);
+}
+
+void PortIndex::Taken::set(const Port& port, bool taken) {
+  using model::PortProtocol;
+  if (!real(port.value)) return;
+  for (auto number = port.value; number <= std::min(port.last(), kPortMax); ++number) {
+    const auto half = halves_.find(number);
+    const auto after = [&](PortProtocol protocol) {
+      if (port.carries(protocol)) return taken;
+      return has(number) && (half == halves_.end() || half->second == protocol);
+    };
+    const bool tcp = after(PortProtocol::tcp), udp = after(PortProtocol::udp);
+    put(bits_, number, tcp || udp);
+    if (tcp != udp)
+      halves_[number] = tcp ? PortProtocol::tcp : PortProtocol::udp;
+    else
+      halves_.erase(number);
+  }
+}
+
+// The first of `size` consecutive numbers that are free for both protocols.
+std::optional<std::int64_t> PortIndex::draw(const Taken& taken, std::int64_t size, PortRange range,
+                                            Rng& rng) {
+  for (int i = 0; size == 1 && i < kRandomDraws; ++i)
+    if (const auto port = rng.between(range.first, range.last); !taken.has(port)) return port;
+  std::int64_t free = 0;
+  for (auto port = range.first; port <= range.last; ++port) {
+    free = taken.has(port) ? 0 : free + 1;
+    if (free == size) return port - size + 1;
+  }
+  return std::nullopt;
+}
 
 PortIndex::PortIndex(const model::Node& node) {
   // A node may name an address twice; its ports are the same ones.
@@ -116,12 +158,11 @@ PortIndex::PortIndex(const model::Node& node) {
   for (const auto& network : node.resources.networks) {
     const auto at = device(network.device, network.mbits);
     for (auto& ip : addresses_of(network))
-      if (!is_known(ip)) addresses_.push_back({std::move(ip), at, std::vector<std::uint64_t>(kBitmapWords)});
+      if (!is_known(ip)) addresses_.push_back({std::move(ip), at});
   }
   named_ = model::host_networks(node);
   for (const auto& [name, ip] : named_)
-    if (!is_known(ip))
-      addresses_.push_back({ip, device(name, 0), std::vector<std::uint64_t>(kBitmapWords), false});
+    if (!is_known(ip)) addresses_.push_back({ip, device(name, 0), {}, false});
   for (const auto& reserved : node.reserved.networks) reserve(reserved);
 }
 
@@ -139,7 +180,7 @@ void PortIndex::reserve(const NetworkResource& reserved) {
     each_port(reserved, [&](const Port& port) {  // `to` is the last of a range here
       const auto last = std::min(std::max(port.value, port.to), kPortMax);
       for (auto value = std::max<std::int64_t>(port.value, 1); value <= last; ++value)
-        put(address.taken, value, true);
+        address.taken.set(value);
     });
   }
   for (auto& device : devices_)
@@ -149,9 +190,7 @@ void PortIndex::reserve(const NetworkResource& reserved) {
 void PortIndex::set(const NetworkResource& network, bool taken) {
   for (auto& address : addresses_) {
     if (address.ip != network.ip) continue;
-    each_port(network, [&](const Port& port) {
-      if (real(port.value)) put(address.taken, port.value, taken);
-    });
+    each_port(network, [&](const Port& port) { address.taken.set(port, taken); });
     devices_[address.device].used += taken ? network.mbits : -network.mbits;
     return;
   }
@@ -182,9 +221,8 @@ bool PortIndex::try_add(const NetworkResource& network) {
     device.used += network.mbits;
     bool free = true;
     each_port(network, [&](const Port& port) {
-      if (!real(port.value)) return;
-      if (get(address.taken, port.value)) free = false;
-      put(address.taken, port.value, true);
+      if (address.taken.collision(port) != 0) free = false;
+      address.taken.set(port, true);
     });
     return free;
   }
@@ -211,18 +249,22 @@ Result<NetworkResource> PortIndex::offer_at(const Address& address, const Networ
   offer.ip = address.ip;
   offer.cidr.clear();
   for (auto& port : offer.reserved_ports) {
-    if (get(taken, port.value))
-      return Error{Errc::rejected,
-                   "reserved port collision " + port.label + "=" + std::to_string(port.value)};
-    put(taken, port.value, true);
+    if (const auto number = taken.collision(port); number != 0)
+      return Error{Errc::rejected, "reserved port collision " + port.label + "=" + std::to_string(number)};
+    taken.set(port, true);
     if (port.to == -1) port.to = port.value;
   }
-  for (const auto port : how.spared) put(taken, port, true);
-  for (auto& port : offer.dynamic_ports) {
-    const auto drawn = draw(taken, how.range, rng);
+  for (const auto* port : how.spared) taken.set(*port, true);
+  // Ranges first: they take the lowest free numbers, which a single port could split by chance.
+  std::vector<Port*> dynamic;
+  for (auto& port : offer.dynamic_ports) dynamic.push_back(&port);
+  std::ranges::stable_sort(dynamic, std::greater<>(), &Port::size);
+  for (auto* one : dynamic) {
+    auto& port = *one;
+    const auto drawn = draw(taken, port.size(), how.range, rng);
     if (!drawn) return Error{Errc::rejected, "dynamic port selection failed"};
     port.value = *drawn;
-    put(taken, port.value, true);
+    taken.set(port, true);
     if (port.to == -1) port.to = port.value;
   }
   return offer;
@@ -251,7 +293,7 @@ Result<Networks> PortIndex::offer(const Networks& ask, PortRange dynamic, Rng& r
   Draw how{dynamic, {}};
   for (const auto& [task, list] : ask)
     for (const auto& network : list)
-      for (const auto& port : network.reserved_ports) how.spared.push_back(port.value);
+      for (const auto& port : network.reserved_ports) how.spared.push_back(&port);
   Networks out;
   auto trial = *this;
   for (const auto& [task, list] : ask)

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,11 +47,25 @@ class PortIndex {
   Result<Networks> offer(const Networks& ask, PortRange dynamic, Rng& rng) const;
 
  private:
+  // The ports of one address that are in use.
+  class Taken {
+   public:
+    Taken();
+    bool has(std::int64_t number) const;  // for any protocol
+    // The first of the port's numbers that is in use for its protocol; 0 if none is.
+    std::int64_t collision(const model::Port& port) const;
+    void set(const model::Port& port, bool taken);
+    void set(std::int64_t number);
+
+   private:
+    std::vector<std::uint64_t> bits_;                     // one for each number
+    std::map<std::int64_t, model::PortProtocol> halves_;  // numbers that are in use for one protocol only
+  };
   struct Address {
     std::string ip;
     std::size_t device;
-    std::vector<std::uint64_t> taken;  // one bit for each port
-    bool usual = true;                 // for ports that name no network
+    Taken taken = {};
+    bool usual = true;  // for ports that name no network
   };
   struct Device {
     std::string name;
@@ -60,9 +75,10 @@ class PortIndex {
 
   struct Draw {  // of dynamic ports
     PortRange range;
-    std::vector<std::int64_t> spared;  // asked for by number, maybe by another task: never drawn
+    std::vector<const model::Port*> spared;  // asked for by number, maybe by another task: never drawn
   };
 
+  static std::optional<std::int64_t> draw(const Taken& taken, std::int64_t size, PortRange range, Rng& rng);
   std::size_t device(const std::string& name, std::int64_t mbits);
   void reserve(const model::NetworkResource& reserved);
   void set(const model::NetworkResource& network, bool taken);

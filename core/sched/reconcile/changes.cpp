@@ -29,10 +29,12 @@ Meta combined_meta(const model::Job& job, const TaskGroup& group, const Task& ta
 
 // Ports as the job asks for them: dynamic ones without the number that was allocated.
 auto asked_ports(const NetworkResource& network) {
-  std::vector<std::tuple<std::string, std::int64_t, std::int64_t, std::string>> out;
+  std::vector<std::tuple<std::string, std::int64_t, std::int64_t, std::string, std::string, std::int64_t>>
+      out;
   for (const auto& port : network.reserved_ports)
-    out.emplace_back(port.label, port.value, port.to, port.host_network);
-  for (const auto& port : network.dynamic_ports) out.emplace_back(port.label, -1, port.to, port.host_network);
+    out.emplace_back(port.label, port.value, port.to, port.host_network, port.protocol.text(), port.size());
+  for (const auto& port : network.dynamic_ports)
+    out.emplace_back(port.label, -1, port.to, port.host_network, port.protocol.text(), port.size());
   std::sort(out.begin(), out.end());
   return out;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/job/resources/resources.h"
 
+#include <algorithm>
+
 namespace core::model {
 
 Status decode(json::Value v, Port& out) {
@@ -19,7 +21,31 @@ Status decode(json::Value v, Port& out) {
   }
   if (out.value < 0 || out.value > kPortMax || out.to < -1 || out.to > kPortMax)
     return Error{Errc::invalid, "port number is not in [0, 65535]"};
+  if (out.count < 0 || out.count > kPortMax) return Error{Errc::invalid, "port count is not in [0, 65535]"};
   return Unit{};
+}
+
+void encode(json::Writer& w, const Port& port) {
+  static const Port kUsual;
+  w.begin_object();
+  Port::fields([&](json::Name name, auto at, auto... level) {
+    core::detail::encode_member(w, name, port.*at, kUsual.*at,
+                                sizeof...(level) > 0 ? Zeros::omit : Zeros::keep);
+  });
+  w.end_object();
+}
+
+std::int64_t common_port(const Port& a, const Port& b) {
+  if (a.value <= 0 || b.value <= 0) return 0;
+  if (!a.protocol.empty() && !b.protocol.empty() && a.protocol != b.protocol) return 0;
+  const auto first = std::max(a.value, b.value);
+  return first <= std::min(a.last(), b.last()) ? first : 0;
+}
+
+std::string host_ports_text(const Port& port) {
+  auto out = std::to_string(port.value);
+  if (port.size() > 1) out += "-" + std::to_string(port.last());
+  return port.protocol.empty() ? out : out + "/" + port.protocol.text();
 }
 
 Result<Dns> dns_of(const NetworkResource& network) {

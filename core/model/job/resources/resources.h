@@ -27,17 +27,30 @@ struct Port {
   std::int64_t value = 0;  // host port; 0 until a dynamic one is allocated
   std::int64_t to = 0;     // port inside the task's network namespace; 0: the same as `value`
   std::string host_network = "default";
+  Keyword<PortProtocol> protocol = {};
+  std::int64_t count = 0;  // of consecutive ports, from `value` and from `to`; 0: one
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Label", &Port::label);
     visit("Value", &Port::value);
     visit("To", &Port::to);
     visit("HostNetwork", &Port::host_network);
+    visit("Protocol", &Port::protocol, kLevel4);
+    visit("Count", &Port::count, kLevel4);
   }
+  std::int64_t size() const { return count > 1 ? count : 1; }
+  std::int64_t last() const { return value + size() - 1; }  // on the host
+  bool carries(PortProtocol one) const { return protocol.empty() || protocol == one; }
   friend bool operator==(const Port& a, const Port& b) { return same_fields(a, b); }
 };
 // Reads an object, a string (a label, v0.1.2 dynamic port) or a number (a static port).
 Status decode(json::Value v, Port& out);
+// Leaves out Protocol and Count unless they are set, so that other ports are written as Nomad writes them.
+void encode(json::Writer& w, const Port& port);
+// The lowest host port that both have for the same protocol; 0 if there is none.
+std::int64_t common_port(const Port& a, const Port& b);
+// The host ports for people: "8080", "53/udp", "10000-10099/udp".
+std::string host_ports_text(const Port& port);
 
 struct NetworkResource {
   Keyword<NetworkMode> mode;
