@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/model/settings/server_conditions.h"
+
+#include "core/model/stored_record.h"
+#include "core/model/view.h"
+
+namespace core::model {
+
+ServerConditions server_conditions(const StateView& view) {
+  const auto record = view.record(kServerConditionsRecord);
+  if (!record) return {};
+  auto stored = decode_record<ServerConditions>(*record);
+  return stored.ok() ? std::move(*stored) : ServerConditions{};
+}
+
+Record server_conditions_record(const ServerConditions& conditions) {
+  return {.kind = kServerConditionsRecord.kind,
+          .name = kServerConditionsRecord.name,
+          .doc = {to_json(conditions)},
+          .create_index = {},
+          .modify_index = {}};
+}
+
+}  // namespace core::model
