@@ -187,6 +187,7 @@ void write_identity(JsonMembers& members, const Node& node, bool with_status) {
         .add("Status", node.status)
         .add("StatusDescription", node.status_description);
   members.add("Drivers", node.drivers).add("HostVolumes", node.host_volumes);
+  if (!node.conditions.empty()) members.add("Conditions", node.conditions);
   if (with_status) members.add("LastDrain", last_drain(node.events));
   members.add("CreateIndex", node.create_index);
   if (with_status) members.add("ModifyIndex", node.modify_index);

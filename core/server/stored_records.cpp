@@ -12,6 +12,7 @@
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/settings/scheduler_config.h"
+#include "core/model/settings/server_conditions.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/made_volume.h"
 #include "core/server/autopilot_settings.h"
@@ -70,6 +71,7 @@ std::any contents_by_kind(const model::Record& record) {
       if (record.name.starts_with(model::kCaProgressRecords)) return contents_as<model::CaProgress>(record);
       if (key(record) == model::kRestoreRollRecord) return contents_as<model::RestoreRoll>(record);
       if (key(record) == model::kLevelRecord) return contents_as<model::StoredLevel>(record);
+      if (key(record) == model::kServerConditionsRecord) return contents_as<model::ServerConditions>(record);
       if (key(record) == kBackupRecord) return contents_as<BackupStatus>(record);
       if (key(record) == kRecoveryRecord) return contents_as<RecoveryRecord>(record);
       if (record.name.starts_with(model::kRemovalRecords)) return contents_as<model::Removal>(record);

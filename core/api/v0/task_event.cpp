@@ -143,7 +143,8 @@ void write_task_states(json::Writer& w, const TaskStates& states) {
     w.key(task);
     w.begin_object();
     each_field(state, [&]<class Member>(const char* name, const Member& member) {
-      if constexpr (std::is_same_v<Member, std::vector<UnpassedCheck>> || requires { member.has_value(); })
+      if constexpr (std::is_same_v<Member, std::vector<UnpassedCheck>> ||
+                    std::is_same_v<Member, Conditions> || requires { member.has_value(); })
         if (member == Member{}) return;
       w.key(name);
       if constexpr (std::is_same_v<Member, std::vector<TaskEvent>>)

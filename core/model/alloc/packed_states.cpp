@@ -50,6 +50,13 @@ Status get(Unpacker& r, TaskStatus& out) {
   return ok_status();
 }
 
+void put(Packer& w, ConditionKind kind) { w.u8(static_cast<std::uint8_t>(kind)); }
+Status get(Unpacker& r, ConditionKind& out) {
+  TRY(const auto number, r.u8());
+  out = static_cast<ConditionKind>(number);
+  return ok_status();
+}
+
 void put(Packer& w, WallTime time) { w.i64(time.ns); }
 Status get(Unpacker& r, WallTime& out) { return get(r, out.ns); }
 void put(Packer& w, Timestamp time) { put(w, time.at); }
@@ -107,7 +114,8 @@ PackedStates::PackedStates(const TaskStates& states) {
                                 [](const auto& entry) {
                                   const auto& task = entry.second;
                                   return task.state == TaskStatus::running && task.restarts == 0 &&
-                                         task.checks.empty() && template_failure(task) == nullptr;
+                                         task.checks.empty() && task.conditions.empty() &&
+                                         template_failure(task) == nullptr;
                                 })
                 ? 1
                 : 0);

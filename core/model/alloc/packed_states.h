@@ -15,7 +15,8 @@ class PackedStates {
   PackedStates(const TaskStates& states);
 
   TaskStates unpack() const;
-  // All tasks run, were never restarted, pass their checks and have current templates. Unpacks nothing.
+  // All tasks run, were never restarted, pass their checks, have current templates and no conditions.
+  // Unpacks nothing.
   bool untroubled() const { return !empty() && bytes_.view().front() != 0; }
   bool empty() const { return bytes_.empty(); }
   // Equal states have the same bytes.

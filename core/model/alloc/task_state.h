@@ -11,6 +11,7 @@
 #include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
+#include "core/model/node/condition.h"
 
 namespace core::model {
 
@@ -84,6 +85,7 @@ struct TaskState {
   std::vector<UnpassedCheck> checks = {};
   std::optional<TemplateChange> template_change = {};
   std::optional<Prefetched> prefetched = {};
+  Conditions conditions = {};  // from kLevel4 on
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("State", &TaskState::state);
@@ -96,6 +98,7 @@ struct TaskState {
     visit("UnpassedChecks", &TaskState::checks, kLevel3);
     visit("TemplateChange", &TaskState::template_change, kLevel3);
     visit("Prefetched", &TaskState::prefetched, kLevel3);
+    visit("Conditions", &TaskState::conditions, kLevel4);
   }
   bool successful() const { return state == TaskStatus::dead && !failed; }
 };

@@ -12,12 +12,14 @@
 
 #include "core/base/containers/shared.h"
 #include "core/base/containers/string_map.h"
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/fields_once.h"
 #include "core/model/job/resources/csi.h"
 #include "core/model/job/resources/device.h"
 #include "core/model/job/resources/held.h"
 #include "core/model/job/resources/resources.h"
+#include "core/model/node/condition.h"
 #include "core/model/shape.h"
 
 namespace core::model {
@@ -113,6 +115,7 @@ struct Node {
   WallTime status_updated_at;
   std::vector<Shared<NodeEvent>> events;  // newest limits::kNodeEventsKept
   Index create_index, modify_index;
+  Conditions conditions = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Node::id);
@@ -142,6 +145,7 @@ struct Node {
     visit("Events", &Node::events);
     visit("CreateIndex", &Node::create_index);
     visit("ModifyIndex", &Node::modify_index);
+    visit("Conditions", &Node::conditions, kLevel4);
   }
   // Whether new allocations may be placed here.
   bool takes_work() const {

@@ -273,7 +273,14 @@ void trim_report(AllocClientUpdate& report, const Allocation& alloc) {
       for (auto& source : task.template_change->sources) cut_text(source, limits::kIdBytesMax);
     }
     if (task.prefetched) cut_text(task.prefetched->error);
+    trim_conditions(task.conditions);
   }
+}
+
+void trim_conditions(Conditions& conditions) {
+  keep_last(conditions, words(ConditionKind{}).size());
+  for (auto& condition : conditions)
+    for (auto* text : {&condition.subject, &condition.detail}) cut_text(*text);
 }
 
 }  // namespace core::model

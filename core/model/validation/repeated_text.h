@@ -27,5 +27,6 @@ Status check_repeated_text(const Node& node);
 bool registration_fits(const ServiceRegistration& service, const Allocation& alloc);
 // Cuts long texts and lists of a client's report. A refusal would also lose the allocation's status.
 void trim_report(AllocClientUpdate& report, const Allocation& alloc);
+void trim_conditions(Conditions& conditions);
 
 }  // namespace core::model

@@ -134,6 +134,9 @@ Result<Prepared> prepare(RegisterNode&& command, Setting& s) {
   TRY(auto member, check_registration(command, stored.get(), s));
   node.computed_class = model::compute_class(node);
   node.status_updated_at = s.now;
+  if (model::cluster_level(s.view) < kLevel4) node.conditions.clear();
+  model::trim_conditions(node.conditions);
+  model::date_conditions(node.conditions, stored ? stored->conditions : model::Conditions{}, s.now);
   if (stored && node.status == model::NodeStatus::ready && awaits_reports(*stored, s)) {
     node.status = model::NodeStatus::initializing;
     node.status_description = model::kAwaitsReports;
@@ -260,6 +263,15 @@ void keep_to_level_2(model::AllocClientUpdate& update) {
   }
 }
 
+void date_task_conditions(model::AllocClientUpdate& update, const model::Allocation& alloc,
+                          const Setting& s) {
+  for (auto& [name, task] : update.task_states) {
+    if (task.conditions.empty()) continue;
+    if (model::cluster_level(s.view) < kLevel4) task.conditions.clear();
+    model::date_conditions(task.conditions, alloc.task_states.unpack()[name].conditions, s.now);
+  }
+}
+
 }  // namespace
 
 Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
@@ -274,6 +286,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     if (alloc->node_id != command.node)
       return Error{Errc::denied, "allocation " + reported.id.text + " is not on this node"};
     model::trim_report(reported, *alloc);
+    date_task_conditions(reported, *alloc, s);
     if (mixed) keep_to_level_2(reported);
     const auto& update = event.allocs.emplace_back(std::move(reported));
     if (ends_wait(*alloc, update, s.view))
