@@ -60,6 +60,7 @@ Output Client::step(const Input& input, Now now) {
   catch_up(now, out);
   std::visit([&](const auto& in) { on(in, now, out); }, input);
   follow_restore(now, out);
+  follow_halt(now, out);
   look_at_touched(now, out);
   confirm_after_pause();
   contact_.wake(now, out.send);
@@ -215,6 +216,7 @@ void Client::on(const Registered& in, Now now, Output& out) {
   LOG(log_, info, "node registered", {"heartbeat_ttl", in.ttl});
   if (contact_.registered()) assignments_.doubt();  // the servers may have lost more than the registration
   removed_ = false;                                 // a restore has brought its certificate back
+  halting_ = false;
   contact_.on_registered(in.ttl, now, out.send);
   presence_.on_answered(in.ttl);
   renew_leases(out);
@@ -223,22 +225,18 @@ void Client::on(const Registered& in, Now now, Output& out) {
   epoch_ = contact_.settled();  // nothing is known of this cluster's restores
 }
 
-void Client::on(const RegisterFailed& in, Now now, Output& out) {
+void Client::on(const RegisterFailed& in, Now now, Output&) {
   presence_.on_failed();
-  if (in.error.code == Errc::in_use) return yield_node(in.error, now, out);
+  if (in.error.code == Errc::in_use) return yield_node(in.error, now);
   LOG(log_, warn, "registration failed", {"error", in.error});
   contact_.on_register_failed(now);
 }
 
 // The allocations run on the machine that holds the node. Their data stays here.
-void Client::yield_node(const Error& refusal, Now now, Output& out) {
+void Client::yield_node(const Error& refusal, Now now) {
   LOG(log_, error, "registration refused; this agent runs no tasks", {"error", refusal});
   contact_.on_duplicate(now);
-  for (auto& [id, runner] : allocs_) {
-    if (runner.done() || runner.stopping()) continue;
-    runner.stop(now, out.save.then);
-    touch(id);
-  }
+  halting_ = true;
 }
 
 void Client::on(const HeartbeatAnswered& in, Now now, Output& out) {
@@ -257,18 +255,14 @@ void Client::on(const HeartbeatFailed& in, Now now, Output& out) {
 }
 
 // The servers have given the work to other nodes. The directories of the allocations stay, with their data.
-void Client::on(const MachineRemoved&, Now now, Output& out) {
+void Client::on(const MachineRemoved&, Now now, Output&) {
   if (!std::exchange(removed_, true)) {
     LOG(log_, error,
         "this machine was removed from the cluster: its tasks are stopped, and its volumes are kept. "
         "`nomad cluster join` with a new ticket brings it back; `nomad cluster leave` resets it");
     contact_.on_node_changed(now);
   }
-  for (auto& [id, runner] : allocs_) {
-    if (runner.done() || runner.stopping()) continue;
-    runner.stop(now, out.save.then);
-    touch(id);
-  }
+  halting_ = true;
 }
 
 void Client::on(const NodeChanged&, Now now, Output&) { contact_.on_node_changed(now); }

@@ -101,7 +101,10 @@ class Client {
   void touch(const AllocId& id) { touched_.insert(id); }
   void look_at_touched(Now now, Output& out);
   void save_seen(Output& out);
-  void yield_node(const Error& refusal, Now now, Output& out);
+  void yield_node(const Error& refusal, Now now);
+
+  // csi/client_halt.cpp
+  void follow_halt(Now now, Output& out);
 
   // lease/client_leases.cpp
   void catch_up(Now now, Output& out);
@@ -147,10 +150,11 @@ class Client {
   bool seen_unsaved_ = false;
   bool leaving_ = false;
   bool removed_ = false;  // from the cluster, until a registration succeeds
+  bool halting_ = false;  // all allocations are to stop, and the storage plugins have not been told yet
   Instant collect_at_ = Instant::min();
   Index epoch_;  // of the newest assignments
   std::set<AllocId> mounted_;
-  std::map<AllocId, Instant> idle_since_;  // of allocations that a restore waits for and that have no process
+  std::map<AllocId, Instant> idle_since_;  // of allocations that linger without a process
   std::optional<Instant> restore_at_;
   std::map<AllocId, std::vector<AllocId>> taking_over_;  // PrepareAlloc::survivors, until it is answered
 };

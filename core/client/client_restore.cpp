@@ -27,10 +27,6 @@ bool has_task(const model::Allocation& alloc, Wanted wanted) {
   return group != nullptr && std::ranges::any_of(group->tasks, wanted);
 }
 
-bool is_storage_plugin(const model::Allocation& alloc) {
-  return has_task(alloc, [](const model::Task& task) { return task.csi_plugin_config.given(); });
-}
-
 bool has_any_process(const AllocRunner& runner) {
   return has_task(*runner.alloc(), [&](const model::Task& task) {
     const auto* one = runner.task(task.name);
@@ -105,7 +101,7 @@ void Client::follow_restore(Now now, Output& out) {
     const auto alloc = runner.alloc();
     if (alloc->create_index >= epoch_) continue;
     const bool dropped = dropped_by_restore(runner);
-    if (dropped && is_storage_plugin(*alloc))
+    if (dropped && csi::is_storage_plugin(*alloc))
       plugins.push_back(&runner);
     else if (dropped)
       stop_stray(runner, now, out);
@@ -113,7 +109,7 @@ void Client::follow_restore(Now now, Output& out) {
       busy |= !runner.done() && alloc->alloc_modify_index < epoch_;  // it is being fetched
     } else if (lingers(runner, now, out)) {
       busy = true;
-      mounts |= csi::asks_for_volumes(*alloc) && !is_storage_plugin(*alloc);
+      mounts |= csi::asks_for_volumes(*alloc) && !csi::is_storage_plugin(*alloc);
     }
   }
   if (!mounts)

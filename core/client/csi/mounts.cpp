@@ -33,6 +33,12 @@ std::vector<std::string> csi_volume_names(const model::Allocation& alloc) {
 
 bool asks_for_volumes(const model::Allocation& alloc) { return !csi_volume_names(alloc).empty(); }
 
+bool is_storage_plugin(const model::Allocation& alloc) {
+  const auto* group = alloc.job == nullptr ? nullptr : alloc.job->group(alloc.task_group);
+  return group != nullptr &&
+         std::ranges::any_of(group->tasks, [](const auto& task) { return task.csi_plugin_config.given(); });
+}
+
 bool is_transient(Errc code) {
   return server::unanswered(code) || code == Errc::no_leader || code == Errc::busy;
 }

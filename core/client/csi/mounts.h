@@ -147,6 +147,7 @@ class Mounts {
 
 // Whether the allocation's group uses CSI volumes.
 bool asks_for_volumes(const model::Allocation& alloc);
+bool is_storage_plugin(const model::Allocation& alloc);
 // Whether a retry may succeed, because no server or plugin answered, or none can answer now.
 bool is_transient(Errc code);
 // Removes secrets from an error's text, because a plugin may repeat its input there.

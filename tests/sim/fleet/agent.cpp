@@ -15,7 +15,8 @@ using namespace std::chrono_literals;
 namespace cc = core::client;
 
 constexpr core::Duration kSaveMost = 30ms, kStartMost = 300ms;
-constexpr int kSecondsToEndTasks = 10;
+// A storage plugin waits up to two minutes for its volumes to be unmounted.
+constexpr int kSecondsToEndTasks = 10, kSecondsToEndPlugins = 140;
 
 }  // namespace
 
@@ -53,7 +54,7 @@ void Agent::feed(const cc::Input& input) {
     removed_ = false;  // a restore has taken the removal back
   if (std::holds_alternative<cc::MachineRemoved>(input) && !std::exchange(removed_, true)) {
     world_.say(machine_.name + " learns that it is removed");
-    await_end_of_tasks(kSecondsToEndTasks);
+    await_end_of_tasks(0);
   }
   inputs_.push_back(input);
   if (inputs_.size() > 1) return;
@@ -71,8 +72,9 @@ void Agent::end_clone() {
 // Counts only the seconds in which the agent is awake.
 void Agent::await_end_of_tasks(int seconds) {
   if (!removed_) return;
-  if (seconds == 0) return machine_.fleet.require(check_tasks_ended(machine_));
-  process_.in(1s, [this, seconds] { await_end_of_tasks(seconds - 1); });
+  if (seconds == kSecondsToEndTasks) machine_.fleet.require(check_tasks_ended(machine_, false));
+  if (seconds == kSecondsToEndPlugins) return machine_.fleet.require(check_tasks_ended(machine_, true));
+  process_.in(1s, [this, seconds] { await_end_of_tasks(seconds + 1); });
 }
 
 // Records and their actions are two events, so that the agent can end between them.

@@ -166,8 +166,10 @@ std::string check_no_vote(const core::ServerId& server, const Fleet& fleet) {
   return listed ? "I23: a removed server is still one of the cluster's" : "";
 }
 
-std::string check_tasks_ended(const Machine& machine) {
-  const auto running = machine.running();
+std::string check_tasks_ended(const Machine& machine, bool plugins_too) {
+  auto running = machine.running();
+  if (!plugins_too)
+    std::erase_if(running, [](const auto& alloc) { return service_of(*alloc) == Service::plugin; });
   return running.empty()
              ? ""
              : "I24: " + machine.name + " knows that it is removed, and runs " + label(*running[0]);

@@ -30,7 +30,7 @@ std::string check_removed(const Machine& machine);
 std::string check_no_vote(const core::ServerId& server, const Fleet& fleet);
 
 // I24, some seconds after a machine has learned that it is removed: it runs nothing.
-std::string check_tasks_ended(const Machine& machine);
+std::string check_tasks_ended(const Machine& machine, bool plugins_too);
 // I24, when a clone is registered: the machine that it was made of was silent or down.
 std::string check_clone_admitted(const Machine& clone);
 // I24, at any time: no node belongs to two members.
