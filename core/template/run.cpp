@@ -312,13 +312,6 @@ class Run final : public Context {
     return wrong("can't evaluate field " + name + " in type " + shown());
   }
 
-  // The zero value of the map's elements.
-  static Value missing_member(const Value& map) {
-    if (map.type() == type::kServiceMap) return Value(Value::List(), type::kServices);
-    if (map.type() == type::kSnippetMap) return Value(Value::List(), type::kSnippets);
-    return map.type() == type::kTextMap ? Value(std::string()) : Value::nil_interface();
-  }
-
   Result<Value> argument(const Node& node, const Value& dot, char want) {
     look(node);
     const auto checked = [&](Result<Value> value) {

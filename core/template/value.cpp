@@ -78,6 +78,7 @@ bool Value::truth() const {
   if (const auto* n = natural()) return *n != 0;
   if (const auto* n = real()) return *n != 0;
   if (const auto* n = complex()) return *n != 0.0;
+  if (type_ == type::kVariableItem && record() != nullptr) return record()->find("Key")->truth();
   if (counter() != nullptr || record() != nullptr) return true;
   return size() > 0;
 }
@@ -87,6 +88,16 @@ std::size_t Value::size() const {
   if (const auto* items = list()) return items->size();
   if (const auto* members = map()) return members->size();
   return 0;
+}
+
+Value missing_member(const Value& map) {
+  const Value empty{std::string()};
+  if (map.type() == type::kServiceMap) return {Value::List(), type::kServices};
+  if (map.type() == type::kSnippetMap) return {Value::List(), type::kSnippets};
+  if (map.type() == type::kVariable)
+    return {Value::Record{.fields = {{"Key", empty}, {"Value", empty}, {"Path", empty}}, .text_field = "Value"},
+            type::kVariableItem};
+  return map.type() == type::kTextMap ? empty : Value::nil_interface();
 }
 
 const Value* Value::Record::find(std::string_view name) const {

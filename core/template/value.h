@@ -115,6 +115,9 @@ struct Value::Record {
 // The text of a string, or of a record that stands for one; null for others.
 const std::string* plain_text(const Value& value);
 
+// What a map gives for a key that it lacks: Go's zero value of its elements.
+Value missing_member(const Value& map);
+
 Value texts(std::vector<std::string> items, std::string_view type = type::kTexts);
 
 // Elements and members are held by interfaces, as in Go.

@@ -48,7 +48,7 @@ Result<Value> member(const Value& of, const Value& index) {
     return invalid("value has type " + type_of(index) +
                    "; should be string: a map key given to index must be a string");
   if (const auto found = map->find(*name); found != map->end()) return found->second;
-  return of.type() == type::kTextMap ? Value(std::string()) : Value::nil_interface();
+  return missing_member(of);
 }
 
 Result<Value> index(Args args, Context&) {

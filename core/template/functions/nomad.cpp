@@ -20,6 +20,9 @@ Need variable_need(Need::Source source, const std::string& text) {
       out.space.erase(dot);
     }
   }
+  // The end of a prefix counts: "app/" does not list "apple".
+  out.path.erase(0, out.path.find_first_not_of(" /"));
+  if (source == Need::Source::variable) out.path.erase(out.path.find_last_not_of(" /") + 1);
   return out;
 }
 

@@ -114,6 +114,24 @@ TEST_CASE("variables of the cluster are texts with a name", "[template]") {
   CHECK(rendered(about) == " default  {} 0");  // no error while it is not known
 }
 
+TEST_CASE("an item that a variable lacks is empty", "[template]") {
+  const tmpl::Need need{.source = tmpl::Need::Source::variable, .path = "app"};
+  const tmpl::Known known{{need, tmpl::variable({.path = "app"}, {{"user", "ann"}})}};
+  const auto with = [&](const std::string& text) { return rendered(R"({{ with nomadVar "app" }})" + text + "{{ end }}", known); };
+  CHECK(with(R"([{{ .level }}] [{{ .level.Value }}] [{{ index . "level" }}] [{{ .level | toUpper }}])") == "[] [] [] []");
+  CHECK(with(R"({{ or .level.Value "info" }} {{ or .level "info" }})") == "info info");
+  CHECK(with("{{ if .level }}level{{ end }}{{ if .user }}user{{ end }}") == "user");
+}
+
+TEST_CASE("slashes around the path of a variable do not count", "[template]") {
+  const tmpl::Known known{
+      {{.source = tmpl::Need::Source::variable, .path = "app/db"}, tmpl::variable({.path = "app/db"}, {{"user", "ann"}})},
+      {{.source = tmpl::Need::Source::variables, .path = "app/"},
+       tmpl::Value(tmpl::Value::List{tmpl::variable_meta({.path = "app/db"})}, tmpl::type::kAnys)}};
+  CHECK(rendered(R"({{ (nomadVar "/app/db/").user }} {{ nomadVarExists "/app/db" }})", known) == "ann true");
+  CHECK(rendered(R"({{ range nomadVarList "/app/" }}{{ .Path }}{{ end }})", known) == "app/db");
+}
+
 TEST_CASE("a data file has the nodes and datacenters of its services", "[template]") {
   const auto data = tmpl::DataFile::parse(
       R"({"services": [{"Name": "db", "ID": "2", "Node": "n2", "NodeAddress": "10.0.0.2", "Datacenter": "b"},
