@@ -30,7 +30,7 @@ using core::Status;
 constexpr const char* kBootstrap = "envoy_bootstrap.json";
 constexpr const char* kUsualImage = "docker.io/envoyproxy/envoy:v${NOMAD_envoy_version}";
 constexpr const char* kTokenVariable = "CONSUL_HTTP_TOKEN";
-constexpr int kAdminPort = 19000;  // for the first proxy of a group
+constexpr int kAdminPort = 19000, kReadyPort = 19100;
 
 // Sets defaults for what the node's `meta` does not contain.
 Status know_defaults(core::client::TaskEnv& env, const std::string& image_key) {
@@ -60,16 +60,6 @@ std::string last_line(std::string text) {
   return at == std::string::npos ? text : text.substr(at + 1);
 }
 
-// The proxies of a group share a loopback interface, so each gets a number for its ports.
-int number_of_proxy(const core::model::TaskGroup& group, const core::model::Task& task) {
-  int out = 0;
-  for (const auto& other : group.tasks) {
-    if (other.name == task.name) break;
-    if (core::model::proxied_by(other, group) != nullptr) ++out;
-  }
-  return out;
-}
-
 class ProxySetup final : public SetupStep {
  public:
   ProxySetup(net::uv::Loop& loop, const ProxySetupOptions& options, TaskSpec& spec,
@@ -96,15 +86,19 @@ class ProxySetup final : public SetupStep {
     const auto& group = *spec.alloc->job->group(spec.alloc->task_group);
     const auto socket =
         spec.env.replace(std::string("${NOMAD_ALLOC_DIR}/") + kGrpcDirectory + "/" + kGrpcSocket);
-    const auto admin = "127.0.0.2:" + std::to_string(kAdminPort + number_of_proxy(group, *spec.task));
+    const auto port = [&](int first) {
+      return std::to_string(core::model::envoy_port(first, group, *spec.task, service));
+    };
+    const auto admin = "127.0.0.2:" + port(kAdminPort), ready = "127.0.0.1:" + port(kReadyPort);
     const auto variable = core::client::clean_name(service_);
     spec.env.set("NOMAD_ENVOY_ADMIN_ADDR_" + variable, admin);
+    spec.env.set("NOMAD_ENVOY_READY_ADDR_" + variable, ready);
     command_ = {options.program, "connect",
                 "envoy",         "-bootstrap",
                 "-proxy-id",     id + std::string(gateway ? "" : core::client::services::kProxySuffix),
                 "-grpc-addr",    "unix://" + socket,
                 "-http-addr",    options.address,
-                "-admin-bind",   admin};
+                "-admin-bind",   admin, "-address", ready};
     if (gateway) command_.insert(command_.end(), {"-gateway", gateway->kind()});
     loop_.defer(lifetime_.guard([this, known] {
       if (!known.ok()) return finish(known.error(), true);

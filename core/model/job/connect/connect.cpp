@@ -91,14 +91,11 @@ void change_proxy(Task& task, const SidecarTask& wanted) {
   for (const auto& [key, value] : wanted.config) task.config.insert_or_assign(key, value);
   task.env.insert(wanted.env.begin(), wanted.env.end());
   task.meta.insert(wanted.meta.begin(), wanted.meta.end());
-  if (wanted.log_config) task.log_config = wanted.log_config;
+  // As in Nomad, the block brings the defaults of an ordinary task in place of the proxy's.
+  task.log_config = wanted.log_config.value_or(LogConfig{});
   if (wanted.kill_timeout) task.kill_timeout = *wanted.kill_timeout;
-  if (wanted.shutdown_delay) task.shutdown_delay = *wanted.shutdown_delay;
-  if (!wanted.resources) return;
-  auto resources = *wanted.resources;
-  if (resources.cpu == 0 && resources.cores == 0) resources.cpu = task.resources->cpu;
-  if (resources.memory_mb == 0) resources.memory_mb = task.resources->memory_mb;
-  task.resources = std::move(resources);
+  task.shutdown_delay = wanted.shutdown_delay.value_or(Duration::zero());
+  task.resources = wanted.resources.value_or(Resources{});
 }
 
 // Gives each check with `expose` a port, at which the proxy lets requests for the check's path in from
@@ -155,6 +152,14 @@ const Service* proxied_by(const Task& task, const TaskGroup& group) {
   const auto found = std::find_if(group.services.begin(), group.services.end(),
                                   [&](const Service& service) { return proxy_kind(service) == task.kind; });
   return found == group.services.end() ? nullptr : &*found;
+}
+
+std::int64_t envoy_port(int first, const TaskGroup& group, const Task& proxy, const Service& service) {
+  if (group.networks.empty() || !group.networks.front().is_host())
+    return first + (std::ranges::find(group.tasks, proxy.name, &Task::name) - group.tasks.begin());
+  const auto& ports = group.networks.front().reserved_ports;
+  const auto port = std::ranges::find(ports, service.port_label, &Port::label);
+  return port == ports.end() ? 0 : port->value;
 }
 
 std::size_t own_tasks(const TaskGroup& group) {

@@ -100,7 +100,7 @@ TEST_CASE("a proxy gets the configuration that consul makes for it, and the Envo
   CHECK(proxy.file("envoy_bootstrap.json") ==
         " connect envoy -bootstrap -proxy-id _nomad-task-a1-group-web-page-80-sidecar-proxy -grpc-addr "
         "unix:///alloc/tmp/consul_grpc.sock "
-        "-http-addr 127.0.0.1:8500 -admin-bind 127.0.0.2:19000\n");
+        "-http-addr 127.0.0.1:8500 -admin-bind 127.0.0.2:19001 -address 127.0.0.1:19101\n");
   CHECK(proxy.image == "docker.io/envoyproxy/envoy:v1.29.4 info 1");
 }
 

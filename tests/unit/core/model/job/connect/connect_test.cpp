@@ -62,15 +62,17 @@ TEST_CASE("proxies are added once", "[model][connect]") {
   CHECK(same_spec(job, once));
 }
 
-TEST_CASE("a sidecar_task changes what it names and leaves the rest", "[model][connect]") {
+TEST_CASE("a sidecar_task changes what it names, and has the defaults of a task", "[model][connect]") {
   const auto job = mesh_job(
       R"({"SidecarService":{},"SidecarTask":{"Config":{"image":"mine:1"},"Resources":{"MemoryMB":64},"Env":{"A":"b"}}})");
   const auto* proxy = proxy_in(job);
   REQUIRE(proxy != nullptr);
   CHECK(proxy->config.at("image").text == R"("mine:1")");
   CHECK(proxy->config.contains("args"));
-  CHECK(proxy->resources->cpu == 250);
+  CHECK(proxy->resources->cpu == 100);
   CHECK(proxy->resources->memory_mb == 64);
+  CHECK(proxy->log_config->max_files == 10);
+  CHECK(proxy->shutdown_delay == 0s);
   CHECK(proxy->env.at("A") == "b");
 }
 
