@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/services/checks.h"
+
+#include <catch2/catch.hpp>
+
+using namespace core;
+using namespace core::client::services;
+
+namespace {
+
+// One script check of a service in Consul, which runs every two minutes.
+struct Script {
+  Outbox<Request> outbox;
+  Checks checks{outbox};
+  AllocState state;
+  Instance instance;
+  Now now;
+
+  Script() {
+    model::Allocation alloc;
+    alloc.id = AllocId{"a1"};
+    state.alloc = std::make_shared<const model::Allocation>(std::move(alloc));
+    auto& check = instance.checks.emplace_back();
+    check.id = "c1";
+    check.as.type = "script";
+    check.as.task_name = "db";
+    check.as.interval = 2min;
+  }
+  void observe(std::set<std::string> running) {
+    state.running = std::move(running);
+    checks.set(state, {}, {instance}, now);
+  }
+  std::vector<Call<Request>> after(Duration time) {
+    now.at = now.at + time;
+    checks.wake(now);
+    return outbox.take().started;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a script for Consul runs as soon as its task has started", "[services]") {
+  Script script;
+  script.observe({});
+  CHECK(script.after(1s).empty());
+  script.observe({"db"});
+  const auto calls = script.after(0s);
+  REQUIRE(calls.size() == 1);
+  CHECK(std::holds_alternative<RunCheck>(calls[0].request));
+}
+
+TEST_CASE("a result that Consul refuses is sent again before the script's next turn", "[services]") {
+  Script script;
+  script.observe({"db"});
+  const auto runs = script.after(0s);
+  REQUIRE(runs.size() == 1);
+  script.checks.on_reply({runs[0].id, Response(CheckOutcome{model::CheckStatus::success, 0, "ok"})},
+                         script.now);
+  const auto first = script.after(0s);
+  REQUIRE(first.size() == 1);
+  script.checks.on_reply({first[0].id, Error{Errc::not_found, "Unknown check"}}, script.now);
+  const auto second = script.after(1s);
+  REQUIRE(second.size() == 1);
+  CHECK(std::get<CallConsul>(second[0].request).put == std::get<CallConsul>(first[0].request).put);
+  script.checks.on_reply({second[0].id, Response(std::string())}, script.now);
+  CHECK(script.after(1min).empty());
+}
