@@ -14,7 +14,7 @@ struct Script {
   Checks checks{outbox};
   AllocState state;
   Instance instance;
-  Now now;
+  client::Now now;
 
   Script() {
     model::Allocation alloc;
