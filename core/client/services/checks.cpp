@@ -10,6 +10,7 @@ namespace core::client::services {
 namespace {
 
 constexpr std::size_t kReportedOutputBytes = 160;
+constexpr Duration kReportAgainMin = 250ms, kReportAgainMax = 30s;
 
 std::string first_line(std::string_view output) {
   output.remove_prefix(std::min(output.find_first_not_of(" \t\r\n"), output.size()));
@@ -24,7 +25,7 @@ void Checks::set(const AllocState& state, const std::vector<Instance>& native,
                  const std::vector<Instance>& in_consul, Now now) {
   const auto& id = state.alloc->id;
   auto& alloc = allocs_[id];
-  alloc.running = state.running;
+  const auto ran = std::exchange(alloc.running, state.running);
   auto before = std::exchange(alloc.checks, {});
   for (const auto* instances : {&native, &in_consul})
     for (const auto& instance : *instances)
@@ -37,13 +38,14 @@ void Checks::set(const AllocState& state, const std::vector<Instance>& native,
         alloc.checks.emplace(
             check.id, same ? std::move(known.mapped()) : make_entry(state, instance, check, is_native, now));
       }
-  for (const auto& [check, entry] : before) {
-    runs_.clear({id, check});
-    due_.erase({id, check});
+  for (const auto& [check, entry] : before) cancel({id, check});
+  for (auto& [check, entry] : alloc.checks) {
+    const auto& task = entry.check.as.task_name;
+    // Results from before a task's start do not count against it.
+    if (entry.restart && !alloc.running.contains(task)) entry.restart->begin(now.at);
+    if (entry.runner == Runner::agent_for_consul && alloc.running.contains(task) && !ran.contains(task))
+      due_.set({id, check}, now.at);
   }
-  // Results from before a task's start do not count against it.
-  for (auto& [check, entry] : alloc.checks)
-    if (entry.restart && !alloc.running.contains(entry.check.as.task_name)) entry.restart->begin(now.at);
   if (alloc.checks.empty()) allocs_.erase(id);
 }
 
@@ -76,18 +78,23 @@ Checks::Entry Checks::make_entry(const AllocState& state, const Instance& instan
   }
   if (check.restart) entry.restart.emplace(*check.restart, check.as.interval, now.at);
   const Key key{state.alloc->id, check.id};
-  runs_.clear(key);
-  runner == Runner::consul ? due_.erase(key) : due_.set(key, now.at + check.as.interval / 2);
+  cancel(key);
+  // Consul gives an instance to nobody until its script has passed.
+  const bool at_once = runner == Runner::agent_for_consul && state.running.contains(check.as.task_name);
+  if (runner != Runner::consul) due_.set(key, at_once ? now.at : now.at + check.as.interval / 2);
   return entry;
+}
+
+void Checks::cancel(const Key& key) {
+  runs_.clear(key);
+  reports_.clear(key);
+  due_.erase(key);
 }
 
 void Checks::forget(const AllocId& id) {
   const auto gone = allocs_.extract(id);
   if (!gone) return;
-  for (const auto& [check, entry] : gone.mapped().checks) {
-    runs_.clear({id, check});
-    due_.erase({id, check});
-  }
+  for (const auto& [check, entry] : gone.mapped().checks) cancel({id, check});
 }
 
 // A check that is still running when it is due again skips that turn.
@@ -98,26 +105,38 @@ void Checks::wake(Now now) {
     due_.set(key, now.at + entry.check.as.interval);
     if (!runs_.in_call(key)) runs_.call(key, RunCheck{key.first, entry.check});
   }
+  for (const auto& key : reports_.take_due(now.at)) report_to_consul(key);
 }
 
 void Checks::on_reply(const Replied& reply, Now now) {
+  // Consul refuses the result of a check that is not registered yet.
+  if (const auto reported = reports_.take_caller(reply.call); reported && !reply.result.ok()) {
+    auto& delay = allocs_.at(reported->first).checks.at(reported->second).report_delay;
+    delay = std::clamp(2 * delay, kReportAgainMin, kReportAgainMax);
+    reports_.until(*reported, now.at + delay);
+  }
   const auto key = runs_.take_caller(reply.call);
   if (!key) return;
   auto& entry = allocs_.at(key->first).checks.at(key->second);
   auto outcome = reply.as<CheckOutcome>().value();
-  if (entry.runner == Runner::agent_for_consul) report_to_consul(entry.check.id, outcome);
+  if (entry.runner == Runner::agent_for_consul) {
+    entry.for_consul = outcome;
+    entry.report_delay = {};
+    report_to_consul(*key);
+  }
   entry.result.status_code = outcome.status_code;
   entry.result.output = std::move(outcome.output);
   update_status(key->first, entry, entry.verdict.on_result(outcome.status), now);
 }
 
-void Checks::report_to_consul(const std::string& check, const CheckOutcome& outcome) {
+void Checks::report_to_consul(const Key& key) {
+  const auto& outcome = allocs_.at(key.first).checks.at(key.second).for_consul;
   const std::map<std::string, std::string> body{
       {"Status", outcome.status == CheckStatus::success   ? "passing"
                  : outcome.status == CheckStatus::warning ? "warning"
                                                           : "critical"},
       {"Output", outcome.output}};
-  outbox_.call(CallConsul{"/v1/agent/check/update/" + percent_encode(check), to_json(body)});
+  reports_.call(key, CallConsul{"/v1/agent/check/update/" + percent_encode(key.second), to_json(body)});
 }
 
 void Checks::on_consul_results(const ChecksInConsul& results, Now now) {

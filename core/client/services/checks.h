@@ -20,7 +20,7 @@ namespace core::client::services {
 class Checks {
  public:
   // `outbox` must outlive the object.
-  explicit Checks(Outbox<Request>& outbox) : outbox_(outbox), runs_(outbox) {}
+  explicit Checks(Outbox<Request>& outbox) : runs_(outbox), reports_(outbox) {}
 
   // Sets the current services of an allocation. `native`: those that are not in Consul.
   void set(const AllocState& state, const std::vector<Instance>& native,
@@ -29,7 +29,7 @@ class Checks {
   void on_consul_results(const ChecksInConsul& checks, Now now);
   void on_reply(const Replied& reply, Now now);
   void wake(Now now);
-  std::optional<Instant> next_deadline() const { return due_.next(); }
+  std::optional<Instant> next_deadline() const { return earlier(due_.next(), reports_.next_deadline()); }
 
   struct Findings {
     std::set<AllocId> changed;  // the status of one of their checks
@@ -45,7 +45,7 @@ class Checks {
   // The check results to report to the servers.
   ChecksReported report(const AllocId& alloc) const;
   bool any_in_consul() const;
-  bool empty() const { return allocs_.empty() && runs_.empty() && due_.empty(); }
+  bool empty() const { return allocs_.empty() && runs_.empty() && reports_.empty() && due_.empty(); }
 
  private:
   enum class Runner { agent, agent_for_consul, consul };
@@ -57,6 +57,8 @@ class Checks {
     Damper damper = Damper(CheckStatus::pending);
     std::string reported_output = {};
     std::optional<RestartClock> restart = {};
+    CheckOutcome for_consul = {};  // the last one
+    Duration report_delay = {};
   };
   struct Alloc {
     std::map<std::string, Entry> checks;  // by id
@@ -67,11 +69,11 @@ class Checks {
   Entry make_entry(const AllocState& state, const Instance& instance, const Check& check, bool native,
                    Now now);
   void update_status(const AllocId& alloc, Entry& entry, CheckStatus status, Now now);
-  void report_to_consul(const std::string& check, const CheckOutcome& outcome);
+  void report_to_consul(const Key& key);
+  void cancel(const Key& key);
 
-  Outbox<Request>& outbox_;
   std::map<AllocId, Alloc> allocs_;
-  Waits<Key, Request> runs_;
+  Waits<Key, Request> runs_, reports_;
   Deadlines<Key> due_;
   Findings findings_;
 };
