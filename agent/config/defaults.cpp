@@ -21,6 +21,7 @@ void server_defaults(Server& server) {
   server.node_gc_threshold = 24h;
   server.job_gc_interval = 5min;
   server.job_gc_threshold = 4h;
+  server.batch_eval_gc_threshold = 24h;
   server.eval_gc_threshold = server.deployment_gc_threshold = server.csi_plugin_gc_threshold = 1h;
   server.csi_volume_claim_gc_threshold = 5min;
   server.heartbeat_grace = server.min_heartbeat_ttl = 10s;

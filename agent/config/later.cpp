@@ -47,7 +47,6 @@ constexpr Later kLater[] = {
     {"consul", "server_failures_before_critical", "1.7"},
     {"consul", "server_failures_before_warning", "1.7"},
     {"server", "acl_token_gc_threshold", "1.4"},
-    {"server", "batch_eval_gc_threshold", "1.3"},
     {"server", "client_introduction", "1.11", kReliedOn},
     {"server", "csi_volume_claim_gc_interval", "1.5"},
     {"server", "deploy_query_rate_limit", "1.1"},

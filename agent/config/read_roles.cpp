@@ -34,6 +34,7 @@ void read_thresholds(BodyReader& in, Server& out) {
   in.attribute("node_gc_threshold", out.node_gc_threshold);
   in.attribute("job_gc_interval", out.job_gc_interval);
   in.attribute("job_gc_threshold", out.job_gc_threshold);
+  in.attribute("batch_eval_gc_threshold", out.batch_eval_gc_threshold);
   in.attribute("eval_gc_threshold", out.eval_gc_threshold);
   in.attribute("deployment_gc_threshold", out.deployment_gc_threshold);
   in.attribute("csi_volume_claim_gc_threshold", out.csi_volume_claim_gc_threshold);

@@ -67,7 +67,7 @@ struct Server {
   std::optional<std::int64_t> num_schedulers;  // not given: 2
   Texts enabled_schedulers;
   core::Duration node_gc_threshold{}, job_gc_interval{}, job_gc_threshold{}, eval_gc_threshold{},
-      deployment_gc_threshold{};
+      deployment_gc_threshold{}, batch_eval_gc_threshold{};
   core::Duration csi_volume_claim_gc_threshold{}, csi_plugin_gc_threshold{};
   core::Duration heartbeat_grace{}, min_heartbeat_ttl{}, failover_heartbeat_ttl{};
   double max_heartbeats_per_second = 0;
@@ -110,6 +110,7 @@ struct Server {
     visit("NodeGCThreshold", &Server::node_gc_threshold);
     visit("JobGCInterval", &Server::job_gc_interval);
     visit("JobGCThreshold", &Server::job_gc_threshold);
+    visit("BatchEvalGCThreshold", &Server::batch_eval_gc_threshold);
     visit("EvalGCThreshold", &Server::eval_gc_threshold);
     visit("DeploymentGCThreshold", &Server::deployment_gc_threshold);
     visit("CSIVolumeClaimGCThreshold", &Server::csi_volume_claim_gc_threshold);

@@ -171,6 +171,7 @@ Status check_server(const Server& s) {
   for (const auto& [name, value] : {std::pair{"node_gc_threshold", s.node_gc_threshold},
                                     {"job_gc_threshold", s.job_gc_threshold},
                                     {"eval_gc_threshold", s.eval_gc_threshold},
+                                    {"batch_eval_gc_threshold", s.batch_eval_gc_threshold},
                                     {"deployment_gc_threshold", s.deployment_gc_threshold},
                                     {"csi_volume_claim_gc_threshold", s.csi_volume_claim_gc_threshold}})
     TRY(check_at_least(name, value, core::Duration(0)));

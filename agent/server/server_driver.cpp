@@ -16,6 +16,7 @@ constexpr std::size_t kRequestsReservedMax = 128;
 
 core::leader::GcConfig gc_config(const core::server::Config& config) {
   return {.eval_threshold = config.eval_gc_threshold,
+          .batch_eval_threshold = config.batch_eval_gc_threshold,
           .job_threshold = config.job_gc_threshold,
           .node_threshold = config.node_gc_threshold,
           .deployment_threshold = config.deployment_gc_threshold,

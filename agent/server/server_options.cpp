@@ -46,6 +46,7 @@ core::server::Config server_config(const config::Config& config, const core::Ser
   out.heartbeat_grace = given.heartbeat_grace;
   out.failover_heartbeat_ttl = given.failover_heartbeat_ttl;
   out.restore_heartbeat_ttl = given.restore_heartbeat_ttl;
+  out.batch_eval_gc_threshold = given.batch_eval_gc_threshold;
   out.eval_gc_threshold = given.eval_gc_threshold;
   out.job_gc_threshold = given.job_gc_threshold;
   out.node_gc_threshold = given.node_gc_threshold;

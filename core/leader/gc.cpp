@@ -53,7 +53,8 @@ class Collector {
   void jobs(const Cutoff& cutoff) {
     view_.each_job([&](const JobPtr& job) { try_job(job, cutoff); });
   }
-  void evals(const Cutoff& cutoff) {
+  void evals(const Cutoff& cutoff, const Cutoff& of_batch) {
+    batch_cutoff_ = of_batch;
     view_.each_eval([&](const EvalPtr& eval) { try_eval(*eval, cutoff); });
   }
   // Ended allocations whose evaluation an operator has deleted. Goes through all allocations, which would
@@ -119,15 +120,17 @@ class Collector {
   void try_eval(const model::Evaluation& eval, const Cutoff& cutoff) {
     if (!eval.terminal() || !cutoff.reached(eval.modify_time) || evals_.contains(eval.id)) return;
     const auto job = view_.job(eval.job_key());
-    bool all = !keeps_results(job);
+    bool all = !keeps_results(job) ||
+               (job->type == model::JobType::batch && batch_cutoff_.reached(eval.modify_time));
     for (const auto& alloc : view_.allocs_of(eval.id)) all = try_alloc(*alloc, job, cutoff) && all;
     if (all) evals_.insert(eval.id);
   }
 
   bool try_alloc(const model::Allocation& alloc, const JobPtr& job, const Cutoff& cutoff) {
     if (may_still_run(alloc) || has_awaited_data(alloc)) return false;
-    const bool may_go =
-        keeps_results(job) ? of_older_job(alloc, *job, cutoff) : collectable(alloc, job, cutoff, now_);
+    const bool may_go = keeps_results(job)
+                            ? of_older_job(alloc, *job, cutoff) || of_older_version(alloc, *job)
+                            : collectable(alloc, job, cutoff, now_);
     if (may_go) allocs_.insert(alloc.id);
     return may_go;
   }
@@ -154,8 +157,15 @@ class Collector {
            cutoff.reached(alloc.modify_time);
   }
 
+  // The scheduler ignores these: a new version does the work again.
+  bool of_older_version(const model::Allocation& alloc, const model::Job& job) const {
+    return job.type == model::JobType::batch && alloc.job_version < job.version && alloc.terminal() &&
+           batch_cutoff_.reached(alloc.modify_time);
+  }
+
   const StateView& view_;
   WallTime now_;
+  Cutoff batch_cutoff_;
   std::string kind_;
   std::set<AllocId> allocs_;
   std::set<EvalId> evals_;
@@ -204,7 +214,8 @@ std::vector<model::Event> collect(std::string_view kind, const StateView& view, 
   const bool all = kind == model::core_job::kForceGc;
   Collector collector(view, now, kind);
   if (all || kind == model::core_job::kJobGc) collector.jobs(cutoff(now, config.job_threshold, all));
-  if (all || kind == model::core_job::kEvalGc) collector.evals(cutoff(now, config.eval_threshold, all));
+  if (all || kind == model::core_job::kEvalGc)
+    collector.evals(cutoff(now, config.eval_threshold, all), cutoff(now, config.batch_eval_threshold, all));
   if (all) collector.orphans(cutoff(now, config.eval_threshold, all));
   if (all || kind == model::core_job::kDeploymentGc)
     collector.deployments(cutoff(now, config.deployment_threshold, all));

@@ -18,6 +18,7 @@ namespace core::leader {
 
 struct GcConfig {
   Duration eval_threshold = 1h;
+  Duration batch_eval_threshold = 24h;
   Duration job_threshold = 4h;
   Duration node_threshold = 24h;
   Duration deployment_threshold = 1h;

@@ -21,6 +21,7 @@ constexpr Duration kFollowUpWait = 1min, kFollowUpSpread = 5min;
 
 leader::GcConfig gc_config(const Config& config) {
   return {.eval_threshold = config.eval_gc_threshold,
+          .batch_eval_threshold = config.batch_eval_gc_threshold,
           .job_threshold = config.job_gc_threshold,
           .node_threshold = config.node_gc_threshold,
           .deployment_threshold = config.deployment_gc_threshold,

@@ -35,6 +35,7 @@ struct Config {
   Duration failover_heartbeat_ttl = 300s;
   Duration restore_heartbeat_ttl = 300s;
   // Garbage collection: how old things must be, and how often to look.
+  Duration batch_eval_gc_threshold = 24h;
   Duration eval_gc_threshold = 1h, job_gc_threshold = 4h, node_gc_threshold = 24h,
            deployment_gc_threshold = 1h;
   // Moves allocations to make room for what is blocked, or to even out the load: see core/sched/rebalance.h.

@@ -106,6 +106,7 @@ const std::set<std::string> kActs{
     "server.node_gc_threshold",
     "server.job_gc_interval",
     "server.job_gc_threshold",
+    "server.batch_eval_gc_threshold",
     "server.eval_gc_threshold",
     "server.deployment_gc_threshold",
     "server.csi_volume_claim_gc_threshold",

@@ -211,7 +211,17 @@ TEST_CASE("what a batch job did is remembered as long as the job", "[leader][gc]
                     .with([](Job& j) { j.status = JobStatus::running; })
                     .share());
     CHECK(found(w.state, "eval-gc").allocs == Ids{test::uuid(2)});
-    CHECK(found(w.state, "eval-gc").evals.empty());
+    CHECK(found(w.state, "eval-gc").evals.size() == 1);
+  }
+  SECTION("or an older version, which ended more than a day ago") {
+    w.alloc(4, w.eval(3, EvalStatus::complete, -2h), ClientStatus::complete, -2h);
+    w.alloc(6, w.eval(5), ClientStatus::running);
+    auto newer = *w.job;
+    ++newer.version;
+    newer.status = JobStatus::running;
+    w.state.put(std::make_shared<const Job>(std::move(newer)));
+    CHECK(found(w.state, "eval-gc").allocs == Ids{test::uuid(2)});
+    CHECK(found(w.state, "eval-gc").evals == Ids{eval->id.text});
   }
   SECTION("or the job was stopped") {
     w.change_job(JobStatus::dead, true, "batch");
