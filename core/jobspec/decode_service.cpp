@@ -43,6 +43,7 @@ void read_check(BodyReader& in, model::ServiceCheck& out) {
   in.attribute("tls_skip_verify", out.tls_skip_verify);
   in.attribute("grpc_service", out.grpc_service);
   in.attribute("grpc_use_tls", out.grpc_use_tls);
+  in.attribute("from_image", out.from_image);
   in.attribute("task", out.task_name);
   in.attribute("expose", out.expose);
   in.attribute("success_before_passing", out.success_before_passing);

@@ -256,6 +256,8 @@ std::span<const BlockText> service_blocks() {
         {"command", "",
          "The program that a `script` check runs inside the task; exit code 0 passes, and 1 is a warning."},
         {"args", "", "The arguments of that program."},
+        {"from_image", "`false`",
+         "A `script` check runs the `HEALTHCHECK` of the task's image instead of a `command`."},
         {"task", "the service's",
          "The task in which a `script` check runs, and which `check_restart` restarts."},
         {"initial_status", "pending",
@@ -330,7 +332,8 @@ std::span<const BlockText> service_blocks() {
         {"listener_port", "", "The label of the group's port at which the path is offered."},
         {"local_path_port", "the service's", "The port at which the task serves the path."}}},
       {"sidecar_task",
-       "Overrides settings of the proxy's or gateway's task. Without the block it has 250 MHz and 128 MiB; with it, the defaults of any task.",
+       "Overrides settings of the proxy's or gateway's task. Without the block it has 250 MHz and 128 MiB; "
+       "with it, the defaults of any task.",
        kConnectExample,
        {{"name", "from the service's", "The name of the task."},
         {"driver", "docker, or podman if the group uses only that", "The driver of the task."},

@@ -104,6 +104,7 @@ struct ServiceCheck {
   Duration interval{};
   Duration timeout{};
   bool expose = false, tls_skip_verify = false, grpc_use_tls = false;
+  bool from_image = false;  // a script check runs the HEALTHCHECK of the task's image
   std::int64_t success_before_passing = 0, failures_before_critical = 0, failures_before_warning = 0;
   json::Raw header;  // check_headers() decodes it
   Verbatim<CheckRestart> check_restart;
@@ -135,6 +136,7 @@ struct ServiceCheck {
     visit("Notes", &ServiceCheck::notes, kLevel2);
     visit("Header", &ServiceCheck::header);
     visit("CheckRestart", &ServiceCheck::check_restart);
+    visit("FromImage", &ServiceCheck::from_image, kLevel4);
   }
   friend bool operator==(const ServiceCheck& a, const ServiceCheck& b) { return same_fields(a, b); }
 };

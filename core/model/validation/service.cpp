@@ -7,6 +7,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/connect/connect.h"
+#include "core/model/job/containers.h"
 #include "core/model/job/service.h"
 #include "core/model/job/validation.h"
 
@@ -163,12 +164,24 @@ class ServiceRules {
   }
 
   void check_script(const ServiceCheck& c, const Service& s, Faults& faults) const {
-    if (c.command.empty())
+    if (c.from_image)
+      check_from_image(c, s, faults);
+    else if (c.command.empty())
       faults.add("script type must have a valid script path: set command in the check block");
     if (!c.task_name.empty() && !has_task(c.task_name))
       faults.add("task " + quoted(c.task_name) + " does not exist");
     if (task_.empty() && c.task_name.empty() && s.task_name.empty() && group_.tasks.size() > 1)
       faults.add("a script check of a group's service must set task");
+  }
+
+  void check_from_image(const ServiceCheck& c, const Service& s, Faults& faults) const {
+    if (!c.command.empty() || !c.args.empty())
+      faults.add("from_image cannot be combined with command or args");
+    const auto& name = !c.task_name.empty() ? c.task_name : !task_.empty() ? task_ : s.task_name;
+    for (const auto& task : group_.tasks)
+      if ((task.name == name || group_.tasks.size() == 1) && !is_container_driver(task.driver))
+        faults.add("from_image needs a container, but task " + quoted(task.name) + " has the driver " +
+                   quoted(task.driver));
   }
 
   static void check_http(const ServiceCheck& c, Faults& faults) {

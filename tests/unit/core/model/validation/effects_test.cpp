@@ -220,7 +220,7 @@ const std::map<std::string, std::set<std::string>> kObeyedOfCheck = {
      {"PortLabel", "AddressMode", "Path", "Protocol", "Method", "Body", "Header", "TLSSkipVerify",
       "TLSServerName"}},
     {"grpc", {"PortLabel", "AddressMode", "GRPCService", "GRPCUseTLS", "TLSSkipVerify", "TLSServerName"}},
-    {"script", {"Command", "Args"}}};
+    {"script", {"Command", "Args", "FromImage"}}};
 
 bool obeyed(const std::string& path) {
   if (path.starts_with("Update."))
