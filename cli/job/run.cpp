@@ -61,18 +61,10 @@ Error not_submitted(const Error& error) {
   return {error.code, text + "\nJob not updated"};
 }
 
-struct RegisteredVersion {
-  core::Index index;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("JobModifyIndex", &RegisteredVersion::index);
-  }
-};
-
 // Running an unchanged file again makes neither a version nor a deployment, so there is none to follow. A
 // token that may submit the job but not read it learns nothing.
 core::Status check_not_failed(const Call& call, const core::model::Job& job, core::json::Value reply) {
-  RegisteredVersion version;
+  Registration version;
   std::vector<core::model::Deployment> deployments;
   Api::Parameters parameters;
   if (!job.ns.empty() && job.ns != "default") parameters.emplace_back("namespace", job.ns);
@@ -80,7 +72,7 @@ core::Status check_not_failed(const Call& call, const core::model::Job& job, cor
   if (!list.ok() || !decode_shown(reply, version).ok() || !decode_shown(list->body.root(), deployments).ok())
     return core::ok_status();
   for (const auto& deployment : deployments)
-    if (deployment.job_spec_modify_index == version.index &&
+    if (deployment.job_spec_modify_index == version.version &&
         deployment.status == core::model::DeploymentStatus::failed)
       return Error{Errc::rejected,
                    "Error running job: deployment " + core::quoted(call.id(deployment.id.text)) +
@@ -117,8 +109,8 @@ core::Result<int> run_job(Call& call) {
   TRY(const auto eval, call.evaluation("Error submitting job", *reply));
   offer_page(call, job_page(job.id.text, job.ns));
   if (call.has("wait")) {
-    TRY(const auto version, call.shown<RegisteredVersion>("Error submitting job", reply->body.root()));
-    return wait_for_batch(call, checked, version.index);
+    TRY(const auto version, call.shown<Registration>("Error submitting job", reply->body.root()));
+    return wait_for_batch(call, checked, version);
   }
   const bool follows = !call.has("detach") && !eval.empty();
   if (follows) {

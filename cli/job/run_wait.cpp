@@ -28,8 +28,12 @@ int exit_code_of(const core::model::TaskState& task) {
 
 class BatchWait {
  public:
-  BatchWait(const Call& call, const core::model::Job& job, core::Index from)
-      : call_(call), api_(call.api), id_(job.id.text), from_(from) {
+  BatchWait(const Call& call, const core::model::Job& job, const Registration& registered)
+      : call_(call),
+        api_(call.api),
+        id_(job.id.text),
+        from_(registered.version),
+        submitted_(registered.request) {
     if (!job.ns.empty() && job.ns != "default") api_.use_namespace(job.ns);
     const auto& group = job.groups.front();
     marked_ =
@@ -44,7 +48,13 @@ class BatchWait {
     if (!dead_at_)
       return core::Error{core::Errc::io,
                          std::string(kWaitFailing) + ": the stream has ended, but the job is still running"};
-    return outcome();
+    auto code = outcome();
+    if (nothing_ran())
+      call_.err("==> Nothing ran: job " + plain_word(id_) +
+                " had already ended, and has not changed. Output and exit code are "
+                "those of the earlier run. To run it again, use `nomad job stop -purge " +
+                plain_word(id_) + "` first");
+    return code;
   }
 
  private:
@@ -96,6 +106,12 @@ class BatchWait {
                         }));
   }
 
+  bool nothing_ran() const {
+    return !stopped_ && from_ < submitted_ && std::ranges::all_of(allocs_, [&](const Allocation& alloc) {
+      return alloc.modify_index < submitted_;
+    });
+  }
+
   core::Result<int> outcome() const {
     if (stopped_) return core::Error{core::Errc::rejected, "The job was stopped"};
     for (const auto& alloc : allocs_) {
@@ -115,7 +131,7 @@ class BatchWait {
   const Call& call_;
   Api api_;
   std::string id_, reported_;
-  core::Index from_;
+  core::Index from_, submitted_;
   bool marked_ = false, stopped_ = false;
   core::Status status_ = core::ok_status();
   std::set<std::string> ended_;
@@ -125,8 +141,9 @@ class BatchWait {
 
 }  // namespace
 
-core::Result<int> wait_for_batch(const Call& call, const core::model::Job& job, core::Index version_index) {
-  return BatchWait(call, job, version_index).run();
+core::Result<int> wait_for_batch(const Call& call, const core::model::Job& job,
+                                 const Registration& registered) {
+  return BatchWait(call, job, registered).run();
 }
 
 }  // namespace cli
