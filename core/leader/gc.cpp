@@ -120,8 +120,10 @@ class Collector {
   void try_eval(const model::Evaluation& eval, const Cutoff& cutoff) {
     if (!eval.terminal() || !cutoff.reached(eval.modify_time) || evals_.contains(eval.id)) return;
     const auto job = view_.job(eval.job_key());
+    // The status of a job that does not run is derived from its evaluations.
     bool all = !keeps_results(job) ||
-               (job->type == model::JobType::batch && batch_cutoff_.reached(eval.modify_time));
+               (job->type == model::JobType::batch && job->status == model::JobStatus::running &&
+                batch_cutoff_.reached(eval.modify_time));
     for (const auto& alloc : view_.allocs_of(eval.id)) all = try_alloc(*alloc, job, cutoff) && all;
     if (all) evals_.insert(eval.id);
   }
