@@ -165,8 +165,12 @@ Result<Check> check_of(const model::ServiceCheck& asked, const model::Service& s
   // check_restart does not affect the check itself, so it is not part of the id.
   auto spec = out.as;
   spec.check_restart = {};
-  out.id = "_nomad-check-" +
-           to_hex(digest({of.id, "\n", to_json(spec), "\n", out.host, ":", std::to_string(out.port)}));
+  // Nor is a later member that is not used: under a new id, Consul would call the check critical again.
+  auto text = to_json(spec);
+  constexpr std::string_view kUnused = R"(,"FromImage":false)";
+  if (const auto at = text.rfind(kUnused); at != text.npos) text.erase(at, kUnused.size());
+  out.id =
+      "_nomad-check-" + to_hex(digest({of.id, "\n", text, "\n", out.host, ":", std::to_string(out.port)}));
   return out;
 }
 
