@@ -14,6 +14,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/time.h"
+#include "net/http/client/url.h"
 #include "net/http/message.h"
 #include "net/tls/context.h"
 #include "net/uv/address.h"
@@ -37,6 +38,7 @@ struct Outgoing {
   std::size_t more_bytes = 0;
   tls::ContextPtr tls = {};  // null: the request is sent without encryption
   Detour detour = {};        // tried first; if it gives no connection, the server is dialed
+  bool only_detour = false;  // the server is never dialed: the detour's error is the call's
   // Do not reuse an idle connection: for requests that also test whether the server accepts new ones.
   bool connect_anew = false;
   // Covers the call from its start to the last byte; zero: no limit.
@@ -75,15 +77,8 @@ class Client {
   std::unique_ptr<State> state_;
 };
 
-struct Url {
-  uv::HostPort server;
-  std::string base_path;  // "" or "/prefix", without a final slash
-  bool https = false;     // then requests need a `tls`
-};
-enum class Schemes { http, http_and_https };
-// "http://host[:port][/prefix]" or "host:port"; Errc::unsupported for other schemes.
-core::Result<Url> parse_url(std::string_view text, std::uint16_t default_port,
-                            Schemes schemes = Schemes::http);
+// A request for the URL's target, without TLS settings.
+Outgoing request_for(const Url& url, Method method);
 
 // Whether the server accepts a connection, with `tls` also its handshake. Sends no request.
 core::Status reach(const Url& url, const tls::ContextPtr& tls, core::Duration timeout);

@@ -9,8 +9,9 @@ Connect::Connect(uv::Loop& loop, uv::HostPort server, const Outgoing& request, c
                  uv::Done<uv::Stream> done)
     : loop_(loop), server_(std::move(server)), tls_(request.tls), timeout_(timeout), done_(std::move(done)) {
   if (request.detour)
-    request.detour(lifetime_.guard(
-        [this](core::Result<uv::Stream> made) { made.ok() ? on_connected(std::move(made)) : dial(); }));
+    request.detour(lifetime_.guard([this, only = request.only_detour](core::Result<uv::Stream> made) {
+      made.ok() || only ? on_connected(std::move(made)) : dial();
+    }));
   else
     dial();
 }

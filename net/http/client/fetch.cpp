@@ -19,19 +19,11 @@ Outgoing under(const Url& url, Outgoing request) {
 
 }  // namespace
 
-core::Result<Url> parse_url(std::string_view text, std::uint16_t default_port, Schemes schemes) {
-  bool https = false;
-  if (const auto scheme = text.find("://"); scheme != std::string_view::npos) {
-    https = schemes == Schemes::http_and_https && text.substr(0, scheme) == "https";
-    if (!https && text.substr(0, scheme) != "http")
-      return core::Error{core::Errc::unsupported, "unsupported scheme in \"" + std::string(text) + "\""};
-    text.remove_prefix(scheme + 3);
-  }
-  const auto slash = text.find('/');
-  auto base_path = slash == std::string_view::npos ? std::string() : std::string(text.substr(slash));
-  while (base_path.ends_with('/')) base_path.pop_back();
-  TRY(auto server, uv::parse_host_port(text.substr(0, slash), default_port));
-  return Url{std::move(server), std::move(base_path), https};
+Outgoing request_for(const Url& url, Method method) {
+  Outgoing out{.method = method, .target = url.target};
+  out.headers.set("Host", url.host.empty() ? host_header(url.server) : url.host);
+  out.headers.set("User-Agent", "nomad");
+  return out;
 }
 
 static core::Result<Response> exchange(uv::Loop& loop, const uv::HostPort& server, Outgoing request) {

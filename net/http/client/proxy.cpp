@@ -1,71 +1,112 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "net/http/client/proxy.h"
 
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <array>
 #include <memory>
 #include <optional>
 
+#include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
+#include "core/base/text/integer.h"
+#include "net/http/client/connect.h"
 #include "net/http/client/switched.h"
-#include "net/http/target.h"
 
 namespace net::http {
 namespace {
 
-constexpr std::uint16_t kDefaultProxyPort = 1080;
-
-std::string_view first_set(const Environment& environment, std::initializer_list<const char*> names) {
+std::string first_set(const Environment& environment, std::initializer_list<const char*> names) {
   for (const auto* name : names)
     if (const char* value = environment(name); value != nullptr && *value != '\0') return value;
   return {};
 }
 
-bool is_exempt(const std::string& host, std::string_view list) {
-  while (!list.empty()) {
-    auto entry = list.substr(0, list.find_first_of(", "));
-    list.remove_prefix(std::min(list.size(), entry.size() + 1));
-    if (entry.starts_with('.')) entry.remove_prefix(1);
-    if (entry == "*" || entry == host || (!entry.empty() && host.ends_with("." + std::string(entry))))
-      return true;
-  }
-  return false;
+// An IPv4 address is mapped into IPv6.
+using AddressBytes = std::array<unsigned char, 16>;
+std::optional<AddressBytes> address_bytes(const std::string& text) {
+  AddressBytes out{};
+  const auto six = text.find(':') == std::string::npos ? "::ffff:" + text : text;
+  if (!uv::is_ip(text) || ::inet_pton(AF_INET6, six.c_str(), out.data()) != 1) return std::nullopt;
+  return out;
+}
+
+bool is_in_network(const AddressBytes& address, const std::string& network) {
+  const auto slash = network.find('/');
+  const auto base = address_bytes(network.substr(0, slash));
+  const auto length = core::parse_integer<std::uint8_t>(network.substr(slash + 1));
+  if (!base || !length) return false;
+  const std::size_t bits = *length + (network.find(':') == std::string::npos ? 96U : 0U);
+  if (bits > 128) return false;
+  for (std::size_t i = 0; i < bits; ++i)
+    if (((address[i / 8] ^ (*base)[i / 8]) & (0x80 >> i % 8)) != 0) return false;
+  return true;
+}
+
+// Names are not resolved: an address is compared only with addresses.
+bool exempts(const std::string& entry, const uv::HostPort& server) {
+  if (entry == "*") return true;
+  const auto address = address_bytes(server.host);
+  if (entry.find('/') != std::string::npos) return address && is_in_network(*address, entry);
+  const auto named = uv::parse_host_port(entry, server.port);
+  if (!named.ok() || named->port != server.port) return false;
+  if (address) return address == address_bytes(named->host);
+  const auto host = core::ascii::lower(server.host);
+  return named->host.starts_with('.') ? host.ends_with(named->host)
+                                      : ("." + host).ends_with("." + named->host);
 }
 
 Detour tunnel(uv::Loop& loop, uv::HostPort proxy, Outgoing connect) {
   return [&loop, proxy = std::move(proxy), connect = std::move(connect)](uv::Done<uv::Stream> done) {
     const auto attempt = std::make_shared<std::optional<Switching>>();
-    attempt->emplace(loop, proxy, connect, Switching::Options{.switches_by_200 = true},
-                     [attempt, done = std::move(done)](core::Result<Switched> switched) {
-                       switched.ok() ? done(std::move(switched->stream)) : done(switched.error());
-                     });
+    attempt->emplace(
+        loop, proxy, connect, Switching::Options{.switches_by_200 = true},
+        [attempt, done = std::move(done), name = host_header(proxy)](core::Result<Switched> switched) {
+          if (switched.ok()) return done(std::move(switched->stream));
+          done(core::Error{core::Errc::rejected,
+                           "no connection through the proxy " + name + ": " + switched.error().detail});
+        });
   };
 }
 
 }  // namespace
 
+ProxySettings ProxySettings::of(const Environment& environment) {
+  ProxySettings out{first_set(environment, {"HTTP_PROXY", "http_proxy"}),
+                    first_set(environment, {"HTTPS_PROXY", "https_proxy"}),
+                    {}};
+  const auto list = core::ascii::lower(first_set(environment, {"NO_PROXY", "no_proxy"}));
+  for (const auto entry : core::ascii::fields(list, ", \t\n"))
+    out.exempt.emplace_back(entry.substr(entry.starts_with("*.") ? 1 : 0));
+  return out;
+}
+
+std::string ProxySettings::proxy_for(const Url& url) const {
+  const bool direct =
+      is_socket_path(url.server) || is_loopback_host(url.server.host) ||
+      std::ranges::any_of(exempt, [&](const auto& entry) { return exempts(entry, url.server); });
+  return direct ? "" : url.https ? https : http;
+}
+
 core::Result<uv::HostPort> route_by_proxy(uv::Loop& loop, const Url& url, Outgoing& request,
                                           const Environment& environment) {
-  auto text = url.https ? first_set(environment, {"https_proxy", "HTTPS_PROXY"})
-                        : first_set(environment, {"http_proxy"});
-  if (text.empty() || is_exempt(url.server.host, first_set(environment, {"no_proxy", "NO_PROXY"})))
-    return url.server;
-  if (text.starts_with("http://")) text.remove_prefix(7);
-  const auto at = text.rfind('@');
-  // The error of parse_url() would quote the password.
-  const auto proxy = parse_url(at == text.npos ? text : text.substr(at + 1), kDefaultProxyPort);
-  if (!proxy.ok() || text.find("://") != text.npos)
+  const auto text = ProxySettings::of(environment).proxy_for(url);
+  if (text.empty()) return url.server;
+  const auto proxy = parse_location(text.find("://") == std::string::npos ? "http://" + text : text);
+  if (!proxy.ok() || proxy->https)
     return core::invalid("the proxy in the environment must be http://[user:password@]host[:port]");
   const auto origin = uv::join_host_port(url.server.host, url.server.port);
   Outgoing connect{.method = Method::connect, .target = origin};
   auto& headers = url.https ? connect.headers : request.headers;
-  headers.set("Host", origin);
-  if (at != text.npos)
-    headers.set("Proxy-Authorization",
-                "Basic " + core::to_base64(percent_decode(text.substr(0, at)).value_or("")));
+  if (!headers.find("Host")) headers.set("Host", origin);  // the request's own may be signed
+  if (!proxy->login.empty()) headers.set("Proxy-Authorization", "Basic " + core::to_base64(proxy->login));
   if (url.https) {
     request.detour = tunnel(loop, proxy->server, std::move(connect));
+    request.only_detour = true;
     return url.server;
   }
-  request.target = "http://" + origin + request.target;
+  request.target = "http://" + (url.host.empty() ? origin : url.host) + request.target;
   return proxy->server;
 }
 

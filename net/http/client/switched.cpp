@@ -103,7 +103,8 @@ struct Switching::State {
     end(Switched{std::move(answer), std::move(taken), std::move(behind)});
   }
 
-  void refuse() { end(refusal_of(answer, refusal)); }
+  // A proxy's text is a page for browsers.
+  void refuse() { end(refusal_of(answer, request.method == Method::connect ? core::Bytes() : refusal)); }
 
   // Callers return right after this: `done` may destroy this object.
   void end(core::Result<Switched> result) {

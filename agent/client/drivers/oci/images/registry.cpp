@@ -48,18 +48,18 @@ std::string Registry::basic() const {
 }
 
 // Tokens and blobs often come from other hosts, which have public certificates.
-core::Result<Response> Registry::send(const net::http::Location& where, net::http::Outgoing request,
+core::Result<Response> Registry::send(const net::http::Url& where, net::http::Outgoing request,
                                       const net::http::BodySink& sink) const {
-  if (!where.url.https && source_.url.starts_with("https") && !source_.insecure)
+  if (!where.https && source_.url.starts_with("https") && !source_.insecure)
     return Error{Errc::denied, "refused the registry's redirect to " + where.host + " without TLS"};
   request.body_bytes_max = core::limits::kMiB;
   for (auto authorities = source_.authorities;; authorities.clear()) {
-    if (where.url.https) {
+    if (where.https) {
       TRY(request.tls,
           net::tls::Context::of_client({.skip_verify = source_.insecure, .ca_pem = authorities}));
     }
     core::Status taken = core::ok_status();
-    auto response = net::http::transfer(where.url, request, [&](const Response& head, core::ByteView piece) {
+    auto response = net::http::transfer(where, request, [&](const Response& head, core::ByteView piece) {
       return taken = sink(head, piece);
     });
     if (response.ok() || !taken.ok()) return response;
@@ -78,7 +78,7 @@ core::Result<Response> Registry::follow_redirects(const std::string& path, const
     auto request = net::http::request_for(where, net::http::Method::get);
     for (const char* name : {"Accept", "Range"})
       if (const auto value = headers.find(name)) request.headers.set(name, std::string(*value));
-    at_registry = where.url.server == first.url.server && where.url.https == first.url.https;
+    at_registry = where.server == first.server && where.https == first.https;
     if (at_registry && !authorization_.empty()) request.headers.set("Authorization", authorization_);
     TRY(auto response, send(where, std::move(request), sink));
     const auto next = response.headers.find("Location");

@@ -31,7 +31,7 @@ class Registry {
                                                      const net::http::Headers& headers,
                                                      const net::http::BodySink& sink,
                                                      bool& at_registry) const;
-  core::Result<net::http::Response> send(const net::http::Location& where, net::http::Outgoing request,
+  core::Result<net::http::Response> send(const net::http::Url& where, net::http::Outgoing request,
                                          const net::http::BodySink& sink) const;
   core::Status log_in(core::oci::Challenge challenge);
   std::string basic() const;
