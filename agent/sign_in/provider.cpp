@@ -21,34 +21,22 @@ using core::model::AuthConfig;
 using net::http::Outgoing;
 
 constexpr core::Duration kProviderTimeout = std::chrono::seconds(10);
-constexpr std::uint16_t kHttpPort = 80, kHttpsPort = 443;
 
-struct Place {
-  net::http::Url at;  // without a path
-  std::string target;
-  bool same_host(const Place& other) const {
-    return at.https == other.at.https && at.server == other.at.server;
-  }
-};
-
-core::Result<Place> place_of(const std::string& url) {
-  const auto scheme = url.find("://");
-  const auto path = scheme == url.npos ? url.npos : std::min(url.find_first_of("/?", scheme + 3), url.size());
-  if (path == url.npos || path == scheme + 3)
+core::Result<net::http::Url> place_of(const std::string& url) {
+  auto place = net::http::parse_location(url);
+  if (!place.ok() || !place->login.empty())
     return core::invalid(core::quoted(url) + " is not an http or https URL");
-  TRY(auto at, net::http::parse_url(url.substr(0, path), url.starts_with("https://") ? kHttpsPort : kHttpPort,
-                                    net::http::Schemes::http_and_https));
-  const auto target = url.substr(path, url.find('#', path) - path);
-  return Place{std::move(at), target.starts_with('/') ? target : "/" + target};
+  return place;
 }
 
 // An attacker who controls the provider's responses must not be able to direct us to any address.
-core::Status check_named(const AuthConfig& config, const std::string& url, const Place& place) {
+core::Status check_named(const AuthConfig& config, const std::string& url, const net::http::Url& place) {
   auto named = config.endpoint_addresses;
   named.push_back(config.discovery_url);
   named.push_back(config.jwks_url);
   for (const auto& address : named)
-    if (const auto known = place_of(address); known.ok() && known->same_host(place)) return core::ok_status();
+    if (const auto known = place_of(address); known.ok() && known->same_origin(place))
+      return core::ok_status();
   return Error{Errc::denied, "the provider names the address " + core::quoted(url) +
                                  ", which is not in OIDCEndpointAddresses of the auth method"};
 }
@@ -70,13 +58,13 @@ core::Result<std::string> ask(const AuthConfig& config, const std::string& url, 
   request.timeout = kProviderTimeout;
   request.body_bytes_max = core::limits::kProviderBytesMax;
   request.headers.set("Accept", "application/json");
-  if (place.at.https) {
+  if (place.https) {
     TRY(request.tls, net::tls::Context::of_client({.ca_pem = ca}));
   }
   const auto failed = [&](const std::string& why) {
     return Error{Errc::unavailable, "the provider at " + url.substr(0, url.find('?')) + " " + why};
   };
-  const auto answer = net::http::fetch_by_proxy(place.at, std::move(request));
+  const auto answer = net::http::fetch_by_proxy(place, std::move(request));
   if (!answer.ok()) return failed("does not answer: " + answer.error().detail);
   if (const auto to = answer->headers.find("Location");
       to && answer->status / 100 == 3 && follows && redirects_left > 0) {

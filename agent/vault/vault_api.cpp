@@ -68,16 +68,13 @@ core::Result<net::tls::ContextPtr> Api::tls() {
 
 core::Status Api::start(const Exchange& exchange) {
   const auto& request = exchange.request;
-  const bool https = exchange.url.starts_with("https://");
-  const auto path = std::min(exchange.url.find('/', exchange.url.find("://") + 3), exchange.url.size());
-  TRY(const auto url, net::http::parse_url(exchange.url.substr(0, path), https ? 443 : 80,
-                                           net::http::Schemes::http_and_https));
+  TRY(const auto url, net::http::parse_location(exchange.url));
   net::http::Outgoing out{.method = http_method(request.method),
-                          .target = path < exchange.url.size() ? exchange.url.substr(path) : "/",
+                          .target = url.target,
                           .body = request.body,
                           .timeout = kVaultTimeout,
                           .body_bytes_max = core::limits::kVaultResponseBytesMax};
-  if (https) {
+  if (url.https) {
     TRY(out.tls, tls());
   }
   const auto& ns = request.ns.empty() ? config_.ns : request.ns;

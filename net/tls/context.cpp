@@ -44,6 +44,29 @@ Status use_certificate(SSL_CTX* context, const std::string& cert_file, const std
   return bad_file(key_file, "no usable key without a passphrase in PEM format (" + error_text(code) + ")");
 }
 
+Status use_certificate_text(SSL_CTX* context, const std::string& chain, const std::string& key) {
+  const auto reading = [](const std::string& text) {
+    return std::unique_ptr<BIO, int (*)(BIO*)>(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())),
+                                               BIO_free);
+  };
+  const auto certificates = reading(chain);
+  bool used = false;
+  while (X509* one = PEM_read_bio_X509(certificates.get(), nullptr, no_passphrase, nullptr)) {
+    used = used ? SSL_CTX_ctrl(context, SSL_CTRL_CHAIN_CERT, 1, one) == 1
+                : SSL_CTX_use_certificate(context, one) == 1;
+    X509_free(one);
+    if (!used) break;
+  }
+  EVP_PKEY* secret = PEM_read_bio_PrivateKey(reading(key).get(), nullptr, no_passphrase, nullptr);
+  const bool fits = used && secret != nullptr && SSL_CTX_use_PrivateKey(context, secret) == 1 &&
+                    SSL_CTX_check_private_key(context) == 1;
+  EVP_PKEY_free(secret);
+  take_error();
+  if (fits) return core::ok_status();
+  return core::invalid(used ? "the client certificate has no matching key without a passphrase in PEM format"
+                            : "the client certificate is not a usable certificate in PEM format");
+}
+
 Status trust_file(SSL_CTX* context, const std::string& path) {
   TRY(check_readable(path));
   if (SSL_CTX_load_verify_file(context, path.c_str()) == 1) return core::ok_status();
@@ -183,10 +206,12 @@ core::Result<ContextPtr> Context::of_client(const ClientOptions& options) {
   if (options.cert_file.empty() != options.key_file.empty())
     return core::invalid("a client certificate needs both a certificate file and a key file");
   if (!options.cert_file.empty()) TRY(use_certificate(context, options.cert_file, options.key_file));
+  if (!options.cert_pem.empty()) TRY(use_certificate_text(context, options.cert_pem, options.key_pem));
   if (options.skip_verify) return ContextPtr(new Context(std::move(native)));
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
   if (!options.ca_pem.empty()) {
     TRY(trust_text(context, options.ca_pem));
+    if (options.also_system) trust_system(context);
   } else if (!options.ca_file.empty()) {
     TRY(trust_file(context, options.ca_file));
   } else if (!options.ca_path.empty()) {

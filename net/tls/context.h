@@ -29,6 +29,8 @@ struct ClientOptions {
   bool skip_verify = false;  // take any certificate
   std::string ca_pem = {};   // authorities as text; then ca_file and ca_path do not count
   std::string min_version = {}, cipher_suites = {};  // as in ServerOptions; empty: OpenSSL's
+  bool also_system = false;                          // trust the system's authorities beside those of ca_pem
+  std::string cert_pem = {}, key_pem = {};           // as text, in place of cert_file and key_file
 };
 
 class Context;

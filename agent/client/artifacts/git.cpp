@@ -68,7 +68,7 @@ std::string encoded(std::string text) {
 
 class Git {
  public:
-  Git(std::string home, bool insecure) : home_(std::move(home)) {
+  Git(std::string home, const std::string& url, bool insecure) : home_(std::move(home)) {
     environment_ = {"HOME=" + home_,
                     "PATH=/usr/local/bin:/usr/bin:/bin",
                     "LC_ALL=C",
@@ -81,9 +81,7 @@ class Git {
       environment_.push_back("GIT_SSL_CAINFO=" + path);
     if (const auto path = authorities(kAuthorityDirectory); !path.empty())
       environment_.push_back("GIT_SSL_CAPATH=" + path);
-    for (const char* name : {"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"})
-      if (const char* value = ::getenv(name)) environment_.push_back(std::string(name) + "=" + value);
-    environment_.push_back("no_proxy=" + hosts_without_proxy());
+    for (auto& variable : proxy_variables_for_git(url)) environment_.push_back(std::move(variable));
   }
 
   // Allows repositories on this node that belong to other users.
@@ -191,7 +189,7 @@ Status clone(const core::model::ArtifactSource& source, const std::string& name,
   TRY(check_word(ref, "ref"));
   if (!depth.empty() && depth.find_first_not_of("0123456789") != std::string::npos)
     return Error{Errc::invalid, "depth " + core::quoted(depth) + " is not a number"};
-  Git git(home, insecure);
+  Git git(home, source.url, insecure);
   TRY(git.prepare(source.option("sshkey")));
   TRY(const auto url, git.take_login(source.url));
   std::vector<std::string> args = {"clone", "--quiet"};

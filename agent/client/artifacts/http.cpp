@@ -14,6 +14,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
+#include "net/http/client/proxy.h"
 #include "net/http/client/s3.h"
 #include "net/http/client/transfer.h"
 #include "net/http/zip.h"
@@ -64,7 +65,7 @@ class DownloadFile {
 };
 
 // Credentials go only to the server that the job names, not to those that it redirects to.
-core::Result<net::http::Outgoing> download_request(const Download& what, const net::http::Location& where,
+core::Result<net::http::Outgoing> download_request(const Download& what, const net::http::Url& where,
                                                    bool named_server) {
   auto request = net::http::request_for(where, net::http::Method::get);
   request.body_bytes_max = core::limits::kMiB;
@@ -82,7 +83,7 @@ core::Result<net::http::Outgoing> download_request(const Download& what, const n
   if (named_server && !what.s3_key.empty())
     net::http::sign_for_s3(request, {what.s3_region, what.s3_key, what.s3_secret}, core::sha256(""),
                            net::uv::Loop().wall());
-  if (where.url.https) {
+  if (where.https) {
     TRY(request.tls, net::tls::Context::of_client({.skip_verify = what.insecure}));
   }
   return request;
@@ -94,14 +95,14 @@ core::Error download_failure(const Download& what, const core::Error& error) {
   return {lasts ? core::Errc::invalid : core::Errc::unavailable, shown(what.url) + ": " + error.detail};
 }
 
-core::Status download_from(net::http::Location where, const Download& what, DownloadFile& file) {
+core::Status download_from(net::http::Url where, const Download& what, DownloadFile& file) {
   const auto named = where;
   for (long redirects = 0; redirects <= core::limits::kArtifactRedirectsMax; ++redirects) {
-    const bool same = where.url.server == named.url.server && where.url.https == named.url.https;
+    const bool same = where.same_origin(named);
     if (same) where.login = named.login;
     TRY(auto request, download_request(what, where, same));
     TRY(const auto response,
-        net::http::transfer(where.url, std::move(request), std::bind_front(&DownloadFile::take, &file)));
+        net::http::transfer(where, std::move(request), std::bind_front(&DownloadFile::take, &file)));
     if (response.status / 100 == 2) return file.finish();
     const auto next = response.headers.find("Location");
     // Any status may pass: a proxy answers 404, or the file is published a moment after the job.
@@ -114,11 +115,18 @@ core::Status download_from(net::http::Location where, const Download& what, Down
 
 }  // namespace
 
-std::string hosts_without_proxy() {
-  const char* given = ::getenv("no_proxy");
-  if (given == nullptr) given = ::getenv("NO_PROXY");
-  const std::string hosts = given == nullptr ? "" : given;
-  return hosts == "*" ? hosts : "localhost,127.0.0.1,127.0.0.0/8,::1," + hosts;
+// curl's rules for no_proxy differ from Go's, so the list is made to give the same answer for `url`.
+std::vector<std::string> proxy_variables_for_git(const std::string& url) {
+  const auto settings = net::http::ProxySettings::of(::getenv);
+  const auto where = net::http::parse_location(url);
+  const auto host = where.ok() ? core::ascii::lower(where->server.host) : "";
+  std::string direct = "localhost,127.0.0.1,127.0.0.0/8,::1";
+  if (where.ok() && settings.proxy_for(*where).empty()) direct += "," + host;
+  for (const auto& entry : settings.exempt) {
+    if (entry == "*") return {};
+    if (entry != "." + host) direct += "," + entry;
+  }
+  return {"http_proxy=" + settings.http, "https_proxy=" + settings.https, "no_proxy=" + direct};
 }
 
 std::string shown(const std::string& url) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "core/base/result.h"
 
@@ -24,7 +25,7 @@ core::Status download(const Download& what, int file);
 // The URL for log messages: without user, password and query, which may contain keys.
 std::string shown(const std::string& url);
 
-// The agent's no_proxy, and the loopback addresses.
-std::string hosts_without_proxy();
+// The agent's proxy settings, as variables for a git that fetches `url`.
+std::vector<std::string> proxy_variables_for_git(const std::string& url);
 
 }  // namespace agent::client

@@ -133,7 +133,7 @@ class BackupBucket final : public BackupPlace {
           "S3 needs s3_access_key and s3_secret_key, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
     TRY(const auto where, net::http::parse_location(url_ + rest));
     auto request = net::http::request_for(where, method);
-    if (where.url.https) {
+    if (where.https) {
       TRY(request.tls, net::tls::Context::of_client({}));
     }
     if (body != nullptr) {
@@ -148,7 +148,7 @@ class BackupBucket final : public BackupPlace {
     net::http::sign_for_s3(request, keys_, body != nullptr ? body->sha256 : core::sha256(""),
                            net::uv::Loop().wall());
     const auto response =
-        net::http::transfer(where.url, std::move(request), [&](const auto&, core::ByteView piece) {
+        net::http::transfer(where, std::move(request), [&](const auto&, core::ByteView piece) {
           if (take) take(piece);
           return core::ok_status();
         });

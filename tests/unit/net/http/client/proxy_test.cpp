@@ -24,7 +24,7 @@ const Url kPlain{{"vault.example", 8200}, ""}, kEncrypted{{"vault.example", 8200
 
 TEST_CASE("a request goes to its server unless a proxy applies to it", "[http][proxy]") {
   support::TestLoop t;
-  const auto environment = GENERATE(with({}), with({{"https_proxy", "p:1"}}), with({{"HTTP_PROXY", "p:1"}}),
+  const auto environment = GENERATE(with({}), with({{"https_proxy", "p:1"}}),
                                     with({{"http_proxy", "p:1"}, {"NO_PROXY", "other, .example"}}),
                                     with({{"http_proxy", "p:1"}, {"no_proxy", "*"}}));
   Outgoing request{.target = "/v1/x"};
