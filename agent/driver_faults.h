@@ -19,8 +19,11 @@ struct StartFault {
   std::string option;  // the name in the `config` block that the sentence is about
   std::string sentence;
 };
-// The same, and also the tasks that servers accept but no node could start: a value is wrong or missing.
-// Values with ${...} are not judged.
+// The same, and also the tasks that servers accept but no node could start: a value is wrong or missing,
+// or a port label is unknown. Values with ${...} are not judged.
 std::vector<StartFault> start_faults(const core::model::Job& job);
+
+// core::model::warnings(), and the warnings about drivers and their options.
+std::vector<std::string> job_warnings(const core::model::Job& job);
 
 }  // namespace agent

@@ -84,6 +84,15 @@ std::string names_of(std::uint64_t bits) {
   return out;
 }
 
+Result<std::uint64_t> container_bits(const std::vector<std::string>& add,
+                                     const std::vector<std::string>& drop) {
+  TRY(const auto usual, bits_of(default_capabilities()));
+  TRY(const auto of_docker, bits_of({"mknod", "net_raw"}));
+  TRY(const auto more, bits_of(add));
+  TRY(const auto less, bits_of(drop));
+  return more == kAll && less != kAll ? kAll & ~less : ((usual | of_docker) & ~less) | more;
+}
+
 }  // namespace
 
 const std::vector<std::string>& default_capabilities() {
@@ -121,11 +130,7 @@ std::string withheld_capabilities(std::uint64_t ambient, const std::vector<std::
 
 Result<std::vector<std::string>> container_capabilities(const std::vector<std::string>& add,
                                                         const std::vector<std::string>& drop) {
-  TRY(const auto usual, bits_of(default_capabilities()));
-  TRY(const auto of_docker, bits_of({"mknod", "net_raw"}));
-  TRY(const auto more, bits_of(add));
-  TRY(const auto less, bits_of(drop));
-  const auto bits = more == kAll && less != kAll ? kAll & ~less : ((usual | of_docker) & ~less) | more;
+  TRY(const auto bits, container_bits(add, drop));
   std::vector<std::string> out;
   for (std::size_t i = 0; i < std::size(kNames); ++i) {
     if ((bits >> i & 1) == 0 || ::prctl(PR_CAPBSET_READ, i, 0, 0, 0) != 1) continue;
@@ -133,6 +138,14 @@ Result<std::vector<std::string>> container_capabilities(const std::vector<std::s
       c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   }
   return out;
+}
+
+std::string lost_capabilities(const std::vector<std::string>& add, const std::vector<std::string>& drop) {
+  const auto bits = container_bits(add, drop);
+  std::uint64_t lost = 0;
+  for (std::size_t i = 0; i < std::size(kNames); ++i)
+    if (::prctl(PR_CAPBSET_READ, i, 0, 0, 0) == 0) lost |= 1ULL << i;
+  return bits.ok() ? names_of(*bits & lost) : "";
 }
 
 }  // namespace agent::client

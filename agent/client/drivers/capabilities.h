@@ -29,5 +29,7 @@ std::string withheld_capabilities(std::uint64_t ambient, const std::vector<std::
 // A container's set by the rules of Docker, as "CAP_CHOWN", without those that the agent cannot have.
 core::Result<std::vector<std::string>> container_capabilities(const std::vector<std::string>& add,
                                                               const std::vector<std::string>& drop);
+// Those of that set that the kernel has and the agent cannot have, as "sys_time, sys_boot"; empty if none.
+std::string lost_capabilities(const std::vector<std::string>& add, const std::vector<std::string>& drop);
 
 }  // namespace agent::client

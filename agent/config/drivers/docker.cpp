@@ -105,13 +105,17 @@ Status read_docker_config(PluginConfig& in, DockerSettings& out) {
     return volumes.read("selinuxlabel", out.selinux_label);
   };
   const auto read_logging = [&](PluginConfig& logging) -> Status {
-    const auto read_options = [&](PluginConfig& config) { return config.read_rest(out.logging_config); };
-    TRY(logging.read("type", out.logging_type));
-    TRY(logging.read("driver", out.logging_type));  // this and `options` are the names in Podman's plugin
+    const auto read_options = [&](PluginConfig& config) { return config.read_rest(out.logging.config); };
+    TRY(logging.read("type", out.logging.type));
+    TRY(logging.read("driver", out.logging.type));  // this and `options` are the names in Podman's plugin
     TRY(logging.read_block("config", read_options));
     return logging.read_block("options", read_options);
   };
   out.configured = true;
+  for (const char* name : {"allow_caps", "allow_runtimes", "allowed_devices", "pids_limit",
+                           "denied_host_uids", "denied_host_gids"})
+    if (in.has(name)) out.stated.insert(name);
+  TRY(read_denied_ids(in, out.denied_ids));
   TRY(read_engine(in, out));
   TRY(in.read_block("gc", [&](PluginConfig& gc) { return read_gc(gc, out); }));
   TRY(in.read_block("volumes", read_volumes));
@@ -151,6 +155,40 @@ Status read_docker_options(const TextMap& options, DockerSettings& out) {
     if (given == options.end() || given->second.empty()) continue;
     if (const auto status = option.read(Value(given->second), out); !status.ok())
       return core::invalid("client.options " + core::quoted(option.name) + ": " + status.error().detail);
+    if (option.name.starts_with("docker.caps.")) out.stated.insert("allow_caps");
+  }
+  return core::ok_status();
+}
+
+void adopt_restrictions(DockerSettings& own, const DockerSettings& other) {
+  const auto adopts = [&](const char* name) {
+    return other.stated.contains(name) && !own.stated.contains(name);
+  };
+  const auto lacks = [](const Texts& names, const std::string& name) {
+    return std::ranges::count(names, name) == 0;
+  };
+  if (const auto caps = core::container::capability_names(other.allow_caps);
+      adopts("allow_caps") && lacks(caps, "ALL"))
+    std::erase_if(own.allow_caps, [&](const auto& name) {
+      return lacks(caps, core::container::capability_names({name}).front());
+    });
+  if (adopts("allow_runtimes"))
+    std::erase_if(own.allow_runtimes, [&](const auto& name) { return lacks(other.allow_runtimes, name); });
+  if (adopts("allowed_devices")) own.allowed_devices = other.allowed_devices;
+  if (adopts("pids_limit")) own.pids_limit = other.pids_limit;
+  if (adopts("denied_host_uids")) own.denied_ids.uids = other.denied_ids.uids;
+  if (adopts("denied_host_gids")) own.denied_ids.gids = other.denied_ids.gids;
+}
+
+Status read_denied_ids(PluginConfig& in, core::container::DeniedIds& out) {
+  for (const auto& [key, ranges] :
+       {std::pair{"denied_host_uids", &out.uids}, {"denied_host_gids", &out.gids}}) {
+    const bool given = in.has(key);
+    std::string text;
+    TRY(in.read(key, text));
+    auto parsed = core::container::parse_id_ranges(text);
+    if (!parsed.ok()) return in.refuse(key, parsed.error().detail);
+    if (given) *ranges = std::move(*parsed);
   }
   return core::ok_status();
 }

@@ -3,11 +3,14 @@
 // `client.options`, as in earlier releases.
 #pragma once
 
+#include <set>
+
 #include "agent/config/drivers/plugin.h"
+#include "core/container/policy.h"
 
 namespace agent::config {
 
-struct DockerSettings {
+struct DockerSettings : core::container::Policy {
   std::string endpoint;  // empty: DOCKER_HOST, else the engine's usual socket
   std::string auth_config, auth_helper;
   bool configured = false;      // there is a plugin block
@@ -22,27 +25,20 @@ struct DockerSettings {
   bool end_dangling = true, end_dangling_dry_run = false;  // our containers without an allocation
   core::Duration dangling_period = std::chrono::minutes(5), dangling_grace = std::chrono::minutes(5);
 
-  bool volumes = false;  // allow paths of the host, and the engine's own volumes
-  std::string selinux_label;
-  bool allow_privileged = false;
-  Texts allow_caps = {"audit_write", "chown",  "dac_override",     "fowner",  "fsetid",
-                      "kill",        "mknod",  "net_bind_service", "setfcap", "setgid",
-                      "setpcap",     "setuid", "sys_chroot"};
-  Texts allow_runtimes = {"runc", "nvidia"};
-  Texts allowed_pid_modes, allowed_ipc_modes, allowed_userns_modes, allowed_uts_modes;  // with * for anything
-  Texts allowed_devices = {"*"};  // paths on the node; * at the end matches anything
-  std::int64_t pids_limit = 0;    // 0: none
   core::Duration pull_activity_timeout = std::chrono::minutes(2),
                  image_pull_timeout = std::chrono::minutes(5);
 
-  std::string logging_type;
-  TextMap logging_config;
   bool collect_logs = true;
   Texts extra_labels;
+  std::set<std::string> stated;  // the restrictions that the operator has set
 };
 
 core::Status read_docker_config(PluginConfig& in, DockerSettings& out);
 core::Status read_docker_options(const TextMap& options, DockerSettings& out);
+// Gives `own` each restriction that only `other` states, so that a job gains nothing by naming another
+// driver. Permissions are not passed on.
+void adopt_restrictions(DockerSettings& own, const DockerSettings& other);
+core::Status read_denied_ids(PluginConfig& in, core::container::DeniedIds& out);
 // Options of Nomad's drivers for Docker and Podman that have no effect here, such as "infra_image". They are
 // accepted, with a warning at the start.
 std::vector<std::string_view> docker_options_without_effect();

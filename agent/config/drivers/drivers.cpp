@@ -7,6 +7,7 @@
 #include "agent/config/drivers/plugin.h"
 #include "agent/config/lists.h"
 #include "core/hcl/reader.h"
+#include "core/model/job/containers.h"
 
 namespace agent::config {
 namespace {
@@ -110,6 +111,7 @@ Status read_isolation(PluginConfig& config, IsolationSettings& out) {
   TRY(config.read_mode("default_pid_mode", out.private_pids));
   TRY(config.read_mode("default_ipc_mode", out.private_ipc));
   TRY(read_host_modes(config, out));
+  TRY(read_denied_ids(config, out.denied_ids));
   TRY(config.read("allow_caps", out.allowed_capabilities));
   return config.finish();
 }
@@ -119,6 +121,7 @@ Status read_plugin_config(const Plugin& plugin, DriverSettings& out) {
   if (plugin.name == "raw_exec") {
     TRY(config.read("enabled", out.raw_exec));
     TRY(config.read("no_cgroups", out.raw_exec_no_cgroups));
+    TRY(read_denied_ids(config, out.raw_exec_denied_ids));
     return config.finish();
   }
   if (plugin.name == "exec") {
@@ -132,6 +135,7 @@ Status read_plugin_config(const Plugin& plugin, DriverSettings& out) {
   if (plugin.name == "qemu") {
     TRY(config.read("image_paths", out.image_paths));
     TRY(read_host_modes(config, out.qemu));
+    TRY(read_denied_ids(config, out.qemu.denied_ids));
     return config.finish();
   }
   if (plugin.name == "oci")
@@ -164,8 +168,11 @@ bool Choice::has(std::string_view name) const {
 }
 
 Texts DriverSettings::denied_users_of(std::string_view driver) const {
-  const bool checked =
-      std::find(checked_drivers.begin(), checked_drivers.end(), driver) != checked_drivers.end();
+  // The drivers of containers count as one.
+  const bool checked = std::ranges::any_of(checked_drivers, [&](const std::string& name) {
+    return name == driver ||
+           (core::model::is_container_driver(name) && core::model::is_container_driver(driver));
+  });
   return checked ? denied_users : Texts{};
 }
 
@@ -195,6 +202,13 @@ Result<DriverSettings> driver_settings(const Config& config) {
   if (!out.drivers.has("docker") && !allows_oci) out.drivers.denied.push_back("oci");
   TRY(read_docker_options(options, out.docker));
   for (const auto& plugin : config.plugins) TRY(read_plugin_config(plugin, out));
+  adopt_restrictions(out.docker, out.podman);
+  adopt_restrictions(out.podman, out.docker);
+  // These drivers can run any program too.
+  for (auto* ids : {&out.java.denied_ids, &out.qemu.denied_ids}) {
+    if (ids->uids.empty()) ids->uids = out.exec.denied_ids.uids;
+    if (ids->gids.empty()) ids->gids = out.exec.denied_ids.gids;
+  }
   return out;
 }
 

@@ -21,6 +21,7 @@ struct IsolationSettings {
   bool private_pids = true, private_ipc = true;
   bool host_pids = true, host_ipc = true;  // whether a task may ask for these namespaces of the host
   Texts allowed_capabilities;              // empty: the default set
+  core::container::DeniedIds denied_ids;
 };
 
 struct DriverSettings {
@@ -28,6 +29,7 @@ struct DriverSettings {
   Texts denied_users;     // no task may run as these users...
   Texts checked_drivers;  // ...with these drivers
   bool raw_exec = false, raw_exec_no_cgroups = false, mock_driver = false;
+  core::container::DeniedIds raw_exec_denied_ids;
   IsolationSettings exec, java, qemu;
   Texts image_paths;  // qemu: directories with images, beside those of the task
   DockerSettings docker, podman;

@@ -14,110 +14,15 @@ namespace {
 
 using core::Errc;
 using core::Error;
-using core::Status;
-
-// The capabilities that engines give a container by default.
-constexpr std::string_view kUsualCapabilities[] = {
-    "AUDIT_WRITE",      "CHOWN",   "DAC_OVERRIDE", "FOWNER", "FSETID",  "KILL",   "MKNOD",
-    "NET_BIND_SERVICE", "NET_RAW", "SETFCAP",      "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"};
-
-std::string capability_name(std::string name) {
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return name.starts_with("CAP_") ? name.substr(4) : name;
-}
-
-Texts capability_names(const Texts& names) {
-  Texts out;
-  for (const auto& name : names) out.push_back(capability_name(name));
-  return out;
-}
-
-bool contains(const Texts& texts, std::string_view text) {
-  return std::find(texts.begin(), texts.end(), text) != texts.end();
-}
-
-// A * at the end of a pattern matches any text.
-bool matches(const Texts& patterns, std::string_view text) {
-  return std::any_of(patterns.begin(), patterns.end(), [&](std::string_view pattern) {
-    if (!pattern.ends_with('*')) return pattern == text;
-    pattern.remove_suffix(1);
-    return text.starts_with(pattern);
-  });
-}
-
-// Using a namespace of the host or of another container removes the isolation from it, so it must be allowed.
-Status check_mode(std::string_view option, const std::string& mode, const Texts& allowed, bool privileged) {
-  const bool shares = mode == "host" || mode.starts_with("container:") || mode.starts_with("ns:");
-  if (!shares || privileged || matches(allowed, mode)) return core::ok_status();
-  return Error{Errc::denied, std::string(option) + " = " + core::quoted(mode) +
-                                 " is not allowed on this node (allowed_modes, allow_privileged)"};
-}
-
-// Podman has options that write to any path of the node, or open the kernel's settings to the container.
-Status check_podman_options(const Options& options, const config::DockerSettings& settings) {
-  for (const auto& option : options.security_options)
-    if ((option.starts_with("unmask") || option.starts_with("systempaths")) && !settings.allow_privileged)
-      return Error{Errc::denied, "security_opt " + core::quoted(option) +
-                                     " is not allowed on this node (allow_privileged)"};
-  if (settings.volumes) return core::ok_status();
-  if (options.logging.config.contains("path"))
-    return Error{Errc::denied, "volumes are not enabled; cannot log to a path of the host"};
-  for (const auto& volume : options.volumes)
-    if (volume.find("upperdir=") != std::string::npos || volume.find("workdir=") != std::string::npos)
-      return Error{Errc::denied,
-                   "volumes are not enabled; cannot use the overlay directories of " + core::quoted(volume)};
-  return core::ok_status();
-}
+using core::container::Mount;
+using core::container::Policy;
 
 bool is_in(int file, const paths::Place& place) {
   const auto directory = paths::find_directory(place);
   return directory.ok() && paths::is_inside(file, directory->number());
 }
 
-}  // namespace
-
-Status check_rights(const Options& options, const config::DockerSettings& settings) {
-  if (options.privileged && !settings.allow_privileged)
-    return Error{Errc::denied, "Docker privileged mode is disabled on this Nomad agent"};
-  const bool all = settings.allow_privileged;
-  TRY(check_mode("pid_mode", options.pid_mode, settings.allowed_pid_modes, all));
-  TRY(check_mode("ipc_mode", options.ipc_mode, settings.allowed_ipc_modes, all));
-  TRY(check_mode("userns_mode", options.userns_mode, settings.allowed_userns_modes, all));
-  TRY(check_mode("uts_mode", options.uts_mode, settings.allowed_uts_modes, all));
-  if (!options.runtime.empty() && !contains(settings.allow_runtimes, options.runtime))
-    return Error{Errc::denied, "requested runtime " + core::quoted(options.runtime) + " is not allowed"};
-  if (settings.pids_limit > 0 && options.pids_limit > settings.pids_limit)
-    return Error{Errc::denied, "pids_limit cannot be greater than the node's limit of " +
-                                   std::to_string(settings.pids_limit)};
-  if (!settings.volumes && !options.volume_driver.empty())
-    return Error{Errc::denied,
-                 "volumes are not enabled; cannot use volume driver " + core::quoted(options.volume_driver)};
-  for (const auto& mount : options.mounts)
-    if (mount.type == "volume" && !settings.volumes)
-      return Error{Errc::denied,
-                   "volumes are not enabled; cannot mount volume " + core::quoted(mount.source)};
-  TRY(check_podman_options(options, settings));
-  return capabilities(options, settings).ok() ? core::ok_status()
-                                              : Status(capabilities(options, settings).error());
-}
-
-core::Result<Capabilities> capabilities(const Options& options, const config::DockerSettings& settings) {
-  Capabilities out{capability_names(options.cap_add), capability_names(options.cap_drop)};
-  const auto allowed = capability_names(settings.allow_caps);
-  if (contains(allowed, "ALL")) return out;
-  std::string refused;
-  for (const auto& name : out.add)
-    if (!contains(allowed, name)) refused += (refused.empty() ? "" : ", ") + name;
-  if (!refused.empty())
-    return Error{Errc::denied, "driver does not allow the following capabilities: " + refused};
-  if (options.privileged) return out;
-  for (const auto name : kUsualCapabilities)
-    if (!contains(allowed, name) && !contains(out.drop, name) && !contains(out.drop, "ALL"))
-      out.drop.emplace_back(name);
-  return out;
-}
-
+// Relative paths are below the task's directory; /alloc, /local and /secrets are those of the task.
 std::string path_on_node(const std::string& path, const TaskDirs& dirs) {
   const auto own = [&](const char* inside, const std::string& outside) -> std::string {
     const std::string prefix(inside);
@@ -129,6 +34,98 @@ std::string path_on_node(const std::string& path, const TaskDirs& dirs) {
   if (source.empty()) source = own("/secrets", dirs.secrets);
   if (source.empty()) source = path.starts_with('/') ? path : dirs.task + "/" + path;
   return source;
+}
+
+// With `volumes` a job may mount any path, so nothing is checked.
+core::Result<std::string> source_of(const Mount& mount, const TaskDirs& dirs, const Policy& policy,
+                                    Pins& pins) {
+  // As for templates and artifacts, "alloc" is the directory that the group shares.
+  const auto path = (mount.source + "/").starts_with("alloc/") ? "../" + mount.source : mount.source;
+  if (policy.volumes) return path_on_node(path, dirs);
+  TRY(auto exact, own_source(path, dirs, mount.short_form));
+  const auto propagation = mount.propagation();
+  return pins.add(std::move(exact),
+                  {.propagates = !propagation.empty() && !propagation.ends_with("private")});
+}
+
+// A volume is pinned if a task can change a part of its path, or to make the mounts below it read-only too,
+// which engines do not.
+core::Result<Mount> volume_mount(const TaskVolume& volume, Pins& pins) {
+  const char* propagation = volume.propagation == "host-to-task"    ? "rslave"
+                            : volume.propagation == "bidirectional" ? "rshared"
+                                                                    : "rprivate";
+  Mount out{.source = volume.from, .target = volume.to, .options = {propagation}};
+  if (volume.read_only) out.options.emplace_back("ro");
+  const bool propagates = !out.has("rprivate");
+  if (volume.place().path.empty() && (!volume.read_only || propagates)) return out;
+  auto exact = paths::exact_path(volume.place(), paths::Links::follow);
+  if (!exact.ok()) return core::within("volume at " + volume.to, exact.error());
+  out.source = pins.add(
+      std::move(*exact),
+      {.read_only = volume.read_only, .set_user_id = true, .devices = true, .propagates = propagates});
+  return out;
+}
+
+core::Result<std::vector<Mount>> task_mounts(const TaskSpec& spec, Pins& pins) {
+  const auto& dirs = spec.dirs;
+  std::vector<Mount> out;
+  for (const auto& [from, to] :
+       {std::pair{&dirs.shared, "/alloc"}, {&dirs.local, "/local"}, {&dirs.secrets, "/secrets"}}) {
+    auto exact = paths::exact_path(dirs.place(*from));
+    if (!exact.ok()) return core::within("cannot mount a task directory that was replaced", exact.error());
+    out.push_back(
+        {.source = pins.add(std::move(*exact), {}), .target = to, .options = {"rw"}, .short_form = true});
+  }
+  for (const auto& volume : spec.volumes) {
+    TRY(auto mount, volume_mount(volume, pins));
+    out.push_back(std::move(mount));
+  }
+  return out;
+}
+
+}  // namespace
+
+core::Result<core::container::Spec> container_spec(const TaskSpec& spec, const Options& options,
+                                                   const Policy& policy, Pins& pins) {
+  auto out = options.spec;
+  TRY(out.mounts, task_mounts(spec, pins));
+  for (auto mount : options.spec.mounts) {
+    const bool for_driver = mount.short_form && !out.engine.volume_driver.empty();
+    if (mount.kind == Mount::Kind::bind && !for_driver) {
+      TRY(mount.source, source_of(mount, spec.dirs, policy, pins));
+    }
+    out.mounts.push_back(std::move(mount));
+  }
+  for (auto& device : out.rights.devices) {
+    TRY(device.host_path, device_path(device.host_path, policy));
+  }
+  // The file is read here, because the engine may run on another machine.
+  for (auto& option : out.rights.security_options) {
+    const auto split = option.find_first_of("=:");
+    const auto value = split == std::string::npos ? "" : option.substr(split + 1);
+    if (!option.starts_with("seccomp") || value.empty() || value == "unconfined") continue;
+    TRY(const auto profile, seccomp_profile(value, spec.dirs));
+    option = "seccomp=" + profile;
+  }
+  return out;
+}
+
+void replace_missing_sockets(Options& options) {
+  for (auto& mount : options.spec.mounts) {
+    const auto& path = mount.source;
+    const bool of_engine = path.ends_with("/docker.sock") || path.ends_with("/podman.sock") ||
+                           path.ends_with("/containerd.sock");
+    if (!of_engine || !mount.short_form || !core::container::matches({"/run/*", "/var/run/*"}, path) ||
+        paths::find_on_node(path).ok())
+      continue;
+    options.remarks.push_back("This node has no container engine at " + path + ", so " + mount.target +
+                              " is an empty directory");
+    mount = {.kind = Mount::Kind::tmpfs,
+             .source = "",
+             .target = mount.target,
+             .options = {"ro"},
+             .short_form = true};
+  }
 }
 
 core::Result<std::string> own_source(const std::string& path, const TaskDirs& dirs, bool create) {
@@ -149,16 +146,17 @@ core::Result<std::string> own_source(const std::string& path, const TaskDirs& di
   return paths::real_path(made.number());
 }
 
-core::Result<std::string> device_path(const std::string& path, const config::DockerSettings& settings) {
-  if (contains(settings.allowed_devices, "*")) return path;
+core::Result<std::string> device_path(const std::string& path, const Policy& policy) {
+  if (std::ranges::count(policy.allowed_devices, "*") > 0) return path;
   const auto resolved = [](const std::string& given) -> core::Result<std::string> {
     TRY(const auto found, paths::find_on_node(given));
     return paths::real_path(found.number());
   };
-  auto allowed = settings.allowed_devices;
+  auto allowed = policy.allowed_devices;
   for (auto& pattern : allowed)
     if (auto real = resolved(pattern); real.ok()) pattern = std::move(*real);
-  if (const auto real = resolved(path); path.starts_with('/') && real.ok() && matches(allowed, *real))
+  if (const auto real = resolved(path);
+      path.starts_with('/') && real.ok() && core::container::matches(allowed, *real))
     return real;
   return Error{Errc::denied,
                "device " + core::quoted(path) + " is not allowed on this node (allowed_devices)"};

@@ -1,14 +1,58 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/task_options.h"
 
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+
 #include <memory>
 #include <utility>
 
-#include "agent/client/drivers/docker/policy.h"
 #include "agent/client/drivers/processes.h"
+#include "core/base/text/integer.h"
 #include "core/client/env/env_ports.h"
+#include "core/container/build.h"
+#include "core/container/job_checks.h"
 
 namespace agent::client::docker {
+namespace {
+
+using core::container::config_text;
+using core::container::read_options;
+
+core::container::Placement placement_of(const TaskSpec& spec) {
+  const auto attribute = [&](const char* name) {
+    return core::parse_integer<std::int64_t>(spec.env.replace(name)).value_or(0);
+  };
+  const auto& network = spec.network;
+  const auto& alloc = spec.id.alloc.text;
+  return {.env = spec.env.variables(),
+          .user = spec.env.replace(spec.task->user),
+          .resources = spec.resources,
+          .cores = spec.cores,
+          .node_mhz = attribute("${attr.cpu.totalcompute}"),
+          .node_cores = attribute("${attr.cpu.numcores}"),
+          .group_networks = spec.alloc->shared->networks,
+          .group_name_space = network.name_space,
+          // An engine's default is 12 hexadecimal digits too.
+          .group_hostname = network.hostname.empty() ? alloc.substr(alloc.rfind('-') + 1) : network.hostname,
+          .group_dns = network.dns,
+          .cluster_dns = network.cluster_dns};
+}
+
+// Also while the bridge is down, as it is without containers.
+bool has_docker_bridge() {
+  ifaddrs* all = nullptr;
+  if (::getifaddrs(&all) != 0) return true;
+  bool found = false;
+  for (const auto* one = all; one != nullptr; one = one->ifa_next)
+    if (one->ifa_addr != nullptr && one->ifa_addr->sa_family == AF_INET)
+      found |= reinterpret_cast<const sockaddr_in*>(one->ifa_addr)->sin_addr.s_addr ==
+               ::inet_addr(core::container::kDockerBridgeAddress);
+  ::freeifaddrs(all);
+  return found;
+}
+
+}  // namespace
 
 // The options may refer to the variables of the ports, so they are read twice.
 core::Result<Options> options_of(TaskSpec& spec) {
@@ -19,10 +63,22 @@ core::Result<Options> options_of(TaskSpec& spec) {
   return read_options(spec.env.replace(core::json::Raw{std::move(config)}).text, false);
 }
 
-core::Status check_task(const TaskSpec& spec, const Options& options, const config::DockerSettings& settings,
+core::Status check_task(const TaskSpec& spec, Options& options, const core::container::Policy& policy,
                         const Texts& denied_users) {
-  TRY(check_rights(options, settings));
+  TRY(core::container::admit(options, placement_of(spec), policy));
+  const auto* group = spec.alloc->job->group(spec.alloc->task_group);
+  if (group != nullptr && core::container::names_docker_bridge(*group, *spec.task) && !has_docker_bridge())
+    options.remarks.push_back(core::container::docker_bridge_warning("this node does not have"));
   return check_user(spec, denied_users);
+}
+
+std::map<std::string, std::uint16_t> ports_inside(const TaskSpec& spec, const Options& options) {
+  std::map<std::string, std::uint16_t> out;
+  const auto ports =
+      core::container::published_ports(options, spec.alloc->shared->networks, spec.resources.networks);
+  if (ports.ok())
+    for (const auto& port : *ports) out[port.label] = static_cast<std::uint16_t>(port.inside);
+  return out;
 }
 
 core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& options,
@@ -53,49 +109,14 @@ std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::Doc
   if (options->auth && !is_known_beforehand("", options->auth->user + options->auth->password))
     return std::nullopt;
   auto wanted = wanted_image(spec, *options, settings);
-  if (!wanted.ok() || !check_rights(*options, settings).ok()) return std::nullopt;
+  auto asked = options->spec;
+  asked.process.user = spec.env.replace(spec.task->user);
+  if (!wanted.ok() || !core::container::enforce(settings, asked).ok()) return std::nullopt;
   return std::move(*wanted);
 }
 
 SetupFailure prefetch_failure(const core::Error& error) {
   return {error, error.code != core::Errc::not_found && error.code != core::Errc::denied};
-}
-
-std::string group_hostname(const TaskSpec& spec) {
-  return spec.network.hostname.empty() ? spec.id.alloc.text.substr(spec.id.alloc.text.rfind('-') + 1)
-                                       : spec.network.hostname;
-}
-
-core::Result<std::string> extra_hosts_text(const Options& options, const std::string& gateway) {
-  std::string text;
-  for (const auto& host : options.extra_hosts) {
-    const auto colon = host.find_first_of(":=");
-    if (colon == std::string::npos)
-      return core::invalid("extra_hosts must have the form \"name:address\", not " + core::quoted(host));
-    const auto address = host.substr(colon + 1);
-    text += (address == "host-gateway" ? gateway : address) + " " + host.substr(0, colon) + "\n";
-  }
-  return text;
-}
-
-core::model::Dns dns_of(const TaskSpec& spec, const Options& options) {
-  auto out = spec.network.dns;
-  const auto& mode = options.network_mode;
-  if (!options.dns_servers.empty()) out.servers = options.dns_servers;
-  if (out.servers.empty() && (mode.empty() || mode == "default" || mode == "bridge"))
-    out.servers = spec.network.cluster_dns;
-  if (!options.dns_search.empty()) out.searches = options.dns_search;
-  if (!options.dns_options.empty()) out.options = options.dns_options;
-  return out;
-}
-
-std::optional<core::client::TaskRemark> overridden_options(const TaskSpec& spec, const Options& options) {
-  if (options.hostname.empty() && options.dns_servers.empty() && options.dns_search.empty() &&
-      options.dns_options.empty())
-    return std::nullopt;
-  return core::client::TaskRemark{
-      spec.id, "Driver",
-      "hostname and dns_* have no effect in a group's network: set them in its network block"};
 }
 
 }  // namespace agent::client::docker

@@ -8,15 +8,18 @@
 
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/images/images.h"
-#include "agent/client/drivers/docker/options.h"
+#include "agent/client/drivers/docker/policy.h"
 
 namespace agent::client::docker {
 
 // With a port_map, the task's environment gets the ports inside the container.
 core::Result<Options> options_of(TaskSpec& spec);
-// Errc::denied if the node does not allow an option or the task's user.
-core::Status check_task(const TaskSpec& spec, const Options& options, const config::DockerSettings& settings,
+// Completes `options.spec` and `options.remarks`. Errc::denied if the node does not allow an option or the
+// task's user. container_spec() (policy.h) follows when the container is created.
+core::Status check_task(const TaskSpec& spec, Options& options, const core::container::Policy& policy,
                         const Texts& denied_users);
+// The first port in the container for each label.
+std::map<std::string, std::uint16_t> ports_inside(const TaskSpec& spec, const Options& options);
 
 // Opens the archive, if the task names one.
 core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& options,
@@ -24,14 +27,5 @@ core::Result<Images::Wanted> wanted_image(const TaskSpec& spec, const Options& o
 // Unset if the options cannot be read yet: that is left to the start, which has all variables.
 std::optional<Images::Wanted> image_to_prefetch(TaskSpec spec, const config::DockerSettings& settings);
 SetupFailure prefetch_failure(const core::Error& error);
-
-// Like an engine's default, the hostname is 12 hexadecimal digits unless the group has one.
-std::string group_hostname(const TaskSpec& spec);
-// Lines for /etc/hosts.
-core::Result<std::string> extra_hosts_text(const Options& options, const std::string& gateway);
-// The DNS settings of a container that is not in its group's network. The task's own options take precedence.
-core::model::Dns dns_of(const TaskSpec& spec, const Options& options);
-// Set if the task has options that its group's network overrides.
-std::optional<core::client::TaskRemark> overridden_options(const TaskSpec& spec, const Options& options);
 
 }  // namespace agent::client::docker

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/oci/engine_choice.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -15,14 +16,19 @@ bool has_engine(const Docker::Kind& kind, const config::DockerSettings& settings
   const char* variable = std::getenv(kind.variable.c_str());
   if (settings.engine == "docker" || !settings.endpoint.empty() || (variable != nullptr && *variable != '\0'))
     return true;
-  return posix::exists(docker::parse_endpoint(kind.endpoint)->server.host) ||
-         !find_program({kind.name == "docker" ? "dockerd" : "podman"}).empty();
+  // A container's mount of the missing socket may have left a directory there.
+  struct stat file {};
+  if (::stat(docker::parse_endpoint(kind.endpoint)->server.host.c_str(), &file) == 0 &&
+      S_ISSOCK(file.st_mode))
+    return true;
+  return !find_program({kind.name == "docker" ? "dockerd" : "podman"}).empty();
 }
 
 // The engine may start later than the agent, and tasks are started before it answers.
 void EngineChoice::on_remapped_users(std::function<void()> found) {
   if (&chosen_ != engine_.get()) return;
   remapped_ = std::move(found);
+  if (name() != "docker") return;
   const auto text = posix::read_file("/etc/docker/daemon.json");
   const auto settings = text.ok() ? core::json::parse(*text) : text.error();
   if (!settings.ok() || settings->root().kind() != core::json::Kind::object) return;
@@ -32,7 +38,10 @@ void EngineChoice::on_remapped_users(std::function<void()> found) {
 
 core::model::DriverInfo EngineChoice::fingerprint() {
   auto info = chosen_.fingerprint();
-  if (remapped_ && info.attributes.contains("driver.docker.userns_remap")) remapped_();
+  const auto has = [&](const char* what) {
+    return info.attributes.contains("driver." + std::string(name()) + what);
+  };
+  if (remapped_ && (has(".userns_remap") || has(".rootless"))) remapped_();
   return info;
 }
 

@@ -34,7 +34,8 @@ class EngineChoice final : public Driver {
   std::unique_ptr<RunningTask> start(TaskSpec spec, Tell tell) override;
   std::unique_ptr<RunningTask> attach(TaskSpec spec, const core::json::Raw& handle, Tell tell) override;
 
-  // Called whenever the engine turns out to have userns-remap, also at once if its settings say so.
+  // Called whenever the engine turns out to be rootless or to have userns-remap, also at once if its settings
+  // say so.
   void on_remapped_users(std::function<void()> found);
 
  private:

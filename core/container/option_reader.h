@@ -15,19 +15,19 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 
-namespace agent::client::docker {
+namespace core::container {
 
 class OptionReader {
  public:
   // read() stores the value in `out`, which keeps its old value if the option is missing. `unfilled`: ${...}
   // is not replaced yet, so numbers and booleans that contain it are accepted and skipped.
-  OptionReader(core::json::Value block, std::string where, bool unfilled)
+  OptionReader(json::Value block, std::string where, bool unfilled)
       : block_(block), where_(std::move(where)), unfilled_(unfilled) {}
 
   void read(std::string_view key, std::string& out);
   void read(std::string_view key, bool& out);
   void read(std::string_view key, std::int64_t& out);
-  void read(std::string_view key, core::Duration& out);
+  void read(std::string_view key, Duration& out);
   void read(std::string_view key, std::vector<std::string>& out);
   void read(std::string_view key, std::map<std::string, std::string>& out);
   // A list, or one line that is split like in a shell.
@@ -36,19 +36,20 @@ class OptionReader {
   void read_blocks(std::string_view key, const std::function<void(OptionReader&)>& read_one);
   // Whether the option is a list of texts instead of blocks.
   bool is_text_list(std::string_view key) const;
+  bool is_empty_list(std::string_view key) const;
   void refuse(std::string_view key, std::string_view why);
-  core::Status finish();
+  Status finish();
 
  private:
-  bool take(std::string_view key, core::json::Value& out);
+  bool take(std::string_view key, json::Value& out);
   bool is_open(const std::string& text) const { return unfilled_ && text.find("${") != std::string::npos; }
   std::string at(std::string_view key) const { return "\"" + where_ + std::string(key) + "\""; }
 
-  core::json::Value block_;
+  json::Value block_;
   std::string where_;  // "" or "logging."
   bool unfilled_;
   std::vector<std::string> known_;
-  core::Status status_ = core::ok_status();
+  Status status_ = ok_status();
 };
 
-}  // namespace agent::client::docker
+}  // namespace core::container

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/client/drivers/docker/option_reader.h"
+#include "core/container/option_reader.h"
 
 #include <algorithm>
 #include <optional>
 
-#include "agent/client/drivers/task_config.h"
 #include "core/base/text/decimal.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/shell_words.h"
 #include "core/hcl/diagnostics.h"
 
-namespace agent::client::docker {
+namespace core::container {
 namespace {
 
-using core::json::Kind;
-using core::json::Value;
+using json::Kind;
+using json::Value;
 
 // The text of a scalar, so that 5 and "5" are the same.
 std::optional<std::string> text_of(Value value) {
@@ -21,7 +21,7 @@ std::optional<std::string> text_of(Value value) {
     case Kind::string:
       return std::string(value.string());
     case Kind::number: {
-      auto digits = core::plain_digits(value.text());
+      auto digits = plain_digits(value.text());
       if (digits.ends_with(".0")) digits.resize(digits.size() - 2);  // as some tools write whole numbers
       return digits;
     }
@@ -44,7 +44,7 @@ std::vector<Value> objects_of(Value value) {
   return out;
 }
 
-bool is_empty_list(Value value) { return value.kind() == Kind::array && value.size() == 0; }
+bool is_empty_array(Value value) { return value.kind() == Kind::array && value.size() == 0; }
 
 }  // namespace
 
@@ -67,8 +67,13 @@ bool OptionReader::is_text_list(std::string_view key) const {
   return false;
 }
 
+bool OptionReader::is_empty_list(std::string_view key) const {
+  const auto found = block_.find(key);
+  return found.present && is_empty_array(found.value);
+}
+
 void OptionReader::refuse(std::string_view key, std::string_view why) {
-  if (status_.ok()) status_ = core::invalid(at(key) + " " + std::string(why));
+  if (status_.ok()) status_ = invalid(at(key) + " " + std::string(why));
 }
 
 void OptionReader::read(std::string_view key, std::string& out) {
@@ -93,18 +98,18 @@ void OptionReader::read(std::string_view key, std::int64_t& out) {
   std::string text;
   read(key, text);
   if (text.empty() || is_open(text)) return;
-  if (const auto number = core::parse_integer<std::int64_t>(text))
+  if (const auto number = parse_integer<std::int64_t>(text))
     out = *number;
   else
     refuse(key, "must be a whole number");
 }
 
-void OptionReader::read(std::string_view key, core::Duration& out) {
+void OptionReader::read(std::string_view key, Duration& out) {
   std::string text;
   read(key, text);
   if (text.empty() || is_open(text)) return;
-  const auto duration = core::parse_duration(text);
-  if (duration.ok() && *duration >= core::Duration::zero())
+  const auto duration = parse_duration(text);
+  if (duration.ok() && *duration >= Duration::zero())
     out = *duration;
   else
     refuse(key, "must be a duration like \"30s\"");
@@ -125,7 +130,7 @@ void OptionReader::read(std::string_view key, std::vector<std::string>& out) {
 
 void OptionReader::read(std::string_view key, std::map<std::string, std::string>& out) {
   Value value(nullptr);
-  if (!take(key, value) || is_empty_list(value)) return;
+  if (!take(key, value) || is_empty_array(value)) return;
   const auto objects = objects_of(value);
   if (objects.empty()) return refuse(key, "must be a map of strings");
   for (const auto& object : objects)
@@ -151,7 +156,7 @@ void OptionReader::read_words(std::string_view key, std::vector<std::string>& ou
 
 void OptionReader::read_blocks(std::string_view key, const std::function<void(OptionReader&)>& read_one) {
   Value value(nullptr);
-  if (!take(key, value) || is_empty_list(value)) return;
+  if (!take(key, value) || is_empty_array(value)) return;
   const auto objects = objects_of(value);
   if (objects.empty()) return refuse(key, "must be a block");
   for (const auto& object : objects) {
@@ -161,16 +166,16 @@ void OptionReader::read_blocks(std::string_view key, const std::function<void(Op
   }
 }
 
-core::Status OptionReader::finish() {
+Status OptionReader::finish() {
   if (!status_.ok()) return status_;
   for (std::size_t i = 0; i < block_.size(); ++i) {
     const auto name = block_.name(i);
     if (std::find(known_.begin(), known_.end(), name) != known_.end()) continue;
-    const auto near = core::hcl::closest(name, std::vector<std::string_view>(known_.begin(), known_.end()));
-    return core::invalid("unknown option " + at(name) +
-                         (near.empty() ? "" : "; did you mean " + core::quoted(near) + "?"));
+    const auto near = hcl::closest(name, std::vector<std::string_view>(known_.begin(), known_.end()));
+    return invalid("unknown option " + at(name) +
+                   (near.empty() ? "" : "; did you mean " + core::quoted(near) + "?"));
   }
-  return core::ok_status();
+  return ok_status();
 }
 
-}  // namespace agent::client::docker
+}  // namespace core::container
