@@ -119,7 +119,8 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
       std::make_unique<RawExec>(loop_, *launcher_,
                                 RawExec::Options{.enabled = settings.raw_exec,
                                                  .no_cgroups = settings.raw_exec_no_cgroups,
-                                                 .denied_users = settings.denied_users_of("raw_exec")}));
+                                                 .denied_users = settings.denied_users_of("raw_exec"),
+                                                 .denied_ids = settings.raw_exec_denied_ids}));
   const auto isolation = [&](const char* driver, const config::IsolationSettings& own) {
     return Exec::Options{.chroot_env = config.client.chroot_env,
                          .denied_users = settings.denied_users_of(driver),
@@ -128,7 +129,8 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
                          .allowed_capabilities = own.allowed_capabilities,
                          .host_pids = own.host_pids,
                          .host_ipc = own.host_ipc,
-                         .hidden = config.files};
+                         .hidden = config.files,
+                         .denied_ids = own.denied_ids};
   };
   drivers.push_back(std::make_unique<Exec>(loop_, *launcher_, isolation("exec", settings.exec)));
   drivers.push_back(std::make_unique<Java>(loop_, *launcher_, isolation("java", settings.java)));

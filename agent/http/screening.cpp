@@ -12,7 +12,6 @@
 #include "core/model/access/acl.h"
 #include "core/model/job/derived/children.h"
 #include "core/model/job/later.h"
-#include "core/model/validation/warnings.h"
 #include "core/sched/rules/rule_faults.h"
 #include "core/server/queries/simulation.h"
 
@@ -49,7 +48,7 @@ Output try_job(const Arguments& arguments) {
   auto job = core::model::job_from_api(found.value);
   if (!job.ok()) return std::string();
   core::model::judge_members(found.value);
-  core::model::warnings(*job);
+  job_warnings(*job);
   start_faults(*job);
   core::model::canonicalize(*job, "global");
   if (core::sched::job_faults(*job).empty()) core::model::next_launch(*job, {});

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "agent/run.h"
 #include "cli/call.h"
 #include "cli/common/job_folder.h"
 #include "core/base/limits.h"
@@ -156,7 +157,7 @@ void check_templates(const core::model::Job& job, std::vector<std::string>& out)
 
 std::string warning_text(const ReadJob& file) {
   auto all = file.warnings;
-  for (auto& warning : core::model::warnings(file.job)) all.push_back(std::move(warning));
+  for (auto& warning : agent::job_warnings(file.job)) all.push_back(std::move(warning));
   check_templates(file.job, all);
   return fitted(core::model::warning_text(all), file.columns);
 }

@@ -28,6 +28,7 @@ may core/template 'core/(base|template)/|core/hcl/functions/(functions|letters|y
 may core/filter 'core/(base|filter)/|core/sched/rules/regex\.h'
 may core/health 'core/(base|model|health)/|core/sched/rules/text\.h'
 may core/oci 'core/(base|oci)/'
+may core/container 'core/(base|model|container)/|core/hcl/diagnostics\.h'
 may core/logs 'core/(base|logs)/'
 may core/leader 'core/(base|model|sched|health|leader)/'
 may core/server 'core/(base|model|api|sched|health|leader|raft|server)/|core/vault/token\.h|core/filter/filter\.h'

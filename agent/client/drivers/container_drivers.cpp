@@ -15,11 +15,9 @@ std::vector<std::unique_ptr<Driver>> container_drivers(oci::Hub& hub, const conf
   const bool docker = oci::has_engine(Docker::docker(), settings.docker),
              podman = oci::has_engine(Docker::podman(), settings.podman);
   std::vector<std::unique_ptr<Driver>> out;
-  // A restriction of `docker` applies to all container drivers: a job gains nothing by naming another driver.
   const auto builtin = [&](const std::string& name, const config::DockerSettings& own) {
-    const auto denied = settings.denied_users_of("docker");
     return std::make_unique<oci::Oci>(hub, name, own.configured ? own : settings.docker,
-                                      denied.empty() ? settings.denied_users_of(name) : denied);
+                                      settings.denied_users_of(name));
   };
   const auto choose = [&](const Docker::Kind& kind, const config::DockerSettings& own, bool present) {
     const bool uses_engine =
@@ -30,16 +28,25 @@ std::vector<std::unique_ptr<Driver>> container_drivers(oci::Hub& hub, const conf
     return std::make_unique<oci::EngineChoice>(std::move(engine), builtin(kind.name, own), uses_engine);
   };
   auto of_docker = choose(Docker::docker(), settings.docker, docker);
+  auto of_podman = choose(Docker::podman(), settings.podman, podman);
   auto own = builtin(core::model::kOciDriver, settings.docker);
-  if (std::ranges::count(settings.drivers.allowed, core::model::kOciDriver) == 0)
-    of_docker->on_remapped_users([driver = own.get()] {
-      driver->withdraw(
-          "Docker has userns-remap on this node, and containers without an engine do not; to allow them, "
-          "name "
-          "oci in driver.allowlist");
-    });
+  // A job must not get around the node's engine by naming `oci`.
+  if (std::ranges::count(settings.drivers.allowed, core::model::kOciDriver) == 0) {
+    const auto withdraw = [driver = own.get()](const std::string& reason) {
+      driver->withdraw(reason + "; to allow containers without an engine, name oci in driver.allowlist");
+    };
+    const auto remapped = [withdraw] {
+      withdraw("the engine of this node is rootless or has userns-remap, and the driver oci is not");
+    };
+    of_docker->on_remapped_users(remapped);
+    if (settings.docker.engine != core::model::kBuiltinEngine) {
+      of_podman->on_remapped_users(remapped);
+      if (podman && !docker && !settings.drivers.has("podman"))
+        withdraw("Podman is the engine of this node, and its driver is not allowed");
+    }
+  }
   out.push_back(std::move(of_docker));
-  out.push_back(choose(Docker::podman(), settings.podman, podman));
+  out.push_back(std::move(of_podman));
   out.push_back(std::move(own));
   return out;
 }

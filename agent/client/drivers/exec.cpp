@@ -145,6 +145,7 @@ Result<Launch> Exec::isolated_launch(const TaskSpec& spec) const {
   if (!launch.user) {
     TRY(launch.user, find_user(kUser));
   }
+  TRY(check_ids(launch, options_.denied_ids));
   TRY(launch.isolation, isolation_of(spec));
   launch.task_dir = "/";
   launch.cgroup = cgroup_name(spec.id);

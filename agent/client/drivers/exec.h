@@ -25,6 +25,7 @@ class Exec : public Driver {
     std::vector<std::string> allowed_capabilities = {};  // empty: the default set
     bool host_pids = true, host_ipc = true;  // whether a task may ask for these namespaces of the host
     std::vector<std::string> hidden = {};    // files of the agent, which are covered in the task's root
+    core::container::DeniedIds denied_ids = {};
   };
   Exec(net::uv::Loop& loop, Launcher& launcher, Options options);
 

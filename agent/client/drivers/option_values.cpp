@@ -2,15 +2,15 @@
 #include "agent/client/drivers/option_values.h"
 
 #include "agent/client/drivers/capabilities.h"
-#include "agent/client/drivers/docker/option_reader.h"
-#include "agent/client/drivers/docker/options.h"
 #include "agent/client/drivers/option_names.h"
 #include "core/base/text/integer.h"
+#include "core/container/option_reader.h"
+#include "core/container/options.h"
 
 namespace agent::client {
 namespace {
 
-using docker::OptionReader;
+using core::container::OptionReader;
 
 bool is_unfilled(const std::string& text) { return text.find('$') != std::string::npos; }
 
@@ -27,7 +27,7 @@ void check_type(OptionReader& in, std::string_view key) {
 }
 
 void check_words(OptionReader& in, std::string_view key) {
-  docker::Texts words;
+  core::container::Texts words;
   in.read_words(key, words);
 }
 
@@ -58,7 +58,7 @@ void check_sharing(OptionReader& in, std::string_view key) {
 }
 
 void check_capabilities(OptionReader& in, std::string_view key) {
-  docker::Texts names;
+  core::container::Texts names;
   in.read_words(key, names);
   std::erase_if(names, is_unfilled);
   if (const auto set = capability_set({"all"}, names, {}); !set.ok())
@@ -66,7 +66,7 @@ void check_capabilities(OptionReader& in, std::string_view key) {
 }
 
 void check_port_map(OptionReader& in, std::string_view key) {
-  for (const auto& [label, text] : option_value<docker::TextMap>(in, key)) {
+  for (const auto& [label, text] : option_value<core::container::TextMap>(in, key)) {
     const auto port = core::parse_integer<std::int64_t>(text).value_or(0);
     if ((port < 1 || port > core::model::kPortMax) && !is_unfilled(text))
       in.refuse(key, "has " + core::quoted(text) + " for " + core::quoted(label) + ", which is not a port");
@@ -96,7 +96,7 @@ CheckOption check_of(std::string_view option) {
 core::Status check_option_values(const core::model::Task& task) {
   const auto names = option_names(task.driver);
   if (names.empty()) return core::ok_status();
-  TRY(const auto document, core::json::parse(docker::config_text(task)));
+  TRY(const auto document, core::json::parse(core::container::config_text(task)));
   OptionReader in(document.root(), "", true);
   for (const auto name : names) check_of(name)(in, name);
   return in.finish();

@@ -7,6 +7,7 @@
 
 #include "agent/client/drivers/signals.h"
 #include "agent/client/users.h"
+#include "core/base/text/ascii.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {
@@ -108,13 +109,25 @@ core::Result<Launch> launch_of(const TaskSpec& spec, Program program) {
 core::Status check_user(const TaskSpec& spec, const std::vector<std::string>& denied) {
   const auto name = spec.env.replace(spec.task->user);
   if (name.empty() || denied.empty()) return core::ok_status();
-  const auto asked = find_user(name.substr(0, name.find(':')));  // containers take "user:group"
+  // Containers take "user:group". An engine reads "+0" as 0, and may take root if the user is left out.
+  const auto user_part = core::ascii::trim(std::string_view(name).substr(0, name.find(':')), "+- ");
+  const auto asked = find_user(user_part.empty() ? "0" : std::string(user_part));
   for (const auto& user : denied) {
     const auto known = find_user(user);
     if (user == name || (asked.ok() && known.ok() && asked->uid == known->uid))
       return Error{Errc::denied, "running as user \"" + name + "\" is disallowed"};
   }
   return core::ok_status();
+}
+
+core::Status check_ids(const Launch& launch, const core::container::DeniedIds& denied) {
+  auto user = launch.user.value_or(Identity{::geteuid(), ::getegid(), {}});
+  if (!launch.user) {
+    user.groups.resize(static_cast<std::size_t>(std::max(::getgroups(0, nullptr), 0)));
+    if (::getgroups(static_cast<int>(user.groups.size()), user.groups.data()) < 0) user.groups.clear();
+  }
+  user.groups.push_back(user.gid);
+  return denied.check(user.uid, user.groups);
 }
 
 std::string cgroup_name(const core::client::TaskId& id) {

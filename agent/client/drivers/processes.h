@@ -5,6 +5,7 @@
 #include "agent/client/driver.h"
 #include "agent/client/drivers/task_config.h"
 #include "agent/client/executor/wire.h"
+#include "core/container/denied_ids.h"
 #include "net/uv/loop.h"
 
 namespace agent::client {
@@ -23,6 +24,8 @@ Launch supervision_of(const TaskSpec& spec);
 core::Result<Launch> launch_of(const TaskSpec& spec, Program program);
 // Errc::denied if the task's user is one of `denied`, whether given by name or by number.
 core::Status check_user(const TaskSpec& spec, const std::vector<std::string>& denied);
+// Errc::denied if the process would have one of the ids. Without a user it has those of the agent.
+core::Status check_ids(const Launch& launch, const core::container::DeniedIds& denied);
 // The name of a task's control group below "nomad/".
 std::string cgroup_name(const core::client::TaskId& id);
 // For a task that does not run: reports `answer` after the caller has returned.

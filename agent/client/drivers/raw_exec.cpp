@@ -44,6 +44,8 @@ std::unique_ptr<RunningTask> RawExec::start(TaskSpec spec, Tell tell) {
   auto program = known.ok() ? program_of(spec, name()) : core::Result<Program>(known.error());
   auto launch = program.ok() ? launch_of(spec, std::move(*program)) : core::Result<Launch>(program.error());
   if (!launch.ok()) return refuse(loop_, spec, launch.error(), true, std::move(tell));
+  if (const auto allowed = check_ids(*launch, options_.denied_ids); !allowed.ok())
+    return refuse(loop_, spec, allowed.error(), true, std::move(tell));
   const auto score = config.number("oom_score_adj", 0);
   if (!score.ok()) return refuse(loop_, spec, score.error(), true, std::move(tell));
   if (*score < 0 || *score > 1000)

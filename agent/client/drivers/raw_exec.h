@@ -6,6 +6,7 @@
 
 #include "agent/client/driver.h"
 #include "agent/client/drivers/launcher.h"
+#include "core/container/denied_ids.h"
 
 namespace agent::client {
 
@@ -15,6 +16,7 @@ class RawExec final : public Driver {
     bool enabled = false;
     bool no_cgroups = false;
     std::vector<std::string> denied_users = {};  // users that tasks may not run as
+    core::container::DeniedIds denied_ids = {};
   };
   RawExec(net::uv::Loop& loop, Launcher& launcher, Options options);
 

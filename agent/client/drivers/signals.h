@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Converts signals from the names used in job files.
+// Signals by their names in job files and images.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <string_view>
+#include "core/model/job/signals.h"
 
 namespace agent::client {
 
-// Accepts "SIGINT", "INT" in any case, or a number; returns nothing if it is not a signal.
-std::optional<int> signal_number(std::string_view name);
-// "SIGABRT,SIGALRM,...": the signals that can be sent to tasks.
-std::string signal_names();
+using core::model::signal_names;
+using core::model::signal_number;
 
 }  // namespace agent::client

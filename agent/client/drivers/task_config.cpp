@@ -5,6 +5,7 @@
 
 #include "core/base/text/decimal.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/shell_words.h"
 
 namespace agent::client {
 namespace {
@@ -33,37 +34,6 @@ std::optional<std::string> scalar(json::Value v) {
 }
 
 }  // namespace
-
-Result<std::vector<std::string>> split_shell_words(std::string_view line) {
-  std::vector<std::string> words;
-  std::optional<std::string> word;
-  char quote = 0;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const char c = line[i];
-    const bool space = c == ' ' || c == '\t' || c == '\n';
-    if (quote == 0 && space) {
-      if (word) words.push_back(std::move(*word));
-      word.reset();
-      continue;
-    }
-    if (!word) word.emplace();
-    if (c == '\\' && quote != '\'') {
-      if (++i == line.size())
-        return Error{Errc::invalid, "couldn't parse args " + std::string(line) + ": ends in a backslash"};
-      *word += line[i];
-    } else if (quote == 0 && (c == '"' || c == '\'')) {
-      quote = c;
-    } else if (c == quote) {
-      quote = 0;
-    } else {
-      *word += c;
-    }
-  }
-  if (quote != 0)
-    return Error{Errc::invalid, "couldn't parse args " + std::string(line) + ": a quote is not closed"};
-  if (word) words.push_back(std::move(*word));
-  return words;
-}
 
 const json::Raw* TaskConfig::find(const std::string& key) const {
   const auto it = task_.config.find(key);
@@ -124,7 +94,7 @@ Result<std::vector<std::string>> TaskConfig::words(const std::string& key) const
   }
   const auto line = scalar(root);
   if (!line) return bad(key, "a list of strings");
-  TRY(out, split_shell_words(*line));
+  TRY(out, core::split_shell_words(*line));
   for (auto& word : out) word = env_.replace_shell_style(env_.replace(word));
   return out;
 }

@@ -35,7 +35,4 @@ class TaskConfig {
   const core::client::TaskEnv& env_;
 };
 
-// 'a "b c"' -> a, b c. Quotes and backslashes work like in a shell; nothing is expanded.
-core::Result<std::vector<std::string>> split_shell_words(std::string_view line);
-
 }  // namespace agent::client

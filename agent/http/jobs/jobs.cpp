@@ -115,7 +115,7 @@ core::Result<Sent> job_in(const Call& call, json::Value body, Names wishes) {
   job->parent_id.clear();
   job->nomad_token_id.clear();
   auto judged = core::model::judge_members(found.value);
-  for (auto& warning : core::model::warnings(*job)) judged.warnings.push_back(std::move(warning));
+  for (auto& warning : job_warnings(*job)) judged.warnings.push_back(std::move(warning));
   return Sent{std::move(*job), std::move(judged.refused), std::move(judged.warnings)};
 }
 

@@ -3,9 +3,9 @@
 #include <set>
 
 #include "core/base/limits.h"
-#include "core/base/text/integer.h"
 #include "core/model/job/resources/device.h"
 #include "core/model/job/resources/held.h"
+#include "core/model/job/signals.h"
 #include "core/model/job/validation.h"
 #include "core/model/job/zero_bytes.h"
 
@@ -136,20 +136,6 @@ class PortBook {  // the port labels and host ports in use
   std::map<std::pair<std::string, PortProtocol>, std::map<std::int64_t, Taken>> taken_;
 };
 
-// The signals that clients support (agent/client/drivers/signals.h).
-constexpr std::string_view kSignals =
-    " ABRT ALRM BUS CHLD CONT FPE HUP ILL INT IO IOT KILL PIPE PROF QUIT SEGV STOP SYS TERM TRAP TSTP TTIN "
-    "TTOU URG "
-    "USR1 USR2 WINCH XCPU XFSZ ";
-
-bool is_signal(std::string name) {
-  if (const auto number = parse_integer<int>(name)) return *number > 0 && *number < 65;
-  for (auto& c : name) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
-  if (name.starts_with("SIG")) name.erase(0, 3);
-  return !name.empty() && name.find(' ') == std::string::npos &&
-         kSignals.find(" " + name + " ") != std::string_view::npos;
-}
-
 void check_lifecycle(const Task& task, Faults& faults) {
   if (!task.lifecycle) return;
   const auto& hook = task.lifecycle->hook;
@@ -215,7 +201,7 @@ void check_task(const Task& task, const TaskGroup& group, Faults& faults) {
   check_secrets(task, faults);
   check_templates(task.templates, task.vault.given(), faults);
   check_services(task.services, group, task.name, faults);
-  if (!task.kill_signal.empty() && !is_signal(task.kill_signal))
+  if (!task.kill_signal.empty() && !signal_number(task.kill_signal))
     faults.add("kill_signal " + quoted(task.kill_signal) + " is not a signal");
   check_lifecycle(task, faults);
   check_artifacts(task, faults);

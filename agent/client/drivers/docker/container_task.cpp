@@ -14,6 +14,7 @@
 #include "agent/client/networks/resolver.h"
 #include "agent/client/posix.h"
 #include "agent/client/templates/place.h"
+#include "core/container/docker_request.h"
 
 namespace agent::client::docker {
 namespace {
@@ -22,6 +23,7 @@ namespace cc = core::client;
 using core::Errc;
 using core::Error;
 using core::Result;
+using core::container::Network;
 using net::http::Method;
 
 constexpr core::Duration kLogDrainTimeout = std::chrono::seconds(10);
@@ -78,6 +80,9 @@ ContainerTask::~ContainerTask() {
 std::unique_ptr<RunningTask> ContainerTask::start(Hub& hub, TaskSpec spec, Options options, Tell tell) {
   std::unique_ptr<ContainerTask> task(
       new ContainerTask(hub, std::move(spec), std::move(options), std::move(tell)));
+  if (task->spec_.run <= 1)
+    for (const auto& text : task->options_.remarks)
+      task->tell_client(cc::TaskRemark{task->spec_.id, "Driver", text});
   task->machine_.tell(Container::StartAsked{});
   return task;
 }
@@ -171,9 +176,10 @@ void ContainerTask::begin(CallId call, const life::FetchImage&) {
 // Each container gets a hosts file of its own, with the name that it has and its extra hosts.
 core::Status ContainerTask::add_hosts() {
   auto& network = spec_.network;
-  network.hostname = group_hostname(spec_);
-  TRY(const auto extra, extra_hosts_text(options_, network.gateway));
-  const auto text = hosts_text(network.ip, network.hostname) + extra;
+  network.hostname = options_.spec.network.hostname;
+  auto text = hosts_text(network.ip, network.hostname);
+  for (const auto& host : options_.spec.network.extra_hosts)
+    text += (host.address == "host-gateway" ? network.gateway : host.address) + " " + host.name + "\n";
   TRY(posix::make_directories(spec_.dirs.control, 0700));
   // The container's user must be able to read it.
   TRY(write_to({spec_.dirs.control, "hosts"}, text, {.mode = 0644, .uid = {}, .gid = {}}));
@@ -186,11 +192,8 @@ core::Status ContainerTask::add_hosts() {
 }
 
 void ContainerTask::begin(CallId call, const life::JoinNetwork&) {
-  if (!is_in_group_network(spec_, options_)) return reply(call, life::Response());
+  if (options_.spec.network.kind != Network::Kind::group) return reply(call, life::Response());
   if (const auto added = add_hosts(); !added.ok()) return reply(call, added.error());
-  if (auto remark = overridden_options(spec_, options_); remark && joins_.empty())
-    tell_client(std::move(*remark));
-  joins_ = hub_.podman ? "ns:" + spec_.network.name_space : "container:" + Holders::name_of(spec_.id.alloc);
   if (hub_.podman) return reply(call, life::Response());
   hub_.holders.hold(
       {.alloc = spec_.id.alloc,
@@ -202,15 +205,19 @@ void ContainerTask::begin(CallId call, const life::JoinNetwork&) {
 
 void ContainerTask::begin(CallId call, const life::Create& request) {
   Pins pins(spec_.dirs.alloc(), spec_.id.task);
-  auto body = create_body({.spec = spec_,
-                           .options = options_,
-                           .settings = hub_.settings,
-                           .image = request.image.name,
-                           .joins = joins_,
-                           .podman = hub_.podman,
-                           .pins = pins});
-  if (!body.ok()) return reply(call, body.error());
-  const auto send = [this, call, body = std::move(*body)](const core::Status& pinned) {
+  auto container = container_spec(spec_, options_, hub_.settings, pins);
+  if (!container.ok()) return reply(call, container.error());
+  add_labels(container->engine.labels, spec_, hub_.settings.extra_labels);
+  const auto mount_in_etc = [&](const std::string& file, const char* target, const char* access) {
+    if (!file.empty() && container->network.kind == Network::Kind::group)
+      container->mounts.push_back(
+          {.source = file, .target = target, .options = {access}, .short_form = true});
+  };
+  mount_in_etc(spec_.network.resolver_file, "/etc/resolv.conf", "ro");
+  mount_in_etc(spec_.network.hosts_file, "/etc/hosts", "rw");
+  auto body = core::container::docker_request(
+      *container, {request.image.name, hub_.podman, Holders::name_of(spec_.id.alloc)});
+  const auto send = [this, call, body = std::move(body)](const core::Status& pinned) {
     if (!pinned.ok()) return reply(call, pinned.error());
     ask(call,
         {.method = Method::post,
@@ -279,7 +286,8 @@ void ContainerTask::begin(CallId call, const life::ReadExit&) {
 
 void ContainerTask::follow_logs(const life::Inspection& found) {
   const auto limits = spec_.task->log_config.value_or(core::model::LogConfig{});
-  if (!hub_.settings.collect_logs || options_.logging.type == "none" || limits.disabled.value_or(false))
+  if (!hub_.settings.collect_logs || options_.spec.engine.logging.type == "none" ||
+      limits.disabled.value_or(false))
     return;
   logs_.emplace(
       hub_.loop, hub_.engine, hub_.files,
@@ -342,7 +350,7 @@ core::Status ContainerTask::signal(int signal) {
 // Addresses in the engine's default bridge work only on this host, so services do not advertise them.
 std::optional<TaskAddress> ContainerTask::address() const {
   if (!running()) return std::nullopt;
-  if (options_.network_mode == "host")
+  if (options_.spec.network.kind == Network::Kind::host)
     return TaskAddress{.ip = spec_.env.replace("${attr.unique.network.ip-address}")};
   for (const auto& [name, network] : running()->network.networks) {
     const auto& ip = options_.advertise_ipv6 ? network.ipv6 : network.ip;
@@ -350,8 +358,7 @@ std::optional<TaskAddress> ContainerTask::address() const {
     TaskAddress out{
         .ip = ip,
         .advertised = options_.advertise_ipv6 || (name != "bridge" && name != "podman" && name != "nat")};
-    if (const auto ports = published_ports(spec_, options_); ports.ok())
-      for (const auto& port : *ports) out.ports[port.label] = static_cast<std::uint16_t>(port.inside);
+    out.ports = ports_inside(spec_, options_);
     return out;
   }
   return std::nullopt;

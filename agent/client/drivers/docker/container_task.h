@@ -38,7 +38,7 @@ struct Hub {
 
 class ContainerTask final : public RunningTask {
  public:
-  // `options` must have passed check_rights().
+  // `options` must have passed check_task().
   static std::unique_ptr<RunningTask> start(Hub& hub, TaskSpec spec, Options options, Tell tell);
   static std::unique_ptr<RunningTask> attach(Hub& hub, TaskSpec spec, Options options,
                                              const core::json::Raw& handle, Tell tell);
@@ -93,7 +93,6 @@ class ContainerTask final : public RunningTask {
   LeaseGuard guard_;
   std::unique_ptr<SetupStep> held_start_;
   bool attached_ = false;
-  std::string joins_;       // the network of its group
   std::string image_user_;  // the id under which it holds its image; empty: it does not
   std::optional<Images::Ticket> ticket_;
   std::optional<Engine::Call> call_;

@@ -82,7 +82,8 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
           settings]() -> core::Result<EngineFound> {
     EngineFound out;
     struct stat socket {};
-    if (endpoint.is_socket() && ::stat(endpoint.server.host.c_str(), &socket) != 0) {
+    if (endpoint.is_socket() &&
+        (::stat(endpoint.server.host.c_str(), &socket) != 0 || S_ISDIR(socket.st_mode))) {
       out.info.health_description = "no container engine found at " + endpoint.text;
       return out;
     }
@@ -106,6 +107,8 @@ std::function<core::Result<EngineFound>()> looking_at(const Engine& engine, std:
         std::string names;
         for (const auto& [name, unused] : known->runtimes) names += (names.empty() ? "" : ",") + name;
         attributes[driver + ".runtimes"] = names;
+        if (std::ranges::count(known->security, "name=rootless") > 0)
+          attributes[driver + ".rootless"] = "true";
         // Such an engine names its directory after the ids of the containers' root: "100000.100000".
         if (std::ranges::count(known->security, "name=userns") > 0)
           attributes[driver + ".userns_remap"] =

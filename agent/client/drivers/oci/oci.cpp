@@ -62,12 +62,13 @@ std::unique_ptr<RunningTask> Oci::start(TaskSpec spec, Tell tell) {
   auto config = spec.task->config;
   for (auto& [name, value] : config) value = spec.env.replace(value);
   auto option = core::model::engine_only_option(config);
-  if (option.empty() && !options->logging.given() && !settings_.logging_type.empty())
+  if (option.empty())  // the type may be the node's default
     option = core::model::engine_only_option(
-        {{"logging", {core::to_json(docker::TextMap{{"type", settings_.logging_type}})}}});
+        {{"logging", {core::to_json(docker::TextMap{{"type", options->spec.engine.logging.type}})}}});
   if (!option.empty())
     return fail({core::Errc::unsupported, option + " needs a container engine, and this node uses none"},
                 false);
+  docker::replace_missing_sockets(*options);
   auto task =
       std::make_unique<OciTask>(hub_, settings_, std::move(spec), std::move(*options), std::move(tell));
   task->start();
