@@ -2,19 +2,20 @@
 #include "agent/client/drivers/oci/images/layer.h"
 
 #include <archive.h>
-#include <archive_entry.h>
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <sched.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
 #include <array>
-#include <clocale>
+#include <filesystem>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "agent/client/artifacts/confinement.h"
 #include "agent/client/executor/in_child.h"
@@ -24,6 +25,7 @@
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "core/oci/tar.h"
 
 namespace agent::client::images {
 namespace {
@@ -36,49 +38,81 @@ constexpr std::uint64_t kOwnerCapabilities =
     1U << CAP_CHOWN | 1U << CAP_DAC_OVERRIDE | 1U << CAP_FOWNER | 1U << CAP_FSETID | 1U << CAP_SETFCAP;
 constexpr std::uint64_t kBytesPerEntry = 4096;  // so that the limit also ends a flood of empty files
 
-// "/a/b"; empty for the archive's root.
-core::Result<std::string> entry_path(const char* name) {
+using core::oci::TarEntry;
+using Type = TarEntry::Type;
+
+// "/a/b"; empty for the archive's root. As in a container, ".." of the root is the root.
+core::Result<std::string> entry_path(const std::string& name) {
   std::string out;
-  const auto parts = core::ascii::fields(name == nullptr ? "" : name, "/");
+  const auto parts = core::ascii::fields(name, "/");
   if (parts.size() > core::limits::kLayerDepthMax)
     return Error{Errc::too_large, "an archive entry is nested too deeply"};
   for (const auto part : parts) {
-    if (part == ".." || part == ".wh..." || part == ".wh.." || part == ".wh.")
+    if (part == ".wh..." || part == ".wh.." || part == ".wh.")
       return Error{Errc::denied,
                    "archive entry " + core::quoted(name) + " escapes the destination directory"};
-    if (part != ".") (out += '/') += part;
+    if (part == ".." && !out.empty()) out.resize(out.rfind('/'));
+    if (part != "." && part != "..") (out += '/') += part;
   }
   return out;
 }
 
-// The extraction runs alone, with the target as its root: nothing changes between a check and its use.
+// The bytes of a file, without its compression.
+class Decompression {
+ public:
+  Status open(int file) {
+    for (const auto support : {archive_read_support_filter_gzip, archive_read_support_filter_zstd,
+                               archive_read_support_filter_bzip2, archive_read_support_filter_xz,
+                               archive_read_support_format_empty, archive_read_support_format_raw})
+      support(in_.get());
+    TRY(check(archive_read_open_fd(in_.get(), file, 1 << 18)));
+    archive_entry* whole = nullptr;
+    return check(archive_read_next_header(in_.get(), &whole));
+  }
+
+  core::Result<std::string_view> next() {
+    const void* data = nullptr;
+    std::size_t size = 0;
+    for (la_int64_t offset = 0; size == 0 && !ended_;)
+      TRY(check(archive_read_data_block(in_.get(), &data, &size, &offset)));
+    return std::string_view(static_cast<const char*>(data), size);
+  }
+
+ private:
+  Status check(int code) {
+    ended_ = code == ARCHIVE_EOF;
+    if (ended_ || code == ARCHIVE_OK || code == ARCHIVE_WARN) return core::ok_status();
+    const char* words = archive_error_string(in_.get());
+    return Error{Errc::corrupt,
+                 std::string("the archive is damaged: ") + (words == nullptr ? "not an archive" : words)};
+  }
+
+  std::unique_ptr<archive, int (*)(archive*)> in_{archive_read_new(), archive_read_free};
+  bool ended_ = false;
+};
+
+// The extraction runs alone, with the target as its root: no link leads out of it, and nothing changes
+// between a check and its use.
 class Extraction {
  public:
   Extraction(int root, std::uint64_t bytes_max) : root_(root), left_(bytes_max), bytes_max_(bytes_max) {}
 
   Status run(int file) {
-    archive_read_support_filter_gzip(in_.get());
-    archive_read_support_filter_zstd(in_.get());
-    archive_read_support_format_tar(in_.get());
-    archive_read_support_format_empty(in_.get());
-    TRY(check(archive_read_open_fd(in_.get(), file, 1 << 18)));
-    for (archive_entry* entry = nullptr;;) {
-      const int next = archive_read_next_header(in_.get(), &entry);
-      if (next == ARCHIVE_EOF) break;
-      TRY(check(next));
-      TRY(take(entry));
+    TRY(input_.open(file));
+    for (;;) {
+      TRY(const auto entry, tar_.next());
+      if (!entry) break;
+      TRY(take(*entry));
     }
-    for (const auto& [path, time] : directory_times_) set_time(path, time);
+    for (const auto& [path, times] : directory_times_) set_times(path, times);
     return core::ok_status();
   }
 
+  // The directories that have no entry of their own.
+  const std::set<std::string>& implied() const { return implied_; }
+
  private:
-  Status check(int code) const {
-    if (code == ARCHIVE_OK || code == ARCHIVE_WARN) return core::ok_status();
-    const char* words = archive_error_string(in_.get());
-    return Error{Errc::corrupt,
-                 std::string("the archive is damaged: ") + (words == nullptr ? "not an archive" : words)};
-  }
+  using Times = std::array<timespec, 2>;
 
   Status spend(std::uint64_t bytes) {
     if (bytes > left_)
@@ -88,117 +122,158 @@ class Extraction {
     return core::ok_status();
   }
 
-  Status make_parents(const std::string& path) {
-    const auto parent = path.substr(0, path.rfind('/'));
-    if (parent.empty() || parent == checked_) return core::ok_status();
-    const auto found = paths::find_directory(root_, parent);
-    if (!found.ok() && found.error().code != Errc::not_found)
-      return Error{Errc::denied,
-                   "archive entry " + core::quoted(path) + " has a link or a file as a parent directory"};
-    if (!found.ok()) {
-      TRY(make_parents(parent));
-      TRY(spend(kBytesPerEntry));
-      if (::mkdir(parent.c_str(), 0755) != 0 || ::chown(parent.c_str(), 0, 0) != 0)
-        return posix::failure("mkdir " + parent);
+  // Follows `path` from the directory `at`, and creates what is missing. The result has no links.
+  core::Result<std::string> make_directory(std::string at, const std::string& path, int& links_left) {
+    if (path.starts_with('/')) at.clear();
+    for (const auto part : core::ascii::fields(path, "/")) {
+      if (part == ".." && !at.empty()) at.resize(at.rfind('/'));
+      if (part == "." || part == "..") continue;
+      const auto next = at + "/" + std::string(part);
+      std::error_code unreadable;
+      struct stat info {};
+      if (::lstat(next.c_str(), &info) != 0) {
+        TRY(spend(kBytesPerEntry));
+        if (::mkdir(next.c_str(), 0755) != 0 || ::chown(next.c_str(), 0, 0) != 0)
+          return posix::failure("mkdir " + next);
+        implied_.insert(at = next);
+      } else if (S_ISDIR(info.st_mode)) {
+        at = next;
+      } else if (S_ISLNK(info.st_mode) && links_left-- > 0) {
+        TRY(at, make_directory(at, std::filesystem::read_symlink(next, unreadable).string(), links_left));
+      } else {
+        return Error{Errc::corrupt,
+                     "the archive has entries in " + core::quoted(next) + ", which is not a directory"};
+      }
     }
-    checked_ = parent;
-    return core::ok_status();
+    return at;
+  }
+
+  // The path of an entry without links before its last part.
+  core::Result<std::string> place_of(const std::string& path) {
+    const auto parent = path.substr(0, path.rfind('/'));
+    if (parent != parent_.first) {
+      int links_left = MAXSYMLINKS;
+      TRY(auto real, make_directory("", parent, links_left));
+      if (static_cast<std::size_t>(std::ranges::count(real, '/')) >= core::limits::kLayerDepthMax)
+        return Error{Errc::too_large, "an archive entry is nested too deeply"};
+      parent_ = {parent, std::move(real)};
+    }
+    return parent_.second + path.substr(parent.size());
   }
 
   // An archive may have a name twice; the last counts.
   Status make_room(const std::string& path, bool directory) {
     struct stat info {};
+    implied_.erase(path);
+    devices_.erase(path);
     if (::lstat(path.c_str(), &info) != 0 || (directory && S_ISDIR(info.st_mode))) return core::ok_status();
-    checked_.clear();
+    parent_ = {};
     directory_times_.erase(path);
-    return (S_ISDIR(info.st_mode) ? ::rmdir(path.c_str()) : ::unlink(path.c_str())) == 0
-               ? core::ok_status()
-               : posix::failure("replace " + path);
+    directory_times_.erase(directory_times_.lower_bound(path + '/'),
+                           directory_times_.lower_bound(path + char{'/' + 1}));
+    std::error_code failed;
+    std::filesystem::remove_all(path, failed);
+    return failed ? Error{Errc::io, "replace " + path + ": " + failed.message()} : core::ok_status();
   }
 
-  Status take(archive_entry* entry) {
-    TRY(const auto path, entry_path(archive_entry_pathname(entry)));
+  Status take(const TarEntry& entry) {
+    TRY(const auto named, entry_path(entry.name));
     TRY(spend(kBytesPerEntry));
-    const auto type = archive_entry_filetype(entry);
-    if (path.empty() || S_ISCHR(type) || S_ISBLK(type) || S_ISSOCK(type)) return core::ok_status();
-    TRY(make_parents(path));
-    TRY(make_room(path, S_ISDIR(type)));
-    if (const char* link = archive_entry_hardlink(entry)) {
-      TRY(const auto first, entry_path(link));
-      if (paths::find(root_, first, paths::Links::last).ok() && ::link(first.c_str(), path.c_str()) == 0)
-        return core::ok_status();
-      return Error{Errc::denied,
-                   "archive entry " + core::quoted(path) + " is a hard link to a file outside the archive"};
-    }
-    const char* target = archive_entry_symlink(entry);
-    if (S_ISREG(type))
-      TRY(write_content(entry, path));
-    else if (S_ISDIR(type)
-                 ? ::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST
-                 : (target != nullptr ? ::symlink(target, path.c_str()) : ::mkfifo(path.c_str(), 0600)) != 0)
-      return posix::failure("create " + path);
-    return set_attributes(entry, path);
+    TRY(spend(entry.size));
+    if (named.empty()) return core::ok_status();
+    TRY(const auto path, place_of(named));
+    TRY(make_room(path, entry.type == Type::directory));
+    TRY(create(entry, path));
+    return devices_.contains(path) ? core::ok_status() : set_attributes(entry, path);
   }
 
-  Status write_content(archive_entry* entry, const std::string& path) {
-    TRY(spend(static_cast<std::uint64_t>(archive_entry_size(entry))));
+  Status create(const TarEntry& entry, const std::string& path) {
+    const auto made = [&](bool done) { return done ? core::ok_status() : posix::failure("create " + path); };
+    if (entry.type == Type::file) return write_content(entry, path);
+    if (entry.type == Type::hard_link) return link(entry, path);
+    if (entry.type == Type::directory) return made(::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST);
+    if (entry.type == Type::symbolic_link) return made(::symlink(entry.link.c_str(), path.c_str()) == 0);
+    if (entry.type == Type::fifo) return made(::mkfifo(path.c_str(), 0600) == 0);
+    // A device is left out, and hides what a lower layer has there. So device 0:0 is a whiteout, as it is for
+    // overlayfs.
+    devices_.insert(path);
+    const auto marker = std::string(path).insert(path.rfind('/') + 1, kWhiteout);
+    return made(::mknod(marker.c_str(), S_IFREG, 0) == 0 || errno == EEXIST);
+  }
+
+  Status link(const TarEntry& entry, const std::string& path) {
+    TRY(const auto first, entry_path(entry.link));
+    if (devices_.contains(first)) devices_.insert(path);
+    if (devices_.contains(first) || ::link(first.c_str(), path.c_str()) == 0) return core::ok_status();
+    if (errno != ENOENT) return posix::failure("create the hard link " + path);
+    return Error{Errc::denied,
+                 "archive entry " + core::quoted(path) + " is a hard link to a file outside the archive"};
+  }
+
+  Status write_content(const TarEntry& entry, const std::string& path) {
     TRY(const auto file, paths::create_file(root_, path, 0600));
-    for (la_int64_t end = 0;;) {
-      const void* data = nullptr;
-      std::size_t size = 0;
-      la_int64_t offset = 0;
-      const int next = archive_read_data_block(in_.get(), &data, &size, &offset);
-      if (next == ARCHIVE_EOF)  // a sparse file may end with a hole
-        return end == archive_entry_size(entry) || ::ftruncate(file.number(), archive_entry_size(entry)) == 0
-                   ? core::ok_status()
-                   : posix::failure("write " + path);
-      TRY(check(next));
-      if (offset != end && ::lseek(file.number(), offset, SEEK_SET) < 0)
+    std::uint64_t end = 0;
+    for (const auto& extent : entry.extents) {
+      if (extent.size == 0) continue;
+      if (extent.offset != end && ::lseek(file.number(), static_cast<off_t>(extent.offset), SEEK_SET) < 0)
         return posix::failure("write " + path);
-      TRY(posix::write_all(file.number(), {static_cast<const char*>(data), size}, path));
-      end = offset + static_cast<la_int64_t>(size);
+      for (end = extent.offset; end < extent.offset + extent.size;) {
+        TRY(const auto piece, tar_.content(extent.offset + extent.size - end));
+        TRY(posix::write_all(file.number(), piece, path));
+        end += piece.size();
+      }
     }
+    // A sparse file may end with a hole.
+    return end == entry.size || ::ftruncate(file.number(), static_cast<off_t>(entry.size)) == 0
+               ? core::ok_status()
+               : posix::failure("write " + path);
   }
 
   // A change of owner clears set-user-id bits and file capabilities, so it comes first.
-  Status set_attributes(archive_entry* entry, const std::string& path) {
-    const auto uid = archive_entry_uid(entry), gid = archive_entry_gid(entry);
-    if (std::min(uid, gid) < 0 || std::max(uid, gid) >= UINT32_MAX)
+  Status set_attributes(const TarEntry& entry, const std::string& path) {
+    if (std::min(entry.uid, entry.gid) < 0 || std::max(entry.uid, entry.gid) >= UINT32_MAX)
       return Error{Errc::corrupt, "archive entry " + core::quoted(path) + " has no valid owner"};
-    if (::lchown(path.c_str(), static_cast<uid_t>(uid), static_cast<gid_t>(gid)) != 0)
+    struct stat info {};
+    if (::lstat(path.c_str(), &info) != 0) return posix::failure("stat " + path);
+    // A hard link's entry need not repeat the capabilities of its file.
+    if ((info.st_uid != entry.uid || info.st_gid != entry.gid) &&
+        ::lchown(path.c_str(), static_cast<uid_t>(entry.uid), static_cast<gid_t>(entry.gid)) != 0)
       return posix::failure("chown " + path);
-    if (archive_entry_symlink(entry) == nullptr && ::chmod(path.c_str(), archive_entry_perm(entry)) != 0)
-      return posix::failure("chmod " + path);
-    const char* name = nullptr;
-    const void* value = nullptr;
-    std::size_t size = 0;
     // The kernel refuses attributes that would control overlayfs; some file systems support no attributes.
-    for (archive_entry_xattr_reset(entry);
-         archive_entry_xattr_next(entry, &name, &value, &size) == ARCHIVE_OK;)
-      if (::lsetxattr(path.c_str(), name, value, size, 0) != 0 && errno == ENOSPC)
+    for (const auto& [name, value] : entry.attributes)
+      if (::lsetxattr(path.c_str(), name.c_str(), value.data(), value.size(), 0) != 0 && errno == ENOSPC)
         return posix::failure("set attributes of " + path);
-    const timespec time{archive_entry_mtime(entry), archive_entry_mtime_nsec(entry)};
-    if (S_ISDIR(archive_entry_filetype(entry)))
-      directory_times_[path] = time;
+    if (!S_ISLNK(info.st_mode) && ::chmod(path.c_str(), static_cast<mode_t>(entry.mode & 07777)) != 0)
+      return posix::failure("chmod " + path);
+    const auto time_of = [](const TarEntry::Time& time) {
+      return time.seconds < 0 ? timespec{} : timespec{time.seconds, time.nanoseconds};
+    };
+    const Times times{
+        time_of(entry.accessed.seconds > entry.modified.seconds ? entry.accessed : entry.modified),
+        time_of(entry.modified)};
+    if (S_ISDIR(info.st_mode))
+      directory_times_[path] = times;
     else
-      set_time(path, time);
+      set_times(path, times);
     return core::ok_status();
   }
 
-  void set_time(const std::string& path, const timespec& time) const {
-    ::utimensat(root_, path.c_str(), std::array{time, time}.data(), AT_SYMLINK_NOFOLLOW);
+  void set_times(const std::string& path, const Times& times) const {
+    ::utimensat(root_, path.c_str(), times.data(), AT_SYMLINK_NOFOLLOW);
   }
 
   int root_;
   std::uint64_t left_, bytes_max_;
-  std::unique_ptr<archive, int (*)(archive*)> in_{archive_read_new(), archive_read_free};
-  std::string checked_;  // a directory without a link in its path
-  std::map<std::string, timespec> directory_times_;
+  Decompression input_;
+  core::oci::TarReader tar_{[this] { return input_.next(); }};
+  std::pair<std::string, std::string> parent_;  // of the last entry: as it was named, and without links
+  std::set<std::string> implied_, devices_;
+  std::map<std::string, Times> directory_times_;
 };
 
-Status extract_here(int archive, const std::string& directory, std::uint64_t bytes_max, int parent) {
-  // libarchive converts names to the locale's encoding.
-  if (const auto utf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)) ::uselocale(utf8);
+// `implied`: a file for kLayerImplied, or -1.
+Status extract_here(int archive, const std::string& directory, std::uint64_t bytes_max, int parent,
+                    int implied) {
   if (::lseek(archive, 0, SEEK_SET) != 0) return posix::failure("read an archive");
   if (::chroot(directory.c_str()) != 0 || ::chdir("/") != 0 || ::unshare(CLONE_NEWNET) != 0)
     return posix::failure("enter " + directory);
@@ -209,7 +284,18 @@ Status extract_here(int archive, const std::string& directory, std::uint64_t byt
   const rlimit none{0, 0};  // no process of it may be left when the parent walks the files
   if (::setrlimit(RLIMIT_NPROC, &none) != 0) return posix::failure("set the process limit");
   TRY(const auto root, paths::open_root("/"));
-  return Extraction(root.number(), bytes_max).run(archive);
+  Extraction extraction(root.number(), bytes_max);
+  TRY(extraction.run(archive));
+  if (implied >= 0)
+    for (const auto& path : extraction.implied())
+      TRY(posix::write_all(implied, path + '\0', "a list of directories"));
+  return core::ok_status();
+}
+
+Status extract_in_child(int archive, const std::string& directory, std::uint64_t bytes_max, int implied) {
+  TRY(posix::make_directories(directory, 0755));
+  return in_child(
+      [&, parent = ::getpid()] { return extract_here(archive, directory, bytes_max, parent, implied); });
 }
 
 // Replaces the archive's markers for what a layer deletes with those of overlayfs.
@@ -218,6 +304,8 @@ struct Conversion {
   bool refused = false;  // by the file system; the markers stay
 
   Status walk(int directory) {
+    struct stat before {};
+    if (::fstat(directory, &before) != 0) return posix::failure("stat a directory of the layer");
     for (const auto& name : paths::list(directory)) {
       struct stat info {};
       if (::fstatat(directory, name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0)
@@ -230,6 +318,7 @@ struct Conversion {
         TRY(walk(inner.number()));
       }
     }
+    ::utimensat(directory, ".", std::array{before.st_atim, before.st_mtim}.data(), 0);
     return core::ok_status();
   }
 
@@ -249,12 +338,14 @@ struct Conversion {
 }  // namespace
 
 Status unpack_confined(int archive, const std::string& directory, std::uint64_t bytes_max) {
-  TRY(posix::make_directories(directory, 0755));
-  return in_child([&, parent = ::getpid()] { return extract_here(archive, directory, bytes_max, parent); });
+  return extract_in_child(archive, directory, bytes_max, -1);
 }
 
 Status unpack_layer(int archive, const std::string& directory, std::uint64_t bytes_max) {
-  TRY(unpack_confined(archive, directory + "/" + kLayerTree, bytes_max));
+  TRY(posix::make_directories(directory, 0755));
+  TRY(const auto root, paths::open_root(directory));
+  TRY(const auto implied, paths::create_file(root.number(), kLayerImplied, 0600));
+  TRY(extract_in_child(archive, directory + "/" + kLayerTree, bytes_max, implied.number()));
   Conversion conversion;
   TRY(const auto tree, paths::find_directory({directory, kLayerTree}));
   TRY(conversion.walk(tree.number()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Unpacks a layer: a tar archive, plain or compressed with gzip or zstd. Needs root.
+// Unpacks a layer: a tar archive, plain or compressed with gzip, zstd, bzip2 or xz. Needs root.
 #pragma once
 
 #include <string>
@@ -8,9 +8,13 @@
 
 namespace agent::client::images {
 
+// In a layer's directory: the paths of the directories that its archive has no entry for, each ended by a
+// zero byte.
+inline constexpr const char* kLayerImplied = "implied";
+
 // Creates `directory` with the archive's files. A child does the work: it has that directory as its root, no
 // network, and only the capabilities to give files their owners and modes. Device files are left out.
-// Errc::denied: an entry leads out of the archive. Errc::corrupt, too_large, no_space.
+// Errc::denied: a hard link or a whiteout leads out of the archive. Errc::corrupt, too_large, no_space.
 core::Status unpack_confined(int archive, const std::string& directory, std::uint64_t bytes_max);
 
 // Creates `directory` as a layer for executor/rootfs.h.

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: MPL-2.0
+// An archive may have "tmp/file" without "tmp". As in containerd, the directory then keeps the owner, mode
+// and attributes that it has in a lower layer. Images share layers, so these go into one more layer on top.
+// Needs root.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/base/result.h"
+
+namespace agent::client::images {
+
+// `layers`: their directories, from the bottom. Creates `directory` as a layer and returns true, if the image
+// needs one.
+core::Result<bool> make_parents_layer(const std::vector<std::string>& layers, const std::string& directory);
+
+}  // namespace agent::client::images
