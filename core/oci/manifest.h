@@ -18,7 +18,7 @@ using Texts = std::vector<std::string>;
 inline constexpr const char* kManifestTypes =
     "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
     "application/vnd.docker.distribution.manifest.list.v2+json, "
-    "application/vnd.docker.distribution.manifest.v2+json";
+    "application/vnd.docker.distribution.manifest.v2+json, */*";
 
 // "sha256:" and 64 hexadecimal digits in lower case. Digests become file names, so no other form is taken.
 bool is_digest(std::string_view text);
@@ -83,7 +83,7 @@ struct ImageConfig {
   }
 };
 
-// Errc::unsupported if the image is for another platform.
+// Errc::unsupported if the image is for another platform. With an empty `architecture`, any is taken.
 Result<ImageConfig> parse_config(std::string_view text, const std::string& architecture);
 
 struct ResolvedImage {
