@@ -174,8 +174,9 @@ inline constexpr size_t kManifestBytesMax = 4 * kMiB, kImageLayersMax = 256;
 inline constexpr size_t kLayerDepthMax = 200;
 /// Resumptions of an interrupted download of a layer
 inline constexpr int kLayerResumesMax = 20;
-/// Waits for a registry that answers 429 or 503 | {} of up to {} s each, then the restart policy applies
-inline constexpr int kRegistryWaitsMax = 2, kRegistryRetryAfterMax = 30;
+/// Retries of a request that a registry answers with 408, 429 or 5xx | {}; with `Retry-After` {}, of up to {}
+/// s each
+inline constexpr int kRegistryRetriesMax = 5, kRegistryWaitsMax = 2, kRegistryRetryAfterMax = 30;
 /// Credential helper | {} of output, within {}
 inline constexpr size_t kCredentialHelperBytesMax = kMiB;
 inline constexpr Duration kCredentialHelperTimeMax = 30s;

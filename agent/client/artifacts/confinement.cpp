@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/artifacts/confinement.h"
 
+#include <sched.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -10,7 +12,9 @@
 #include "agent/client/artifacts/authorities.h"
 #include "agent/client/executor/isolation.h"
 #include "agent/client/paths/beneath.h"
+#include "agent/client/paths/network_files.h"
 #include "agent/client/posix.h"
+#include "core/base/text/ascii.h"
 
 namespace agent::client {
 
@@ -26,16 +30,19 @@ core::Status enter_fetching_root(const std::string& isolated_root, const std::ve
   Isolation isolation;
   TRY(posix::make_directories(isolated_root, 0755));
   TRY(isolation.root, paths::exact_path({isolated_root, ""}));
-  for (const char* each : {"/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf",
-                           "/run/systemd/resolve", "/sbin", "/usr"})
-    isolation.binds.push_back({each, each, true});
-  for (const char* variable : {kAuthorityDirectory, kAuthorityFile}) {
-    const auto path = authorities(variable);
-    const auto has_it = [&](const Bind& bind) { return (path + "/").starts_with(bind.to + "/"); };
-    const auto real = paths::exact_path({path, ""});
-    if (std::ranges::none_of(isolation.binds, has_it) && real.ok())
-      isolation.binds.push_back({*real, path, true});
-  }
+  // The mount points depend on the host's links, which may change, so each process makes its own.
+  if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+      ::mount("tmpfs", isolation.root.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=755,size=1m") != 0)
+    return posix::failure("mount " + isolation.root);
+  const std::vector<std::string> system = {
+      "/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf", "/run/systemd/resolve", "/sbin", "/usr"};
+  std::vector<std::string> named;
+  for (const char* variable : {kAuthorityDirectory, kAuthorityFile})
+    if (const char* list = ::getenv(variable))
+      for (const auto path : core::ascii::fields(list, ":"))
+        if (path.starts_with('/')) named.emplace_back(path);
+  for (const auto& shown : {system, paths::network_files_outside(system, named)})
+    for (const auto& path : shown) isolation.binds.push_back({path, path, true});
   isolation.binds.insert(isolation.binds.end(), more.begin(), more.end());
   return enter_root(isolation);
 }

@@ -9,6 +9,7 @@
 #include "agent/client/drivers/option_names.h"
 #include "agent/client/drivers/supervised.h"
 #include "agent/client/executor/cgroup.h"
+#include "agent/client/paths/network_files.h"
 #include "agent/client/users.h"
 
 namespace agent::client {
@@ -45,6 +46,15 @@ Bind file_in_etc(const std::string& from, const std::string& name,
     if (to == "/etc" && !paths::find({directory, name}, paths::Links::last).ok())
       return {.from = system_path(from), .to = "/etc/" + name, .read_only = true, .exact = true};
   return {from, system_path("/etc/" + name), true};
+}
+
+// A task that has the host's /etc also gets what its links for name resolution and certificates lead to.
+void show_network_files(const std::map<std::string, std::string>& shown, std::vector<Bind>& out) {
+  std::vector<std::string> same;
+  for (const auto& [from, to] : shown)
+    if (from == to) same.push_back(from);
+  if (std::ranges::count(same, "/etc") == 0) return;
+  for (const auto& path : paths::network_files_outside(same)) out.push_back({path, path, true});
 }
 
 // Adds mounts that cover `file` wherever the directories of the host show it.
@@ -114,6 +124,7 @@ Result<Isolation> Exec::isolation_of(const TaskSpec& spec) const {
   Isolation isolation;
   TRY(isolation.root, paths::exact_path(spec.dirs.place(spec.dirs.task)));
   for (const auto& [from, to] : options_.chroot_env) isolation.binds.push_back({from, to, true});
+  show_network_files(options_.chroot_env, isolation.binds);
   for (const auto& file : options_.hidden) cover(file, options_.chroot_env, isolation.binds);
   TRY(const auto shared, paths::exact_path(spec.dirs.place(spec.dirs.shared)));
   isolation.binds.push_back(

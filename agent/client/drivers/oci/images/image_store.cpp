@@ -7,6 +7,7 @@
 
 #include "agent/client/artifacts/confinement.h"
 #include "agent/client/drivers/oci/images/process.h"
+#include "agent/client/drivers/oci/images/registry_sources.h"
 #include "agent/client/posix.h"
 #include "net/uv/pipe.h"
 #include "net/uv/process.h"
@@ -33,43 +34,6 @@ core::Status check_name(const docker::ImageName& name) {
       (name.digest.empty() || core::oci::is_digest(name.digest)))
     return core::ok_status();
   return core::invalid(core::quoted(name.text()) + " is not a valid image name");
-}
-
-std::string authorities_of(const std::string& host, const config::DockerSettings& settings) {
-  std::string out;
-  const auto directory = settings.registry_certs_dir + "/" + host;
-  for (const auto& file : posix::list(directory))
-    if (const auto text = posix::read_file(directory + "/" + file); file.ends_with(".crt") && text.ok())
-      out += *text + "\n";
-  return out;
-}
-
-// As in Docker, mirrors are those of Docker Hub and get no login, and a registry on loopback needs no TLS.
-std::vector<Source> sources_of(const std::string& registry, const docker::Login& login,
-                               const config::DockerSettings& settings) {
-  std::vector<Source> out;
-  const auto add = [&](const std::string& url) -> Source& {
-    const auto host = url.substr(url.find("://") + 3);
-    const auto place = net::uv::parse_host_port(host, 443);
-    const auto name = place.ok() ? place->host : "";
-    const bool local =
-        name == "localhost" || name == "::1" || (name.starts_with("127.") && net::uv::is_ip(name));
-    return out.emplace_back(
-        Source{.url = url,
-               .authorities = authorities_of(host, settings),
-               .insecure = local || std::ranges::count(settings.insecure_registries, host) > 0});
-  };
-  if (registry == "docker.io")
-    for (const auto& mirror : settings.registry_mirrors)
-      add(mirror.substr(0, mirror.find_last_not_of('/') + 1));
-  for (const std::string scheme : {"https://", "http://"}) {
-    auto& source = add(scheme + (registry == "docker.io" ? "registry-1.docker.io" : registry));
-    source.user = login.user;
-    source.password = login.password;
-    source.identity_token = login.identity_token;
-    if (!source.insecure) break;
-  }
-  return out;
 }
 
 }  // namespace
@@ -180,14 +144,15 @@ void ImageStore::begin(const std::shared_ptr<Pull>& pull) {
 core::Status ImageStore::spawn(const std::shared_ptr<Pull>& pull, const std::optional<docker::Login>& login) {
   const auto& name = pull->wanted.name;
   const auto& archive = pull->wanted.archive;
-  const PullRequest order{
-      files_.directory(),
-      full_name(name),
-      archive ? std::vector<Source>()
-              : sources_of(name.registry(), login.value_or(docker::Login{}), options_.settings),
-      repository_of(name),
-      name.digest.empty() ? name.tag : name.digest,
-      options_.layer_bytes_max};
+  TRY(const auto sources,
+      archive ? core::Result<std::vector<Source>>(std::vector<Source>())
+              : registry_sources(name.registry(), login.value_or(docker::Login{}), options_.settings));
+  const PullRequest order{files_.directory(),
+                          full_name(name),
+                          sources,
+                          repository_of(name),
+                          name.digest.empty() ? name.tag : name.digest,
+                          options_.layer_bytes_max};
   TRY(auto in, net::uv::pipe_to_child(loop_));
   TRY(auto out, net::uv::pipe_from_child(loop_));
   const net::uv::ProcessOptions options{

@@ -8,12 +8,22 @@ namespace agent::client::images {
 
 inline constexpr int kArchiveDescriptor = 3;
 
+struct ClientCertificate {
+  std::string chain, key;  // as PEM
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Chain", &ClientCertificate::chain);
+    visit("Key", &ClientCertificate::key);
+  }
+};
+
 // A registry or a mirror of it.
 struct Source {
   std::string url;  // "https://registry.example"
   std::string user = {}, password = {}, identity_token = {};
-  std::string authorities = {};  // as PEM; tried before the system's
-  bool insecure = false;
+  std::string authorities = {};  // as PEM; trusted beside the system's
+  bool insecure = false, is_mirror = false;
+  std::vector<ClientCertificate> certificates = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("URL", &Source::url);
@@ -22,6 +32,8 @@ struct Source {
     visit("IdentityToken", &Source::identity_token);
     visit("Authorities", &Source::authorities);
     visit("Insecure", &Source::insecure);
+    visit("IsMirror", &Source::is_mirror);
+    visit("Certificates", &Source::certificates);
   }
 };
 

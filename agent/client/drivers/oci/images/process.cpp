@@ -17,6 +17,7 @@
 #include "agent/client/artifacts/confinement.h"
 #include "agent/client/drivers/oci/images/files.h"
 #include "agent/client/drivers/oci/images/layer.h"
+#include "agent/client/drivers/oci/images/layer_parents.h"
 #include "agent/client/drivers/oci/images/registry.h"
 #include "agent/client/executor/in_child.h"
 #include "agent/client/executor/inherited.h"
@@ -25,6 +26,7 @@
 #include "agent/client/posix.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "net/http/client/proxy.h"
 
 namespace agent::client::images {
 namespace {
@@ -56,13 +58,22 @@ Result<Descriptor> open_work(const std::string& path) {
   return file;
 }
 
+// Not if the registry has spoken TLS, and not around a proxy that has refused.
+bool may_try_without_tls(const Source& plain, const Error& with_tls) {
+  const auto where = net::http::parse_location(plain.url);
+  if (with_tls.code == Errc::rejected)
+    return where.ok() && !net::http::ProxySettings::of(::getenv).proxy_for(*where).empty();
+  return with_tls.code == Errc::unavailable;
+}
+
 class Pull {
  public:
   explicit Pull(PullRequest request) : request_(std::move(request)), files_(request_.store) {}
 
   Result<std::string> run() {
     TRY(files_.create());
-    TRY(const auto image, request_.sources.empty() ? load() : fetch());
+    TRY(auto image, request_.sources.empty() ? load() : fetch());
+    TRY(add_parents_layer(image));
     TRY(files_.record(image));
     return image.name;
   }
@@ -87,6 +98,23 @@ class Pull {
     return done;
   }
 
+  // Its name is made of those of the layers below it. An unchanged image has it already.
+  Status add_parents_layer(Image& image) const {
+    if (unchanged_) return core::ok_status();
+    const auto digest = oci::digest_of("parents " + core::to_compact_json(image.layers));
+    const auto make = [&]() -> Status {
+      oci::Texts directories;
+      for (const auto& layer : image.layers) directories.push_back(files_.layer(layer));
+      const auto made = files_.work(digest) + ".layer";
+      TRY(paths::remove_tree(made));
+      TRY(const bool needed, make_parents_layer(directories, made));
+      return needed ? files_.commit_layer(made, digest) : core::ok_status();
+    };
+    TRY(with_layer_lock(digest, true, make));
+    if (files_.has_layer(digest)) image.layers.push_back(digest);
+    return core::ok_status();
+  }
+
   // ---- from a registry
 
   Status without_rights(const std::function<Status()>& step) const {
@@ -98,14 +126,28 @@ class Pull {
     });
   }
 
-  // The child writes the documents that it gets, and its authorization, each after a zero byte.
-  Result<oci::ResolvedImage> resolve() {
+  // Tries the sources from `first` on. The last is the registry itself, and its error counts.
+  Status from_any(std::size_t first, const std::function<Status(std::size_t source)>& attempt) const {
+    const auto& sources = request_.sources;
+    auto done = attempt(first);
+    for (auto i = first + 1; i < sources.size() && !done.ok() && done.error().code != Errc::no_space; ++i)
+      if (sources[i - 1].is_mirror || may_try_without_tls(sources[i], done.error())) done = attempt(i);
+    return done;
+  }
+
+  // The child writes the documents that it gets, and its authorization, each after a zero byte. It writes
+  // nothing if the reference still names the manifest `known`; then the result has only that digest.
+  Result<oci::ResolvedImage> resolve(const Source& source, const std::string& known) {
     const Descriptor notes(::memfd_create("documents", MFD_CLOEXEC));
     const auto note = [&](const std::string& text) {
       return posix::write_all(notes.number(), '\0' + text, "a manifest");
     };
     const auto fetch_documents = [&]() -> Status {
-      Registry registry(source_, request_.repository, "");
+      Registry registry(source, request_.repository, "");
+      if (!known.empty()) {
+        TRY(const auto current, registry.current_digest(request_.reference));
+        if (current == known) return core::ok_status();
+      }
       const auto get = [&](bool is_blob, const std::string& reference) -> Result<std::string> {
         TRY(auto text, registry.document(is_blob, reference));
         TRY(note(text));
@@ -116,6 +158,8 @@ class Pull {
     };
     TRY(without_rights(fetch_documents));
     TRY(const auto all, read_from_start(notes.number()));
+    unchanged_ = all.empty() && !known.empty();
+    if (unchanged_) return oci::ResolvedImage{known, {}, {}};
     std::string_view rest = all;
     const auto next = [&] {
       rest.remove_prefix(std::min<std::size_t>(1, rest.size()));
@@ -130,7 +174,7 @@ class Pull {
   }
 
   // A partial download of an earlier attempt may be corrupt after a power failure.
-  Status fetch_layer(const oci::Descriptor& layer) const {
+  Status fetch_layer(const oci::Descriptor& layer, std::size_t source) const {
     if (layer.size > request_.layer_bytes_max)
       return Error{Errc::too_large,
                    "the layer is larger than " + std::to_string(request_.layer_bytes_max) + " bytes"};
@@ -138,12 +182,13 @@ class Pull {
     TRY(const auto blob, open_work(path));
     const bool resumed = ::lseek(blob.number(), 0, SEEK_END) > 0;
     auto done = without_rights([&] {
-      return Registry(source_, request_.repository, authorization_).download(layer, blob.number());
+      return Registry(request_.sources[source], request_.repository, source == source_ ? authorization_ : "")
+          .download(layer, blob.number());
     });
     if (!done.ok() && done.error().code != Errc::corrupt && done.error().code != Errc::no_space) return done;
     ::unlink(path.c_str());
     if (done.ok()) done = compare_checksum(blob.number(), "sha256", oci::hex_of(layer.digest));
-    if (!done.ok() && done.error().code == Errc::corrupt && resumed) return fetch_layer(layer);
+    if (!done.ok() && done.error().code == Errc::corrupt && resumed) return fetch_layer(layer, source);
     if (!done.ok() && done.error().code == Errc::corrupt)
       return Error{Errc::corrupt, "the layer does not match its digest; " + done.error().detail};
     return done.ok() ? install(blob.number(), layer.digest) : done;
@@ -152,9 +197,14 @@ class Pull {
   [[noreturn]] void work_on(const std::vector<oci::Descriptor>& layers, int parent) const {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
     if (::getppid() != parent) ::_exit(1);
+    const auto fetch_from_any = [&](const oci::Descriptor& layer) {
+      // A source after the mirrors has answered in its protocol, so no other is tried.
+      if (!request_.sources[source_].is_mirror) return fetch_layer(layer, source_);
+      return from_any(source_, [&](std::size_t source) { return fetch_layer(layer, source); });
+    };
     for (const bool wait : {false, true})
       for (const auto& layer : layers)
-        if (const auto done = with_layer_lock(layer.digest, wait, [&] { return fetch_layer(layer); });
+        if (const auto done = with_layer_lock(layer.digest, wait, [&] { return fetch_from_any(layer); });
             !done.ok()) {
           send_report(STDOUT_FILENO, report_of(done.error()));
           ::_exit(1);
@@ -199,21 +249,19 @@ class Pull {
     return core::ok_status();
   }
 
-  // The last source is the registry itself, and its error counts; but not that of plain HTTP, if it spoke
-  // TLS.
   Result<Image> fetch() {
-    Result<oci::ResolvedImage> found = Error{};
-    for (const auto& source : request_.sources) {
-      const bool same_host = !source_.url.empty() && source_.url.substr(source_.url.find(':')) ==
-                                                         source.url.substr(source.url.find(':'));
-      if (found.ok() || (same_host && found.error().code != Errc::unavailable)) break;
+    const auto stored = files_.find(request_.name);
+    oci::ResolvedImage found;
+    const auto resolve_at = [&](std::size_t source) -> Status {
       source_ = source;
-      found = resolve();
-    }
-    if (!found.ok()) return found.error();
-    TRY(fetch_layers(found->layers));
-    Image image{request_.name, found->digest, {}, found->config};
-    for (const auto& layer : found->layers) image.layers.push_back(layer.digest);
+      TRY(found, resolve(request_.sources[source], stored ? stored->digest : ""));
+      return core::ok_status();
+    };
+    TRY(from_any(0, resolve_at));
+    if (unchanged_) return *stored;
+    TRY(fetch_layers(found.layers));
+    Image image{request_.name, found.digest, {}, found.config};
+    for (const auto& layer : found.layers) image.layers.push_back(layer.digest);
     return image;
   }
 
@@ -284,7 +332,8 @@ class Pull {
 
   PullRequest request_;
   Files files_;
-  Source source_;  // the source that has the manifest
+  std::size_t source_ = 0;  // the source that has the manifest
+  bool unchanged_ = false;  // the store has the image already
   std::string authorization_;
 };
 
