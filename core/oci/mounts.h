@@ -2,30 +2,19 @@
 // The mounts of a container, besides the kernel's file systems.
 #pragma once
 
-#include "core/oci/request.h"
+#include "core/container/spec.h"
+#include "core/oci/manifest.h"
 
 namespace core::oci {
 
-struct Mount {
-  std::string type;    // "bind", "tmpfs", or "volume", which must become a bind before a runtime sees it
-  std::string source;  // of a volume its name; empty: it ends with the container
-  std::string target;
-  Texts options = {};
-  bool fill = false;  // a missing source of a bind becomes a directory; a new volume gets the image's files
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Type", &Mount::type);
-    visit("Source", &Mount::source);
-    visit("Target", &Mount::target);
-    visit("Options", &Mount::options);
-    visit("Fill", &Mount::fill);
-  }
+using container::Mount;
 
-  bool has(std::string_view option) const;
-};
+// Returns the task's mounts and the image's volumes, with parents before their children, and with the options
+// that a runtime takes; a volume keeps "nocopy". Options that would make a mount something else are refused.
+Result<std::vector<Mount>> mounts_of(const std::vector<Mount>& asked, const ImageConfig& image);
 
-// Returns the mounts of the request and the image's volumes, with parents before their children. Options that
-// would make a mount something else are refused.
-Result<std::vector<Mount>> mounts_of(const HostConfig& request, const ImageConfig& image);
+// Adds the flags of the mount that has a bind's source, such as "noexec", and drops the options that would
+// lift them. crun clears every flag that the options do not name, and so does runc for a read-only bind.
+void keep_flags(Mount& bind, const Texts& of_source);
 
 }  // namespace core::oci

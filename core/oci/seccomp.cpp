@@ -8,7 +8,7 @@
 namespace core::oci {
 namespace {
 
-constexpr const char* kAllow = "SCMP_ACT_ALLOW";
+constexpr const char *kAllow = "SCMP_ACT_ALLOW", *kRefuse = "SCMP_ACT_ERRNO";
 constexpr std::uint64_t kNamespaceFlags = 0x7e020000;  // all CLONE_NEW*
 constexpr std::uint32_t kNotPermitted = 1, kNoSuchCall = 38;
 
@@ -84,18 +84,31 @@ bool applies(const SyscallRule& rule, const SeccompContext& context) {
          !holds(rule.excludes.arches, context.architecture);
 }
 
+void forget(std::vector<SyscallRule>& rules, const Texts& names) {
+  for (auto& rule : rules) std::erase_if(rule.names, [&](const auto& name) { return holds(names, name); });
+}
+
+// Calls that Docker allows, and that Podman's profile denies or is too old to name.
+void loosen(std::vector<SyscallRule>& rules, const Texts& capabilities) {
+  Texts allowed = {"cachestat",  "fchmodat2", "futex_requeue", "futex_wait",           "futex_waitv",
+                   "futex_wake", "mseal",     "io_pgetevents", "io_pgetevents_time64", "map_shadow_stack",
+                   "vmsplice"};
+  if (holds(capabilities, "CAP_BPF")) allowed.emplace_back("bpf");
+  if (holds(capabilities, "CAP_PERFMON")) allowed.emplace_back("perf_event_open");
+  forget(rules, allowed);
+  rules.push_back({allowed, kAllow});
+}
+
 // The flags of clone3 are out of a filter's sight; libraries fall back to clone if it seems to be missing.
 void tighten(std::vector<SyscallRule>& rules, bool administrator) {
   Texts denied = {"keyctl", "add_key", "request_key"};
   if (!administrator) denied.insert(denied.end(), {"unshare", "setns", "mount", "umount2", "pivot_root"});
-  for (auto& rule : rules)
-    std::erase_if(rule.names, [&](const auto& name) {
-      return holds(denied, name) || (!administrator && (name == "clone" || name == "clone3"));
-    });
-  rules.push_back({denied, "SCMP_ACT_ERRNO", kNotPermitted});
+  forget(rules, denied);
+  rules.push_back({denied, kRefuse, kNotPermitted});
   if (administrator) return;
+  forget(rules, {"clone", "clone3"});
   rules.push_back({{"clone"}, kAllow, {}, {{0, kNamespaceFlags, 0, "SCMP_CMP_MASKED_EQ"}}});
-  rules.push_back({{"clone3"}, "SCMP_ACT_ERRNO", kNoSuchCall});
+  rules.push_back({{"clone3"}, kRefuse, kNoSuchCall});
 }
 
 }  // namespace
@@ -112,7 +125,18 @@ Result<std::string> seccomp_for_runtime(std::string_view text, const SeccompCont
   auto& rules = profile->rules;
   for (auto& rule : rules)
     if (!rule.name.empty()) rule.names.push_back(rule.name);
-  if (context.as_docker) tighten(rules, holds(context.capabilities, "CAP_SYS_ADMIN"));
+  if (context.as_docker) {
+    loosen(rules, context.capabilities);
+    tighten(rules, holds(context.capabilities, "CAP_SYS_ADMIN"));
+  }
+  // crun before 0.19 ignores defaultErrnoRet and answers EPERM, so a rule that repeats ENOSYS is needed.
+  std::erase_if(rules, [&](const SyscallRule& rule) {
+    return rule.names.empty() || !applies(rule, context) ||
+           (rule.action == profile->action && rule.error == profile->error && rule.error != kNoSuchCall);
+  });
+  if (profile->action == kRefuse && profile->error == kNoSuchCall &&
+      std::ranges::none_of(rules, [](const SyscallRule& rule) { return holds(rule.names, "clone3"); }))
+    rules.push_back({{"clone3"}, kRefuse, kNoSuchCall});
 
   json::Writer w;
   {
@@ -122,13 +146,11 @@ Result<std::string> seccomp_for_runtime(std::string_view text, const SeccompCont
         .add("architectures", profile->architectures);
     out.under("syscalls").begin_array();
     for (const auto& rule : rules)
-      if (!rule.names.empty() && applies(rule, context) &&
-          (rule.action != profile->action || rule.error != profile->error))
-        JsonMembers(w)
-            .add("names", rule.names)
-            .add("action", rule.action)
-            .add("errnoRet", rule.error)
-            .add("args", rule.args);
+      JsonMembers(w)
+          .add("names", rule.names)
+          .add("action", rule.action)
+          .add("errnoRet", rule.error)
+          .add("args", rule.args);
     w.end_array();
   }
   return w.take();

@@ -10,7 +10,7 @@ struct SeccompContext {
   std::string architecture;  // "amd64"
   Texts capabilities;        // "CAP_CHOWN"
   // Podman's default profile lets any container make user namespaces and use the kernel's keyrings. Docker's
-  // does not, and with this the result does not either.
+  // does not, but allows some calls that Podman's lacks. With this the result follows Docker.
   bool as_docker = false;
 };
 

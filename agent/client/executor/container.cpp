@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
@@ -13,6 +14,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdio>
 #include <cstring>
 
 #include "agent/client/executor/attended.h"
@@ -62,50 +64,71 @@ core::Result<std::string> user_file(int root, const std::string& path) {
   return paths::read_all(file.number(), core::limits::kImageUserFileBytesMax, path);
 }
 
-// A new volume gets its name only when it is filled and synced, as another container may want it at the same
-// time.
-core::Result<std::string> named_volume(const ContainerLaunch& container, const core::oci::Mount& mount,
-                                       int root) {
-  auto path = container.volumes + "/" + mount.source;
-  if (posix::exists(path)) return path;
-  const auto fresh = container.volumes + "/." + container.id;
-  TRY(posix::make_directories(container.volumes, 0700));
-  TRY(paths::remove_tree(fresh));
-  TRY(posix::make_directories(fresh, 0755));
-  if (const auto seed = paths::find(root, mount.target + "/.", paths::Links::in_root);
-      mount.fill && seed.ok())
-    TRY(copy_layer(paths::through(seed->number()), fresh));
-  if (const Descriptor filled(::open(fresh.c_str(), O_RDONLY | O_CLOEXEC)); ::syncfs(filled.number()) != 0)
-    return posix::failure("sync " + fresh);
-  if (::rename(fresh.c_str(), path.c_str()) != 0 && !posix::exists(path))
-    return posix::failure("rename " + fresh);
-  TRY(paths::remove_tree(fresh));
-  return path;
-}
-
-// A volume that ends with the container is its own directory, mounted again: that stays writable in a
-// read-only root, and costs no copy.
-Status make_source(const ContainerLaunch& container, core::oci::Mount& mount, int root,
-                   const std::string& spare) {
-  if (mount.type == "bind" && mount.fill && !posix::exists(mount.source))
-    return posix::make_directories(mount.source, 0755);
-  if (mount.type != "volume") return core::ok_status();
-  mount.type = "bind";
-  if (!mount.source.empty()) {
-    TRY(mount.source, named_volume(container, mount, root));
-    return core::ok_status();
-  }
-  mount.source = mount.fill ? container.bundle + spare : container.scratch + spare;
-  TRY(posix::make_directories(mount.source, 0755));
-  if (!mount.fill) return core::ok_status();
-  TRY(const auto own, paths::make_directory_in_root(root, mount.target));
-  if (::mount(paths::through(own.number()).c_str(), mount.source.c_str(), nullptr, MS_BIND, nullptr) != 0)
-    return posix::failure("mount the volume at " + mount.target);
+// An image may have links where the runtime mounts, such as a resolv.conf that leads to systemd's. Programs
+// look for /.dockerenv to learn that they run in a container.
+Status add_usual_files(int root) {
+  for (const char* name : {"dev", "proc", "sys"}) ::unlinkat(root, name, 0);  // fails for a directory
+  const auto put_file = [](int directory, const char* name) -> Status {
+    if (struct stat info{};
+        ::fstatat(directory, name, &info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(info.st_mode))
+      return core::ok_status();
+    TRY(paths::remove_tree(directory, name));
+    const auto made = paths::create_file(directory, name, 0644);
+    return made.ok() ? core::ok_status() : made.error();
+  };
+  TRY(put_file(root, ".dockerenv"));
+  if (!paths::find(root, "/etc/.", paths::Links::in_root).ok()) ::unlinkat(root, "etc", 0);
+  TRY(const auto etc, paths::make_directory_in_root(root, "/etc"));
+  for (const char* name : {"hostname", "hosts", "resolv.conf"}) TRY(put_file(etc.number(), name));
+  TRY(paths::remove_tree(etc.number(), "mtab"));
+  if (::symlinkat("/proc/mounts", etc.number(), "mtab") != 0) return posix::failure("link /etc/mtab");
   return core::ok_status();
 }
 
+// Starts take turns with a lock that no container can reach, so none sees a volume half filled.
+core::Result<Descriptor> lock_volumes(const std::string& all) {
+  TRY(auto lock, posix::open_directory(all + "/."));
+  if (::flock(lock.number(), LOCK_EX) != 0) return posix::failure("lock " + all);
+  return lock;
+}
+
+// A running container may change a shared volume, so the files are copied beside it and then moved in. They
+// cannot be moved to a volume that is a mount of its own; that gets only the owner and the mode.
+Status fill_shared_volume(const std::string& seed, const std::string& volume, const std::string& id) {
+  const auto all = paths::split_last(volume).first, fresh = all + "/." + id;
+  TRY(auto lock, lock_volumes(all));
+  if (!posix::list(volume).empty()) return core::ok_status();
+  lock = Descriptor(-1);
+  TRY(paths::remove_tree(fresh));
+  TRY(posix::make_directories(fresh, 0700));
+  TRY(copy_layer(seed, fresh));
+  TRY(const auto from, posix::open_directory(fresh));
+  TRY(const auto to, paths::open_root(volume));
+  const auto names = posix::list(fresh);
+  struct stat info {};
+  if (::fstat(from.number(), &info) != 0 || (!names.empty() && ::syncfs(from.number()) != 0))
+    return posix::failure("sync " + fresh);
+  TRY(lock, lock_volumes(all));
+  if (posix::list(volume).empty()) {
+    TRY(paths::set_owner(to.number(), {.mode = info.st_mode & 07777, .uid = info.st_uid, .gid = info.st_gid},
+                         volume));
+    for (const auto& name : names)
+      if (::renameat2(from.number(), name.c_str(), to.number(), name.c_str(), RENAME_NOREPLACE) != 0 &&
+          errno != EEXIST && errno != EXDEV)
+        return posix::failure("fill the volume " + volume);
+  }
+  return paths::remove_tree(fresh);
+}
+
+Status fill_volume(const VolumeSeed& volume, int root, const std::string& id) {
+  const auto seed = paths::find(root, volume.target + "/.", paths::Links::in_root);
+  if (!seed.ok()) return core::ok_status();
+  const auto path = paths::through(seed->number());
+  return volume.shared ? fill_shared_volume(path, volume.directory, id) : copy_layer(path, volume.directory);
+}
+
 Status write_bundle(const ContainerLaunch& container) {
-  TRY(auto plan, core::from_json<core::oci::Plan>(container.plan, {.bytes = container.plan.size()}));
+  const auto& config = container.config;
   const auto rootfs = container.bundle + "/rootfs";
   TRY(posix::make_directories(rootfs, 0755));
   TRY(const auto exact, paths::exact_path({container.bundle, ""}));
@@ -116,10 +139,15 @@ Status write_bundle(const ContainerLaunch& container) {
   core::oci::UserFiles users;
   TRY(users.passwd, user_file(root.number(), "/etc/passwd"));
   TRY(users.group, user_file(root.number(), "/etc/group"));
-  for (std::size_t i = 0; i < plan.mounts.size(); ++i)
-    TRY(make_source(container, plan.mounts[i], root.number(), "/volume-" + std::to_string(i)));
-  TRY(const auto config, core::oci::runtime_config(plan, users));
-  return posix::replace_file(container.bundle, "config.json", config, false);
+  TRY(const auto user, core::oci::resolve_user(config.user, config.groups, users));
+  TRY(add_usual_files(root.number()));
+  (void)paths::make_directory_in_root(root.number(), config.work_dir);  // it may be in a mount
+  for (const auto& volume : container.volumes) TRY(fill_volume(volume, root.number(), container.id));
+  // /dev/stdout opens the pipe again, which only its owner may do. An old crun does not see to that.
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
+    if (struct stat info{}; ::fstat(stream, &info) == 0 && S_ISFIFO(info.st_mode))
+      (void)!::fchown(stream, user.uid, user.gid);
+  return posix::replace_file(container.bundle, "config.json", core::oci::config_json(config, user), false);
 }
 
 core::Error runtime_failure(const ContainerLaunch& container) {
@@ -174,6 +202,9 @@ core::Result<int> await_runtime(const ContainerLaunch& container, int runtime) {
   const auto text = posix::read_file(container.bundle + "/pid");
   const auto pid = text.ok() ? core::parse_integer<int>(text->substr(0, text->find('\n'))) : std::nullopt;
   if (status != 0 || pid.value_or(0) <= 1) return runtime_failure(container);
+  if (!container.filter_cache.empty())  // runc leaves no such file
+    (void)!::link((container.states + "/" + container.id + "/seccomp.bpf").c_str(),
+                  container.filter_cache.c_str());
   return *pid;
 }
 

@@ -15,7 +15,7 @@ namespace agent::client::oci {
 std::string find_program(std::initializer_list<const char*> names) {
   const char* own = std::getenv("PATH");
   const auto directories =
-      std::string(own == nullptr ? "" : own) + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
+      std::string(own == nullptr ? "" : own) + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin";
   for (const char* name : names)
     for (const auto directory : core::ascii::fields(directories, ":"))
       if (auto path = std::string(directory) + "/" + name;
