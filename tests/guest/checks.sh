@@ -147,17 +147,56 @@ export HOME=/root
 part=$(cat /var/part 2>/dev/null || echo 1)
 echo $((part + 1)) >/var/part
 sync /var/part
+inside() { nomad alloc exec -i=false -job "${JOB:-boxed}" busybox "$@"; }
+profile() { cat "/proc/$(pgrep httpd)/attr/current"; }
 container() {
   ./pack_busybox.sh /srv/shell.tar
+  printf 'plugin "docker" {\n  config { allow_caps = ["all"] }\n}\n' >/etc/nomad.d/docker.hcl
+  systemctl restart nomad
+  becomes "the node is ready with more capabilities" 1 sh -c 'nomad node status | grep -c ready'
   nomad job run -detach jobs/boxed.nomad >/dev/null
   becomes "a container runs without an engine" boxed curl -s -m 5 10.0.2.15:8080
   ok "... with crun" crun "$(nomad node status -self -t '{{index .Attributes "driver.docker.runtimes"}}')"
   ok "... and its memory limit" $((32 << 20)) "$(nomad alloc exec -i=false -job boxed busybox cat /sys/fs/cgroup/memory.max)"
+  ok "... and a capability that the node allows" 1 "$((0x$(inside awk '/CapEff/ { print $2 }' /proc/self/status) >> 25 & 1))"
+  ok "... and as many open files as under Docker" 1048576 "$(inside sh -c 'ulimit -n')"
   local before
   before=$(pgrep httpd)
   systemctl restart nomad
   becomes "... which answers after a restart of the agent" here nomad alloc exec -i=false -job boxed sh -c 'echo here'
   ok "... as the same process" "$before" "$(pgrep httpd)"
+}
+
+confined() {
+  local mounts='busybox mount -t tmpfs none /local 2>/dev/null && echo mounts || echo refused'
+  ok "a container has the default AppArmor profile" "nomad-default (enforce)" "$(profile)"
+  ok "... and so has a command in it" "nomad-default (enforce)" "$(inside cat /proc/self/attr/current)"
+  ok "... which can signal its processes" 143 "$(inside sh -c 'busybox sleep 100 & kill $!; wait $!; echo $?' 2>/dev/null)"
+  ok "... and cannot mount, even with sys_admin" refused "$(inside sh -c "$mounts")"
+  sed 's/"boxed"/"free"/; s/8080/8081/; s/httpd -f -h .local/busybox sleep 1000/; s/^ *ports .*/security_opt = ["apparmor=unconfined"]/' \
+    jobs/boxed.nomad | nomad job run -detach - >/dev/null
+  JOB=free becomes "... as one without a profile can" mounts inside sh -c "$mounts"
+  ok "... which has the compiled seccomp filter of the first" "1 2" \
+    "$(grep -l seccomp_bpf_data /run/nomad-oci/*/bundles/*/config.json | wc -l) $(JOB=free inside awk '/^Seccomp:/ { print $2 }' /proc/self/status)"
+  nomad job stop -detach free >/dev/null
+}
+
+# systemd rewrites the control groups that it knows, and Debian's rules for nftables begin with "flush ruleset".
+reloads() {
+  local before
+  state() { echo "$(pgrep httpd) $(inside sh -c 'cd /sys/fs/cgroup; busybox cat memory.max cpu.weight cpuset.cpus; echo >/dev/null && echo devices' | paste -sd ' ')"; }
+  before=$(state)
+  ok "a container reads its limits" "$((32 << 20)) devices" "$(echo "$before" | awk '{ print $2, $NF }')"
+  for how in daemon-reload daemon-reexec "reload apparmor"; do
+    systemctl $how
+    ok "... and keeps them and its process through systemctl $how" "$before" "$(state)"
+  done
+  ok "... and its profile" "nomad-default (enforce)" "$(profile)"
+  for how in start reload; do
+    ok "the firewall's $how succeeds" 0 "$(systemctl "$how" nftables; echo $?)"
+    becomes "... and the container's port answers again" boxed curl -s -m 2 10.0.2.15:8080
+  done
+  ok "... from the same process" "$before" "$(state)"
 }
 
 echo "== start $part of the machine, after $(cut -d ' ' -f 1 /proc/uptime) s"
@@ -185,11 +224,14 @@ case $part in
     foreign
     secured
     container
+    confined
+    reloads
     systemctl reboot
     ;;
   4)
     becomes "after a reboot the secured cluster is there" 1 sh -c 'nomad job status example | grep -c " run  *running "'
     becomes "... with its container" boxed curl -s -m 5 10.0.2.15:8080
+    ok "... and its AppArmor profile" "nomad-default (enforce)" "$(profile)"
     ok "... and doctor finds no failure" 0 "$(nomad doctor | grep -c ^failure)"
     one_file
     echo "all checks were made"

@@ -19,6 +19,7 @@ job "boxed" {
         command = "sh"
         args    = ["-c", "trap exit TERM; echo boxed >/local/index.html; httpd -f -h /local & wait"]
         ports   = ["http"]
+        cap_add = ["sys_admin", "sys_time"]
       }
       resources { memory = 32 }
     }
