@@ -79,6 +79,8 @@ Result<std::vector<Mount>> mounts_of(const std::vector<Mount>& asked, const Imag
     if (!given.starts_with('/') || mount.target.empty())
       return invalid("the target of a mount must be an absolute path below /, not " + quoted(given));
     if (!targets.insert(mount.target).second) return invalid("two mounts have the target " + quoted(given));
+    if (mount.kind == Mount::Kind::bind && !mount.source.starts_with('/'))  // with volume_driver = "local"
+      mount.kind = Mount::Kind::volume;
     if (mount.kind == Mount::Kind::volume && !is_volume_name(mount.source))
       return invalid(quoted(mount.source) + " is not a valid volume name");
     TRY(mount.kind == Mount::Kind::tmpfs ? translate_tmpfs_options(mount) : translate_bind_options(mount));

@@ -34,7 +34,7 @@ struct RuleCondition {
 struct SyscallRule {
   Texts names;
   std::string action;
-  std::optional<std::uint32_t> error = {};
+  std::optional<std::uint32_t> errno_ret = {};
   std::vector<SyscallArgument> args = {};
   std::string name = {};  // instead of `names`, in old profiles
   RuleCondition includes = {}, excludes = {};
@@ -42,7 +42,7 @@ struct SyscallRule {
   static void fields(Visit&& visit) {
     visit("names", &SyscallRule::names);
     visit("action", &SyscallRule::action);
-    visit("errnoRet", &SyscallRule::error);
+    visit("errnoRet", &SyscallRule::errno_ret);
     visit("args", &SyscallRule::args);
     visit("name", &SyscallRule::name);
     visit("includes", &SyscallRule::includes);
@@ -60,14 +60,14 @@ struct ArchitectureEntry {
 };
 struct SeccompProfile {
   std::string action;
-  std::optional<std::uint32_t> error;
+  std::optional<std::uint32_t> errno_ret;
   Texts architectures;
   std::vector<ArchitectureEntry> map;
   std::vector<SyscallRule> rules;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("defaultAction", &SeccompProfile::action);
-    visit("defaultErrnoRet", &SeccompProfile::error);
+    visit("defaultErrnoRet", &SeccompProfile::errno_ret);
     visit("architectures", &SeccompProfile::architectures);
     visit("archMap", &SeccompProfile::map);
     visit("syscalls", &SeccompProfile::rules);
@@ -132,9 +132,10 @@ Result<std::string> seccomp_for_runtime(std::string_view text, const SeccompCont
   // crun before 0.19 ignores defaultErrnoRet and answers EPERM, so a rule that repeats ENOSYS is needed.
   std::erase_if(rules, [&](const SyscallRule& rule) {
     return rule.names.empty() || !applies(rule, context) ||
-           (rule.action == profile->action && rule.error == profile->error && rule.error != kNoSuchCall);
+           (rule.action == profile->action && rule.errno_ret == profile->errno_ret &&
+            rule.errno_ret != kNoSuchCall);
   });
-  if (profile->action == kRefuse && profile->error == kNoSuchCall &&
+  if (profile->action == kRefuse && profile->errno_ret == kNoSuchCall &&
       std::ranges::none_of(rules, [](const SyscallRule& rule) { return holds(rule.names, "clone3"); }))
     rules.push_back({{"clone3"}, kRefuse, kNoSuchCall});
 
@@ -142,14 +143,14 @@ Result<std::string> seccomp_for_runtime(std::string_view text, const SeccompCont
   {
     JsonMembers out(w);
     out.add("defaultAction", profile->action)
-        .add("defaultErrnoRet", profile->error)
+        .add("defaultErrnoRet", profile->errno_ret)
         .add("architectures", profile->architectures);
     out.under("syscalls").begin_array();
     for (const auto& rule : rules)
       JsonMembers(w)
           .add("names", rule.names)
           .add("action", rule.action)
-          .add("errnoRet", rule.error)
+          .add("errnoRet", rule.errno_ret)
           .add("args", rule.args);
     w.end_array();
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/oci/runtime.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -11,6 +12,15 @@
 #include "core/base/text/ascii.h"
 
 namespace agent::client::oci {
+namespace {
+
+// A job that has mounted a missing program has left a directory of that name.
+bool is_program(const std::string& path) {
+  struct stat info {};
+  return ::stat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode) && ::access(path.c_str(), X_OK) == 0;
+}
+
+}  // namespace
 
 std::string find_program(std::initializer_list<const char*> names) {
   const char* own = std::getenv("PATH");
@@ -18,8 +28,7 @@ std::string find_program(std::initializer_list<const char*> names) {
       std::string(own == nullptr ? "" : own) + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin";
   for (const char* name : names)
     for (const auto directory : core::ascii::fields(directories, ":"))
-      if (auto path = std::string(directory) + "/" + name;
-          path.starts_with('/') && ::access(path.c_str(), X_OK) == 0)
+      if (auto path = std::string(directory) + "/" + name; path.starts_with('/') && is_program(path))
         return path;
   return "";
 }
