@@ -184,7 +184,8 @@ inline constexpr Duration kCredentialHelperTimeMax = 30s;
 inline constexpr size_t kImageUserFileBytesMax = 16 * kMiB;
 /// Seccomp profile in `security_opt`
 inline constexpr size_t kSeccompProfileBytesMax = kMiB;
-/// Default limit of open files of a container without an engine | the agent's hard limit, at most {}
+/// Default limit of open files of a container without an engine | {}; at most the agent's hard limit if the
+/// agent lacks `CAP_SYS_RESOURCE`
 inline constexpr uint64_t kContainerOpenFilesMax = 1 << 20;  // as under Docker
 /// Response of a container engine
 inline constexpr size_t kEngineResponseBytesMax = 64 * kMiB;

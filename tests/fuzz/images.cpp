@@ -28,10 +28,10 @@ void image_documents(core::ByteView in) {
     (void)oci::choose_manifest(*manifest, "amd64");
   }
   if (const auto config = oci::parse_config(in, "arm64"); config.ok()) {
-    oci::Plan plan;
-    plan.image = *config;
     (void)oci::mounts_of({}, *config);
-    (void)oci::runtime_config(plan, {std::string(in), std::string(in)});
+    const auto user = oci::resolve_user(config->user, {}, {std::string(in), std::string(in)});
+    if (const auto encoded = oci::runtime_config({}, *config, {}); encoded.ok() && user.ok())
+      (void)oci::config_json(*encoded, *user);
   }
   oci::parse_challenge(in);
   (void)oci::seccomp_for_runtime(in, {"amd64", {}, true});

@@ -240,8 +240,8 @@ def without_engine(results: Results, crun: bool = False) -> None:
     api.wait('torn', 'running')
     host.shell('umount /run/netns/*')  # as after a crash between making the file of a namespace and mounting it
     stop(api, 'torn')
-    left = [*glob.glob(f'{host.WORK}/builtin/client/containers/*'), *glob.glob('/run/nomad-oci/*/*/*'), *glob.glob('/run/netns/*')]
-    results.equal('what ended containers have left', left, [])
+    left = [*glob.glob(f'{host.WORK}/builtin/client/containers/*'), *glob.glob('/run/nomad-oci/*/[!f]*/*'), *glob.glob('/run/netns/*')]
+    results.equal('what ended containers have left, besides compiled filters', left, [])
     results.equal('rules for their ports', re.findall('CNI-DN-.*', host.shell('iptables -t nat -S')), [])
 
 

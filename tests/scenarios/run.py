@@ -21,8 +21,9 @@ import recipes
 import removal
 import restoring
 import runner
+import runtimes
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, images, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, runtimes, images, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

@@ -14,6 +14,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/result.h"
+#include "core/oci/runtime_config.h"
 
 namespace agent::client {
 
@@ -84,15 +85,28 @@ struct CgroupLimits {
   }
 };
 
+// A volume that gets the image's files at `target` if it is empty.
+struct VolumeSeed {
+  std::string directory, target;
+  bool shared = false;  // other containers may use it
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("directory", &VolumeSeed::directory);
+    visit("target", &VolumeSeed::target);
+    visit("shared", &VolumeSeed::shared);
+  }
+};
+
 // A task that an OCI runtime starts; see container.h. The runtime makes its control group.
 struct ContainerLaunch {
   std::string runtime, states;  // the program, and its directory for all containers
   std::string id;
-  std::string bundle;               // an empty directory in memory, since the environment is written there
-  std::string scratch;              // an empty directory for what the container writes
-  std::string volumes;              // has those with a name
+  std::string bundle;   // an empty directory in memory, since the environment is written there
+  std::string scratch;  // an empty directory for what the container writes
+  std::vector<VolumeSeed> volumes;
   std::vector<std::string> layers;  // from the bottom
-  std::string plan;                 // core::oci::Plan
+  core::oci::RuntimeConfig config;
+  std::string filter_cache;  // where to keep the seccomp filter that crun compiles; empty: nowhere
   bool terminal = false, open_input = false;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -103,7 +117,8 @@ struct ContainerLaunch {
     visit("scratch", &ContainerLaunch::scratch);
     visit("volumes", &ContainerLaunch::volumes);
     visit("layers", &ContainerLaunch::layers);
-    visit("plan", &ContainerLaunch::plan);
+    visit("config", &ContainerLaunch::config);
+    visit("filter_cache", &ContainerLaunch::filter_cache);
     visit("terminal", &ContainerLaunch::terminal);
     visit("open_input", &ContainerLaunch::open_input);
   }

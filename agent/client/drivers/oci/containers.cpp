@@ -5,8 +5,7 @@
 
 #include <utility>
 
-#include "agent/client/drivers/docker/task_options.h"
-#include "agent/client/drivers/oci/plan.h"
+#include "agent/client/drivers/oci/runtime_host.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/networks/resolver.h"
 #include "agent/client/paths/remove_tree.h"
@@ -15,7 +14,10 @@
 namespace agent::client::oci {
 namespace {
 
+using NetworkKind = core::container::Network::Kind;
+
 constexpr const char* kContainerRecord = "record";
+constexpr std::size_t kFiltersKept = 64;
 
 std::string short_digest(const std::string& text, std::size_t digits) {
   return core::oci::hex_of(core::oci::digest_of(text)).substr(0, digits);
@@ -34,6 +36,7 @@ Containers::Containers(const std::string& state_dir, const NetworkOptions& netwo
       networks_(with_records(networks, run_dir_ + "/networks")) {}
 
 Containers::~Containers() {
+  (void)paths::remove_tree(run_dir_ + "/filters");
   if (!posix::list(run_dir_ + "/bundles").empty()) return;
   for (const auto& name : posix::list(run_dir_)) ::rmdir((run_dir_ + "/" + name).c_str());
   ::rmdir(run_dir_.c_str());
@@ -48,48 +51,71 @@ std::vector<std::string> Containers::command(const std::string& runtime) const {
 }
 
 core::Status Containers::write_etc(const Preparation& wanted) const {
-  const auto& network = wanted.network;
-  const bool on_host = wanted.options.network_mode == "host" ||
-                       (network.name_space.empty() && wanted.options.network_mode != "none");
+  const auto& network = wanted.spec.network;
+  const bool on_host = network.kind == NetworkKind::host;
   const auto of_node = on_host ? posix::read_file("/etc/hosts") : core::Result<std::string>(core::Error{});
-  TRY(const auto extra,
-      docker::extra_hosts_text(wanted.options, network.gateway.empty() ? "127.0.0.1" : network.gateway));
-  const auto hosts = (of_node.ok() ? *of_node : hosts_text(network.ip, network.hostname)) + extra;
+  core::model::Dns dns;
+  dns.servers = network.dns_servers;
+  dns.searches = network.dns_searches;
+  dns.options = network.dns_options;
   TRY(const auto root, paths::open_root(directory(wanted.id)));
   TRY(const auto etc, paths::make_directory(root.number(), "etc", {.mode = 0700, .uid = {}, .gid = {}}));
   const auto put = [&](const char* name, const std::string& text) {
     return paths::replace_file(etc.number(), name, text, {.mode = 0644, .uid = {}, .gid = {}});
   };
   TRY(put("hostname", network.hostname + "\n"));
-  TRY(put("hosts", hosts));
-  return put("resolv.conf", resolver_text(node_resolver(!on_host), network.dns));
+  TRY(put("hosts",
+          core::oci::hosts_file(network, wanted.ip, wanted.gateway.empty() ? "127.0.0.1" : wanted.gateway,
+                                of_node.ok() ? *of_node : "")));
+  return put("resolv.conf", resolver_text(node_resolver(!on_host), dns));
 }
 
-core::Result<ContainerLaunch> Containers::prepare(Preparation wanted) const {
+// Compiling a seccomp filter takes crun as long as all the rest of a start. The first supervisor keeps the
+// result, and later containers with the same rules are given it.
+std::string Containers::filter_cache(const Runtime& runtime, const std::string& rules) const {
+  const auto all = run_dir_ + "/filters";
+  if (rules.empty() || runtime.name != "crun" || !posix::make_directories(all, 0700).ok()) return "";
+  const auto path = all + "/" + short_digest(runtime.version + rules, 64);
+  return posix::exists(path) || posix::list(all).size() < kFiltersKept ? path : "";
+}
+
+core::Result<Prepared> Containers::prepare(Preparation wanted) const {
   const auto& id = wanted.id;
+  auto& spec = wanted.spec;
   TRY(release(id));
-  TRY(const auto plan,
-      make_plan(wanted.body, wanted.record.image.config, wanted.cgroup, directory(id) + "/etc"));
+  Prepared out;
+  auto& launch = out.launch;
+  TRY(auto host, host_facts(spec, out.remarks));
+  host.cgroup = "/nomad/" + wanted.cgroup;
+  launch.filter_cache = filter_cache(wanted.runtime, host.seccomp);
+  if (auto compiled = posix::read_file(launch.filter_cache); compiled.ok())
+    host.compiled_seccomp = std::move(*compiled);
   for (const auto& path : {directory(id), bundle(id)}) TRY(posix::make_directories(path, 0700));
-  if (wanted.ports) {
-    TRY(const auto address, networks_.set_up_container(id, *wanted.ports));
-    wanted.record.ip = wanted.network.ip = address.ip;
-    wanted.network.gateway = address.gateway;
-    wanted.network.name_space = name_space(id);
+  if (spec.network.kind == NetworkKind::own) {
+    std::vector<PortMapping> ports;
+    for (const auto& port : spec.network.ports)
+      for (std::int64_t i = 0; i < port.count; ++i)
+        ports.push_back({port.outside + i, port.inside + i, port.protocol, port.ip});
+    TRY(const auto address, networks_.set_up_container(id, ports));
+    wanted.record.ip = wanted.ip = address.ip;
+    wanted.gateway = address.gateway;
+    spec.network.name_space = networks_.container_name_space(id);
   }
   TRY(posix::replace_file(directory(id), kContainerRecord, core::to_compact_json(wanted.record), false));
   TRY(write_etc(wanted));
   TRY(wanted.pins.mount());
-  return ContainerLaunch{wanted.record.runtime,
-                         command(wanted.record.runtime).back(),
-                         id,
-                         bundle(id),
-                         directory(id),
-                         state_dir_ + "/container_volumes",
-                         std::move(wanted.layers),
-                         core::to_compact_json(plan),
-                         wanted.options.tty,
-                         wanted.options.interactive};
+  const auto& image = wanted.record.image.config;
+  TRY(launch.volumes, settle_mounts(spec, image, {directory(id), state_dir_ + "/container_volumes"}));
+  TRY(launch.config, core::oci::runtime_config(spec, image, host));
+  launch.runtime = wanted.record.runtime;
+  launch.states = command(launch.runtime).back();
+  launch.id = id;
+  launch.bundle = bundle(id);
+  launch.scratch = directory(id);
+  launch.layers = std::move(wanted.layers);
+  launch.terminal = spec.process.terminal;
+  launch.open_input = spec.process.open_stdin;
+  return out;
 }
 
 // The container's directory goes last, so that ids() has it until all is gone.

@@ -2,8 +2,8 @@
 // A container's resources on this node besides its processes: files, a network, and its runtime's state.
 // Blocking. Calls for one container must not overlap.
 //
-//   <state_dir>/containers/<id>/  record, etc/, and what the container writes
-//   /run/nomad-oci/<agent>/       bundles/<id>, networks/<id>, and a directory for each runtime
+//   <state_dir>/containers/<id>/  record, etc/, volumes without a name, and what the container writes
+//   /run/nomad-oci/<agent>/       bundles/<id>, networks/<id>, filters/, and a directory for each runtime
 #pragma once
 
 #include <optional>
@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "agent/client/alloc_dir/pinned_mounts.h"
-#include "agent/client/drivers/docker/options.h"
 #include "agent/client/drivers/oci/images/files.h"
 #include "agent/client/drivers/oci/runtime.h"
 #include "agent/client/executor/wire.h"
@@ -36,11 +35,16 @@ struct Preparation {
   std::string id;
   Record record;
   std::vector<std::string> layers;
-  std::string body, cgroup;  // see make_plan()
+  Runtime runtime;
+  std::string cgroup;  // below "nomad/"
   Pins pins;
-  docker::Options options;
-  TaskNetwork network;                            // with its hostname and DNS settings
-  std::optional<std::vector<PortMapping>> ports;  // set: it gets a network of its own
+  core::container::Spec spec;  // with a hostname
+  std::string ip, gateway;     // in its group's network
+};
+
+struct Prepared {
+  ContainerLaunch launch;
+  std::vector<std::string> remarks;  // for the task's events
 };
 
 class Containers {
@@ -51,13 +55,12 @@ class Containers {
 
   // The container's id is the same for all runs of a task.
   static std::string id_of(const core::client::TaskId& task);
-  std::string name_space(const std::string& id) const { return networks_.container_name_space(id); }
   std::string bundle(const std::string& id) const { return run_dir_ + "/bundles/" + id; }
   // The first arguments of every command of that runtime.
   std::vector<std::string> command(const std::string& runtime) const;
 
   // Releases an earlier run first. After an error, release() removes what was made.
-  core::Result<ContainerLaunch> prepare(Preparation wanted) const;
+  core::Result<Prepared> prepare(Preparation wanted) const;
   // Kills what still runs. No error if nothing is left.
   core::Status release(const std::string& id) const;
 
@@ -68,6 +71,7 @@ class Containers {
  private:
   std::string directory(const std::string& id) const { return state_dir_ + "/containers/" + id; }
   core::Status write_etc(const Preparation& wanted) const;
+  std::string filter_cache(const Runtime& runtime, const std::string& rules) const;
 
   std::string state_dir_, run_dir_;
   GroupNetworks networks_;

@@ -7,8 +7,6 @@
 #include <csignal>
 #include <utility>
 
-#include "agent/client/drivers/docker/container.h"
-#include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/inside_session.h"
 #include "agent/client/drivers/processes.h"
 #include "agent/client/drivers/session_run.h"
@@ -43,9 +41,10 @@ OciTask::~OciTask() { hub_.give_up(id_); }
 
 void OciTask::start() {
   const auto& runtime = *hub_.runtime();
-  if (spec_.run <= 1)
-    tell_client(core::client::TaskRemark{
-        spec_.id, "Driver", "Runs without a container engine, with " + runtime.name + " " + runtime.version});
+  if (spec_.run <= 1) {
+    remark("Runs without a container engine, with " + runtime.name + " " + runtime.version);
+    for (const auto& text : options_.remarks) remark(text);
+  }
   machine_.tell(Run::StartAsked{});
 }
 
@@ -91,14 +90,15 @@ void OciTask::tell_client(core::client::Input input) {
   hub_.loop().defer(lifetime_.guard([tell = tell_, input = std::move(input)] { tell(input); }));
 }
 
+void OciTask::remark(const std::string& text) {
+  tell_client(core::client::TaskRemark{spec_.id, "Driver", text});
+}
+
 void OciTask::fetch_image(core::CallId call) {
   auto wanted = docker::wanted_image(spec_, options_, settings_);
   if (!wanted.ok()) return machine_.tell_soon(Run::Replied{call, wanted.error()});
   step_ = hub_.images().get(
-      std::move(*wanted),
-      [this](const std::string& text) {
-        tell_client(core::client::TaskRemark{spec_.id, "Driver", text});
-      },
+      std::move(*wanted), [this](const std::string& text) { remark(text); },
       [this, call](const core::Result<images::ImageStore::Held>& image) {
         step_.reset();
         if (!image.ok()) return machine_.tell(Run::Replied{call, image.error()});
@@ -107,57 +107,39 @@ void OciTask::fetch_image(core::CallId call) {
       });
 }
 
-// The request names the network as Podman's does, which can join a namespace by its file.
 core::Result<Preparation> OciTask::preparation() {
+  using Kind = core::container::Network::Kind;
   Preparation out{id_,
                   {*image_, hub_.runtime()->program, spec_.dirs.control},
                   {},
-                  {},
+                  *hub_.runtime(),
                   cgroup_name(spec_.id),
                   Pins(spec_.dirs.alloc(), spec_.id.task),
-                  options_,
-                  spec_.network,
+                  {},
+                  {},
                   {}};
   for (const auto& digest : image_->layers) out.layers.push_back(hub_.images().files().layer(digest));
-  auto& network = out.network;
-  auto joins = options_.network_mode;
-  if (docker::is_in_group_network(spec_, options_)) {
-    if (auto remark = docker::overridden_options(spec_, options_)) tell_client(std::move(*remark));
-    joins = "ns:" + network.name_space;
-    network.hostname = docker::group_hostname(spec_);
-  } else {
-    network = {};
-    network.dns = docker::dns_of(spec_, options_);
-    network.hostname = !options_.hostname.empty() ? options_.hostname
-                       : joins == "host"          ? node_hostname()
-                                                  : id_.substr(0, 12);
-    if (joins != "host" && joins != "none") {
-      joins = "ns:" + hub_.containers().name_space(id_);
-      TRY(const auto published, docker::published_ports(spec_, options_));
-      out.ports.emplace();
-      for (const auto& port : published)
-        for (const char* protocol : {"tcp", "udp"})
-          out.ports->push_back({port.outside, port.inside, protocol, port.ip});
-    }
+  TRY(out.spec, docker::container_spec(spec_, options_, settings_, out.pins));
+  auto& network = out.spec.network;
+  if (network.kind == Kind::other)
+    return core::Error{core::Errc::unsupported,
+                       "network_mode " + core::quoted(network.mode) + " needs a container engine"};
+  if (network.kind == Kind::group) {
+    out.ip = spec_.network.ip;
+    out.gateway = spec_.network.gateway;
   }
-  auto spec = spec_;
-  spec.network = {};
-  spec.network.hostname = network.hostname;
-  TRY(out.body, docker::create_body({.spec = spec,
-                                     .options = options_,
-                                     .settings = settings_,
-                                     .image = image_->name,
-                                     .joins = joins,
-                                     .podman = true,
-                                     .pins = out.pins}));
+  if (network.hostname.empty())
+    network.hostname = network.kind == Kind::host || out.spec.rights.uts_mode == "host" ? node_hostname()
+                                                                                        : id_.substr(0, 12);
   return out;
 }
 
 void OciTask::prepare(core::CallId call) {
   auto wanted = preparation();
-  const auto prepared = [this, call](core::Result<ContainerLaunch> container) {
+  const auto prepared = [this, call](core::Result<Prepared> container) {
     if (!container.ok()) return machine_.tell_soon(Run::Replied{call, container.error()});
-    prepared_ = std::move(*container);
+    for (const auto& text : container->remarks) remark(text);
+    prepared_ = std::move(container->launch);
     const auto go = [this, call] { machine_.tell(Run::Replied{call, core::ok_status()}); };
     step_ = spec_.await_launch(go);
     if (!step_) go();
@@ -175,7 +157,7 @@ void OciTask::launch() {
   auto order = supervision_of(spec_);
   order.cgroup = cgroup_name(spec_.id);
   order.container = std::exchange(prepared_, std::nullopt);
-  if (!settings_.collect_logs || options_.logging.type == "none") order.log_files_max = 0;
+  if (!settings_.collect_logs || options_.spec.engine.logging.type == "none") order.log_files_max = 0;
   record_ = hub_.containers().record(id_);
   order.kill_signal = stop_signal(order.kill_signal);
   supervised_ = Supervised::start(hub_.loop(), hub_.launcher(), spec_.id, std::move(order), to_machine());
@@ -212,12 +194,11 @@ ReadUse OciTask::use() const { return running() ? supervised_->use() : nullptr; 
 // Addresses on the bridge work only on this node, so services do not advertise them.
 std::optional<TaskAddress> OciTask::address() const {
   if (!running() || !record_) return std::nullopt;
-  if (options_.network_mode == "host")
+  if (options_.spec.network.kind == core::container::Network::Kind::host)
     return TaskAddress{.ip = spec_.env.replace("${attr.unique.network.ip-address}")};
   if (record_->ip.empty()) return std::nullopt;
   TaskAddress out{.ip = record_->ip};
-  if (const auto ports = docker::published_ports(spec_, options_); ports.ok())
-    for (const auto& port : *ports) out.ports[port.label] = static_cast<std::uint16_t>(port.inside);
+  out.ports = docker::ports_inside(spec_, options_);
   return out;
 }
 

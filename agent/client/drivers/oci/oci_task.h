@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/oci/hub.h"
 #include "agent/client/drivers/supervised.h"
 #include "core/client/container/oci_run.h"
@@ -47,6 +48,7 @@ class OciTask final : public RunningTask {
   int stop_signal(int own) const;
   Tell to_machine();
   void tell_client(core::client::Input input);
+  void remark(const std::string& text);
   bool running() const { return machine_.machine().running(); }
 
   Hub& hub_;

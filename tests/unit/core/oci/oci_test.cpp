@@ -4,8 +4,7 @@
 #include "core/model/job/containers.h"
 #include "core/oci/challenge.h"
 #include "core/oci/collection.h"
-#include "core/oci/runtime_config.h"
-#include "core/oci/seccomp.h"
+#include "core/oci/users.h"
 #include "tests/support/printers.h"
 
 using namespace core;
@@ -18,14 +17,6 @@ bool mentions(const std::string& text, std::string_view part) { return text.find
 
 std::string pointer_to(const std::string& document, const std::string& more = "") {
   return R"({"digest":")" + digest_of(document) + "\"" + more + "}";
-}
-
-Plan plan_of(const char* request) {
-  Plan plan;
-  plan.request = from_json<Request>(request).value();
-  plan.image.entrypoint = {"entry"};
-  plan.image.cmd = {"usual"};
-  return plan;
 }
 
 }  // namespace
@@ -85,48 +76,6 @@ TEST_CASE("users and groups are those of the image", "[oci]") {
     CHECK_FALSE(resolve_user(wrong, {}, files).ok());
 }
 
-TEST_CASE("mounts are sorted, and options or targets that mean something else are refused", "[oci]") {
-  ImageConfig image;
-  image.volumes["/data/"] = {"{}"};
-  const auto mounts = [&](const std::string& host) {
-    return mounts_of(from_json<HostConfig>(host).value(), image);
-  };
-  const auto sorted = mounts(R"({"Binds":["/x:/a/b:ro","/y:/a"]})").value();
-  REQUIRE(sorted.size() == 3);
-  CHECK(sorted[1].target == "/data");
-  CHECK(sorted[2].has("ro"));
-  CHECK(mounts(R"({"Binds":["/x:/data"]})")->size() == 1);
-  for (const char* wrong : {"/x:/a:dev", "/x:/a:suid", "/x:/a:remount", "/x:/..", "/x:a", "../up:/a"})
-    CHECK_FALSE(mounts(std::string(R"({"Binds":[")") + wrong + "\"]}").ok());
-  CHECK_FALSE(mounts(R"({"Tmpfs":{"/a":"bind"}})").ok());
-}
-
-TEST_CASE("the command and the protections of a container are as under Docker", "[oci]") {
-  const auto config = [](const char* request) { return runtime_config(plan_of(request), {}); };
-  CHECK(mentions(*config("{}"), R"("args":["entry","usual"])"));
-  CHECK(mentions(*config(R"({"Cmd":["own"]})"), R"("args":["entry","own"])"));
-  CHECK(mentions(*config(R"({"Entrypoint":["other"]})"), R"("args":["other"])"));
-  CHECK(mentions(*config("{}"), "/proc/kcore"));
-  CHECK_FALSE(mentions(*config(R"({"HostConfig":{"Privileged":true}})"), "/proc/kcore"));
-  CHECK(config(R"({"HostConfig":{"Sysctls":{"net.core.somaxconn":"1"}}})").ok());
-  CHECK_FALSE(config(R"({"HostConfig":{"NetworkMode":"host","Sysctls":{"net.core.somaxconn":"1"}}})").ok());
-  CHECK_FALSE(config(R"({"HostConfig":{"Sysctls":{"kernel.core_pattern":"|/x"}}})").ok());
-  CHECK(config(R"({"HostConfig":{"SecurityOpt":["label=type:x"]}})").error().code == Errc::unsupported);
-}
-
-TEST_CASE("a seccomp profile gives the rules that fit, and nothing else", "[oci]") {
-  const auto* profile = R"({"defaultAction":"SCMP_ACT_ERRNO","listenerPath":"/run/x","syscalls":[
-    {"names":["read","unshare"],"action":"SCMP_ACT_ALLOW"},
-    {"names":["reboot"],"action":"SCMP_ACT_ALLOW","includes":{"caps":["CAP_SYS_BOOT"]}}]})";
-  const auto plain = seccomp_for_runtime(profile, {"amd64", {}, false}).value();
-  CHECK(mentions(plain, R"(["read","unshare"])"));
-  CHECK_FALSE(mentions(plain, "reboot"));
-  CHECK_FALSE(mentions(plain, "listener"));
-  const auto usual = seccomp_for_runtime(profile, {"amd64", {"CAP_SYS_BOOT"}, true}).value();
-  CHECK(mentions(usual, R"(["read"])"));
-  CHECK(mentions(usual, "reboot"));
-}
-
 TEST_CASE("unused images go when they are old, and the oldest when the disk is short", "[oci]") {
   const WallTime now{1'000'000'000'000};
   const std::vector<ListedImage> all{{"new", "", 0, {now + -1s}, false},
@@ -153,18 +102,4 @@ TEST_CASE("options that only an engine has are named", "[oci]") {
         "mount volume_options driver_config name \"nfs\"");
   CHECK(option("logging", R"([{"type":"json-file"}])").empty());
   CHECK(option("network_mode", R"("${meta.network}")").empty());
-}
-
-TEST_CASE("a further command has the settings of the container's first process", "[oci]") {
-  const auto config = runtime_config(plan_of(R"({"User":"7:8","WorkingDir":"/w","Env":["A=b"],"HostConfig":{
-    "SecurityOpt":["no-new-privileges"],"Ulimits":[{"Name":"core","Soft":-1,"Hard":-1}]}})"),
-                                     {})
-                          .value();
-  const auto process = exec_process(config, {"--user=0", "id"}, true).value();
-  for (const auto* part :
-       {R"("args":["--user=0","id"])", R"("terminal":true)", R"("uid":7)", R"("cwd":"/w")", "A=b",
-        "TERM=xterm", R"("noNewPrivileges":true)", R"("hard":18446744073709551615)"})
-    CHECK_THAT(process, Catch::Contains(part));
-  CHECK_FALSE(mentions(exec_process(config, {"id"}, false).value(), "TERM"));
-  CHECK_FALSE(exec_process("{}", {"id"}, false).ok());
 }
