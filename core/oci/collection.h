@@ -2,6 +2,7 @@
 // Chooses the images that a node removes.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@ struct ListedImage {
   std::uint64_t bytes = 0;  // unpacked, with the layers that it shares
   Timestamp last_used;
   bool in_use = false;
+  std::set<std::string> namespaces = {};  // whose tasks are known to have used it; not in the JSON
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &ListedImage::name);

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/client/images/image_keeper.h"
+
+#include <algorithm>
+
+namespace core::client::images {
+namespace {
+
+using From = Wanted::From;
+
+// A task keeps only its last ten events.
+constexpr Duration kFirstProgress = 5s, kNextProgress = 2min;
+constexpr Duration kCollectEvery = 30s;
+constexpr unsigned kPullRetries = 2;
+
+// A registry that limits its rate (Errc::busy) is left alone until the task's next start.
+bool may_pass(const Error& error) { return error.code == Errc::unavailable || error.code == Errc::rejected; }
+
+std::string announcement(const Wanted& wanted) {
+  return (wanted.from == From::archive ? "Loading image " : "Downloading image ") + wanted.name;
+}
+
+}  // namespace
+
+Output ImageKeeper::step(const Input& input, Now now) {
+  now_ = now;
+  std::visit([this](const auto& in) { on(in); }, input);
+  for (auto it = pulls_.begin(); it != pulls_.end();) {
+    auto& pull = it->second;
+    if (!pull.waiters.empty()) look_at(pull);
+    if (pull.waiters.empty() && pull.call != 0) outbox_.cancel(pull.call);
+    it = pull.waiters.empty() ? pulls_.erase(it) : std::next(it);
+  }
+  collect();
+  out_.calls = outbox_.take();
+  return std::exchange(out_, {});
+}
+
+std::optional<Instant> ImageKeeper::next_deadline() const {
+  auto next = collect_at_;
+  for (const auto& [key, pull] : pulls_) {
+    for (const auto& [ticket, waiter] : pull.waiters) next = earlier(next, timeout_of(pull, waiter));
+    if (pull.stage == Stage::pausing) next = earlier(next, pull.retry_at);
+    if (pull.stage != Stage::fetching) continue;
+    if (!pull.progress.empty()) next = earlier(next, pull.report_at);
+    if (settings_.stall_timeout > Duration::zero() && pull.wanted.from != From::archive)
+      next = earlier(next, pull.heard_at + settings_.stall_timeout);
+  }
+  return next;
+}
+
+// ---- users ---------------------------------------------------------------------------------------
+
+void ImageKeeper::on(const Want& in) {
+  const auto& wanted = in.wanted;
+  const Key key{wanted.name, wanted.from, wanted.login, wanted.from == From::archive ? in.ticket : 0};
+  auto& pull = pulls_.try_emplace(key, Pull{wanted}).first->second;
+  pull.waiters.emplace(in.ticket, Waiter{wanted.timeout, now_.at});
+  if (pull.began) out_.remarks.emplace_back(in.ticket, announcement(wanted));
+}
+
+void ImageKeeper::on(const Release& in) {
+  for (auto& [key, pull] : pulls_) pull.waiters.erase(in.ticket);
+  const auto held = held_.extract(in.ticket);
+  if (!held) return;
+  const auto& image = out_.used.emplace_back(std::move(held.mapped()));
+  if (const auto own = fetched_.find({image.name, image.id}); own != fetched_.end()) own->second = now_.wall;
+}
+
+void ImageKeeper::hold(Ticket ticket, const Image& image) {
+  held_.emplace(ticket, image);
+  out_.used.push_back(image);
+  if (image.fetched && settings_.removes) fetched_[{image.name, image.id}] = now_.wall;
+}
+
+// ---- pulls ---------------------------------------------------------------------------------------
+
+// Sets the stage and makes its call.
+void ImageKeeper::enter(Pull& pull, Stage stage) {
+  pull.stage = stage;
+  const auto ticket = pull.waiters.begin()->first;
+  pull.call = stage == Stage::fetching ? outbox_.call(Fetch{ticket}) : outbox_.call(Find{ticket});
+  pull.heard_at = now_.at;
+  if (stage != Stage::fetching || pull.began) return;
+  pull.began = now_.at;
+  pull.report_at = now_.at + kFirstProgress;
+  say(pull, announcement(pull.wanted));
+}
+
+void ImageKeeper::on(const Progress& in) {
+  for (auto& [key, pull] : pulls_)
+    if (pull.call == in.call) {
+      pull.heard_at = now_.at;
+      pull.progress = in.text;
+    }
+}
+
+void ImageKeeper::on(const Replied& in) {
+  if (in.call == collecting_ && !removing_) return on_surveyed(in.as<Stock>());
+  if (in.call == collecting_)
+    return end_collection(in.result.ok() ? Result<Listing>(*removing_) : in.result.error());
+  for (auto& [key, pull] : pulls_)
+    if (pull.call == in.call) on_reply(pull, in.as<Image>());
+}
+
+void ImageKeeper::on_reply(Pull& pull, const Result<Image>& image) {
+  pull.call = 0;
+  const auto from = pull.wanted.from;
+  const bool missing = !image.ok() && image.error().code == Errc::not_found;
+  if (pull.stage == Stage::finding) return missing ? enter(pull, Stage::fetching) : finish(pull, image);
+  if (pull.stage == Stage::falling_back) {
+    if (image.ok())
+      say(pull, "Image " + pull.wanted.name + " was not found in a registry: using the copy on this node");
+    return finish(pull, missing ? Result<Image>(pull.missing) : image);
+  }
+  // The image may have been built on this node.
+  if (missing && (from == From::node || from == From::registry)) {
+    pull.missing = image.error();
+    return enter(pull, Stage::falling_back);
+  }
+  if (image.ok() || from == From::archive || !may_pass(image.error()) ||
+      pull.retry.failures() == kPullRetries)
+    return finish(pull, image);
+  pull.stage = Stage::pausing;
+  pull.retry_at = now_.at + pull.retry.next();
+}
+
+// Each waiter has its own timeout, which counts from when it waits for a pull.
+std::optional<Instant> ImageKeeper::timeout_of(const Pull& pull, const Waiter& waiter) const {
+  if (!pull.began || waiter.timeout <= Duration::zero()) return std::nullopt;
+  return std::max(*pull.began, waiter.since) + waiter.timeout;
+}
+
+void ImageKeeper::look_at(Pull& pull) {
+  std::erase_if(pull.waiters, [&](const auto& one) {
+    const auto end = timeout_of(pull, one.second);
+    if (!end || *end > now_.at) return false;
+    fail(pull, one.first,
+         {Errc::timeout,
+          "the pull took longer than image_pull_timeout (" + format_duration(one.second.timeout) + ")"});
+    return true;
+  });
+  if (pull.waiters.empty()) return;
+  if (pull.stage == Stage::queued && !(removing_ && overlaps(pull, *removing_)))
+    enter(pull, pull.wanted.from == From::node ? Stage::finding : Stage::fetching);
+  if (pull.stage == Stage::pausing && pull.retry_at <= now_.at) enter(pull, Stage::fetching);
+  if (pull.stage != Stage::fetching) return;
+  const auto stall = settings_.stall_timeout;
+  if (stall > Duration::zero() && pull.wanted.from != From::archive && pull.heard_at + stall <= now_.at)
+    return finish(pull, Error{Errc::timeout, "image pull made no progress for " + format_duration(stall)});
+  if (pull.progress.empty() || pull.report_at > now_.at) return;
+  pull.report_at = now_.at + kNextProgress;
+  say(pull, "Pulling image " + pull.wanted.name + ": " + pull.progress);
+}
+
+void ImageKeeper::say(const Pull& pull, const std::string& text) {
+  for (const auto& [ticket, waiter] : pull.waiters) out_.remarks.emplace_back(ticket, text);
+}
+
+void ImageKeeper::fail(const Pull& pull, Ticket ticket, const Error& error) {
+  const auto* verb = pull.wanted.from == From::archive ? "Failed to load " : "Failed to pull ";
+  out_.found.emplace_back(ticket, within(verb + pull.wanted.name, error));
+}
+
+// step() erases the pull, which has no waiters left.
+void ImageKeeper::finish(Pull& pull, Result<Image> image) {
+  if (image.ok()) image->fetched |= fetched_.contains({image->name, image->id});
+  for (const auto& [ticket, waiter] : std::exchange(pull.waiters, {})) {
+    if (!image.ok()) {
+      fail(pull, ticket, image.error());
+      continue;
+    }
+    hold(ticket, *image);
+    out_.found.emplace_back(ticket, image);
+  }
+}
+
+// ---- removal -------------------------------------------------------------------------------------
+
+Listing ImageKeeper::with_holders(Listing images) const {
+  for (auto& listed : images)
+    for (const auto& [ticket, image] : held_)
+      listed.in_use |= listed.name == image.name && listed.digest == image.id;
+  return images;
+}
+
+// The name of the image in an archive is known only after it is loaded.
+bool ImageKeeper::overlaps(const Pull& pull, const Listing& removed) const {
+  return settings_.own_store || std::ranges::any_of(removed, [&](const oci::ListedImage& image) {
+           return pull.wanted.from == From::archive || pull.wanted.name == image.name;
+         });
+}
+
+void ImageKeeper::collect() {
+  const bool due = collect_at_ && *collect_at_ <= now_.at;
+  if (due) collect_at_.reset();
+  if (collecting_ != 0) return;
+  if (due || prunes_asked_ > 0) {
+    prunes_begun_ = std::exchange(prunes_asked_, 0);
+    collecting_ = outbox_.call(Survey{});
+  } else if (!collect_at_ && (settings_.own_store || !fetched_.empty())) {
+    collect_at_ = now_.at + std::clamp<Duration>(settings_.removal_delay, 1s, kCollectEvery);
+  }
+}
+
+void ImageKeeper::on_surveyed(const Result<Stock>& stock) {
+  if (!stock.ok()) return end_collection(stock.error());
+  if (settings_.own_store && !pulls_.empty())
+    return end_collection(Error{
+        Errc::busy, "cannot remove unused images while an image is being pulled; try again after the pull"});
+  auto all = stock->images;
+  for (const auto& [image, last_used] : fetched_)
+    all.push_back({.name = image.first, .digest = image.second, .last_used = {last_used}});
+  for (auto& image : all)
+    for (const auto& [key, pull] : pulls_) image.in_use |= overlaps(pull, {image});
+  const bool disk_short = settings_.removes && stock->disk_short;
+  const auto delay = prunes_begun_ > 0   ? Duration::zero()
+                     : settings_.removes ? settings_.removal_delay
+                                         : Duration::max();
+  Remove request{oci::images_to_remove(with_holders(std::move(all)), now_.wall, delay, disk_short),
+                 {},
+                 disk_short || delay == Duration::zero()};
+  for (const auto& [ticket, image] : held_) request.held.push_back(image);
+  removing_ = request.images;
+  collecting_ = outbox_.call(std::move(request));
+}
+
+// A failed removal is repeated with the next collection.
+void ImageKeeper::end_collection(const Result<Listing>& removed) {
+  if (removed.ok())
+    for (const auto& image : with_holders(*removed))
+      if (!image.in_use) fetched_.erase({image.name, image.digest});
+  for (; prunes_begun_ > 0; --prunes_begun_) out_.pruned.push_back(removed);
+  collecting_ = 0;
+  removing_.reset();
+}
+
+}  // namespace core::client::images
