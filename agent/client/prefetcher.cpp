@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/prefetcher.h"
 
-#include "core/base/limits.h"
-#include "core/base/text/utf8.h"
-
 namespace agent::client {
 
 namespace cc = core::client;
@@ -23,63 +20,40 @@ Prefetcher::ReadJob job_reader(Gateway& servers, const core::model::Node& node) 
   };
 }
 
-void Prefetcher::begin(const cc::Prefetch& order) {
-  if (!parts_.read_job) return;
-  parts_.read_job(order.alloc->job_key(),
-                  runs_[order.alloc->id].lifetime.guard(
-                      [this, order](const core::Result<core::model::JobPtr>& job) { on_job(order, job); }));
+Prefetcher::Prefetcher(net::uv::Loop& loop, Parts parts)
+    : parts_(std::move(parts)), machine_(loop, [this](Machine::Output& out) { carry_out(out); }) {}
+
+void Prefetcher::carry_out(Machine::Output& out) {
+  for (const auto call : out.dropped) rehearsals_.erase(call);
+  for (const auto& call : out.started)
+    std::visit([&](const auto& request) { start(call.id, request); }, call.request);
+  for (auto& ended : out.ended) parts_.tell(std::move(ended));
 }
 
-void Prefetcher::on_job(const cc::Prefetch& order, const core::Result<core::model::JobPtr>& job) {
-  const auto id = order.alloc->id;
-  if (!job.ok()) return parts_.tell(cc::PrefetchEnded{id, {0, job.error().detail}, true});
-  const auto index = (*job)->job_modify_index;
-  auto& run = runs_.at(id);
-  if (index.value == order.done || index == order.alloc->job->job_modify_index ||
-      (run.alloc && run.alloc->job->job_modify_index >= index))
-    return;
-  auto next = *order.alloc;
-  next.job = *job;
-  next.job_version = (*job)->version;
-  run.alloc = std::make_shared<const core::model::Allocation>(std::move(next));
-  run.next = 0;
-  run.step.reset();
-  run.lifetime.renew();
-  advance(id);
+void Prefetcher::start(core::CallId call, const Machine::ReadJob& request) {
+  parts_.read_job(request.job, machine_.reply_to<Machine::Replied>(call));
 }
 
-void Prefetcher::advance(const core::AllocId& id) {
-  auto& run = runs_.at(id);
-  const auto* group = run.alloc->job->group(run.alloc->task_group);
-  // The callback runs in the next turn of the loop, because the step that calls this is destroyed then.
-  const auto done = run.lifetime.guard([this, id](const std::optional<SetupFailure>& failure) {
-    loop_.defer(
-        runs_.at(id).lifetime.guard([this, id, failure] { failure ? finish(id, failure) : advance(id); }));
-  });
-  for (run.step.reset(); !run.step; ++run.next) {
-    if (group == nullptr || run.next == 2 * group->tasks.size()) return finish(id, std::nullopt);
-    const auto& task = group->tasks[run.next / 2].name;
-    auto spec = parts_.spec_of(run.alloc, task);
-    spec.prefetching = true;
-    SetupOutlets outlets{.tell = [](const std::string&, const std::string&) {}, .done = done};
-    if (run.next % 2 == 0)
-      run.step = parts_.fetch_artifacts(spec, std::move(outlets));
-    else if (auto* driver = parts_.driver_of(run.alloc, task))
-      run.step = driver->prefetch(std::move(spec), std::move(outlets));
-  }
-}
-
-void Prefetcher::finish(const core::AllocId& id, const std::optional<SetupFailure>& failure) {
-  auto& run = runs_.at(id);
-  const cc::PrefetchEnded ended{
-      id,
-      {run.alloc->job->job_modify_index.value,
-       failure ? core::utf8::repaired(failure->error.detail.substr(0, core::limits::kPrefetchErrorBytesMax))
-               : ""},
-      failure && failure->recoverable};
-  run.step.reset();
-  run.alloc.reset();
-  parts_.tell(ended);
+void Prefetcher::start(core::CallId call, const Machine::Rehearse& request) {
+  std::shared_ptr<TaskSpec> spec;
+  for (const auto& [id, earlier] : rehearsals_)
+    if (earlier.spec->alloc == request.alloc && earlier.spec->id.task == request.task) spec = earlier.spec;
+  if (!spec) spec = std::make_shared<TaskSpec>(parts_.spec_of(request.alloc, request.task));
+  spec->prefetching = true;
+  // The reply comes in the next turn of the loop, because it may destroy the work that calls this.
+  const auto done = [this, call](const std::optional<SetupFailure>& failure) {
+    const auto outcome =
+        failure ? Machine::Outcome{failure->error, failure->recoverable} : Machine::Outcome{};
+    machine_.tell_soon(Machine::Replied{call, {outcome}});
+  };
+  const SetupOutlets outlets{.tell = [](const std::string&, const std::string&) {}, .done = done};
+  auto& rehearsal = rehearsals_[call] = {spec, nullptr};
+  if (const auto make = parts_.steps.find(request.what); make != parts_.steps.end())
+    rehearsal.work = make->second(*spec, outlets);
+  else if (auto* driver = parts_.driver_of(request.alloc, request.task);
+           driver != nullptr && request.what == cc::StartStep::driver)
+    rehearsal.work = driver->prefetch(*spec, outlets);
+  if (!rehearsal.work) done(std::nullopt);
 }
 
 }  // namespace agent::client

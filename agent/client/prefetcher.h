@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out core::client::Prefetch: reads the job's newest version from the servers, and fetches the images
-// and artifacts of the allocation's group, one after another. Images go to their engine; artifacts stay in
-// the control directories of the old tasks, from where the new ones take them.
+// Carries out the requests of core::client::Prefetches. Images go to their back end; artifacts stay in the
+// control directories of the old tasks, from where the new ones take them.
 #pragma once
 
 #include "agent/client/task_start.h"
 #include "agent/gateway.h"
+#include "core/client/start/prefetches.h"
+#include "net/uv/step_driver.h"
 
 namespace agent::client {
 
@@ -14,32 +15,33 @@ class Prefetcher {
   using ReadJob = std::function<void(const core::model::JobKey&, net::uv::Done<core::model::JobPtr>)>;
   struct Parts {
     ReadJob read_job;
-    MakeStep fetch_artifacts;
+    StartSteps steps;  // those that can be rehearsed
     // Returns the driver of a task of this allocation, which has the new job. Null: the node does not have
     // the driver.
     std::function<Driver*(const core::model::AllocPtr&, const std::string& task)> driver_of;
     std::function<TaskSpec(const core::model::AllocPtr&, const std::string& task)> spec_of;
     Tell tell;
   };
-  Prefetcher(net::uv::Loop& loop, Parts parts) : loop_(loop), parts_(std::move(parts)) {}
+  Prefetcher(net::uv::Loop& loop, Parts parts);
 
-  void begin(const core::client::Prefetch& order);
-  void cancel(const core::AllocId& alloc) { runs_.erase(alloc); }
+  void begin(const core::client::Prefetch& order) {
+    if (parts_.read_job) machine_.tell(order);
+  }
+  void cancel(const core::AllocId& alloc) { machine_.tell(core::client::ReleaseAlloc{alloc}); }
 
  private:
-  struct Run {
-    core::model::AllocPtr alloc;  // null until the job is read
-    std::size_t next = 0;         // two steps for each task
-    std::unique_ptr<SetupStep> step;
-    net::uv::Lifetime lifetime;
+  using Machine = core::client::Prefetches;
+  struct Rehearsal {
+    std::shared_ptr<TaskSpec> spec;  // shared by the steps of a task
+    std::unique_ptr<SetupStep> work;
   };
-  void on_job(const core::client::Prefetch& order, const core::Result<core::model::JobPtr>& job);
-  void advance(const core::AllocId& id);
-  void finish(const core::AllocId& id, const std::optional<SetupFailure>& failure);
+  void carry_out(Machine::Output& out);
+  void start(core::CallId call, const Machine::ReadJob& request);
+  void start(core::CallId call, const Machine::Rehearse& request);
 
-  net::uv::Loop& loop_;
   Parts parts_;
-  std::map<core::AllocId, Run> runs_;
+  std::map<core::CallId, Rehearsal> rehearsals_;
+  net::uv::StepDriver<Machine> machine_;
 };
 
 // Reads jobs with this node's credentials. `servers` must outlive the result.
