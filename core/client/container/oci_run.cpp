@@ -33,6 +33,12 @@ void OciRun::on(const AbortStart&) {
 
 void OciRun::on(const SupervisorEvent& in) {
   if (stage_ != Stage::supervised) return;
+  if (const auto* exited = std::get_if<TaskExited>(&in.report)) {
+    // As with an engine, also if the container's first process has outlived the kill.
+    auto report = *exited;
+    if (report.result.oom_killed && report.result.error.empty()) report.result.error = "OOM Killed";
+    return end(std::move(report));
+  }
   if (!std::holds_alternative<TaskStarted>(in.report) && !std::holds_alternative<TaskAttached>(in.report))
     return end(in.report);
   out_.began_to_run = began_ = true;
