@@ -1,30 +1,19 @@
 // SPDX-License-Identifier: MPL-2.0
-// The images that tasks need: finds, pulls or loads them, and removes them some time after the last task that
-// used them.
-//
-// Tasks that need the same image at the same time share one pull. Only images that were pulled for a task are
-// removed.
+// Runs core::client::images::ImageKeeper for one back end, and finds the logins for its pulls.
 #pragma once
 
-#include <functional>
-#include <map>
-#include <memory>
-#include <optional>
-#include <set>
-#include <string>
-#include <vector>
+#include <deque>
 
-#include "agent/client/drivers/docker/engine.h"
+#include "agent/client/driver.h"
 #include "agent/client/drivers/docker/images/image_name.h"
 #include "agent/client/drivers/docker/images/logins.h"
-#include "agent/client/drivers/docker/images/pull_progress.h"
-#include "agent/config/drivers/docker.h"
-#include "core/base/log.h"
-#include "net/uv/lifetime.h"
+#include "core/client/images/image_keeper.h"
 #include "net/uv/pipe.h"
-#include "net/uv/timer.h"
+#include "net/uv/step_driver.h"
 
 namespace agent::client::docker {
+
+namespace keeper = core::client::images;
 
 class Images {
  public:
@@ -35,65 +24,60 @@ class Images {
     core::Duration timeout{};
     std::optional<Login> login;  // from the task's configuration
     bool may_lack_login = false;
+    std::string ns = {}, control_dir = {};  // of the task
   };
-  struct Found {
-    std::string id, name;
-    bool fetched = false;  // it was pulled for a task
+  using Say = std::function<void(const std::string&)>;  // progress messages
+  // The image is not removed while a copy of this exists.
+  using Held = std::shared_ptr<const keeper::Image>;
+
+  // Carries out the requests of core/client/images/io.h. Callbacks may be called at once. Destroying a
+  // result, which may be null, cancels the work.
+  class BackEnd {
+   public:
+    using Found = net::uv::Done<keeper::Image>;
+    virtual ~BackEnd() = default;
+    virtual std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) = 0;
+    // `wanted.login` is the task's or the node's.
+    virtual std::unique_ptr<SetupStep> fetch(const Wanted& wanted, Say progress, Found done) = 0;
+    virtual keeper::Stock survey() const { return {}; }
+    virtual std::unique_ptr<SetupStep> remove(const keeper::Remove& request,
+                                              net::uv::Done<core::Unit> done) = 0;
+    virtual void note_use(const std::string& /*name*/) const {}
   };
-  using Ticket = std::uint64_t;
-  using Say = std::function<void(const std::string&)>;  // progress messages for the task's events
 
-  Images(net::uv::Loop& loop, Engine& engine, const config::DockerSettings& settings, core::Logger logger)
-      : loop_(loop), engine_(engine), settings_(settings), log_(logger), logins_(loop, settings) {}
+  // `back_end` and `settings` must outlive the object. `own_store`: see ImageKeeper::Settings.
+  Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSettings& settings, bool own_store);
 
-  // Errc::not_found and denied mean that a retry does not help.
-  Ticket get(Wanted wanted, Say say, net::uv::Done<Found> done);
-  // Stops waiting for that image. A pull that no task waits for is cancelled.
-  void give_up(Ticket ticket);
-
-  // Call use() when a container of the image was created, and release() when it was removed.
-  void use(const std::string& user, const Found& image);
-  void release(const std::string& user);
+  // Destroying the result cancels the wait. The callbacks run in loop turns of their own.
+  std::unique_ptr<SetupStep> get(Wanted wanted, Say say, net::uv::Done<Held> done);
+  Held hold(keeper::Image image);
+  keeper::Listing list() const { return machine_.machine().with_holders(back_end_.survey().images); }
+  // Removes all unused images, and gives their list. Errc::busy during a pull.
+  void prune(net::uv::Done<keeper::Listing> done);
 
  private:
   struct Waiter {
-    Ticket ticket;
-    Say say;
-    net::uv::Done<Found> done;
-  };
-  struct Pull {
     Wanted wanted;
-    std::vector<Waiter> waiters;
-    std::optional<Engine::Call> call;
-    PullProgress progress;
-    std::optional<net::uv::Timer> watch;
-    core::Instant heard_at, tell_at;
+    Say say;
+    BackEnd::Found done;
   };
-  struct Kept {
-    std::set<std::string> names;  // names under which tasks pulled it
-    std::map<std::string, int> users;
-    std::optional<net::uv::Timer> removal;
-  };
-
-  Found found(const std::string& id, const Wanted& wanted, bool fetched) const;
-  void look_for(const std::string& key);
-  void log_in(const std::string& key);
-  void pull(const std::string& key, const std::optional<Login>& login);
-  void load(const std::string& key);
-  void on_pulled(const std::string& key, const core::Result<core::Bytes>& answer);
-  void inspect(const std::string& key, bool fetched, const core::Error& missing);
-  void watch(const std::string& key);
-  void finish(const std::string& key, const core::Result<Found>& result);
-  void remove(const std::string& id);
+  std::shared_ptr<keeper::Image> released_with(keeper::Ticket ticket);
+  void carry_out(keeper::Output& out);
+  void begin(core::CallId call, const keeper::Find& request);
+  void begin(core::CallId call, const keeper::Fetch& request);
+  void begin(core::CallId call, const keeper::Survey& request);
+  void begin(core::CallId call, const keeper::Remove& request);
+  template <class T>
+  net::uv::Done<T> reply(core::CallId call);
 
   net::uv::Loop& loop_;
-  Engine& engine_;
-  const config::DockerSettings& settings_;
-  core::Logger log_;
+  BackEnd& back_end_;
   Logins logins_;
-  Ticket last_ticket_ = 0;
-  std::map<std::string, Pull> pulls_;  // by requested image
-  std::map<std::string, Kept> kept_;   // pulled for tasks, by image id
+  keeper::Ticket last_ticket_ = 0;
+  std::map<keeper::Ticket, Waiter> waiters_;
+  std::deque<net::uv::Done<keeper::Listing>> prunes_;
+  std::map<core::CallId, std::unique_ptr<SetupStep>> calls_;
+  net::uv::StepDriver<keeper::ImageKeeper> machine_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -58,6 +58,8 @@ core::Error image_error(std::string text, core::Errc code) {
   else if (says_any(text, {"unauthorized", "no basic auth", "denied", "authentication required",
                            "incorrect username"}))
     code = core::Errc::denied;
+  else if (says_any(text, {"toomanyrequests", "too many requests"}))
+    code = core::Errc::busy;
   return {code, std::move(text)};
 }
 

@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "agent/client/drivers/docker/images/repack.h"
+
+#include <archive.h>
+#include <archive_entry.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <set>
+
+#include "agent/client/artifacts/checksum.h"
+#include "agent/client/artifacts/confinement.h"
+#include "agent/client/executor/inherited.h"
+#include "agent/client/posix.h"
+#include "core/base/limits.h"
+#include "core/oci/manifest.h"
+#include "net/uv/pipe.h"
+#include "net/uv/process.h"
+
+namespace agent::client::docker {
+namespace {
+
+using core::Errc;
+using core::Error;
+using core::Result;
+using core::Status;
+
+constexpr int kRepackedDescriptor = 3;
+
+// The one line that the child writes.
+struct RepackReport {
+  std::string name, error, code;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Name", &RepackReport::name);
+    visit("Error", &RepackReport::error);
+    visit("Code", &RepackReport::code);
+  }
+};
+
+// "./a/b/../c" is "a/c".
+std::string member_name(std::string_view path) {
+  std::string out;
+  for (std::size_t at = 0; at <= path.size();) {
+    const auto part = path.substr(at, path.find('/', at) - at);
+    at += part.size() + 1;
+    if (part == "..")
+      out.erase(out.rfind('/') == out.npos ? 0 : out.rfind('/'));
+    else if (!part.empty() && part != ".")
+      out.append(out.empty() ? "" : "/").append(part);
+  }
+  return out;
+}
+
+class Repacker {
+ public:
+  Repacker(int from, int to) : from_(from), to_(to) {}
+
+  Result<std::string> run(const ImageName& name) {
+    TRY(each_member([this](const std::string& path, archive_entry& entry) { return note(path, entry); }));
+    TRY(auto image, member("manifest.json") != nullptr ? saved_image(name) : image_in_layout());
+    std::map<std::size_t, std::string> copies;  // by the member's number
+    const auto rename = [&](std::string& path, const char* suffix) -> Status {
+      const auto* found = member(path);
+      if (found == nullptr) return core::invalid("the image archive lacks " + core::quoted(path));
+      path = copies.try_emplace(found->number, std::to_string(copies.size()) + suffix).first->second;
+      return core::ok_status();
+    };
+    TRY(rename(image.config, ".json"));
+    for (auto& layer : image.layers) TRY(rename(layer, ".tar"));
+    archive_write_set_format_gnutar(out_.get());
+    archive_write_set_bytes_per_block(out_.get(), 0);
+    TRY(written(archive_write_open_fd(out_.get(), to_)));
+    TRY(each_member([&](const std::string&, archive_entry& entry) {
+      const auto copy = copies.find(number_);
+      return copy == copies.end() ? core::ok_status() : copy_member(copy->second, entry);
+    }));
+    TRY(const auto sum, checksum_of(to_, "sha256"));
+    auto title = name.repository.substr(name.repository.rfind('/') + 1, 64);
+    std::erase_if(title, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
+    image.tags = {std::string(kLoadedPrefix) + (title.empty() ? "image" : title) + ":" +
+                  core::oci::hex_of(core::oci::digest_of(sum + core::to_json(image.layers)))};
+    const auto manifest = core::to_json(std::vector{image});
+    TRY(begin_member("manifest.json", static_cast<std::int64_t>(manifest.size())));
+    TRY(written(archive_write_data(out_.get(), manifest.data(), manifest.size())));
+    TRY(written(archive_write_close(out_.get())));
+    return image.tags.front();
+  }
+
+ private:
+  struct Member {
+    std::size_t number = 0;
+    std::string link = {}, json = {};  // the content only of a small JSON document
+  };
+
+  Error unreadable() const {
+    const char* why = archive_error_string(in_.get());
+    return core::invalid(std::string("the image archive cannot be read: ") +
+                         (why != nullptr ? why : "damaged"));
+  }
+  Status written(std::int64_t result) const {
+    if (result >= 0) return core::ok_status();
+    errno = archive_errno(out_.get());
+    return posix::failure("copy the image archive");
+  }
+
+  Status each_member(const std::function<Status(const std::string&, archive_entry&)>& visit) {
+    in_.reset(archive_read_new());
+    archive_read_support_filter_gzip(in_.get());
+    archive_read_support_filter_bzip2(in_.get());
+    archive_read_support_filter_xz(in_.get());
+    archive_read_support_filter_zstd(in_.get());
+    archive_read_support_format_tar(in_.get());
+    ::lseek(from_, 0, SEEK_SET);
+    if (archive_read_open_fd(in_.get(), from_, buffer_.size()) != ARCHIVE_OK) return unreadable();
+    for (number_ = 0;; ++number_) {
+      archive_entry* entry = nullptr;
+      const int next = archive_read_next_header(in_.get(), &entry);
+      if (next == ARCHIVE_EOF) return core::ok_status();
+      if (next != ARCHIVE_OK && next != ARCHIVE_WARN) return unreadable();
+      if (const char* path = archive_entry_pathname(entry)) TRY(visit(member_name(path), *entry));
+    }
+  }
+
+  // `docker save` writes links for layers that occur twice.
+  Status note(const std::string& path, archive_entry& entry) {
+    Member found{number_};
+    const auto size = static_cast<std::size_t>(archive_entry_size(&entry));
+    if (const char* target = archive_entry_hardlink(&entry)) {
+      found.link = member_name(target);
+    } else if (const char* relative = archive_entry_symlink(&entry)) {
+      found.link = member_name(relative[0] == '/' ? relative : path + "/../" + relative);
+    } else if (archive_entry_filetype(&entry) != AE_IFREG) {
+      return core::ok_status();
+    } else if (size <= core::limits::kManifestBytesMax) {
+      found.json.resize(size);
+      if (archive_read_data(in_.get(), found.json.data(), size) != static_cast<ssize_t>(size))
+        return unreadable();
+      if (!core::json::parse(found.json).ok()) std::string().swap(found.json);
+    }
+    noted_bytes_ += sizeof found + path.size() + found.link.size() + found.json.size();
+    if (noted_bytes_ > core::limits::kImageLayersMax * core::limits::kMiB)
+      return Error{Errc::too_large, "the image archive has too many files"};
+    members_[path] = std::move(found);
+    return core::ok_status();
+  }
+
+  // Follows links. Null if there is no such file.
+  const Member* member(const std::string& path) const {
+    std::set<std::size_t> seen;
+    auto found = members_.find(member_name(path));
+    while (found != members_.end() && !found->second.link.empty() && seen.insert(found->second.number).second)
+      found = members_.find(found->second.link);
+    return found != members_.end() && found->second.link.empty() ? &found->second : nullptr;
+  }
+
+  // Podman saves local images under "localhost/". An image without a name is named by its id.
+  Result<core::oci::SavedImage> saved_image(const ImageName& name) const {
+    TRY(const auto all, core::from_json<std::vector<core::oci::SavedImage>>(member("manifest.json")->json));
+    const auto is_wanted = [&](const std::string& tag) {
+      const auto claimed = parse_image_name(tag);
+      return claimed.ok() && (full_name(*claimed) == full_name(name) || tag == "localhost/" + name.text());
+    };
+    for (const auto& image : all)
+      if (const auto* config = member(image.config);
+          std::ranges::any_of(image.tags, is_wanted) ||
+          (config != nullptr && core::oci::digest_of(config->json).starts_with(name.text())))
+        return image;
+    return core::invalid("the image archive contains no image with the name in the option \"image\"");
+  }
+
+  Result<core::oci::SavedImage> image_in_layout() const {
+    if (member("index.json") == nullptr) return core::invalid("the archive holds no image");
+    const auto path_of = [](const std::string& digest) {
+      return "blobs/sha256/" + core::oci::hex_of(digest);
+    };
+    core::oci::SavedImage image;
+    const auto get = [&](bool is_config, const std::string& reference) -> Result<std::string> {
+      const auto path = reference == "index" ? "index.json" : path_of(reference);
+      if (is_config) image.config = path;
+      const auto* found = member(path);
+      if (found == nullptr) return core::invalid("the image archive lacks " + core::quoted(path));
+      return found->json;
+    };
+    TRY(const auto resolved, core::oci::resolve_image("index", architecture(), get));
+    for (const auto& layer : resolved.layers) image.layers.push_back(path_of(layer.digest));
+    return image;
+  }
+
+  Status begin_member(const std::string& path, std::int64_t size) {
+    const std::unique_ptr<archive_entry, decltype(&archive_entry_free)> entry(archive_entry_new(),
+                                                                              archive_entry_free);
+    archive_entry_set_pathname(entry.get(), path.c_str());
+    archive_entry_set_mode(entry.get(), AE_IFREG | 0644);
+    archive_entry_set_size(entry.get(), size);
+    return written(archive_write_header(out_.get(), entry.get()));
+  }
+
+  Status copy_member(const std::string& path, archive_entry& entry) {
+    TRY(begin_member(path, archive_entry_size(&entry)));
+    for (;;) {
+      const auto n = archive_read_data(in_.get(), buffer_.data(), buffer_.size());
+      if (n <= 0) return n == 0 ? core::ok_status() : unreadable();
+      TRY(written(archive_write_data(out_.get(), buffer_.data(), static_cast<std::size_t>(n))));
+    }
+  }
+
+  int from_, to_;
+  std::unique_ptr<archive, decltype(&archive_read_free)> in_{nullptr, archive_read_free};
+  std::unique_ptr<archive, decltype(&archive_write_free)> out_{archive_write_new(), archive_write_free};
+  std::vector<char> buffer_ = std::vector<char>(1 << 18);
+  std::size_t number_ = 0, noted_bytes_ = 0;
+  std::map<std::string, Member> members_;
+};
+
+class Repacking final : public SetupStep {
+ public:
+  ~Repacking() override {
+    if (process_) (void)process_->kill(SIGKILL);
+  }
+
+  Status begin(net::uv::Loop& loop, int archive, const ImageName& name, const std::string& control_dir,
+               const net::uv::Done<Repacked>& done) {
+    TRY(posix::make_directories(control_dir, 0700));
+    TRY(const auto directory, paths::open_root(control_dir));
+    ::unlink((control_dir + "/image").c_str());
+    TRY(auto file, paths::create_file(directory.number(), "image", 0600));
+    ::unlink((control_dir + "/image").c_str());
+    file_ = std::make_shared<net::uv::Descriptor>(std::move(file));
+    TRY(auto out, net::uv::pipe_from_child(loop));
+    const net::uv::ProcessOptions options{.file = "/proc/self/exe",
+                                          .args = {"nomad", "repack", name.text()},
+                                          .env = fetching_environment(),
+                                          .cwd = "/",
+                                          .stdio = {archive, out.theirs.number(), -1, file_->number()},
+                                          .detached = true};
+    TRY(process_, net::uv::Process::spawn(loop, options, [](net::uv::ProcessExit) {}));
+    report_.emplace(std::move(out.ours))
+        .read([this](core::ByteView bytes) { said_ += bytes; },
+              [this, done](const Status&) { done(result()); });
+    return core::ok_status();
+  }
+
+ private:
+  Result<Repacked> result() const {
+    const auto report = core::from_json<RepackReport>(said_);
+    if (!report.ok()) return Error{Errc::io, "the process that reads the image archive was killed"};
+    if (report->name.empty()) return Error{core::errc_from(report->code).value_or(Errc::io), report->error};
+    const auto bytes = ::lseek(file_->number(), 0, SEEK_END);
+    if (bytes < 0 || ::lseek(file_->number(), 0, SEEK_SET) != 0)
+      return posix::failure("read the image archive");
+    return Repacked{report->name, file_, static_cast<std::size_t>(bytes)};
+  }
+
+  std::shared_ptr<net::uv::Descriptor> file_;
+  std::string said_;
+  std::optional<net::uv::Process> process_;
+  std::optional<net::uv::Stream> report_;
+};
+
+Result<std::string> repack_without_rights(const char* image) {
+  TRY(const auto name, parse_image_name(image));
+  const auto user =
+      ::geteuid() == 0 ? std::optional(Identity{kUnprivilegedId, kUnprivilegedId, {}}) : std::nullopt;
+  TRY(give_up_rights(user, ::getppid(), {}));
+  return write_repacked(STDIN_FILENO, name, kRepackedDescriptor);
+}
+
+}  // namespace
+
+Result<std::string> write_repacked(int from, const ImageName& name, int to) {
+  return Repacker(from, to).run(name);
+}
+
+std::unique_ptr<SetupStep> repack(net::uv::Loop& loop, int archive, const ImageName& name,
+                                  const std::string& control_dir, net::uv::Done<Repacked> done) {
+  auto work = std::make_unique<Repacking>();
+  if (const auto begun = work->begin(loop, archive, name, control_dir, done); !begun.ok())
+    done(begun.error());
+  return work;
+}
+
+int repack_main(const char* image) {
+  shed_privileged_treatment();
+  leave_keyring();
+  const auto name = repack_without_rights(image);
+  const auto report = name.ok()
+                          ? RepackReport{*name, "", ""}
+                          : RepackReport{"", name.error().detail, std::string(to_string(name.error().code))};
+  return posix::write_all(STDOUT_FILENO, core::to_compact_json(report) + "\n", "a report").ok() ? 0 : 1;
+}
+
+}  // namespace agent::client::docker
