@@ -12,6 +12,7 @@
 #include "agent/addresses/template.h"
 #include "agent/agent.h"
 #include "agent/client/artifacts/process.h"
+#include "agent/client/drivers/docker/images/repack.h"
 #include "agent/client/drivers/oci/images/process.h"
 #include "agent/client/executor/executor.h"
 #include "agent/config/addresses.h"
@@ -357,6 +358,8 @@ core::Result<std::vector<std::string>> check_configuration(const std::vector<std
 int run_executor(int argc, char** argv) { return client::executor_main(argc, argv); }
 int run_artifacts() { return client::artifacts_main(); }
 int run_images() { return client::images::images_main(); }
+
+int run_repack(const char* image) { return client::docker::repack_main(image); }
 
 core::Result<std::string> render_addresses(const std::string& text) {
   return addresses::render(text, addresses::this_host());

@@ -35,6 +35,8 @@ int run_executor(int argc, char** argv);
 int run_artifacts();
 // The process that fetches a container's image (`nomad images`). The same.
 int run_images();
+// The process that copies a job's image archive for an engine (`nomad repack`). The same.
+int run_repack(const char* image);
 // The process that parses a job file or runs an SQL statement for an agent (`nomad compute`). The same.
 int run_compute();
 

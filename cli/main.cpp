@@ -46,6 +46,7 @@ int main(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "executor") return agent::run_executor(argc, argv);
   if (argc == 2 && std::string_view(argv[1]) == "artifacts") return agent::run_artifacts();
   if (argc == 2 && std::string_view(argv[1]) == "images") return agent::run_images();
+  if (argc == 3 && std::string_view(argv[1]) == "repack") return agent::run_repack(argv[2]);
   if (argc == 2 && std::string_view(argv[1]) == "compute") return agent::run_compute();
   ::signal(SIGPIPE, SIG_IGN);  // failed writes return an error, which can be reported
   cli::Terminal terminal(stdin, stdout, stderr);

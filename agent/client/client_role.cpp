@@ -146,19 +146,14 @@ std::vector<std::unique_ptr<Driver>> ClientRole::make_drivers(const config::Conf
   return drivers;
 }
 
-std::vector<MakeStep> ClientRole::make_steps(const config::Config& config) {
-  std::vector<MakeStep> steps;
+MakeStep ClientRole::artifact_step(const config::Config& config) {
   auto hidden = config.files;
   hidden.insert(hidden.end(),
                 {config.client.state_dir, config.client.alloc_dir, config.server.data_dir,
                  config.tls.key_file, config.consul.key_file, config.vault.key_file, config.log_file});
-  steps.push_back(fetch_artifacts(loop_, {.limits = config.client.artifact,
-                                          .hidden = std::move(hidden),
-                                          .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()}));
-  auto proxies = services::proxy_setup_options(config.consul);
-  proxies.tokens = consul_tokens_.get();
-  steps.push_back(services::set_up_proxies(loop_, std::move(proxies)));
-  return steps;
+  return fetch_artifacts(loop_, {.limits = config.client.artifact,
+                                 .hidden = std::move(hidden),
+                                 .isolate = ::geteuid() == 0 && launcher_->host().isolate.empty()});
 }
 
 core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop, const config::Config& config,
@@ -235,10 +230,8 @@ core::Result<std::unique_ptr<ClientRole>> ClientRole::start(net::uv::Loop& loop,
   return role;
 }
 
-// The steps before a task's start, in their order.
 core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng, const core::Logger& logger,
                                    NodeDriver::Options& options) {
-  TRY(auto vault, vault::Api::open(loop_, config.vault));
   if (auto consul = discovery::consul_options(config.consul);
       consul.ok() && config.consul.has_access_control())
     consul_tokens_ = std::make_unique<services::ConsulTokens>(
@@ -251,31 +244,40 @@ core::Status ClientRole::add_steps(const config::Config& config, core::Rng& rng,
             .sign = [this](auto identity,
                            auto done) { link_->sign({std::move(identity)}, std::move(done)); }},
         log_);
-  hooks_ = std::make_unique<TaskHookDriver>(loop_, config, std::move(vault), consul_tokens_.get(), *link_,
-                                            *gateway_, rng.fork(), logger);
+  for (auto* made : {&hooks_, &rehearsed_hooks_}) {
+    TRY(auto vault, vault::Api::open(loop_, config.vault));
+    *made = std::make_unique<TaskHookDriver>(loop_, config, std::move(vault), consul_tokens_.get(), *link_,
+                                             *gateway_, rng.fork(), logger, made == &rehearsed_hooks_);
+  }
   sockets_ = std::make_unique<TaskSockets>(loop_, logger);
-  options.steps.push_back(close_secrets(loop_, config.client.alloc_dir));
-  options.steps.push_back(sockets_->step());
-  options.steps.push_back(hooks_->step(hooks::Stage::tokens));
-  options.steps.push_back(hooks_->step(hooks::Stage::secrets));
-  const auto fetching = make_steps(config);
-  options.steps.insert(options.steps.end(), fetching.begin(), fetching.end());
-  options.fetch_artifacts = fetching.front();
-  options.read_job = job_reader(*gateway_, options.node);
-  options.steps.push_back(hooks_->step(hooks::Stage::templates));
   csi_ = std::make_unique<csi::CsiRole>(loop_, config.client.state_dir + "/csi", *link_, logger);
-  options.steps.push_back(csi_->step());
+  auto proxies = services::proxy_setup_options(config.consul);
+  proxies.tokens = consul_tokens_.get();
+  using core::client::StartStep;
+  options.steps = hooks_->steps();
+  options.rehearsed = rehearsed_hooks_->steps();
+  options.steps[StartStep::artifacts] = options.rehearsed[StartStep::artifacts] = artifact_step(config);
+  options.steps[StartStep::secrets_dir] = close_secrets(loop_, config.client.alloc_dir);
+  options.steps[StartStep::task_api] = sockets_->step();
+  options.steps[StartStep::proxy] = services::set_up_proxies(loop_, std::move(proxies));
+  options.steps[StartStep::csi_plugin] = csi_->step();
+  options.read_job = job_reader(*gateway_, options.node);
   options.volumes = &csi_->volumes();
   return core::ok_status();
 }
 
 void ClientRole::begin(const config::Config& config, const core::Logger& logger) {
   hooks_->serve(*driver_);
+  rehearsed_hooks_->serve(*driver_);
   sockets_->serve(*driver_);
   csi_->serve(*driver_);
   services_ = std::make_unique<services::ServiceDriver>(
       loop_, discovery::consul_options(config.consul), consul_tokens_.get(), *driver_, *gateway_,
-      [this](bool present) { hooks_->on_consul(present); }, logger);
+      [this](bool present) {
+        hooks_->on_consul(present);
+        rehearsed_hooks_->on_consul(present);
+      },
+      logger);
   link_->follow_restores([this] {
     if (services_) services_->on_servers_ready();
   });

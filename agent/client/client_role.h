@@ -113,7 +113,7 @@ class ClientRole {
                                             const std::vector<std::unique_ptr<Driver>>& drivers,
                                             store::client_state::ClientDb& db, core::Rng& rng);
   std::vector<std::unique_ptr<Driver>> make_drivers(const config::Config& config);
-  std::vector<MakeStep> make_steps(const config::Config& config);
+  MakeStep artifact_step(const config::Config& config);
   void follow_consul_tokens();
   void remember_servers(const std::string& path);
   core::Status connect(const config::Config& config, Lent& lent, const core::model::Node& node,
@@ -139,7 +139,7 @@ class ClientRole {
   std::unique_ptr<RemoteGateway> gateway_;
   std::unique_ptr<TaskSockets> sockets_;
   std::unique_ptr<services::ConsulTokens> consul_tokens_;  // null if Consul has no access control
-  std::unique_ptr<TaskHookDriver> hooks_;
+  std::unique_ptr<TaskHookDriver> hooks_, rehearsed_hooks_;
   std::unique_ptr<csi::CsiRole> csi_;
   std::unique_ptr<HostVolumeRole> made_volumes_;
   std::unique_ptr<NodeDriver> driver_;

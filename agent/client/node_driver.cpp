@@ -54,9 +54,9 @@ NodeDriver::NodeDriver(net::uv::Loop& loop, Options options, store::client_state
     const std::string name(driver->name());
     drivers_.emplace(name, std::move(driver));
   }
-  options_.steps.push_back([](TaskSpec& spec, const SetupOutlets& outlets) {
+  options_.steps[cc::StartStep::permission] = [](TaskSpec& spec, const SetupOutlets& outlets) {
     return spec.await_launch([done = outlets.done] { done(std::nullopt); });
-  });
+  };
   link_.set_node(options_.node);
 }
 

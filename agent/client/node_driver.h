@@ -59,8 +59,8 @@ class NodeDriver final : public LocalNode {
     AllocVolumes* volumes = nullptr;                     // must outlive the driver; null: no volumes
     std::function<net::tls::ContextPtr()> other_agents = {};  // for requests to those that speak https
     bool remote_commands = true;                              // users may run commands in tasks
-    std::vector<MakeStep> steps = {};  // run in this order before a driver starts a task
-    MakeStep fetch_artifacts = {};     // one of them; this and the next are for prefetching
+    StartSteps steps = {};                                    // before a driver starts a task
+    StartSteps rehearsed = {};                                // this and the next are for prefetching
     Prefetcher::ReadJob read_job = {};
     std::function<void(const core::Error&)> on_failed;  // called when the client cannot continue
   };

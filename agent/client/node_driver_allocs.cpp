@@ -32,7 +32,7 @@ Prefetcher::Parts NodeDriver::prefetch_parts() {
     out.env = base_env(alloc, task);
     return out;
   };
-  return {options_.read_job, options_.fetch_artifacts, std::bind_front(&NodeDriver::driver_of, this), spec_of,
+  return {options_.read_job, options_.rehearsed, std::bind_front(&NodeDriver::driver_of, this), spec_of,
           [this](cc::Input input) { tell_soon(std::move(input)); }};
 }
 

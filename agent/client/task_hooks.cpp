@@ -18,12 +18,14 @@ namespace cc = core::client;
 
 constexpr std::size_t kHookJobsMax = 65536, kHookStateBytesMax = 64 * 1024;
 
-hooks::Settings hook_settings(const config::Config& config, bool has_vault, bool consul_logins) {
+hooks::Settings hook_settings(const config::Config& config, bool has_vault, bool consul_logins,
+                              bool rehearsal) {
   const auto& templates = config.client.templates;
   hooks::Settings settings{
       .consul_logins = consul_logins, .wait = templates.wait, .wait_bounds = templates.wait_bounds};
   if (templates.vault_default_lease_duration.count() > 0)
     settings.secret_refresh = templates.vault_default_lease_duration;
+  settings.rehearsal = rehearsal;
   if (has_vault)
     settings.vault = {config.vault.jwt_auth_backend_path, config.vault.create_from_role, config.vault.ns};
   return settings;
@@ -52,15 +54,20 @@ class TaskHookDriver::Step final : public SetupStep {
                                                                  driver_.loop_.wall())});
           const auto& env = std::get<hooks::Env>(result);
           for (const auto& [name, value] : env) spec.env.set(name, value);
-          driver_.keep_env(spec, env);
+          if (!driver_.rehearsal_) driver_.keep_env(spec, env);
           done(std::nullopt);
         });
     driver_.starting_[task_] = finish;
+    if (driver_.rehearsal_) driver_.rehearsed_env_.insert_or_assign(task_, spec.env);
     driver_.machine_.tell(hooks::Prestart{task_, spec.run, spec.alloc, stage});
   }
   // The cancellation is deferred: the node may be in its destructor.
   ~Step() override {
-    if (finished_) return;
+    if (driver_.rehearsed_env_.erase(task_) > 0) {
+      driver_.starting_.erase(task_);
+      driver_.machine_.tell(cc::TaskTransition{cc::TaskTransition::Kind::stopped, task_, nullptr});
+    }
+    if (finished_ || driver_.rehearsal_) return;
     driver_.starting_.erase(task_);
     driver_.machine_.tell_soon(hooks::PrestartCancelled{task_});
   }
@@ -74,7 +81,8 @@ class TaskHookDriver::Step final : public SetupStep {
 
 TaskHookDriver::TaskHookDriver(net::uv::Loop& loop, const config::Config& config,
                                std::unique_ptr<vault::Api> vault, services::ConsulTokens* consul,
-                               ServerLink& link, Gateway& servers, core::Rng rng, const core::Logger& logger)
+                               ServerLink& link, Gateway& servers, core::Rng rng, const core::Logger& logger,
+                               bool rehearsal)
     : loop_(loop),
       vault_(std::move(vault)),
       consul_(consul),
@@ -83,19 +91,27 @@ TaskHookDriver::TaskHookDriver(net::uv::Loop& loop, const config::Config& config
       denied_functions_(config.client.templates.function_denylist.begin(),
                         config.client.templates.function_denylist.end()),
       log_(logger),
+      rehearsal_(rehearsal),
       sources_(loop, config, servers),
       token_files_(loop, {.name = "task-tokens", .queue_max = kHookJobsMax}),
       renderings_(loop,
                   {.name = "templates", .queue_max = kHookJobsMax, .threads = core::limits::kRenderThreads}),
       machine_(
           loop, [this](hooks::Output& out) { carry_out(out); },
-          hook_settings(config, vault_ != nullptr, consul != nullptr),
+          hook_settings(config, vault_ != nullptr, consul != nullptr, rehearsal),
           [this](const core::AllocId& alloc, core::WallTime restarted) {
             return hooks::condition_of(node_->runner(alloc), node_->checks(alloc), restarted, loop_.wall());
           },
           rng, logger.named("task_hooks")) {}
 
 TaskHookDriver::~TaskHookDriver() = default;
+
+StartSteps TaskHookDriver::steps() {
+  StartSteps out;
+  for (auto which = cc::kFirstStartStep; which != cc::StartStep::driver; which = following(which))
+    if (const auto stage = hook_stage(which)) out[which] = step(*stage);
+  return out;
+}
 
 MakeStep TaskHookDriver::step(hooks::Stage stage) {
   return [this, stage](TaskSpec& spec, SetupOutlets outlets) -> std::unique_ptr<SetupStep> {
@@ -120,6 +136,7 @@ void TaskHookDriver::keep_env(const TaskSpec& spec, const HookEnv& env) {
 
 void TaskHookDriver::serve(NodeDriver& node) {
   node_ = &node;
+  if (rehearsal_) return;
   node.follow_tasks([this](const cc::TaskTransition& transition) { machine_.tell(transition); });
   if (vault_) vault_health_.emplace(loop_, *vault_, node, log_.named("vault"));
 }
@@ -225,7 +242,8 @@ void TaskHookDriver::start(CallId call, const hooks::QuerySource& request) {
 }
 
 void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
-  const auto env = node_->env_for_templates(request.alloc, request.task.task);
+  const auto env = rehearsal_ ? rehearsed_env_.at(request.task)
+                              : node_->env_for_templates(request.alloc, request.task.task);
   const auto wanted = std::make_shared<char>();
   cancels_[call] = [wanted] {};
   TemplateJob job{.templates = cc::task_of(*request.alloc, request.task.task)->templates,
@@ -234,7 +252,8 @@ void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
                   .denied = denied_functions_,
                   .done = request.final,
                   .running_since = request.running_since,
-                  .abandoned = [weak = std::weak_ptr(wanted)] { return weak.expired(); }};
+                  .abandoned = [weak = std::weak_ptr(wanted)] { return weak.expired(); },
+                  .writes = request.writes};
   for (auto& file : job.templates) {
     file.source = env.replace(file.source);
     // Only `secret` blocks have no destination.

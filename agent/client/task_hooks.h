@@ -28,14 +28,14 @@ namespace hooks = core::client::hooks;
 class TaskHookDriver {
  public:
   // `vault` null: this node has none; `consul` null: it has no access control. `consul`, `link` and `servers`
-  // must outlive the object.
+  // must outlive the object. `rehearsal`: see hooks::Settings.
   TaskHookDriver(net::uv::Loop& loop, const config::Config& config, std::unique_ptr<vault::Api> vault,
                  services::ConsulTokens* consul, ServerLink& link, Gateway& servers, core::Rng rng,
-                 const core::Logger& logger);
+                 const core::Logger& logger, bool rehearsal = false);
   ~TaskHookDriver();
 
-  // A setup step for this stage of a start. The object must outlive it.
-  MakeStep step(hooks::Stage stage);
+  // The object must outlive them. What a rehearsed step has obtained is valid until it is destroyed.
+  StartSteps steps();
   // `node` must outlive the object.
   void serve(NodeDriver& node);
   void on_consul(bool present) { machine_.tell(hooks::ConsulDetected{present}); }
@@ -44,6 +44,7 @@ class TaskHookDriver {
   class Step;
   using CallId = core::CallId;
 
+  MakeStep step(hooks::Stage stage);
   void keep_env(const TaskSpec& spec, const HookEnv& env);
   void carry_out(hooks::Output& out);
   void start(CallId call, const hooks::SignIdentity& request);
@@ -72,6 +73,8 @@ class TaskHookDriver {
   Gateway& servers_;
   std::set<std::string, std::less<>> denied_functions_;
   core::Logger log_;
+  bool rehearsal_;
+  std::map<core::client::TaskId, core::client::TaskEnv> rehearsed_env_;
   NodeDriver* node_ = nullptr;
   SourceQueries sources_;
   std::optional<VaultHealth> vault_health_;

@@ -9,15 +9,14 @@ namespace agent::client {
 
 namespace cc = core::client;
 
-TaskStart::TaskStart(net::uv::Loop& loop, const std::vector<MakeStep>& steps, Driver& driver, TaskSpec spec,
-                     Tell tell)
+TaskStart::TaskStart(net::uv::Loop& loop, const StartSteps& steps, Driver& driver, TaskSpec spec, Tell tell)
     : loop_(loop), steps_(steps), driver_(driver), spec_(std::move(spec)), tell_(std::move(tell)) {
   go_on();
 }
 
 void TaskStart::go_on() {
-  while (next_ < steps_.size()) {
-    step_ = steps_[next_++](
+  while (next_ != steps_.end()) {
+    step_ = (next_++)->second(
         spec_,
         {.tell =
              [this](std::string type, std::string text) {

@@ -4,11 +4,12 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "agent/client/driver.h"
+#include "core/client/start/steps.h"
 #include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 
@@ -17,12 +18,12 @@ namespace agent::client {
 // Starts a step. Returns null if the task does not need it. The step may change the TaskSpec that the driver
 // gets.
 using MakeStep = std::function<std::unique_ptr<SetupStep>(TaskSpec& spec, SetupOutlets outlets)>;
+using StartSteps = std::map<core::client::StartStep, MakeStep>;
 
 class TaskStart final : public RunningTask {
  public:
   // `steps` and `driver` must outlive the object.
-  TaskStart(net::uv::Loop& loop, const std::vector<MakeStep>& steps, Driver& driver, TaskSpec spec,
-            Tell tell);
+  TaskStart(net::uv::Loop& loop, const StartSteps& steps, Driver& driver, TaskSpec spec, Tell tell);
 
   void kill(int signal, core::Duration grace) override;
   core::Status signal(int signal) override;
@@ -42,11 +43,11 @@ class TaskStart final : public RunningTask {
   void fail(SetupFailure failure);
 
   net::uv::Loop& loop_;
-  const std::vector<MakeStep>& steps_;
+  const StartSteps& steps_;
   Driver& driver_;
   TaskSpec spec_;
   Tell tell_;
-  std::size_t next_ = 0;
+  StartSteps::const_iterator next_ = steps_.begin();
   std::unique_ptr<SetupStep> step_;
   std::unique_ptr<RunningTask> task_;
   net::uv::Lifetime lifetime_;

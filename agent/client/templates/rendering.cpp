@@ -68,6 +68,7 @@ class Files {
     TRY(const auto owner, owner_of(wanted));
     // Checked before the file is written, so that a wrong value does not replace the file of a running task.
     if (wanted.env) TRY(add_env(rendered.text));
+    if (!job_.writes) return core::ok_status();
     TRY(const bool changed, write_to(place, rendered.text, owner));
     out_.written.back() = true;
     out_.changed.back() = changed || is_unread(wanted, place);

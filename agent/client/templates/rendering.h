@@ -23,6 +23,7 @@ struct TemplateJob {
   // Start of a task that an earlier agent started. Files that are newer may still have to restart it.
   std::optional<core::WallTime> running_since = {};
   std::function<bool()> abandoned = {};  // polled on the worker: nobody waits for the result any more
+  bool writes = true;                    // false: only the variables are wanted
 };
 
 using core::client::hooks::RenderedFiles;

@@ -26,7 +26,8 @@ void list_node_images(const Call& asked) {
 void prune_node_images(const Call& asked) {
   with_node(asked, [](const Call& call, OwnNode& own) {
     auto* const store = own.node.image_store();
-    answer_images(call, store != nullptr ? store->prune() : client::images::ImageStore::Listing());
+    if (store == nullptr) return answer_images(call, client::images::ImageStore::Listing());
+    store->prune([call](const auto& removed) { answer_images(call, removed); });
   });
 }
 

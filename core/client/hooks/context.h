@@ -21,6 +21,9 @@ struct Settings {
   bool consul_logins = false;       // Consul may have access control
   Duration secret_refresh = 5min;   // of secrets without a lease
   model::TemplateWait wait = {}, wait_bounds = {};
+  // For prefetches: the variables are obtained as for a start, but nothing is written, and the client is told
+  // nothing, because the task's older version runs.
+  bool rehearsal = false;
 };
 
 // The reason why the templates of a task have to be rendered again.

@@ -97,6 +97,7 @@ struct RenderTemplates {
   std::vector<bool> final;  // by template: it has `once` and was written
   // The start of a task that an earlier agent started. Files that are newer count as changed.
   std::optional<WallTime> running_since;
+  bool writes = true;  // false: only the variables are wanted
 };
 // Runs a template's change_script inside the task. Response: ScriptExit.
 struct RunScript {

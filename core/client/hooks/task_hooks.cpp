@@ -42,6 +42,31 @@ Output TaskHooks::step(const Input& input, Now now) {
   while (!context_.touched.empty()) settle(TaskId(context_.touched.begin()->first), out);
   out.calls = context_.outbox.take();
   out.to_client = std::exchange(context_.to_client, {});
+  if (context_.settings.rehearsal) return without_effects(std::move(out));
+  return out;
+}
+
+// Answers the calls that would touch the running task or its files.
+Output TaskHooks::without_effects(Output out) {
+  out.to_client.clear();
+  std::vector<Replied> replies;
+  for (auto& call : std::exchange(out.calls.started, {})) {
+    const auto& request = call.request;
+    if (auto* render = std::get_if<RenderTemplates>(&call.request)) render->writes = false;
+    if (std::holds_alternative<LoadState>(request))
+      replies.push_back({call.id, Response(std::string())});
+    else if (std::holds_alternative<WriteToken>(request) || std::holds_alternative<SaveState>(request) ||
+             std::holds_alternative<NotifyClient>(request))
+      replies.push_back({call.id, Response()});
+    else
+      out.calls.started.push_back(std::move(call));
+  }
+  for (const auto& reply : replies) {
+    auto more = step(reply, context_.now);
+    std::ranges::move(more.calls.started, std::back_inserter(out.calls.started));
+    std::ranges::move(more.calls.cancelled, std::back_inserter(out.calls.cancelled));
+    std::ranges::move(more.done, std::back_inserter(out.done));
+  }
   return out;
 }
 

@@ -39,6 +39,7 @@ class TaskHooks {
   void on(const ConsulDetected& in) { sources_.set_consul(in.present); }
   void on(const Replied& in);
   void on(const Woke&) {}
+  Output without_effects(Output out);
   void settle(const TaskId& task, Output& out);
   bool is_reading_secrets(const TaskId& task, Stage stage) const {
     return stage == Stage::secrets && !secret_values_.contains(task);

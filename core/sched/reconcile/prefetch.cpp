@@ -10,13 +10,20 @@
 namespace core::sched {
 namespace {
 
-// A prestart task may make what another task then fetches.
-bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGroup& group) {
+// A prestart task may make what another task then fetches, and only nodes of kLevel4 leave that out. The name
+// of an image or its login may have changed through a variable.
+bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGroup& group,
+                            FeatureLevel node_level) {
+  const auto has_variable = [](const auto& option) {
+    return (option.first == "image" || option.first == "auth") &&
+           option.second.text.find("${") != std::string::npos;
+  };
   const auto fetches = [&](const model::Task& task) {
     if (!task.artifacts.empty()) return true;
     const auto old = std::ranges::find(before.tasks, task.name, &model::Task::name);
     return model::is_container_driver(task.driver) &&
-           (old == before.tasks.end() || old->config != task.config);
+           (old == before.tasks.end() || old->config != task.config ||
+            (node_level >= kLevel4 && std::ranges::any_of(task.config, has_variable)));
   };
   const auto is_prestart = [](const model::Task& task) {
     return task.lifecycle && task.lifecycle->hook == model::LifecycleHook::prestart;
@@ -24,7 +31,11 @@ bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGro
   const bool prepared =
       std::ranges::any_of(group.tasks, is_prestart) &&
       std::ranges::any_of(group.tasks, [](const model::Task& task) { return !task.artifacts.empty(); });
-  return !prepared && std::ranges::any_of(group.tasks, fetches);
+  const auto fetches_image = [&](const model::Task& task) {
+    return model::is_container_driver(task.driver) && fetches(task);
+  };
+  if (prepared) return node_level >= kLevel4 && std::ranges::any_of(group.tasks, fetches_image);
+  return std::ranges::any_of(group.tasks, fetches);
 }
 
 // If the job wants other nodes now, the present one may not even be able to fetch it.
@@ -45,10 +56,10 @@ bool needs_prefetch(const model::Allocation& alloc, const model::Job& job, const
   const auto* before = alloc.job ? alloc.job->group(group.name) : nullptr;
   if (before == nullptr || alloc.terminal() || alloc.client_status != model::ClientStatus::running)
     return false;
-  if (!has_something_to_fetch(*before, group) || !wants_same_nodes(*alloc.job, *before, job, group))
-    return false;
   const auto node = view.node(alloc.node_id);
-  return node && node->takes_work() && model::node_level(*node) >= kLevel3;
+  if (!node || !node->takes_work() || !wants_same_nodes(*alloc.job, *before, job, group)) return false;
+  const auto level = model::node_level(*node);
+  return level >= kLevel3 && has_something_to_fetch(*before, group, level);
 }
 
 }  // namespace

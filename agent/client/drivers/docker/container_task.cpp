@@ -117,13 +117,13 @@ void ContainerTask::guard_lease() {
 void ContainerTask::carry_out(Container::Output& out) {
   if (!out.calls.cancelled.empty()) cancel_call();
   if (const auto& held = out.uses_image)
-    hub_.images.use(image_user_ = held->container, {held->image, held->image_name, held->fetched});
+    image_ = hub_.images.hold({held->image, held->image_name, held->fetched});
   if (out.began_to_run) follow_logs(*running());
   if (out.began_to_run) guard_.on_running(*running());
   if (out.ended_unseen && !logs_) follow_logs(*out.ended_unseen);
   const bool ended = machine_.machine().finished() && !out.to_client.empty();
   if (out.began_to_run || ended) release_pins();
-  if (ended && !image_user_.empty()) hub_.images.release(std::exchange(image_user_, {}));
+  if (ended) image_.reset();
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
   const bool lapsed = ended && guard_.finish();
@@ -144,7 +144,7 @@ void ContainerTask::reply(CallId call, Result<life::Response> response) {
 
 void ContainerTask::cancel_call() {
   if (call_) hub_.engine.cancel(*std::exchange(call_, std::nullopt));
-  if (ticket_) hub_.images.give_up(*std::exchange(ticket_, std::nullopt));
+  pull_.reset();
   held_start_.reset();
   call_lifetime_.renew();
 }
@@ -161,15 +161,17 @@ void ContainerTask::ask(CallId call, Engine::Asked asked,
 void ContainerTask::begin(CallId call, const life::FetchImage&) {
   auto wanted = wanted_image(spec_, options_, hub_.settings);
   if (!wanted.ok()) return reply(call, wanted.error());
-  ticket_ = hub_.images.get(
+  wanted->control_dir = spec_.dirs.control;
+  pull_ = hub_.images.get(
       std::move(*wanted),
       [this](const std::string& text) {
         tell_client(cc::TaskRemark{spec_.id, "Driver", text});
       },
-      [this, call](const Result<Images::Found>& found) {
-        ticket_.reset();
+      [this, call](const Result<Images::Held>& found) {
+        pull_.reset();
         if (!found.ok()) return reply(call, found.error());
-        reply(call, life::Response(life::Image{found->id, found->name, found->fetched}));
+        image_ = *found;
+        reply(call, life::Response(life::Image{image_->id, image_->name, image_->fetched}));
       });
 }
 

@@ -93,8 +93,8 @@ class ContainerTask final : public RunningTask {
   LeaseGuard guard_;
   std::unique_ptr<SetupStep> held_start_;
   bool attached_ = false;
-  std::string image_user_;  // the id under which it holds its image; empty: it does not
-  std::optional<Images::Ticket> ticket_;
+  Images::Held image_;
+  std::unique_ptr<SetupStep> pull_;
   std::optional<Engine::Call> call_;
   std::optional<LogStream> logs_;
   std::optional<net::uv::Timer> drain_timeout_;

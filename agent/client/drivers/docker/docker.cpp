@@ -15,30 +15,6 @@ using core::Result;
 constexpr core::Duration kLookEvery = std::chrono::seconds(30);
 constexpr core::Duration kLookSooner = std::chrono::seconds(5);  // when the engine was running before
 
-// An image that no task comes for is removed as one whose last task has ended.
-class ImagePull final : public SetupStep {
- public:
-  ImagePull(docker::Images& images, docker::Images::Wanted wanted, const SetupOutlets& outlets)
-      : images_(images) {
-    ticket_ = images.get(
-        std::move(wanted), [](const std::string&) {},
-        [this, done = outlets.done](const Result<docker::Images::Found>& found) {
-          ticket_.reset();
-          if (!found.ok()) return done(docker::prefetch_failure(found.error()));
-          images_.use("prefetch", *found);
-          images_.release("prefetch");
-          done(std::nullopt);
-        });
-  }
-  ~ImagePull() override {
-    if (ticket_) images_.give_up(*ticket_);
-  }
-
- private:
-  docker::Images& images_;
-  std::optional<docker::Images::Ticket> ticket_;
-};
-
 Result<docker::Endpoint> endpoint_of(const Docker::Kind& kind, const config::DockerSettings& settings) {
   if (!settings.endpoint.empty()) return docker::parse_endpoint(settings.endpoint);
   const char* given = std::getenv(kind.variable.c_str());
@@ -56,7 +32,8 @@ Docker::Docker(net::uv::Loop& loop, Kind kind, config::DockerSettings settings,
       log_(logger.named(kind_.name)),
       endpoint_(endpoint_of(kind_, settings_)),
       engine_(loop, endpoint_.ok() ? *endpoint_ : docker::Endpoint{}),
-      images_(loop, engine_, settings_, log_),
+      engine_images_(loop, engine_, log_),
+      images_(loop, engine_images_, settings_, false),
       holders_(engine_),
       files_(loop, {.name = kind_.name + "-logs", .queue_max = 65536}),
       looks_(loop, {.name = kind_.name + "-health"}),
@@ -123,7 +100,11 @@ void Docker::take(const docker::EngineFound& found) {
 std::unique_ptr<SetupStep> Docker::prefetch(TaskSpec spec, SetupOutlets outlets) {
   auto wanted = docker::image_to_prefetch(std::move(spec), settings_);
   if (!endpoint_.ok() || !wanted) return nullptr;
-  return std::make_unique<ImagePull>(images_, std::move(*wanted), outlets);
+  return images_.get(
+      std::move(*wanted), [](const std::string&) {},
+      [done = outlets.done](const Result<docker::Images::Held>& image) {
+        done(image.ok() ? std::nullopt : std::optional(docker::prefetch_failure(image.error())));
+      });
 }
 
 std::unique_ptr<RunningTask> Docker::start(TaskSpec spec, Tell tell) {

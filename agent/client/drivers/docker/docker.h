@@ -8,6 +8,7 @@
 
 #include "agent/client/drivers/docker/container_task.h"
 #include "agent/client/drivers/docker/health.h"
+#include "agent/client/drivers/docker/images/engine_images.h"
 #include "agent/client/drivers/docker/remains.h"
 
 namespace agent::client {
@@ -46,6 +47,7 @@ class Docker final : public Driver {
   core::Logger log_;
   core::Result<docker::Endpoint> endpoint_;
   docker::Engine engine_;
+  docker::EngineImages engine_images_;
   docker::Images images_;
   docker::Holders holders_;
   docker::Health health_;

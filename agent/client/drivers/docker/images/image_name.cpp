@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/images/image_name.h"
 
+#include <sys/utsname.h>
+
 namespace agent::client::docker {
 
 std::string ImageName::text() const {
@@ -38,6 +40,25 @@ core::Result<ImageName> parse_image_name(std::string_view text) {
   if (text.empty() || text.find_first_of(" \t\n?&#") != std::string_view::npos)
     return core::invalid("image " + core::quoted(whole) + " is not a valid image name");
   return out;
+}
+
+std::string architecture() {
+  utsname system{};
+  ::uname(&system);
+  const std::string machine = system.machine;
+  return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine;
+}
+
+std::string repository_of(const ImageName& name) {
+  const auto slash = name.repository.find('/');
+  const auto first = name.repository.substr(0, slash == std::string::npos ? 0 : slash);
+  const bool is_host = first == "localhost" || first.find_first_of(".:") != std::string::npos;
+  const auto path = name.repository.substr(is_host ? slash + 1 : 0);
+  return name.registry() == "docker.io" && path.find('/') == std::string::npos ? "library/" + path : path;
+}
+
+std::string full_name(const ImageName& name) {
+  return name.registry() + "/" + repository_of(name) + name.text().substr(name.repository.size());
 }
 
 }  // namespace agent::client::docker

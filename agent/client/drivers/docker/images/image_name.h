@@ -21,5 +21,11 @@ struct ImageName {
 };
 
 core::Result<ImageName> parse_image_name(std::string_view text);
+// The name in its registry: "library/nginx".
+std::string repository_of(const ImageName& name);
+// "docker.io/library/nginx:1.25"
+std::string full_name(const ImageName& name);
+// This machine's architecture, as images name it: "amd64".
+std::string architecture();
 
 }  // namespace agent::client::docker

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MPL-2.0
-// The agent's side of the store: finds images, has `nomad images` fetch them, and removes those that no
-// container uses. Tasks that want the same image with the same login share one pull.
+// The back end of docker::Images for containers without an engine: finds images in the store, has
+// `nomad images` fetch them, and removes them.
 #pragma once
 
 #include "agent/client/driver.h"
 #include "agent/client/drivers/docker/images/images.h"
 #include "agent/client/drivers/oci/images/files.h"
-#include "agent/client/drivers/oci/images/order.h"
-#include "net/uv/worker.h"
+#include "core/base/log.h"
+#include "net/uv/lazy_worker.h"
 
 namespace agent::client::images {
 
-class ImageStore {
+class ImageStore final : private docker::Images::BackEnd {
  public:
   struct Options {
     std::string directory;
@@ -26,39 +26,34 @@ class ImageStore {
   using Listing = std::vector<core::oci::ListedImage>;
 
   ImageStore(net::uv::Loop& loop, Options options, core::Logger logger);
-  ~ImageStore();
 
-  // Destroying the result cancels the wait, and ends a pull that has no other waiter. The callbacks are not
-  // called before this returns.
+  // See docker::Images for these.
   std::unique_ptr<SetupStep> get(Wanted wanted, docker::Images::Say on_progress, net::uv::Done<Held> done);
-  const Files& files() const { return files_; }
+  Listing list() const { return images_.list(); }
+  void prune(net::uv::Done<Listing> done) { images_.prune(std::move(done)); }
 
-  Listing list() const;
-  // Removes all unused images, and returns them. Errc::busy during a pull.
-  core::Result<Listing> prune();
+  const Files& files() const { return files_; }
+  // A task of the namespace uses the image.
+  void note_namespace(const std::string& image, const std::string& ns) { namespaces_[image].insert(ns); }
 
  private:
-  class Waiter;
-  struct Pull;
+  class Pull;
 
-  void begin(const std::shared_ptr<Pull>& pull);
-  core::Status spawn(const std::shared_ptr<Pull>& pull, const std::optional<docker::Login>& login);
-  void on_report(const std::shared_ptr<Pull>& pull, const Report& report);
-  void finish(const std::shared_ptr<Pull>& pull, core::Result<Image> result);
-  std::vector<Image> in_use() const;
-  core::Result<Listing> collect(core::Duration delay, bool disk_short);
-  void on_timer();
-  void schedule_collection();
+  std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) override;
+  std::unique_ptr<SetupStep> fetch(const Wanted& wanted, docker::Images::Say progress, Found done) override;
+  docker::keeper::Stock survey() const override;
+  std::unique_ptr<SetupStep> remove(const docker::keeper::Remove& request,
+                                    net::uv::Done<core::Unit> done) override;
+  void note_use(const std::string& name) const override { files_.touch(name); }
+  core::Result<docker::keeper::Image> stored(const std::string& name) const;
 
   net::uv::Loop& loop_;
   Options options_;
   core::Logger log_;
   Files files_;
-  docker::Logins logins_;
-  std::map<std::string, std::weak_ptr<Pull>> pulls_;  // their waiters own them
-  std::vector<std::weak_ptr<const Image>> held_;
-  std::optional<net::uv::Worker> removals_;
-  net::uv::Timer timer_;
+  std::map<std::string, std::set<std::string>> namespaces_;  // by image
+  net::uv::LazyWorker removals_;
+  docker::Images images_;
 };
 
 }  // namespace agent::client::images

@@ -7,7 +7,6 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -338,25 +337,6 @@ class Pull {
 };
 
 }  // namespace
-
-std::string architecture() {
-  utsname system{};
-  ::uname(&system);
-  const std::string machine = system.machine;
-  return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine;
-}
-
-std::string repository_of(const docker::ImageName& name) {
-  const auto slash = name.repository.find('/');
-  const auto first = name.repository.substr(0, slash == std::string::npos ? 0 : slash);
-  const bool is_host = first == "localhost" || first.find_first_of(".:") != std::string::npos;
-  const auto path = name.repository.substr(is_host ? slash + 1 : 0);
-  return name.registry() == "docker.io" && path.find('/') == std::string::npos ? "library/" + path : path;
-}
-
-std::string full_name(const docker::ImageName& name) {
-  return name.registry() + "/" + repository_of(name) + name.text().substr(name.repository.size());
-}
 
 int images_main() {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);

@@ -11,11 +11,6 @@ namespace agent::client::images {
 
 int images_main();
 
-// This machine's architecture, as images name it: "amd64".
-std::string architecture();
-// The name in its registry: "library/nginx".
-std::string repository_of(const docker::ImageName& name);
-// "docker.io/library/nginx:1.25"
-std::string full_name(const docker::ImageName& name);
+using docker::architecture;
 
 }  // namespace agent::client::images
