@@ -16,6 +16,7 @@ import identity
 import images
 import moving
 import outages
+import policies
 import reaching
 import recipes
 import removal
@@ -23,7 +24,7 @@ import restoring
 import runner
 import runtimes
 
-MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, runtimes, images, outages]
+MODULES = [cluster, removal, database, certificates, identity, guards, recipes, restoring, guide, moving, breakages, alerts, changes, reaching, containers, policies, runtimes, images, outages]
 
 if __name__ == '__main__':
     sys.exit(runner.main([one for module in MODULES for one in module.SCENARIOS]))

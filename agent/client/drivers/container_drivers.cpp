@@ -39,9 +39,9 @@ std::vector<std::unique_ptr<Driver>> container_drivers(oci::Hub& hub, const conf
       withdraw("the engine of this node is rootless or has userns-remap, and the driver oci is not");
     };
     of_docker->on_remapped_users(remapped);
-    if (settings.docker.engine != core::model::kBuiltinEngine) {
+    if (podman && !docker && settings.docker.engine != core::model::kBuiltinEngine) {
       of_podman->on_remapped_users(remapped);
-      if (podman && !docker && !settings.drivers.has("podman"))
+      if (!settings.drivers.has("podman"))
         withdraw("Podman is the engine of this node, and its driver is not allowed");
     }
   }

@@ -92,7 +92,7 @@ std::span<const TopicText> topics() {
         {"volumes",
          "Containers: a list of mounts, as `\"source:target[:ro]\"`; a relative source is in the task's "
          "directory."},
-        {"entrypoint", "Containers: a list that replaces the image's entrypoint."},
+        {"entrypoint", "Containers: a list that replaces the image's entrypoint; `[]` removes it."},
         {"auth", "Containers: a block with the `username` and `password` for the registry."},
         {"command", "The program; required for `exec` and `raw_exec`."},
         {"args", "The list of the program's arguments. No shell reads them."},

@@ -46,7 +46,7 @@ TEST_CASE("a task that runs when its driver is no longer allowed is looked after
 
 TEST_CASE("a denied user is denied by every name and number", "[driver]") {
   Rig rig;
-  rig.task.user = GENERATE("root", "0", "00");
+  rig.task.user = GENERATE("root", "0", "00", "+0", "0:5", ":5");
   CAPTURE(rig.task.user);
   CHECK(check_user(rig.spec(), {"daemon", "root"}).error().detail ==
         "running as user \"" + rig.task.user + "\" is disallowed");

@@ -6,6 +6,7 @@
 #include "agent/client/drivers/capabilities.h"
 #include "agent/client/drivers/signals.h"
 #include "agent/client/users.h"
+#include "core/base/text/shell_words.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -22,15 +23,15 @@ TEST_CASE("lines are split as a shell would", "[driver]") {
       {R"(a""b '')", {"ab", ""}},
   }));
   CAPTURE(line);
-  const auto split = split_shell_words(line);
+  const auto split = core::split_shell_words(line);
   REQUIRE(split.ok());
   CHECK(*split == words);
 }
 
 TEST_CASE("a line that does not end is refused", "[driver]") {
-  CHECK(!split_shell_words("'a").ok());
-  CHECK(!split_shell_words("\"a").ok());
-  CHECK(!split_shell_words("a\\").ok());
+  CHECK(!core::split_shell_words("'a").ok());
+  CHECK(!core::split_shell_words("\"a").ok());
+  CHECK(!core::split_shell_words("a\\").ok());
 }
 
 TEST_CASE("configuration reads numbers and booleans in either form", "[driver]") {
@@ -56,7 +57,12 @@ TEST_CASE("signals are known by name and number", "[driver]") {
   CHECK(signal_number("SIGINT") == 2);
   CHECK(signal_number("term") == 15);
   CHECK(signal_number("9") == 9);
-  CHECK(!signal_number("SIGNOSUCH"));
+  CHECK(signal_number("SIGPWR") == 30);
+  CHECK(signal_number("SIGRTMIN") == 34);
+  CHECK(signal_number("rtmin+3") == 37);
+  CHECK(signal_number("SIGRTMAX-1") == 63);
+  for (const char* name : {"SIGNOSUCH", "SIGRTMIN-1", "SIGRTMIN+", "SIGRTMIN+31", "SIGRTMAX--1", "65"})
+    CHECK(!signal_number(name));
   CHECK(!signal_number("0"));
   CHECK(!signal_number(""));
 }

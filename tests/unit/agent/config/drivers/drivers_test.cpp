@@ -62,8 +62,8 @@ TEST_CASE("Podman's plugin is read under its own name and with its own options",
   } })";
   const auto podman = settings(text).podman;
   CHECK(podman.endpoint == "unix:///run/user/7/podman.sock");
-  CHECK(podman.logging_type == "journald");
-  CHECK(podman.logging_config.at("tag") == "web");
+  CHECK(podman.logging.type == "journald");
+  CHECK(podman.logging.config.at("tag") == "web");
   CHECK(unused_driver_settings(configured(text)) ==
         Texts{"plugin \"nomad-driver-podman\": recover_stopped has no effect"});
 }
@@ -93,6 +93,31 @@ TEST_CASE("users are denied to the drivers that are checked", "[agent][config][d
         Texts{"www-data"});
 }
 
+TEST_CASE("a restriction of one container plugin holds for the other, and a permission does not",
+          "[agent][config][drivers]") {
+  const std::string strict = R"({ config {
+    pids_limit = 40
+    allowed_devices = []
+    allow_caps = ["CAP_KILL", "sys_admin"]
+    denied_host_uids = "1-9"
+    allow_privileged = true
+  } }
+  )";
+  for (const auto& other :
+       {settings("plugin \"podman\" " + strict).docker, settings("plugin \"docker\" " + strict).podman}) {
+    CHECK(other.pids_limit == 40);
+    CHECK(other.allowed_devices.empty());
+    CHECK(other.allow_caps == Texts{"kill"});
+    CHECK(other.denied_ids.uids == core::container::IdRanges{{1, 9}});
+    CHECK_FALSE(other.allow_privileged);
+  }
+  CHECK(settings("plugin \"podman\" " + strict + "plugin \"docker\" { config { pids_limit = 0 } }")
+            .docker.pids_limit == 0);
+  CHECK_FALSE(settings("client { options { \"user.checked_drivers\" = \"podman\" } }")
+                  .denied_users_of("oci")
+                  .empty());
+}
+
 TEST_CASE("a driver setting that cannot be meant is refused by name", "[agent][config][drivers]") {
   struct Example {
     const char* text;
@@ -105,8 +130,9 @@ TEST_CASE("a driver setting that cannot be meant is refused by name", "[agent][c
               "plugin \"raw_exec\": enabled: a bool is required: true or false"},
       Example{"plugin \"exec\" { config { default_pid_mode = \"shared\" } }",
               "plugin \"exec\": default_pid_mode: must be \"private\" or \"host\", got \"shared\""},
-      Example{"plugin \"exec\" { config { denied_host_uids = \"0\" } }",
-              "plugin \"exec\" has no option \"denied_host_uids\" in this release"},
+      Example{
+          "plugin \"exec\" { config { denied_host_uids = \"0,9-1\" } }",
+          "plugin \"exec\": denied_host_uids: \"9-1\" is neither an id nor a range of ids like \"1-999\""},
       Example{"client { options { \"driver.raw_exec.enable\" = \"yes\" } }",
               "client.options \"driver.raw_exec.enable\" must be true or false, not \"yes\""},
       Example{"client { options { \"driver.denylist\" = \"raw-exec\" } }",

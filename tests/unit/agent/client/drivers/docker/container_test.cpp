@@ -3,8 +3,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "agent/client/drivers/docker/task_options.h"
 #include "agent/client/drivers/docker/use.h"
 #include "core/client/container/engine_trouble.h"
+#include "core/container/docker_request.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -18,12 +20,10 @@ struct ContainerRig : Rig {
   core::Result<std::string> body() {
     const auto spec = this->spec();
     Pins pins(spec.dirs.alloc(), "main");
-    return create_body({.spec = spec,
-                        .options = options,
-                        .settings = settings,
-                        .image = "busy:1",
-                        .podman = false,
-                        .pins = pins});
+    auto admitted = options;
+    TRY(check_task(spec, admitted, settings, {}));
+    TRY(const auto container, container_spec(spec, admitted, settings, pins));
+    return core::container::docker_request(container, {"busy:1"});
   }
   // "HostConfig.Memory" of the body, as JSON.
   std::string said(const std::string& path) {
@@ -67,8 +67,8 @@ TEST_CASE("a container has the task's memory and no swap, and more up to its har
 TEST_CASE("a container loses the rights that the operator does not allow", "[driver][docker]") {
   ContainerRig rig;
   CHECK(rig.said("HostConfig.CapDrop") == R"(["NET_RAW"])");
-  rig.options.cap_drop = {"chown"};
-  rig.options.cap_add = {"CAP_KILL"};
+  rig.options.spec.rights.cap_drop = {"chown"};
+  rig.options.spec.rights.cap_add = {"CAP_KILL"};
   CHECK(rig.said("HostConfig.CapDrop") == R"(["CHOWN","NET_RAW"])");
   CHECK(rig.said("HostConfig.CapAdd") == R"(["KILL"])");
   rig.settings.allow_caps = {"all"};
@@ -181,7 +181,7 @@ TEST_CASE("each option of a task arrives in the request that creates its contain
       {R"("logging":{"driver":"journald","options":[{"a":"b"}]})", "HostConfig.LogConfig",
        R"({"Type":"journald","Config":{"a":"b"}})"}};
   ContainerRig rig;
-  rig.settings.volumes = true;
+  rig.settings.volumes = rig.settings.allow_privileged = true;
   rig.node.attributes = core::model::StringMap(
       std::map<std::string, std::string>{{"cpu.totalcompute", "2000"}, {"cpu.numcores", "2"}});
   rig.task.resources->cpu = 500;
@@ -191,7 +191,7 @@ TEST_CASE("each option of a task arrives in the request that creates its contain
   port.label = "http";
   port.value = 2080;
   const auto configure = [&](const std::string& option) {
-    const auto options = read_options(R"({"image":"a",)" + option + "}", false);
+    const auto options = core::container::read_options(R"({"image":"a",)" + option + "}", false);
     REQUIRE(options.ok());
     rig.options = *options;
   };

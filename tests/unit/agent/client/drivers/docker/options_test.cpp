@@ -6,6 +6,7 @@
 #include "agent/client/drivers/docker/images/image_name.h"
 
 using namespace agent::client::docker;
+using core::container::read_options;
 
 TEST_CASE("options are read in the forms of every generation of job files", "[driver][docker]") {
   const auto read = read_options(
@@ -16,13 +17,13 @@ TEST_CASE("options are read in the forms of every generation of job files", "[dr
   REQUIRE(read.ok());
   CHECK(read->args == Texts{"-p", "80"});
   CHECK(read->port_map == std::map<std::string, std::int64_t>{{"http", 8080}, {"admin", 9}});
-  CHECK(read->labels == TextMap{{"a", "b"}});
+  CHECK(read->spec.engine.labels == TextMap{{"a", "b"}});
   CHECK(read->force_pull);
   CHECK(read->memory_hard_limit_mb == 64);
   CHECK(read->ulimit == TextMap{{"nofile", "10:20"}});
-  CHECK(read->devices.at(0).container_path == "/dev/x");
-  CHECK(read->mounts.at(0).tmpfs_size == 5);
-  CHECK(read->logging.type == "journald");
+  CHECK(read->spec.rights.devices.at(0).container_path == "/dev/x");
+  CHECK(read->spec.mounts.at(0).tmpfs_size == 5);
+  CHECK(read->spec.engine.logging.type == "journald");
   CHECK(read->auth->user == "u");
 }
 
@@ -30,9 +31,9 @@ TEST_CASE("a size may have a unit", "[driver][docker]") {
   const auto size = [](const std::string& text) {
     return read_options(R"({"image":"a","shm_size":)" + text + "}", false);
   };
-  CHECK(size("4096")->shm_size == 4096);
-  CHECK(size(R"("64m")")->shm_size == 64 << 20);
-  CHECK(size(R"("1G")")->shm_size == 1 << 30);
+  CHECK(size("4096")->spec.limits.shm_size == 4096);
+  CHECK(size(R"("64m")")->spec.limits.shm_size == 64 << 20);
+  CHECK(size(R"("1G")")->spec.limits.shm_size == 1 << 30);
   CHECK(size(R"("much")").error().detail == "\"shm_size\" must be a size like 67108864 or \"64m\"");
 }
 

@@ -3,7 +3,6 @@
 
 #include <catch2/catch.hpp>
 
-#include "agent/client/drivers/docker/container.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -46,8 +45,7 @@ TEST_CASE("no container is created while a link is in place of one of its direct
   REQUIRE(::rename((rig.dir / name).c_str(), (rig.outside / "moved").c_str()) == 0);
   rig.link(name, rig.outside / "moved");
   Pins pins(rig.dirs.alloc(), "main");
-  const auto body =
-      create_body({.spec = rig.spec(), .options = {}, .settings = {}, .image = "a", .pins = pins});
+  const auto body = container_spec(rig.spec(), {}, {}, pins);
   REQUIRE_FALSE(body.ok());
   CHECK_THAT(body.error().detail, Catch::StartsWith("cannot mount a task directory that was replaced"));
 }
@@ -76,7 +74,7 @@ TEST_CASE("security_opt sends the engine no file but a seccomp profile", "[drive
 TEST_CASE("a device must resolve to one that the operator allows", "[driver][docker][confine]") {
   const PolicyRig rig;
   rig.link("main/local/disk", "/dev/zero");
-  agent::config::DockerSettings settings;
+  core::container::Policy settings;
   CHECK(device_path("/dev/zero", settings).ok());
   settings.allowed_devices = {"/dev/null", "/dev/ful*", rig.dir / "*"};
   CHECK(*device_path("/dev/../dev/null", settings) == "/dev/null");
@@ -85,15 +83,4 @@ TEST_CASE("a device must resolve to one that the operator allows", "[driver][doc
     CHECK_FALSE(device_path(path, settings).ok());
   settings.allowed_devices = {};
   CHECK_FALSE(device_path("/dev/null", settings).ok());
-}
-
-TEST_CASE("options of Podman that reach the node need the operator's consent", "[driver][docker][confine]") {
-  Options options;
-  SECTION("a log file") { options.logging = {"k8s-file", {{"path", "/etc/x"}}}; }
-  SECTION("an overlay") { options.volumes = {"local:/x:O,upperdir=/etc,workdir=/tmp"}; }
-  SECTION("the kernel's settings") { options.security_options = {"unmask=ALL"}; }
-  agent::config::DockerSettings settings;
-  CHECK_FALSE(check_rights(options, settings).ok());
-  settings.volumes = settings.allow_privileged = true;
-  CHECK(check_rights(options, settings).ok());
 }
