@@ -70,7 +70,7 @@ std::unique_ptr<RunningTask> Oci::start(TaskSpec spec, Tell tell) {
   if (!option.empty())
     return fail({core::Errc::unsupported, option + " needs a container engine, and this node uses none"},
                 false);
-  docker::replace_missing_sockets(*options);
+  if (settings_.volumes) docker::replace_missing_sockets(*options);
   auto task =
       std::make_unique<OciTask>(hub_, settings_, std::move(spec), std::move(*options), std::move(tell));
   task->start();
