@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/oci/apparmor.h"
 
-#include <mutex>
-
 #include "agent/client/drivers/oci/runtime.h"
 #include "agent/client/networks/program.h"
 #include "agent/client/posix.h"
@@ -51,8 +49,6 @@ bool is_loaded_profile(const std::string& name) {
 
 // Each start looks again, since a restart of AppArmor's service may unload profiles that have no file.
 core::Status load_default_profile(const std::string& parser) {
-  static std::mutex one_at_a_time;
-  const std::lock_guard lock(one_at_a_time);
   if (is_loaded_profile(kDefaultProfile)) return core::ok_status();
   TRY(const auto end, run_program({parser, "--replace", "--skip-cache", "--quiet"}, {}, kDefaultProfileText));
   if (end.code == 0) return core::ok_status();

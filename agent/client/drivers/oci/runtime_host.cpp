@@ -138,7 +138,7 @@ core::Result<std::vector<VolumeSeed>> settle_mounts(core::container::Spec& spec,
     }
     if ((volume || mount.short_form) && !posix::exists(mount.source)) {
       TRY(posix::make_directories(mount.source, 0755));
-      ::chmod(mount.source.c_str(), 0755);  // whatever the agent's umask is
+      if (volume) ::chmod(mount.source.c_str(), 0755);  // whatever the agent's umask is
     }
     core::oci::keep_flags(mount, mount_flags_at(mount.source));
   }
