@@ -12,7 +12,7 @@ trusted="$trusted|drivers/supervised|drivers/docker/(images/logins|use|health|co
 trusted="$trusted|state/reserve|executor/own_process"
 
 # These use the store of images and containers' own directories, whose links they do not follow.
-trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|plan|containers)|artifacts/confinement"
+trusted="$trusted|drivers/oci/images/[a-z_]*|executor/(container|rootfs)|drivers/oci/(runtime|runtime_host|apparmor|containers)|artifacts/confinement"
 # Single calls in files that also handle the paths of tasks, each as FILE:TEXT.
 allowed='alloc_dir/alloc_dir.cpp:.*(make_directories\((root|path_),|::stat\(directory|::statvfs\(path)'     # alloc_dir and its entries
 allowed="$allowed|alloc_dir/host_mounts.cpp:.*\"/proc/|executor/supervisor.cpp:.*(\"/proc/|\"/dev/null\"|chdir\(\"/\"\)|read_file\(path\))"
