@@ -15,20 +15,35 @@ bool has_control(std::string_view text) {
   return std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; });
 }
 
+bool is_plain_link(std::string_view link) {
+  const auto plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view(":/.-_~%[]").find(c) != std::string_view::npos;
+  };
+  return (link.starts_with("http://") || link.starts_with("https://")) && std::ranges::all_of(link, plain) &&
+         link.find_first_not_of('/', link.find(':') + 1) != link.npos;
+}
+
+// Without "/ui/".
+std::string pages_of(const Alert& alert, const Config& config) {
+  if (alert.link.empty())
+    return config.ui.enabled.value_or(true)
+               ? (config.tls.http ? "https://" : "http://") + config.advertise.http
+               : "";
+  auto out = alert.link.substr(0, alert.link.find_last_not_of('/') + 1);
+  if (out.ends_with("/ui") && !out.ends_with("//ui")) out.resize(out.size() - 3);
+  return out;
+}
+
 }  // namespace
 
 core::Result<net::http::Url> webhook_url(const Alert& alert) {
   const std::string_view text = alert.webhook.text;
-  const bool https = text.starts_with("https://");
-  const auto target = std::min(text.find_first_of("/?", std::string_view("https://").size()), text.size());
-  auto url =
-      net::http::parse_url(text.substr(0, target), https ? 443 : 80, net::http::Schemes::http_and_https);
-  if (!url.ok() || !(https || text.starts_with("http://")) || has_control(text) ||
-      text.find(' ') != text.npos)
+  auto url = net::http::parse_location(text);
+  if (!url.ok() || has_control(text) || text.find(' ') != text.npos)
     return core::invalid("webhook must be an address that begins with http:// or https://");
-  if (text.substr(0, target).find('@') != text.npos)
+  if (!url->login.empty())
     return core::invalid("webhook must not contain a user name or password: set authorization instead");
-  url->base_path = (text.substr(target).starts_with('/') ? "" : "/") + std::string(text.substr(target));
   return url;
 }
 
@@ -48,6 +63,8 @@ core::Status check_alert(const Alert& alert) {
     if (!core::from_word<AlertKind>(kind))
       return refuse("kinds must be job, node, server, backup or certificate, not " + core::quoted(kind));
   if (alert.hold && *alert.hold < core::Duration::zero()) return refuse("hold must not be negative");
+  if (!alert.link.empty() && !is_plain_link(alert.link))
+    return refuse("link must be an address like https://nomad.example.com, without a login or a query");
   if (has_control(alert.authorization.text)) return refuse("authorization must be one line");
   return core::ok_status();
 }
@@ -57,10 +74,13 @@ AlertFormat format_of(const Alert& alert) {
 }
 
 // A node's heartbeats are between one and two times `heartbeat_ttl` apart.
-core::health::Alerter::Rule rule_of(const Alert& alert, core::Duration heartbeat_ttl) {
-  core::health::Alerter::Rule out{.namespaces = alert.namespaces,
-                                  .hold = alert.hold.value_or(kDefaultHold),
-                                  .gather = 2 * heartbeat_ttl + std::chrono::seconds(1)};
+core::server::alert::Rule rule_of(const Alert& alert, const Config& config) {
+  core::server::alert::Rule out{.sender = {config.region, alert.name, config.ui.label.text},
+                                .format = format_of(alert),
+                                .pages = pages_of(alert, config),
+                                .namespaces = alert.namespaces,
+                                .hold = alert.hold.value_or(kDefaultHold),
+                                .gather = 2 * config.server.min_heartbeat_ttl + std::chrono::seconds(1)};
   for (const auto& kind : alert.kinds) out.kinds.push_back(*core::from_word<AlertKind>(kind));
   return out;
 }

@@ -2,8 +2,8 @@
 // The `alert` blocks.
 #pragma once
 
-#include "agent/config/services.h"
-#include "core/health/alerts.h"
+#include "agent/config/config.h"
+#include "core/server/alerts/alert_io.h"
 #include "net/http/client/client.h"
 
 namespace agent::config {
@@ -12,8 +12,8 @@ namespace agent::config {
 core::Status check_alert(const Alert& alert);
 
 // These functions require a block that has passed check_alert().
-core::Result<net::http::Url> webhook_url(const Alert& alert);  // base_path is the whole target, with a query
+core::Result<net::http::Url> webhook_url(const Alert& alert);
 core::health::AlertFormat format_of(const Alert& alert);
-core::health::Alerter::Rule rule_of(const Alert& alert, core::Duration heartbeat_ttl);
+core::server::alert::Rule rule_of(const Alert& alert, const Config& config);
 
 }  // namespace agent::config

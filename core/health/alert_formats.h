@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
-// A message as the body of a webhook's request. Names and causes come from the authors of jobs, so no
-// receiver may take them for markup, mentions or headers.
+// A message as the body of a webhook's request, within the limits of its receiver. Names and causes come from
+// the authors of jobs, so no receiver may take them for markup, mentions or headers.
 #pragma once
+
+#include <span>
 
 #include "core/health/alerts.h"
 
@@ -14,8 +16,12 @@ struct Post {
 
 struct Sender {
   std::string region, rule;
+  std::string label = {};  // of the cluster
+  friend bool operator==(const Sender&, const Sender&) = default;
 };
 
-Post post_of(const Message& message, AlertFormat format, const Sender& sender);
+// How many of the alerts, from the first, one message can name. At least one.
+std::size_t alerts_that_fit(std::span<const Alert> alerts, AlertFormat format);
+Post post_of(const Message& message, AlertFormat format, const Sender& sender, WallTime now);
 
 }  // namespace core::health

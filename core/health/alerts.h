@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: MPL-2.0
-// Decides when an alert begins and ends. Announced alerts and unposted messages form a ledger in the
-// replicated state: a message is posted only after it is stored and removed only after the receiver accepted
-// it. So a new leader loses none, and one that it repeats has the same id.
+// Alerts, messages and silences as they are stored and shown. Announced alerts and unposted messages form a
+// ledger in the replicated state: a message is posted after it is stored, and removed after the receiver has
+// answered. So a new leader loses none, and one that it repeats has the same id.
 #pragma once
 
-#include <functional>
-#include <map>
-
-#include "core/base/rng.h"
 #include "core/base/text/keyword.h"
+#include "core/health/problem.h"
 #include "core/model/record.h"
+#include "core/model/view.h"
 
 namespace core::health {
 
 // Names of records of the kind `cluster`, followed by the rule's name and the silence's id.
 inline constexpr std::string_view kLedgerRecords = "alert/", kSilenceRecords = "silence/";
 
+// Release 0.3 reads these words, so the problem of a webhook is an alert of the kind `server`.
 enum class AlertKind : std::uint8_t { job, node, server, backup, certificate };
 constexpr std::array<std::string_view, 5> words(AlertKind) {
   return {"job", "node", "server", "backup", "certificate"};
@@ -26,7 +25,7 @@ constexpr std::array<std::string_view, 4> words(AlertFormat) {
   return {"json", "slack", "ntfy", "alertmanager"};
 }
 
-// A problem that needs attention. It is an alert once it has an id.
+// A problem as it was announced.
 struct Alert {
   std::string id = {};
   AlertKind kind = AlertKind::job;
@@ -34,7 +33,11 @@ struct Alert {
   std::string summary = {};  // one line
   std::string text = {};     // the causes
   Timestamp since = {}, until = {};
-  bool follows_node = false;  // a job that has lost a node: it is announced with that node
+  bool follows_node = false;
+  std::string problem = {};  // its id
+  Severity severity = Severity::warning;
+  CauseKind cause = CauseKind::none;  // none: release 0.3 has announced it
+  std::string remedy = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Alert::id);
@@ -45,30 +48,51 @@ struct Alert {
     visit("Text", &Alert::text);
     visit("Since", &Alert::since);
     visit("Until", &Alert::until);
+    visit("Problem", &Alert::problem);
+    visit("Severity", &Alert::severity);
+    visit("Cause", &Alert::cause);
+    visit("Remedy", &Alert::remedy);
   }
 };
+
+// Without an id, a text and a remedy.
+Alert alert_of(const Problem& problem);
+// Whether `now` is a later announcement of `before`. An alert that was taken over from release 0.3 is none.
+inline bool is_worse(const Alert& now, const Alert& before) {
+  return now.severity > before.severity && now.cause != CauseKind::none;
+}
 
 struct Message {
   std::string id;
   bool resolved = false;
   std::vector<Alert> alerts;
+  std::vector<Alert> milder = {};  // those of `alerts` that have got worse, as they were announced before
+  std::string pages = {};  // the address of the web pages; stored, so that a repeat is the same message
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &Message::id);
     visit("Resolved", &Message::resolved);
     visit("Alerts", &Message::alerts);
+    visit("Milder", &Message::milder);
+    visit("Pages", &Message::pages);
   }
 };
 
 struct Ledger {
   std::vector<Alert> open;  // without their texts
   std::vector<Message> outbox;
-  std::string error;  // of the last attempt to post
+  std::string error;           // of the last attempt to post a message that still waits
+  std::uint64_t dropped = 0;   // messages that the receiver has refused for good
+  std::string refusal = {};    // why it refused the last of them; cleared a while after it accepts one again
+  std::uint64_t revision = 0;  // counts the changes
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Open", &Ledger::open);
     visit("Outbox", &Ledger::outbox);
     visit("Error", &Ledger::error);
+    visit("Dropped", &Ledger::dropped);
+    visit("Refusal", &Ledger::refusal);
+    visit("Revision", &Ledger::revision);
   }
 };
 
@@ -91,6 +115,10 @@ struct Silence {
   bool covers(const Alert& problem, WallTime now) const;
 };
 
+// Null if there is none. It lives as long as `view`.
+const Ledger* stored_ledger(const model::StateView& view, const std::string& rule);
+std::vector<Silence> stored_silences(const model::StateView& view);
+
 // The answer of /v1/alerts.
 struct AlertsStatus {
   struct Rule {
@@ -99,6 +127,7 @@ struct AlertsStatus {
     std::uint64_t queued = 0;
     std::string error;
     std::vector<Alert> open;
+    std::uint64_t dropped = 0;
     template <class Visit>
     static void fields(Visit&& visit) {
       visit("Name", &Rule::name);
@@ -106,6 +135,7 @@ struct AlertsStatus {
       visit("Queued", &Rule::queued);
       visit("Error", &Rule::error);
       visit("Open", &Rule::open);
+      visit("Dropped", &Rule::dropped);
     }
   };
   std::vector<Rule> rules;
@@ -115,43 +145,6 @@ struct AlertsStatus {
     visit("Rules", &AlertsStatus::rules);
     visit("Silences", &AlertsStatus::silences);
   }
-};
-
-// The state machine of one `alert` block.
-class Alerter {
- public:
-  struct Rule {
-    std::vector<std::string> namespaces = {};  // patterns, for jobs; empty: all
-    std::vector<AlertKind> kinds = {};         // empty: all
-    Duration hold{};                           // a problem is announced when it has lasted this long
-    // Nodes that fail together are found out one by one, over this time. They are announced together.
-    Duration gather{};
-  };
-  struct Facts {
-    const std::vector<Alert>& problems;
-    const std::vector<Silence>& silences;
-    std::function<std::string(const Alert&)> describe;  // returns the text of an alert
-    Instant now;
-    WallTime wall;
-  };
-
-  explicit Alerter(Rule rule) : rule_(std::move(rule)) {}
-
-  // Call about once a second, with the stored ledger. Returns the one to store, if it differs.
-  std::optional<Ledger> step(const Ledger& stored, const Facts& facts, Rng& rng);
-
- private:
-  using Key = std::tuple<AlertKind, std::string, std::string>;
-  struct Seen {
-    Instant first, last;
-  };
-  bool wants(const Alert& problem) const;
-  std::vector<Alert> begun(const std::vector<const Alert*>& pending, Instant now) const;
-  std::vector<Alert> take_ended(std::vector<Alert>& open, Instant now);
-
-  Rule rule_;
-  std::map<Key, Seen> seen_;
-  std::map<Key, Instant> gone_;  // for open alerts: since when the problem has been absent
 };
 
 }  // namespace core::health

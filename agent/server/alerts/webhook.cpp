@@ -1,36 +1,56 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/server/alerts/webhook.h"
 
+#include <cstdlib>
+
 #include "core/base/limits.h"
+#include "core/base/text/integer.h"
+#include "net/http/client/proxy.h"
 
 namespace agent::server {
+namespace {
 
-void Webhook::post(const core::health::Message& message, net::uv::Done<core::Unit> done) {
-  const auto url = config::webhook_url(config_).value();
-  if (url.https && !tls_) {
+core::server::alert::Posted outcome_of(const std::string& host,
+                                       const core::Result<net::http::Response>& answer) {
+  if (!answer.ok())
+    return {.timed_out = answer.error().code == core::Errc::timeout,
+            .error = host + ": " + answer.error().detail};
+  if (answer->status / 100 == 2) return {.status = answer->status};
+  const auto after = answer->headers.find("Retry-After").value_or("");
+  const auto seconds = core::parse_integer<std::uint32_t>(after.substr(0, after.find('.'))).value_or(0);
+  return {.status = answer->status,
+          .error = host + " answered with status " + std::to_string(answer->status),
+          .retry_after = std::chrono::seconds(seconds)};
+}
+
+}  // namespace
+
+void Webhooks::post(const config::Alert& block, core::health::Post post, Done done) {
+  if (const auto sent = send(block, std::move(post), done); !sent.ok()) done({.error = sent.error().detail});
+}
+
+core::Status Webhooks::send(const config::Alert& block, core::health::Post post, const Done& done) {
+  const auto url = config::webhook_url(block).value();
+  auto& tls = tls_[block.ca_file];
+  if (url.https && !tls) {
     net::tls::ClientOptions options;
-    options.ca_file = config_.ca_file;
-    auto made = net::tls::Context::of_client(options);
-    if (!made.ok()) return done(made.error());
-    tls_ = std::move(*made);
+    options.ca_file = block.ca_file;
+    TRY(tls, net::tls::Context::of_client(options));
   }
-  auto post = core::health::post_of(message, config::format_of(config_), {region_, config_.name});
   net::http::Outgoing request{.method = net::http::Method::post,
-                              .target = url.base_path,
+                              .target = url.target,
                               .body = std::move(post.body),
-                              .tls = url.https ? tls_ : nullptr,
+                              .tls = url.https ? tls : nullptr,
                               .timeout = core::limits::kWebhookTimeMax};
+  request.headers.set("Host", url.host);
   for (const auto& [name, value] : post.headers) request.headers.set(name, value);
-  if (!config_.authorization.empty()) request.headers.set("Authorization", config_.authorization.text);
-  client_.send(
-      url.server, std::move(request),
-      [done = std::move(done), host = url.server.host](const core::Result<net::http::Response>& answer) {
-        if (!answer.ok())
-          return done(core::Error{core::Errc::unavailable, host + ": " + answer.error().detail});
-        if (answer->status / 100 == 2) return done(core::ok_status());
-        done(core::Error{core::Errc::unavailable,
-                         host + " answered with status " + std::to_string(answer->status)});
-      });
+  if (!block.authorization.empty()) request.headers.set("Authorization", block.authorization.text);
+  TRY(const auto server, net::http::route_by_proxy(loop_, url, request, ::getenv));
+  client_.send(server, std::move(request),
+               [done, host = url.server.host](const core::Result<net::http::Response>& answer) {
+                 done(outcome_of(host, answer));
+               });
+  return core::ok_status();
 }
 
 }  // namespace agent::server

@@ -1,26 +1,27 @@
 // SPDX-License-Identifier: MPL-2.0
-// The receiver of one `alert` block.
+// Posts to the receivers of `alert` blocks.
 #pragma once
 
 #include "agent/config/alerts.h"
-#include "core/health/alert_formats.h"
-#include "net/http/client/client.h"
 
 namespace agent::server {
 
-class Webhook {
+class Webhooks {
  public:
-  // REQUIRES: the block was validated.
-  Webhook(net::uv::Loop& loop, config::Alert config, std::string region)
-      : config_(std::move(config)), region_(std::move(region)), client_(loop) {}
+  using Done = std::function<void(core::server::alert::Posted)>;
+  explicit Webhooks(net::uv::Loop& loop) : loop_(loop), client_(loop) {}
 
-  // `done` is not called after this object's end.
-  void post(const core::health::Message& message, net::uv::Done<core::Unit> done);
+  // `done` may be called before this returns, and is not called after this object's end. Its argument has no
+  // ticket. REQUIRES: the block was validated.
+  void post(const config::Alert& block, core::health::Post post, Done done);
+  // CA files are read again.
+  void reload() { tls_.clear(); }
 
  private:
-  config::Alert config_;
-  std::string region_;
-  net::tls::ContextPtr tls_;
+  core::Status send(const config::Alert& block, core::health::Post post, const Done& done);
+
+  net::uv::Loop& loop_;
+  std::map<std::string, net::tls::ContextPtr> tls_;  // by CA file
   net::http::Client client_;
 };
 

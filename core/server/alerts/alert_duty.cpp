@@ -1,0 +1,319 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/alerts/alert_duty.h"
+
+#include <algorithm>
+
+#include "core/base/digests/digest.h"
+#include "core/base/id.h"
+#include "core/base/limits.h"
+#include "core/health/problems.h"
+#include "core/model/settings/cluster_level.h"
+
+namespace core::server {
+namespace {
+
+// A ledger that is not stored after this time is proposed again. After the second, its messages are posted.
+constexpr Duration kLedgerProposedAgain = 5s, kUnstoredPosted = 30s;
+// Silences end by the wall clock, which may jump.
+constexpr Duration kSilencesReadEvery = 1min;
+// A receiver is told of its own failure only after this time: the message would arrive when all is over.
+constexpr Duration kOwnFailureTold = 1min;
+// A dropped message is a problem until the receiver has accepted others for this long.
+constexpr Duration kRefusalShown = 10min;
+
+}  // namespace
+
+void AlertDuty::step(const alert::Input& input, const Moment& at) {
+  news_ = true;
+  std::visit([&](const auto& in) { on(in, at); }, input.what);
+}
+
+void AlertDuty::on(const alert::Configured& in, const Moment& at) {
+  auto before = std::exchange(channels_, {});
+  for (const auto& rule : in.rules) {
+    const auto same =
+        std::ranges::find(before, rule.sender.rule, [](auto& one) { return one.rule.sender.rule; });
+    auto& channel = channels_.emplace_back(same == before.end() ? Channel{rule} : *same);
+    channel.leaderless.courier.hurry();
+    if (channel.leading) channel.leading->outlet.courier.hurry();
+    if (std::exchange(channel.rule, rule) == rule) continue;
+    channel.leaderless.alerter.reset();
+    if (channel.leading) channel.leading->outlet.alerter.reset();
+  }
+  silences_at_ = at.now;
+}
+
+void AlertDuty::on(const alert::Posted& in, const Moment& at) {
+  const auto answer = [&](const alert::Rule& rule, Outlet& outlet) {
+    if (outlet.ticket != in.ticket) return false;
+    outlet.ticket = 0;
+    auto& ledger = outlet.ledger;
+    const auto message = std::ranges::find(ledger.outbox, outlet.message, &health::Message::id);
+    if (is_accepted(in) && message != ledger.outbox.end() && rule.format == health::AlertFormat::alertmanager)
+      outlet.repeater.on_accepted(*message, at.now);
+    const auto dropped = ledger.dropped;
+    if (outlet.courier.on_posted(outlet.message, in, rule.format, ledger, at.now)) ++ledger.revision;
+    if (ledger.dropped > dropped)
+      LOG(at.log, error, "the receiver refuses an alert for good; dropping the message",
+          {"alert", rule.sender.rule}, {"error", in.error});
+    else if (!is_accepted(in))
+      LOG(at.log, warn, "cannot post an alert; retrying", {"alert", rule.sender.rule}, {"error", in.error});
+    return true;
+  };
+  for (auto& channel : channels_) {
+    if (answer(channel.rule, channel.leaderless) || !channel.leading) continue;
+    auto& leading = *channel.leading;
+    const auto dropped = leading.outlet.ledger.dropped;
+    if (!answer(channel.rule, leading.outlet)) continue;
+    if (leading.outlet.ledger.dropped > dropped) leading.accepting_since.reset();
+    if (is_accepted(in) && !leading.accepting_since) leading.accepting_since = at.now;
+  }
+}
+
+void AlertDuty::on_leader(std::optional<ServerId> leader, const std::string& seed, Instant now) {
+  for (auto& channel : channels_) channel.leading.reset();
+  news_ = true;
+  if (leader) last_leader_ = leader;
+  const bool lacks = !leader && last_leader_;
+  if (std::exchange(leaderless_, lacks) == lacks) return;
+  silences_at_ = now;
+  if (lacks) seed_ = last_leader_->text + seed;
+  const auto problem = health::no_leader_problem();
+  for (auto& channel : channels_) {
+    channel.stale_repeater = {};
+    if (auto& alerter = channel.leaderless.alerter)
+      alerter->note(problem.id, lacks ? &problem : nullptr, now);
+  }
+}
+
+void AlertDuty::on_change(const model::Change& change) {
+  const auto* changed = change.fact.get_if<model::RecordChanged>();
+  const auto* removed = change.fact.get_if<model::RecordRemoved>();
+  const auto* record = changed != nullptr   ? changed->record.get()
+                       : removed != nullptr ? removed->record.get()
+                                            : nullptr;
+  if (record == nullptr || record->kind != model::RecordKind::cluster) return;
+  const bool silence = record->name.starts_with(health::kSilenceRecords);
+  if (silence) silences_at_ = Instant{};
+  news_ = news_ || silence || record->name.starts_with(health::kLedgerRecords) ||
+          key(*record) == model::kLevelRecord;
+}
+
+void AlertDuty::follow_problems(const Moment& at) {
+  const auto changed = at.problems->take_changed();
+  const auto& current = at.problems->current();
+  const bool rebuilt = std::exchange(rebuilt_, false);
+  if (rebuilt) {
+    refusals_.clear();
+    silences_at_ = at.now;
+  }
+  news_ = news_ || rebuilt || !changed.empty();
+  for (auto& channel : channels_) {
+    if (rebuilt && channel.leading) {  // a restore: the receiver knows what this leader has told it
+      const auto* stored = health::stored_ledger(at.view, channel.rule.sender.rule);
+      auto& outlet = channel.leading->outlet;
+      outlet.ledger.revision = std::max(outlet.ledger.revision, stored != nullptr ? stored->revision : 0) + 1;
+      outlet.alerter.reset();
+    }
+    if (!channel.leading || !channel.leading->outlet.alerter) {
+      news_ = news_ || at.problems->complete();
+      continue;
+    }
+    for (const auto& id : changed) {
+      const auto found = current.find(id);
+      channel.leading->outlet.alerter->note(id, found == current.end() ? nullptr : &found->second, at.now);
+    }
+  }
+}
+
+void AlertDuty::follow_silences(const Moment& at, Actions& out) {
+  if (silences_at_ && at.now >= *silences_at_) {
+    silences_ = health::stored_silences(at.view);
+    silences_at_.reset();
+    for (const auto& silence : silences_) {
+      const auto left = silence.until.at - at.wall;
+      const bool over = left <= Duration::zero();
+      silences_at_ =
+          earlier(silences_at_,
+                  std::optional(at.now + (over ? kSilencesReadEvery : std::min(left, kSilencesReadEvery))));
+      if (over && led_ && !at.disk_full)
+        out.store.removed.push_back(
+            {model::RecordKind::cluster, std::string(health::kSilenceRecords) + silence.id});
+    }
+    for (auto& channel : channels_) {
+      if (channel.leaderless.alerter) channel.leaderless.alerter->reconsider(at.now);
+      if (channel.leading && channel.leading->outlet.alerter)
+        channel.leading->outlet.alerter->reconsider(at.now);
+    }
+  }
+  wake_at(silences_at_);
+}
+
+bool AlertDuty::is_silenced(const health::Alert& alert, WallTime wall) const {
+  return std::ranges::any_of(silences_, [&](const auto& silence) { return silence.covers(alert, wall); });
+}
+
+AlertDuty::Actions AlertDuty::advance(const Moment& at) {
+  led_ = at.problems != nullptr;
+  if (led_) follow_problems(at);
+  Actions out;
+  if (!std::exchange(news_, false) && (!deadline_ || at.now < *deadline_)) return out;
+  deadline_.reset();
+  if (!channels_.empty()) follow_silences(at, out);
+  std::map<std::string, std::string> refusals;
+  for (auto& channel : channels_) {
+    watch_leader(channel, at, out);
+    if (led_ && model::cluster_level(at.view) >= kLevel3) lead(channel, at, out);
+    if (!channel.leading) continue;
+    const auto& ledger = channel.leading->outlet.ledger;
+    if (const auto& why = ledger.refusal.empty() ? ledger.error : ledger.refusal; !why.empty())
+      refusals.emplace(channel.rule.sender.rule, why);
+  }
+  if (led_ && std::exchange(refusals_, refusals) != refusals) {
+    at.problems->set_refusals(std::move(refusals));
+    wake_at(at.now + 1ms);  // for the tracker
+  }
+  return out;
+}
+
+void AlertDuty::follow_failures(Leading& leading, Instant now) {
+  auto& ledger = leading.outlet.ledger;
+  if (!ledger.refusal.empty() && leading.accepting_since) {
+    if (const auto until = *leading.accepting_since + kRefusalShown; now < until) {
+      wake_at(until);
+    } else {
+      ledger.refusal.clear();
+      ++ledger.revision;
+    }
+  }
+  leading.failing_since =
+      ledger.error.empty() ? std::nullopt : std::optional(leading.failing_since.value_or(now));
+  const bool tells =
+      !ledger.refusal.empty() || (leading.failing_since && now - *leading.failing_since >= kOwnFailureTold);
+  if (!std::exchange(leading.tells_own_failure, tells) && tells && leading.outlet.alerter)
+    leading.outlet.alerter->reconsider(now);
+}
+
+void AlertDuty::lead(Channel& channel, const Moment& at, Actions& out) {
+  const auto& rule = channel.rule;
+  const auto* stored = health::stored_ledger(at.view, rule.sender.rule);
+  if (!channel.leading) {
+    channel.leading = Leading{};
+    if (stored != nullptr) channel.leading->outlet.ledger = *stored;
+    // Only a failing message can clear the error.
+    if (auto& ledger = channel.leading->outlet.ledger;
+        ledger.outbox.empty() && !std::exchange(ledger.error, {}).empty())
+      ++ledger.revision;
+  }
+  auto& leading = *channel.leading;
+  auto& outlet = leading.outlet;
+  if (!outlet.alerter && at.problems->complete())
+    outlet.alerter.emplace(rule, at.problems->current(), outlet.ledger, at.now, at.wall);
+  follow_failures(leading, at.now);
+  if (outlet.alerter) {
+    const auto silenced = [&](const health::Alert& alert) {
+      const bool own = alert.cause == health::CauseKind::webhook_refuses && alert.name == rule.sender.rule;
+      return (own && !leading.tells_own_failure) || is_silenced(alert, at.wall);
+    };
+    const auto describe = [&](const health::Problem& problem) {
+      auto alert = alert_of(problem);
+      alert.text = problem.detail;
+      return health::describe(alert, at.view, at.wall);
+    };
+    if (outlet.alerter->advance(outlet.ledger, {silenced, describe, at.now, at.wall}, at.rng))
+      ++outlet.ledger.revision;
+    wake_at(outlet.alerter->next_deadline());
+  }
+  store(channel, stored, at, out);
+  const bool cannot_store =
+      at.disk_full || (leading.unstored_since && at.now - *leading.unstored_since >= kUnstoredPosted);
+  const auto may_post = [&](const health::Message& message) {
+    return cannot_store ||
+           (stored != nullptr &&
+            std::ranges::find(stored->outbox, message.id, &health::Message::id) != stored->outbox.end());
+  };
+  deliver(rule, outlet, may_post, at, out);
+}
+
+void AlertDuty::store(Channel& channel, const health::Ledger* stored, const Moment& at, Actions& out) {
+  auto& leading = *channel.leading;
+  const auto& ledger = leading.outlet.ledger;
+  const auto revision = stored != nullptr ? stored->revision : 0;
+  if (leading.proposed_at && revision == leading.proposed)
+    leading.proposed_at = leading.unstored_since = std::nullopt;
+  if (revision == ledger.revision) return;
+  if (!leading.unstored_since) leading.unstored_since = at.now;
+  if (!leading.proposed_at || at.now >= *leading.proposed_at + kLedgerProposedAgain) {
+    leading.proposed = ledger.revision;
+    leading.proposed_at = at.now;
+    if (!at.disk_full)
+      out.store.records.push_back({.kind = model::RecordKind::cluster,
+                                   .name = std::string(health::kLedgerRecords) + channel.rule.sender.rule,
+                                   .doc = {to_compact_json(ledger)},
+                                   .create_index = {},
+                                   .modify_index = {}});
+  }
+  wake_at(*leading.proposed_at + kLedgerProposedAgain);
+}
+
+void AlertDuty::watch_leader(Channel& channel, const Moment& at, Actions& out) {
+  auto& outlet = channel.leaderless;
+  if (!outlet.alerter) {
+    auto rule = channel.rule;
+    rule.hold = std::max(rule.hold, limits::kAlertLeaderlessMin);
+    std::map<std::string, health::Problem> problems;
+    if (const auto problem = health::no_leader_problem(); leaderless_) problems.emplace(problem.id, problem);
+    outlet.alerter.emplace(std::move(rule), problems, outlet.ledger, at.now, at.wall);
+  }
+  Rng same_everywhere(checksum(outlet.ledger.open.empty() ? seed_ : outlet.ledger.open.front().id));
+  outlet.alerter->advance(outlet.ledger,
+                          {[&](const health::Alert& alert) { return is_silenced(alert, at.wall); },
+                           [](const health::Problem& problem) { return problem.detail; }, at.now, at.wall},
+                          same_everywhere);
+  wake_at(outlet.alerter->next_deadline());
+  deliver(
+      channel.rule, outlet, [](const health::Message&) { return true; }, at, out);
+  // Otherwise Alertmanager would end all alerts while there is no leader.
+  if (const auto* stored =
+          outlet.ledger.open.empty() ? nullptr : health::stored_ledger(at.view, channel.rule.sender.rule);
+      stored != nullptr && leaderless_)
+    repeat(channel.rule, outlet, channel.stale_repeater, *stored, at, out);
+}
+
+void AlertDuty::deliver(const alert::Rule& rule, Outlet& outlet, const alert::Courier::MayPost& may_post,
+                        const Moment& at, Actions& out) {
+  if (outlet.ticket != 0) return;
+  if (const auto* message = outlet.courier.take(outlet.ledger, may_post, at.now)) {
+    outlet.ticket = ++tickets_;
+    outlet.message = message->id;
+    return out.posts.push_back(
+        {outlet.ticket, rule.sender.rule, post_of(*message, rule.format, rule.sender, at.wall)});
+  }
+  wake_at(outlet.courier.retry_at());
+  repeat(rule, outlet, outlet.repeater, outlet.ledger, at, out);
+}
+
+void AlertDuty::repeat(const alert::Rule& rule, Outlet& outlet, alert::Repeater& repeater,
+                       const health::Ledger& ledger, const Moment& at, Actions& out) {
+  if (rule.format != health::AlertFormat::alertmanager || outlet.ticket != 0) return;
+  health::Message message{.id = {}, .alerts = {}, .pages = rule.pages};
+  if (at.now >= outlet.courier.quiet_until()) message.alerts = repeater.take(ledger, at.now);
+  if (message.alerts.empty()) {
+    if (const auto next = repeater.repeat_at(ledger)) wake_at(std::max(*next, outlet.courier.quiet_until()));
+    return;
+  }
+  // Alertmanager keeps only the newest annotations.
+  for (auto& alert : message.alerts)
+    if (const auto* problem =
+            outlet.alerter && !alert.until.at.set() ? outlet.alerter->problem(alert.problem) : nullptr) {
+      alert.summary = problem->summary;
+      alert.text = problem->detail;
+      alert.remedy = problem->remedy;
+    }
+  message.id = make_uuid(at.rng);
+  outlet.ticket = ++tickets_;
+  outlet.message.clear();
+  out.posts.push_back({outlet.ticket, rule.sender.rule, post_of(message, rule.format, rule.sender, at.wall)});
+}
+
+}  // namespace core::server

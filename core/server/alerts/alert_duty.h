@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: MPL-2.0
+// Carries out the `alert` blocks. Invariant I26: each problem that outlasts its hold is announced, and so is
+// its end, whatever the receiver did with other messages.
+//
+// The leader is the only writer of a ledger. It works on its own copy, proposes that whenever it has changed,
+// and posts a message once the message is stored. A leader that cannot store, as with a full disk, posts
+// nevertheless. Without a leader, each server that has known one announces the lack from a ledger in memory.
+#pragma once
+
+#include "core/base/log.h"
+#include "core/leader/problems/tracker.h"
+#include "core/model/log/change.h"
+#include "core/model/log/event.h"
+#include "core/server/alerts/alerter.h"
+#include "core/server/alerts/courier.h"
+#include "core/server/alerts/repeater.h"
+
+namespace core::server {
+
+class AlertDuty {
+ public:
+  struct Moment {
+    const model::StateView& view;
+    leader::ProblemTracker* problems = nullptr;  // null: this server does not lead
+    bool disk_full = false;
+    Rng& rng;
+    const Logger& log;
+    Instant now;
+    WallTime wall;
+  };
+  struct Actions {
+    std::vector<alert::Post> posts;
+    model::RecordsChanged store;  // to be proposed, unless it is empty
+  };
+
+  void step(const alert::Input& input, const Moment& at);
+  // `seed` is the same on servers with the same log, so that their messages about a lack have one id.
+  void on_leader(std::optional<ServerId> leader, const std::string& seed, Instant now);
+  // For the leader, after an applied change.
+  void on_change(const model::Change& change);
+  // The leader's duties were built, after an election or a restore.
+  void rebuild() { rebuilt_ = true; }
+  Actions advance(const Moment& at);
+  std::optional<Instant> next_deadline() const { return deadline_; }
+
+ private:
+  // One ledger and its way to the receiver.
+  struct Outlet {
+    health::Ledger ledger = {};
+    std::optional<alert::Alerter> alerter = {};
+    alert::Courier courier = {};
+    alert::Repeater repeater = {};
+    std::uint64_t ticket = 0;  // of the request under way; 0: none
+    std::string message = {};  // that it carries
+  };
+  struct Leading {
+    Outlet outlet = {};
+    std::uint64_t proposed = 0;  // the revision
+    std::optional<Instant> proposed_at = {}, unstored_since = {}, failing_since = {};
+    std::optional<Instant> accepting_since = {};  // after the last refusal
+    bool tells_own_failure = false;
+  };
+  struct Channel {
+    alert::Rule rule;
+    std::optional<Leading> leading = {};
+    Outlet leaderless = {};
+    alert::Repeater stale_repeater = {};  // of the stored alerts, while there is no leader
+  };
+
+  void on(const alert::Configured& in, const Moment& at);
+  void on(const alert::Posted& in, const Moment& at);
+  void follow_problems(const Moment& at);
+  void follow_silences(const Moment& at, Actions& out);
+  void lead(Channel& channel, const Moment& at, Actions& out);
+  void follow_failures(Leading& leading, Instant now);
+  void store(Channel& channel, const health::Ledger* stored, const Moment& at, Actions& out);
+  void watch_leader(Channel& channel, const Moment& at, Actions& out);
+  void deliver(const alert::Rule& rule, Outlet& outlet, const alert::Courier::MayPost& may_post,
+               const Moment& at, Actions& out);
+  void repeat(const alert::Rule& rule, Outlet& outlet, alert::Repeater& repeater,
+              const health::Ledger& ledger, const Moment& at, Actions& out);
+  bool is_silenced(const health::Alert& alert, WallTime wall) const;
+  void wake_at(std::optional<Instant> at) { deadline_ = earlier(deadline_, at); }
+
+  std::vector<Channel> channels_;
+  std::vector<health::Silence> silences_;
+  std::optional<Instant> silences_at_;  // when they are read again
+  std::optional<ServerId> last_leader_;
+  bool leaderless_ = false;
+  std::string seed_;
+  bool led_ = false, rebuilt_ = false;
+  bool news_ = false;  // advance() has something to do before the deadline
+  std::map<std::string, std::string> refusals_;
+  std::uint64_t tickets_ = 0;
+  std::optional<Instant> deadline_;
+};
+
+}  // namespace core::server

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: MPL-2.0
+// Decides for one rule when an alert begins, gets worse and ends, and writes that into the ledger. It looks
+// only at the problems whose alerts are not as they should be, once a second while there are any.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+
+#include "core/base/rng.h"
+#include "core/server/alerts/alert_io.h"
+
+namespace core::server::alert {
+
+class Alerter {
+ public:
+  struct Moment {
+    std::function<bool(const health::Alert&)> silenced;
+    std::function<std::string(const health::Problem&)> describe;
+    Instant now;
+    WallTime wall;
+  };
+
+  // `problems`: all that exist. They count from their own beginning, so a new leader does not restart the
+  // hold.
+  Alerter(Rule rule, const std::map<std::string, health::Problem>& problems, health::Ledger& ledger,
+          Instant now, WallTime wall);
+
+  // The problem has begun or changed; null: it has ended.
+  void note(const std::string& id, const health::Problem* problem, Instant now);
+  // Silences may have ended.
+  void reconsider(Instant now);
+  // Returns whether it has changed the ledger.
+  bool advance(health::Ledger& ledger, const Moment& at, Rng& rng);
+  std::optional<Instant> next_deadline() const { return look_at_; }
+  // Null if it has ended.
+  const health::Problem* problem(const std::string& id) const;
+
+ private:
+  // A time for which something has been so, not counting short pauses.
+  struct Spell {
+    std::optional<Instant> first = {}, ended = {};
+    void set(bool on, Instant now);
+    bool on() const { return first && !ended; }
+  };
+  struct Watched {
+    health::Problem problem = {};
+    Spell present = {}, critical = {};
+    bool owed = false;  // it has outlasted its hold while the outbox was full
+  };
+  struct Due {
+    std::vector<std::string> begun, ended, milder;  // ids of problems; `begun` includes those that got worse
+  };
+  using Open = std::map<std::string, health::Alert*>;  // by problem
+
+  bool wants(const health::Problem& problem) const;
+  void unsettle(const std::string& id, Instant now);
+  Due find_due(const Open& open, const Moment& at);
+  Due gathered(Due due, const Open& open, Instant now) const;
+  void announce(const std::vector<std::string>& ids, health::Ledger& ledger, const Moment& at, Rng& rng);
+  void resolve(const std::vector<std::string>& ids, health::Ledger& ledger, WallTime wall, Rng& rng);
+
+  Rule rule_;
+  std::map<std::string, Watched> watched_;
+  std::set<std::string> unsettled_, silenced_;
+  std::optional<Instant> look_at_;
+};
+
+}  // namespace core::server::alert

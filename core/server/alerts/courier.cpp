@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "core/server/alerts/courier.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/digests/digest.h"
+#include "core/base/id.h"
+
+namespace core::server::alert {
+namespace {
+
+// Slack takes one message a second. The same pause follows a failure.
+constexpr Duration kPostsApart = 1s;
+constexpr Duration kLongestRetryAfter = 15min;
+// With a status from 400 to 499; with any other failure, which takes about five minutes.
+constexpr unsigned kStrikesIfRefused = 2, kStrikesIfFailed = 10;
+// Enough to find two alerts in a full message. A receiver that takes nothing does not get each alert alone.
+constexpr unsigned kHalvings = 20;
+constexpr int kTooManyRequests = 429;
+
+bool blames_content(int status) { return status == 400 || status == 413 || status == 422 || status == 431; }
+
+// Release 0.3 does not name the problem, and a problem that returns is a new alert.
+auto subject_of(const health::Alert& alert) {
+  return std::tuple<health::AlertKind, std::string_view, std::string_view>(alert.kind, alert.ns, alert.name);
+}
+
+// Its id follows from that of the whole, so that the next leader gives it the same.
+health::Message half_of(const health::Message& whole, bool second) {
+  auto out = whole;
+  Rng rng(checksum(whole.id + (second ? "2" : "1")));
+  out.id = make_uuid(rng);
+  const auto middle = out.alerts.begin() + std::ssize(out.alerts) / 2;
+  second ? out.alerts.erase(out.alerts.begin(), middle) : out.alerts.erase(middle, out.alerts.end());
+  std::erase_if(out.milder, [&](const health::Alert& before) {
+    return std::ranges::find(out.alerts, before.id, &health::Alert::id) == out.alerts.end();
+  });
+  return out;
+}
+
+}  // namespace
+
+const health::Message* Courier::take(const health::Ledger& ledger, const MayPost& may_post, Instant now) {
+  retry_at_.reset();
+  std::set<decltype(subject_of({}))> waiting;
+  const health::Message* again = nullptr;
+  for (const auto& message : ledger.outbox) {
+    const bool follows = std::ranges::any_of(
+        message.alerts, [&](const auto& one) { return waiting.contains(subject_of(one)); });
+    for (const auto& alert : message.alerts) waiting.insert(subject_of(alert));
+    if (follows || !may_post(message)) continue;
+    const auto failed = failed_.find(message.id);
+    const auto due = failed == failed_.end() ? quiet_until_ : std::max(quiet_until_, failed->second.next);
+    if (due > now)
+      retry_at_ = earlier(retry_at_, std::optional(due));
+    else if (failed == failed_.end())
+      return &message;
+    else if (again == nullptr || failed->second.next < failed_.at(again->id).next)
+      again = &message;
+  }
+  return again;
+}
+
+void Courier::hurry() {
+  for (auto& [id, attempts] : failed_) attempts.next = {};
+}
+
+bool Courier::is_refused_for_good(Attempts& attempts, const Posted& answer) {
+  if (blames_content(answer.status)) return true;
+  if (!attempts.overtaken || answer.status == kTooManyRequests || (answer.status == 0 && !answer.timed_out)) {
+    // The receiver may be down for all.
+    if (attempts.backoff.failures() == 0 || answer.status == 0)
+      for (auto& [id, other] : failed_) other.overtaken = false;
+    return false;
+  }
+  const bool refused = answer.status / 100 == 4 && answer.status != 408;
+  return ++attempts.strikes >= (refused ? kStrikesIfRefused : kStrikesIfFailed);
+}
+
+void Courier::give_up(std::size_t position, const std::string& error, health::Ledger& ledger) {
+  const auto at = ledger.outbox.begin() + static_cast<std::ptrdiff_t>(position);
+  const auto whole = std::move(*at);
+  const auto next = ledger.outbox.erase(at);
+  failed_.erase(whole.id);
+  if (whole.alerts.size() > 1 && halved_ < kHalvings) {
+    ++halved_;
+    ledger.outbox.insert(next, {half_of(whole, false), half_of(whole, true)});
+    return;
+  }
+  ++ledger.dropped;
+  ledger.refusal = "a message was dropped: " + error;
+}
+
+bool Courier::on_posted(const std::string& message, const Posted& answer, health::AlertFormat format,
+                        health::Ledger& ledger, Instant now) {
+  const bool paced = !is_accepted(answer) || format == health::AlertFormat::slack;
+  quiet_until_ = now + std::clamp(answer.retry_after, paced ? kPostsApart : Duration{}, kLongestRetryAfter);
+  const auto error_before = ledger.error;
+  const auto found = std::ranges::find(ledger.outbox, message, &health::Message::id);
+  bool left = found != ledger.outbox.end();
+  if (is_accepted(answer)) {
+    if (left) ledger.outbox.erase(found);
+    failed_.erase(message);
+    halved_ = 0;
+    for (auto& [id, attempts] : failed_)
+      if (!std::exchange(attempts.overtaken, true)) attempts.next = {};
+  } else if (left && is_refused_for_good(failed_[message], answer)) {
+    give_up(static_cast<std::size_t>(found - ledger.outbox.begin()), answer.error, ledger);
+  } else {
+    if (std::exchange(left, false)) failed_[message].next = now + failed_[message].backoff.next();
+    ledger.error = answer.error;
+    return ledger.error != error_before;
+  }
+  if (failed_.empty()) ledger.error.clear();
+  return left || ledger.error != error_before;
+}
+
+}  // namespace core::server::alert
