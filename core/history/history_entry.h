@@ -18,9 +18,9 @@
 namespace core::history {
 
 // The numbers of both enumerations are part of the index's format (docs/formats/history.md).
-enum class Kind : std::uint8_t { job, node, alloc, eval, deployment, variable };
-constexpr std::array<std::string_view, 6> words(Kind) {
-  return {"job", "node", "allocation", "evaluation", "deployment", "variable"};
+enum class Kind : std::uint8_t { job, node, alloc, eval, deployment, variable, alert, token, setting };
+constexpr std::array<std::string_view, 9> words(Kind) {
+  return {"job", "node", "allocation", "evaluation", "deployment", "variable", "alert", "token", "setting"};
 }
 // The role of a history entry in the search of causes (why.h).
 enum class Turn : std::uint8_t {
@@ -38,8 +38,8 @@ struct HistoryEntry {
   Kind kind = Kind::job;
   Turn turn = Turn::detail;
   std::string id;
-  std::string name;     // of a node
-  std::string ns, job;  // empty for nodes
+  std::string name;     // of a node, of the block that posted an alert, or of a token before the change
+  std::string ns, job;  // empty for nodes; the alert about a job has only `ns`
   std::string node;     // of an allocation, or that an evaluation is about
   std::string what;
   std::optional<std::uint64_t> version;  // of a job that was submitted
@@ -69,6 +69,11 @@ struct HistoryEntry {
 // The lookup key of an id: for a UUID its first eight digits, since people type no more.
 std::string_view key_of(std::string_view id);
 
+// Whether the entry belongs to the history of the whole cluster: what somebody asked for, what happened to
+// nodes, how updates ended, and alerts. Such entries also have the key kClusterKey.
+bool concerns_cluster(const HistoryEntry& history_entry);
+inline constexpr std::string_view kClusterKey = "*";
+
 // Visits history entries up to an index, newest first, until `visit` returns false: those whose `id`, `job`,
 // `node` or `because` has the same key as `id`.
 using Visitor = std::function<bool(const HistoryEntry&)>;
@@ -81,6 +86,7 @@ struct Sight {
   bool askers = true;         // who asked for a change
   std::string accessor = {};  // its own requests it always sees
   std::function<bool(const std::string& ns, const std::string& path)> variables = {};  // unset: all
+  bool alerts = true;  // about anything but jobs
 
   bool sees(const HistoryEntry& history_entry) const;
   // Without what is hidden. REQUIRES: sees(history entry).
@@ -88,6 +94,7 @@ struct Sight {
 };
 
 // An object as a user names it: a job's id, a variable's path, or at least eight characters of any other id.
+// Without an id it is the whole cluster.
 struct Subject {
   std::string ns, id;
 

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "core/history/difference.h"
+#include "core/history/records.h"
 #include "core/model/log/payload.h"
 #include "core/model/stored_record.h"
 
@@ -42,7 +43,7 @@ void stamp(const server::AppliedEntry& entry, std::span<HistoryEntry> history_en
     one.index = entry.id.index;
     one.time = {entry.time};
     one.event = event;
-    one.by = by;
+    if (one.by.empty()) one.by = by;
   }
   if (entry.type == model::PlansApplied::kType) name_stoppers(entry, history_entries);
 }
@@ -71,13 +72,14 @@ class Teller {
   }
   void operator()(const model::RecordChanged& fact) {
     const auto* now = model::contents_of<model::JobHealth>(*fact.record);
-    if (now == nullptr) return;
+    if (now == nullptr) return record_changed(*fact.record, fact.record.get());
     const auto [known, first] = health_.try_emplace(fact.record->name, nullptr);
     say_changed(first ? model::stored_health(before_, {now->ns, now->job_id}) : known->second, *now, out_);
     known->second = now;
   }
   void operator()(const model::RecordRemoved& fact) {
     if (fact.record->kind == model::RecordKind::job_health) health_[fact.record->name] = nullptr;
+    record_changed(*fact.record, nullptr);
   }
   void operator()(const model::VariableChanged& fact) { say_changed(fact, out_); }
   void operator()(const model::JobRemoved& fact) { say_removed(fact.job, out_); }
@@ -90,6 +92,14 @@ class Teller {
  private:
   template <class T>
   using ById = std::map<std::string_view, const T*>;
+
+  void record_changed(const model::Record& record, const model::Record* now) {
+    if (!has_history(record)) return;
+    const auto [known, first] = records_.try_emplace(key(record), nullptr);
+    const auto stored = first ? before_.record(known->first) : nullptr;
+    say_changed(first ? stored.get() : known->second, now, out_);
+    known->second = now;
+  }
 
   // An object with another create_index was removed in between, and has only the id in common.
   template <class Map, class Key, class T, class Find>
@@ -109,6 +119,7 @@ class Teller {
   ById<model::Evaluation> evals_;
   ById<model::Deployment> deployments_;
   ById<model::JobHealth> health_;
+  std::map<model::RecordKey, const model::Record*> records_;
 };
 
 }  // namespace

@@ -2,8 +2,11 @@
 #include "core/history/why.h"
 
 #include <algorithm>
+#include <map>
 
 #include "core/base/limits.h"
+#include "core/model/access/acl.h"
+#include "core/model/stored_record.h"
 
 namespace core::history {
 namespace {
@@ -120,7 +123,8 @@ Found cause_of(const Walk& walk, const Chain& chain) {
 Result<Page> history_entries_of(const Walk& walk, const Inquiry& inquiry) {
   Page page;
   auto& found = page.history_entries;
-  TRY(walk(inquiry.subject.id, inquiry.up_to, [&](const HistoryEntry& one) {
+  const auto key = inquiry.subject.id.empty() ? kClusterKey : std::string_view(inquiry.subject.id);
+  TRY(walk(key, inquiry.up_to, [&](const HistoryEntry& one) {
     if (!inquiry.subject.has(one) || !inquiry.sight.sees(one)) return true;
     if (!found.empty() && found.size() >= inquiry.count && one.index != found.back().index) {
       page.older = one.index;
@@ -150,6 +154,33 @@ Result<std::vector<HistoryEntry>> why(const Walk& walk, const Inquiry& inquiry) 
   }
   for (auto& link : chain) link = sight.shown(std::move(link));
   return chain;
+}
+
+Status name_askers(std::vector<HistoryEntry>& history_entries, const Walk& walk, Index last,
+                   const model::StateView& now) {
+  std::map<std::string, Chain> changes;  // of each token, newest first
+  for (auto& one : history_entries) {
+    auto& by = one.by;
+    if (by.accessor.empty()) continue;
+    const bool first = !changes.contains(by.accessor);
+    auto& own = changes[by.accessor];
+    const auto collect = [&](const HistoryEntry& change) {
+      if (change.kind != Kind::token || change.id != by.accessor) return true;
+      own.push_back(change);
+      return change.turn != Turn::begun;
+    };
+    if (first) TRY(walk(by.accessor, last, collect));
+    const auto record = now.record({model::RecordKind::acl_token, by.accessor});
+    if (const auto* token = record ? model::contents_of<model::AclToken>(*record) : nullptr)
+      by.name = token->name;
+    else if (!own.empty())
+      by.name = own.front().name;
+    for (const auto& change : own) {
+      if (change.index >= one.index) by.name = change.name;
+      if (change.turn == Turn::begun) by.user = change.by.user;
+    }
+  }
+  return ok_status();
 }
 
 }  // namespace core::history

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/history/history_entry.h"
+#include "core/model/view.h"
 
 namespace core::history {
 
@@ -26,5 +27,10 @@ Result<Page> history_entries_of(const Walk& walk, const Inquiry& inquiry);
 // The chain ends at somebody's request, at what a node reported, where the history begins, or before what the
 // asker may not see. Empty: nothing of the subject is known.
 Result<std::vector<HistoryEntry>> why(const Walk& walk, const Inquiry& inquiry);
+
+// Adds the name that each token had when it was used, and the user who signed in to get it. `walk` must cover
+// the whole history, up to `last`: a token that is not in `now` is named by the entry that deleted it.
+Status name_askers(std::vector<HistoryEntry>& history_entries, const Walk& walk, Index last,
+                   const model::StateView& now);
 
 }  // namespace core::history

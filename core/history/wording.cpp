@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
+#include "core/base/id.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/model/alloc/job_health.h"
@@ -90,6 +91,25 @@ void say_decided(const model::Allocation& was, const model::Allocation& now, con
     say(Turn::ended, "unknown: its node is disconnected");
 }
 
+// The node says who asked, so only values of the right form are taken.
+void say_restarts_asked(const std::string& name, const model::TaskState* was, const model::TaskState& now,
+                        const Sayer& say) {
+  constexpr auto kLongestAddress = std::string_view("ffff:ffff:ffff:ffff:ffff:ffff:255.255.255.255").size();
+  for (const auto& event : now.events) {
+    const auto token = event.details.find(model::kAskedByToken), from = event.details.find(model::kAskedFrom);
+    model::Origin by;
+    if (token != event.details.end() && is_uuid(token->second)) by.accessor = token->second;
+    if (from != event.details.end() && from->second.size() <= kLongestAddress &&
+        from->second.find_first_not_of("0123456789abcdef.:") == std::string::npos)
+      by.address = from->second;
+    const auto same = [&](const model::TaskEvent& old) {
+      return old.time == event.time && old.type == event.type;
+    };
+    if (by.empty() || (was != nullptr && std::ranges::any_of(was->events, same))) continue;
+    say(Turn::detail, "restart of task " + name + " requested").by = std::move(by);
+  }
+}
+
 void say_reported(const model::Allocation& was, const model::Allocation& now, const Sayer& say) {
   const auto before = was.task_states.unpack();
   for (const auto& [name, task] : now.task_states.unpack()) {
@@ -97,6 +117,7 @@ void say_reported(const model::Allocation& was, const model::Allocation& now, co
     if (task.template_change && (old == before.end() || old->second.template_change != task.template_change))
       say(Turn::detail, fmt::format("a template of task {} changed with {}", name,
                                     fmt::join(task.template_change->sources, ", ")));
+    say_restarts_asked(name, old == before.end() ? nullptr : &old->second, task, say);
     if (task.restarts > (old == before.end() ? 0 : old->second.restarts))
       say(Turn::detail, with_reason("task " + name + " restarted", end_of(task)));
   }
