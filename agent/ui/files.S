@@ -11,6 +11,8 @@
   file ui_index_html, "index.html.gz"
   file ui_app_js, "app.js.gz"
   file ui_app_css, "app.css.gz"
+  file ui_editor_js, "editor.js.gz"
+  file ui_editor_css, "editor.css.gz"
   file ui_icon_svg, "icon.svg.gz"
 
   .section .note.GNU-stack, "", %progbits
